@@ -631,6 +631,10 @@ openshift_plugin = shared_module('openshift', files(
 
 rhel_baremetal_plugin = shared_module('rhel-baremetal', files(
   'platforms/rhel-baremetal/batch.c',
+  'platforms/rhel-baremetal/brain.c',
+  'platforms/rhel-baremetal/link-bus.c',
+  'platforms/rhel-baremetal/link-reply.c',
+  'platforms/rhel-baremetal/link.c',
   'platforms/rhel-baremetal/lower-guard.c',
   'platforms/rhel-baremetal/lower-host.c',
   'platforms/rhel-baremetal/lower-networks.c',
@@ -642,6 +646,8 @@ rhel_baremetal_plugin = shared_module('rhel-baremetal', files(
   'platforms/rhel-baremetal/names.c',
   'platforms/rhel-baremetal/observation.c',
   'platforms/rhel-baremetal/plugin.c',
+  'platforms/rhel-baremetal/ssh-text.c',
+  'platforms/rhel-baremetal/ssh.c',
 ),
   include_directories: include, dependencies: libsystemd, link_with: libmillrace, name_prefix: '',
   gnu_symbol_visibility: 'hidden', install: true, install_dir: plugindir, install_rpath: privatelibdir)

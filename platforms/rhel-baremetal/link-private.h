@@ -1,0 +1,45 @@
+#pragma once
+
+/* Shared by link.c, which makes the calls, and link-bus.c, which keeps the connection. */
+
+#include "link-reply.h"
+#include "link.h"
+#include "ssh.h"
+
+struct Link {
+        unsigned n_refs; /* the owner's, and one for each running handler */
+        sd_event *event;
+        MrArena *arena;           /* has the texts below */
+        const LinkTarget *target; /* NULL: the local bus */
+        const char *bus_address;  /* NULL: the system bus */
+        const char *brain_directory;
+        LinkChanged changed;
+        void *userdata;
+        /* The connection. */
+        sd_bus *bus; /* NULL while there is none */
+        Ssh *ssh;
+        bool is_up;       /* the right machine has answered on it */
+        int64_t protocol; /* negotiated at the last observation */
+        /* The pending observation. */
+        sd_bus_slot *observe_slot;
+        LinkObserved observed;
+        void *observed_userdata;
+        /* The running batch. */
+        sd_bus_slot *apply_slot;
+        char *job;
+        MrApplied applied;
+        void *applied_userdata;
+};
+
+/* A handler that calls back more than once holds the link, because a callback may free it. */
+Link *link_ref(Link *link);
+Link *link_unref(Link *link);
+DEFINE_CLEANUP(Link *, link_unref);
+
+int link_connect(Link *link, MrError *err) _must_check_;
+void link_disconnect(Link *link);
+
+void link_tell_changed(Link *link);
+void link_finish_apply(Link *link, int r, const MrError *err, size_t n_done);
+/* Fails all that is under way. The caller holds the link. */
+void link_fail_all(Link *link, int r, const MrError *err);

@@ -1,0 +1,34 @@
+#pragma once
+
+/* One connection to one millrace-hostd: over this machine's system bus, or over ssh.
+ *
+ * A link connects on demand and never calls back before the call returns. It does not retry. A
+ * callback may free the link. */
+
+#include "platform.h"
+
+typedef struct Link Link;
+
+typedef struct LinkTarget {
+        const char *name, *address, *host_key, *machine_id;
+        int64_t port; /* 0 or less: 22 */
+} LinkTarget;
+
+/* hostd signalled a change, or the link came up or went down. A failed attempt to connect is not a
+ * change. */
+typedef void (*LinkChanged)(void *userdata);
+/* `take_observed` is hostd's parsed answer, or NULL after a failure. */
+typedef void (*LinkObserved)(void *userdata, int r, const MrError *err, MrTree *take_observed);
+
+/* `target` NULL: this machine's system bus, or the "bus" of `config`. `config` is the platform's
+ * section and may be NULL. Copies what it needs. */
+Link *link_new(sd_event *event, const MrTree *config, const LinkTarget *target, LinkChanged changed,
+               void *userdata);
+/* Never blocks and calls no callback. */
+Link *link_free(Link *link);
+
+/* One observation and one batch may be under way at a time. */
+int link_observe(Link *link, LinkObserved done, void *userdata, MrError *err) _must_check_;
+/* Over ssh this fails until an observation on the same connection has shown the machine id. */
+int link_apply(Link *link, const MrAction *actions, size_t n, MrApplied done, void *userdata,
+               MrError *err) _must_check_;

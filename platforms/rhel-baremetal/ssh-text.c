@@ -1,0 +1,125 @@
+#include "ssh-text.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "str.h"
+
+#define ADDRESS_PATTERN "^[A-Za-z0-9_:][A-Za-z0-9_.:-]*$"
+#define KEY_PATTERN "^(ssh-ed25519|ssh-rsa|ecdsa-sha2-nistp(256|384|521)) [A-Za-z0-9+/]+=*$"
+#define HOST_KEY_MAX 4096U
+#define ADDRESS_MAX 253U
+
+static const char *const fixed[] = {
+        "ssh",
+        "-T",
+        "-lmillrace-remote",
+        "-oBatchMode=yes",
+        "-oLogLevel=INFO",
+        "-oEscapeChar=none",
+        "-oPreferredAuthentications=publickey",
+        "-oIdentitiesOnly=yes",
+        "-oIdentityAgent=none",
+        /* The key belongs to the host and not to its address. Only the pinned key counts. */
+        "-oHostKeyAlias=pinned",
+        "-oStrictHostKeyChecking=yes",
+        "-oUserKnownHostsFile=/dev/null",
+        "-oGlobalKnownHostsFile=/dev/null",
+        "-oUpdateHostKeys=no",
+        "-oCheckHostIP=no",
+        /* ssh ends after four intervals of silence, which is 16 s. */
+        "-oConnectTimeout=10",
+        "-oServerAliveInterval=4",
+        "-oServerAliveCountMax=3",
+};
+
+static int64_t port_of(const LinkTarget *target) {
+        return target->port > 0 ? target->port : 22;
+}
+
+static bool is_like(const char *text, size_t max, const char *pattern) {
+        return text && strlen(text) <= max && mr_matches(text, pattern);
+}
+
+static int target_check(const LinkTarget *target, MrError *err) {
+        if (!is_like(target->address, ADDRESS_MAX, ADDRESS_PATTERN))
+                return mr_fail(err, MR_INVALID, "spec.address",
+                               "host %s needs a DNS name or an IP address here", target->name);
+        if (!is_like(target->host_key, HOST_KEY_MAX, KEY_PATTERN))
+                return mr_fail(err, MR_INVALID, "spec.hostKey",
+                               "host %s needs its public ssh key here; give the first two words "
+                               "of a file /etc/ssh/ssh_host_*_key.pub",
+                               target->name);
+        if (port_of(target) > 65535)
+                return mr_fail(err, MR_INVALID, "spec.port", "host %s needs a port up to 65535",
+                               target->name);
+        return 0;
+}
+
+int ssh_arguments(MrArena *arena, const LinkTarget *target, const char *key, const char *config,
+                  char ***ret, MrError *err) {
+        int r = target_check(target, err);
+        if (r < 0)
+                return r;
+        const char *const own[] = {
+                mr_arena_strf(arena, "-F%s", config),
+                mr_arena_strf(arena, "-i%s", key),
+                mr_arena_strf(arena, "-p%" PRId64, port_of(target)),
+                mr_arena_strf(arena, "-oKnownHostsCommand=/bin/echo pinned %s", target->host_key),
+                "--",
+                target->address,
+                "systemd-stdio-bridge",
+        };
+        char **all = mr_arena_new_array(arena, char *, MR_ELEMENTS(fixed) + MR_ELEMENTS(own) + 1);
+
+        for (size_t i = 0; i < MR_ELEMENTS(fixed); i++)
+                all[i] = mr_arena_strdup(arena, fixed[i]);
+        for (size_t i = 0; i < MR_ELEMENTS(own); i++)
+                all[MR_ELEMENTS(fixed) + i] = mr_arena_strdup(arena, own[i]);
+        *ret = all;
+        return 0;
+}
+
+/* The other host can write to stderr too, so the line is quoted. Of "ssh: connect to host h port
+ * 22: No route to host" only the cause is kept. */
+static void last_line_quote(const char *said, MrBuf *out) {
+        size_t end = strlen(said);
+
+        while (end > 0 && strchr("\r\n. ", said[end - 1]))
+                end--;
+        size_t start = end;
+        while (start > 0 && said[start - 1] != '\n')
+                start--;
+        _cleanup_free_ char *line = mr_strndup(said + start, end - start);
+        const char *cause = mr_starts_with(line, "ssh: ") ? strrchr(line, ':') + 1 : line;
+
+        mr_text_quote(*line ? cause + strspn(cause, " ") : "connection closed", out);
+}
+
+int ssh_explain(const char *said, const LinkTarget *target, MrError *err) {
+        const char *name = target->name, *address = target->address;
+        _cleanup_buf_ MrBuf line = {};
+
+        if (strstr(said, "Host key verification failed"))
+                return mr_fail(err, MR_DENIED, NULL,
+                               "the host key of %s has changed, or another machine answers at %s; "
+                               "if you changed the key, run 'millctl host add root@%s'; if the "
+                               "host was reinstalled, run 'millctl host replace %s root@%s'",
+                               name, address, address, name, address);
+        if (strstr(said, "Permission denied ("))
+                return mr_fail(err, MR_DENIED, NULL,
+                               "host %s refuses the ssh key of this millraced; run 'millctl host "
+                               "add root@%s', and check that its sshd admits the user "
+                               "millrace-remote",
+                               name, address);
+        last_line_quote(said, &line);
+        if (strstr(said, "Could not resolve hostname"))
+                return mr_fail(err, MR_TRANSIENT, NULL,
+                               "the address %s of host %s does not resolve (%s); correct DNS or "
+                               "spec.address",
+                               address, name, mr_buf_text(&line));
+        return mr_fail(err, MR_TRANSIENT, NULL,
+                       "host %s is unreachable at %s port %" PRId64 " (%s); check its power, its "
+                       "network and its sshd",
+                       name, address, port_of(target), mr_buf_text(&line));
+}

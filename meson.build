@@ -71,6 +71,7 @@ libmillrace = shared_library('millrace', files(
   'daemon/model/expand.c',
   'daemon/model/facts-tree.c',
   'daemon/model/facts.c',
+  'daemon/model/host-kind.c',
   'daemon/model/kind-names.c',
   'daemon/model/manifests.c',
   'daemon/model/old-forms.c',
@@ -983,7 +984,7 @@ install_man('packaging/man/millraced.8', 'packaging/man/millrace-hostd.8', 'pack
 install_data('packaging/completion/millctl.bash', rename: 'millctl', install_dir: get_option('datadir') / 'bash-completion/completions')
 
 # The reference of each kind, from the field tables.
-foreach kind : ['kafka', 'kafkanodepool', 'kafkatopic', 'kafkauser', 'secret', 'configmap', 'storageclass']
+foreach kind : ['kafka', 'kafkanodepool', 'kafkatopic', 'kafkauser', 'secret', 'configmap', 'storageclass', 'host']
   explain = ['env', 'MILLRACE_PLUGINS=' + meson.current_build_dir(), millctl, 'explain', kind, '-o']
   plugins = [kafka_plugin, zookeeper_plugin, rhel_baremetal_plugin, kubernetes_plugin, openshift_plugin]
   custom_target('millrace-' + kind + '.5', output: 'millrace-' + kind + '.5', command: explain + ['man'], capture: true,

@@ -395,7 +395,8 @@ static const MrKind **watched_kinds(const Registry *registry, bool is_standalone
                 n++;
         const MrKind **kinds = mr_new(const MrKind *, n + 1);
         for (n = 0; *all; all++)
-                if (!is_standalone || (*all)->is_data || (*all)->about_kind)
+                if (!(*all)->is_machine &&
+                    (!is_standalone || (*all)->is_data || (*all)->about_kind))
                         kinds[n++] = *all;
         return kinds;
 }

@@ -18,7 +18,7 @@ static void put_all(const Registry *registry, MrBuf *out) {
         const MrKind *const *kinds = registry_kinds(registry);
 
         for (size_t i = 0; kinds[i]; i++)
-                if (!kinds[i]->is_data)
+                if (!kinds[i]->is_data && !kinds[i]->is_machine)
                         put(registry, kinds[i], out);
 }
 
@@ -31,6 +31,9 @@ static int put_named(Ctl *ctl, const char *name, MrBuf *out, MrError *err) {
         if (kind->is_data)
                 return mr_fail(err, MR_INVALID, NULL,
                                "%s is a kind every API server has; name another", kind->name);
+        if (kind->is_machine)
+                return mr_fail(err, MR_INVALID, NULL,
+                               "%s is only for systemd hosts; name another kind", kind->name);
         put(ctl->registry, kind, out);
         return 0;
 }

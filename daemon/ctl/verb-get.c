@@ -243,7 +243,8 @@ static int read_kinds(Ctl *ctl, const char *text, Kinds *ret, MrError *err) {
                 int r = ctl_registry(ctl, &registry, err);
                 for (size_t i = 0;
                      r >= 0 && registry_kinds(registry)[i] && ret->n < MR_ELEMENTS(ret->items); i++)
-                        if (!registry_kinds(registry)[i]->is_data)
+                        if (!registry_kinds(registry)[i]->is_data &&
+                            !registry_kinds(registry)[i]->is_global)
                                 ret->items[ret->n++] = registry_kinds(registry)[i];
                 return r;
         }

@@ -195,7 +195,8 @@ static const MrKind storage_class_kind = {
         .is_global = true,
 };
 
-const MrKind *const core_kinds[] = {&secret_kind, &config_kind, &storage_class_kind, NULL};
+const MrKind *const core_kinds[] = {&secret_kind, &config_kind, &storage_class_kind, &host_kind,
+                                    NULL};
 
 /* --- what every status has */
 

@@ -1,7 +1,7 @@
 #pragma once
 
-/* The kinds that belong to no operand, because every operand may refer to them: Secret, ConfigMap
- * and StorageClass. They hold values, and nothing runs for them. */
+/* The kinds that belong to no operand, because every operand may refer to them: Secret, ConfigMap,
+ * StorageClass and Host. Nothing runs for them. */
 
 #include "resource.h"
 
@@ -20,6 +20,7 @@ typedef struct ConfigData {
         int is_immutable;
 } ConfigData;
 
+extern const MrKind host_kind;
 /* NULL at the end. */
 extern const MrKind *const core_kinds[];
 

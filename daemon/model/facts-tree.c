@@ -24,6 +24,7 @@ static MrTree *tree_of_node(const MrNodeFact *node) {
         mr_tree_set(map, "settings", node->settings ? mr_tree_copy(node->settings) : NULL);
         mr_tree_set_string(map, "address", node->address);
         mr_tree_set_string(map, "machine", node->machine);
+        mr_tree_set_string(map, "host", node->host);
         mr_tree_set(map, "learned", node->learned ? mr_tree_copy(node->learned) : NULL);
         mr_tree_set_string(map, "where", node->where);
         mr_tree_set_int(map, "restarts", node->restarts);

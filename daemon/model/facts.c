@@ -17,7 +17,7 @@ static const char *const state_names[_MR_NODE_STATE_MAX] = {
         [MR_NODE_ABSENT] = "absent",     [MR_NODE_STOPPED] = "stopped",
         [MR_NODE_STARTING] = "starting", [MR_NODE_RUNNING] = "running",
         [MR_NODE_STOPPING] = "stopping", [MR_NODE_FAILED] = "failed",
-        [MR_NODE_HELD] = "held",
+        [MR_NODE_HELD] = "held",         [MR_NODE_UNKNOWN] = "unknown",
 };
 
 const char *mr_node_state_name(MrNodeState state) {
@@ -229,6 +229,7 @@ void facts_add_node(MrFacts *facts, const char *node, const MrTree *observed) {
                 .settings = mr_tree_get(observed, "settings"),
                 .address = mr_tree_get_string(observed, "address"),
                 .machine = mr_tree_get_string(observed, "machine"),
+                .host = mr_tree_get_string(observed, "host"),
                 .learned = mr_tree_get(observed, "learned"),
                 .where = mr_tree_get_string(observed, "where"),
                 .restarts = mr_tree_get_int(observed, "restarts", 0),

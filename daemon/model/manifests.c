@@ -20,6 +20,7 @@ struct MrManifests {
         MrAddress *addresses;
         size_t n_addresses, allocated_addresses;
         MrPairs remembered;
+        MrStrings hints;
         Note *notes;
         size_t n_notes, allocated_notes;
 };
@@ -78,6 +79,7 @@ static void copy_strings(MrArena *arena, MrManifest *manifest) {
         manifest->name = mr_arena_strdup(arena, manifest->name);
         manifest->node = mr_arena_strdup(arena, manifest->node);
         manifest->owner = mr_arena_strdup(arena, manifest->owner);
+        manifest->machine = mr_arena_strdup(arena, manifest->machine);
         manifest->pending = mr_arena_strdup(arena, manifest->pending);
         manifest->payload = mr_arena_strdup(arena, manifest->payload);
 }
@@ -129,6 +131,10 @@ MrNodeWanted *mr_manifests_add_node(MrManifests *manifests, MrNodeWanted node) {
         node.fingerprint = mr_arena_strdup(manifests->arena, node.fingerprint);
         node.pending = mr_arena_strdup(manifests->arena, node.pending);
         node.restart = mr_arena_strdup(manifests->arena, node.restart);
+        node.machine = mr_arena_strdup(manifests->arena, node.machine);
+        node.placed = mr_arena_strdup(manifests->arena, node.placed);
+        node.leaves = mr_arena_strdup(manifests->arena, node.leaves);
+        node.rests = mr_arena_strdup(manifests->arena, node.rests);
         size_t at = manifests->n_nodes++;
         for (; at > 0 && comes_before(&node, &manifests->nodes[at - 1]); at--)
                 manifests->nodes[at] = manifests->nodes[at - 1];
@@ -177,6 +183,15 @@ void mr_manifests_remember(MrManifests *manifests, const char *key, const char *
 
 const MrPairs *mr_manifests_remembered(const MrManifests *manifests) {
         return &manifests->remembered;
+}
+
+void mr_manifests_hint(MrManifests *manifests, const char *text) {
+        mr_strings_add(manifests->arena, &manifests->hints,
+                       mr_arena_strdup(manifests->arena, text));
+}
+
+const MrStrings *mr_manifests_hints(const MrManifests *manifests) {
+        return &manifests->hints;
 }
 
 void mr_manifests_warn(MrManifests *manifests, const char *reason, const char *format, ...) {

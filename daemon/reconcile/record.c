@@ -31,6 +31,7 @@ static MrTree *tree_of_manifest(const MrManifest *manifest) {
         mr_tree_set_string(tree, "namespace", manifest->ns);
         mr_tree_set_string(tree, "name", manifest->name);
         mr_tree_set_string(tree, "node", manifest->node);
+        mr_tree_set_string(tree, "machine", manifest->machine);
         mr_tree_set_string(tree, "owner", manifest->owner);
         mr_tree_set_string(tree, "pending", manifest->pending);
         mr_tree_set_int(tree, "rank", manifest->rank);
@@ -47,6 +48,7 @@ static void add_manifest(MrManifests *manifests, const MrTree *tree) {
                 .ns = mr_tree_get_string(tree, "namespace"),
                 .name = mr_tree_get_string(tree, "name"),
                 .node = mr_tree_get_string(tree, "node"),
+                .machine = mr_tree_get_string(tree, "machine"),
                 .owner = mr_owner_read(mr_manifests_arena(manifests),
                                        mr_tree_get_string(tree, "owner")),
                 .pending = mr_tree_get_string(tree, "pending"),

@@ -71,7 +71,7 @@ const char *mr_type_name(MrType type) {
 }
 
 bool mr_kind_is_planned(const MrKind *kind) {
-        return !kind->owner_kind && !kind->is_data;
+        return !kind->owner_kind && !kind->is_data && !kind->is_machine;
 }
 
 bool mr_strings_has(const MrStrings *strings, const char *text) {

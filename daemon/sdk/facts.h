@@ -14,8 +14,9 @@ typedef enum MrNodeState {
         MR_NODE_STARTING,
         MR_NODE_RUNNING, /* its port is bound */
         MR_NODE_STOPPING,
-        MR_NODE_FAILED, /* does not run, and nothing restarts it */
-        MR_NODE_HELD,   /* an administrator keeps it down (systemctl mask, a hold) */
+        MR_NODE_FAILED,  /* does not run, and nothing restarts it */
+        MR_NODE_HELD,    /* an administrator keeps it down (systemctl mask, a hold) */
+        MR_NODE_UNKNOWN, /* its machine cannot be observed; the other facts are old or missing */
         _MR_NODE_STATE_MAX,
 } MrNodeState;
 
@@ -31,6 +32,7 @@ typedef struct MrNodeFact {
                                     be NULL */
         const char *address;     /* host name or address */
         const char *machine;     /* where it runs, when that has an address of its own */
+        const char *host;        /* its entry in the host fact "machines"; NULL without those */
         const MrTree *learned;   /* map: values the node got from its machine; may be NULL */
         const char *where;       /* unit or pod, for people: "kafka@my-cluster-kafka-0.service" */
         int64_t restarts;        /* automatic restarts the service manager has made */
@@ -94,7 +96,10 @@ const MrTree *mr_facts_next_claim(const MrFacts *facts, size_t *cursor, const ch
  * - resizes: the limits of a running node can change
  * - is_printed: the objects are printed for a user to apply
  * - services: NS/NAME → host, port, refused (why it is not used); absent without services
- * - proxies: a map of proxy variables for each node */
+ * - proxies: a map of proxy variables for each node
+ * - machines: name → a map like this one, where the platform places nodes itself. Each also has
+ *   nodes (a map by "NS/NODE"), package, clock_sec (how far it is ahead), drain, replaced_by,
+ *   offline (why it cannot be observed) and offline_since */
 const MrTree *mr_facts_host(const MrFacts *facts);
 /* The DNS domain of services. The default is "cluster.local". */
 const char *mr_facts_domain(const MrFacts *facts);

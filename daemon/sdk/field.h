@@ -266,6 +266,8 @@ typedef struct MrKind {
          * itself, there is no status, and nothing runs for it. */
         bool is_data;
         bool is_global; /* belongs to no namespace */
+        /* Describes a machine for the platform; see set_machines(). No API server stores it. */
+        bool is_machine;
         /* For a kind that is reconciled separately but refers to another resource, named by this
          * label. It is selected whenever that resource is. NULL: none. */
         const char *about_kind;

@@ -24,6 +24,7 @@ typedef struct MrManifest {
                 *name; /* unique per kind and namespace: "my-cluster-kafka-0/server.properties" */
         const char *node;  /* the node it belongs to; NULL: shared by the whole resource */
         const char *owner; /* found ones: "Kafka/default/my-cluster", or NULL */
+        const char *machine; /* where it is, if the platform has several; else NULL */
         int rank;          /* applied in this order within a node, removed in the opposite order */
         bool is_secret;    /* the payload is masked when printed */
         bool is_private;   /* a file only the process that reads it may read */
@@ -73,6 +74,12 @@ typedef struct MrNodeWanted {
         bool is_moving;      /* pending because its client address is not known yet */
         const char *restart; /* why it must restart despite a matching fingerprint; may be NULL */
         int64_t restart_sec; /* seconds until that restart, if the reason persists */
+        /* The rest is for platforms that place nodes on machines. All may be NULL. */
+        const char *machine;
+        const char *placed; /* why a new node goes to that machine */
+        const char *leaves; /* why it gives up its data here, to start empty on another machine */
+        const char *rests;  /* why it stops and stays down */
+        bool replaces_lost; /* it starts empty because its former machine is lost */
 } MrNodeWanted;
 
 /* Nodes are kept sorted by their order, then by name: the order of a cold start. */
@@ -99,6 +106,11 @@ const MrAddress *mr_manifests_find_address(const MrManifests *manifests, const c
                                            const char *endpoint);
 void mr_manifests_remember(MrManifests *manifests, const char *key, const char *value);
 const MrPairs *mr_manifests_remembered(const MrManifests *manifests);
+/* Advice that `describe` shows. It is no warning. */
+void mr_manifests_hint(MrManifests *manifests, const char *text);
+const MrStrings *mr_manifests_hints(const MrManifests *manifests);
+/* The reason of the warning that the loss of one machine stops the resource. */
+#define MR_SHARED_HOST "SharedHost"
 void mr_manifests_warn(MrManifests *manifests, const char *reason, const char *format, ...)
         _printf_(3, 4);
 size_t mr_manifests_warnings(const MrManifests *manifests);

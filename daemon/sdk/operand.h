@@ -54,6 +54,8 @@ typedef struct MrNodeHealth {
          * would be lost: "2 partitions are in sync only here". */
         bool may_lose_data;
         const char *only_here;
+        /* Why it must not start empty in place of a lost node yet; NULL: it may. */
+        const char *empty_waits;
         int order; /* nodes with lower numbers restart first; the leader of a quorum last */
         /* Its certificate has expired, so connections to it fail. The restart that renews it does
          * not wait for other nodes, because they may need this one to become ready. `may_stop`

@@ -224,6 +224,10 @@ typedef struct MrWorkload {
                                 perhaps elsewhere */
         int64_t stop_timeout_sec; /* for a graceful stop */
         MrPairs labels;
+        /* For platforms that place nodes on machines themselves: */
+        MrStrings duties;     /* nodes that share a duty are kept apart; empty: the group is one */
+        bool votes;           /* it is a member of the resource's quorum */
+        const char *rack_key; /* a label that its machine must have; may be NULL */
         /* Where a node is a container: */
         const char *image;   /* as the user named it; NULL: the platform's choice */
         const char *service; /* the MR_REACH_NODES service that gives the node a name */

@@ -50,6 +50,7 @@ typedef struct MrAction {
         const char *ns;
         const char *node;
         const char *role; /* class of the node, for START, STOP and RESTART */
+        const char *machine; /* as in MrManifest */
 } MrAction;
 
 typedef void (*MrObserved)(void *userdata, int r, const MrError *err,
@@ -222,4 +223,7 @@ struct MrPlatformOps {
          * show it yet. */
         void (*count_as)(MrPlatform *platform, const char *ns, const char *node,
                          const char *fingerprint);
+        /* May be NULL. Called before each observation with the list of all documents whose kind
+         * has `is_machine`, sorted by name. The list is borrowed. */
+        void (*set_machines)(MrPlatform *platform, const MrTree *documents);
 };

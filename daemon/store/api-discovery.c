@@ -83,12 +83,12 @@ static MrTree *group_new(const Api *api, const char *name) {
 
         mr_tree_set_string(group, "name", name);
         mr_tree_need_list(group, "versions");
+        if (mr_streq(name, "millrace.io"))
+                add_version(group, name, "v1");
         for (size_t i = 0; api->kinds[i]; i++)
                 for (size_t j = 0;
                      mr_streq(api->kinds[i]->group, name) && api->kinds[i]->versions[j]; j++)
                         add_version(group, name, api->kinds[i]->versions[j]);
-        if (mr_streq(name, "millrace.io"))
-                add_version(group, name, "v1");
         return mr_tree_size(mr_tree_get(group, "versions")) > 0 ? TAKE(group) : NULL;
 }
 

@@ -121,9 +121,10 @@ static void kinds_are_found_by_any_name(void **state) {
         assert_ptr_equal(registry_kinds(registry)[0], &ant);
         assert_string_equal(registry_kinds(registry)[1]->name, "ConfigMap");
         assert_ptr_equal(registry_kinds(registry)[2], &fish);
-        assert_string_equal(registry_kinds(registry)[3]->name, "Secret");
-        assert_string_equal(registry_kinds(registry)[4]->name, "StorageClass");
-        assert_null(registry_kinds(registry)[5]);
+        assert_string_equal(registry_kinds(registry)[3]->name, "Host");
+        assert_string_equal(registry_kinds(registry)[4]->name, "Secret");
+        assert_string_equal(registry_kinds(registry)[5]->name, "StorageClass");
+        assert_null(registry_kinds(registry)[6]);
         assert_int_equal(registry_operands(registry), 2);
         assert_null(registry_operand_at(registry, 2));
 }

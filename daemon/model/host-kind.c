@@ -1,0 +1,87 @@
+/* The kind Host: a machine that may run nodes. The core reports its status, and the platform
+ * reaches it. */
+
+#include "core-kinds.h"
+
+#define ADDRESS_PATTERN "^[A-Za-z0-9:][A-Za-z0-9.:_-]{0,254}$"
+
+static const MrEnum effects[] = {
+        {"NoSchedule", 0, "New nodes need a toleration."},
+        {"PreferNoSchedule", 1, "New nodes without a toleration prefer other hosts."},
+        {"NoExecute", 2, "The same as NoSchedule. Only a drain moves nodes away."},
+        {},
+};
+
+static const MrField taint_fields[] = {
+        MR_STRING("key", MrUnread, text, .flags = MR_REQUIRED, .doc = "Name of the taint."),
+        MR_STRING("value", MrUnread, text, .doc = "Value of the taint."),
+        MR_ENUM("effect", MrUnread, word, effects, .flags = MR_REQUIRED,
+                .doc = "What the taint means for nodes that do not tolerate it."),
+        {},
+};
+
+static const MrField host_fields[] = {
+        MR_STRING("address", MrUnread, text, .flags = MR_REQUIRED, .pattern = ADDRESS_PATTERN,
+                  .form = "a host name or an address",
+                  .doc = "Name or address at which ssh reaches the host."),
+        MR_INT("port", MrUnread, integer, .min = 1, .max = 65535, .fallback = "22",
+               .doc = "Port of its ssh server."),
+        MR_STRING("hostKey", MrUnread, text, .flags = MR_REQUIRED,
+                  .pattern = "^[a-z0-9@.-]{1,64} [A-Za-z0-9+/]+=*$",
+                  .form = "a key's type and its base64, as in /etc/ssh/ssh_host_ed25519_key.pub "
+                          "without the comment",
+                  .doc = "Public key of its ssh server. A host with another key is refused."),
+        MR_STRING("machineId", MrUnread, text, .flags = MR_REQUIRED, .pattern = "^[0-9a-f]{32}$",
+                  .form = "the 32 characters of /etc/machine-id",
+                  .doc = "Its /etc/machine-id. A host with another id is refused."),
+        MR_STRING("nodeAddress", MrUnread, text, .pattern = ADDRESS_PATTERN,
+                  .form = "a host name or an address",
+                  .doc = "Name or address at which other nodes and clients reach its nodes. The "
+                         "default is the address in its hostd.yaml, or else its full name."),
+        MR_BOOL("drain", MrUnread, word, .fallback = "false",
+                .doc = "Moves its nodes to other hosts, and stops those that fit nowhere else."),
+        MR_LIST("taints", MrUnread, list, MrUnread, taint_fields,
+                .doc = "Keep new nodes away, unless template.pod tolerates them."),
+        MR_STRING("replaces", MrUnread, text, .pattern = "^[a-z0-9][a-z0-9.-]{0,252}$",
+                  .form = "the name of a Host",
+                  .doc = "A host that is lost for ever. While that host is offline, its nodes "
+                         "start here with empty disks."),
+        {},
+};
+
+static const MrField status_fields[] = {
+        {.name = "address", .type = MR_TYPE_STRING, .doc = "Address of its nodes."},
+        {.name = "zone", .type = MR_TYPE_STRING, .doc = "Its label topology.kubernetes.io/zone."},
+        {.name = "nodes", .type = MR_TYPE_STRINGS, .doc = "Its nodes, as NAMESPACE/NODE."},
+        {.name = "nodeCount", .type = MR_TYPE_INT, .doc = "Number of its nodes."},
+        {.name = "clock", .type = MR_TYPE_STRING, .doc = "Its clock, compared with the daemon's."},
+        {.name = "version", .type = MR_TYPE_STRING, .doc = "Version of its millrace package."},
+        {},
+};
+
+static const char *const versions[] = {"v1alpha1", NULL};
+static const MrColumn columns[] = {
+        {"READY", "status.conditions[Ready].status", false},
+        {"STATE", "status.conditions[Ready].reason", false},
+        {"ZONE", "status.zone", false},
+        {"NODES", "status.nodeCount", false},
+        {"CLOCK", "status.clock", false},
+        {"VERSION", "status.version", false},
+        {"ADDRESS", "status.address", true},
+        {"MESSAGE", "status.conditions[Ready].message", true},
+        {},
+};
+
+const MrKind host_kind = {
+        .group = "millrace.io",
+        .versions = versions,
+        .name = "Host",
+        .plural = "hosts",
+        .spec = host_fields,
+        .spec_size = sizeof(MrUnread),
+        .status = status_fields,
+        .columns = columns,
+        .doc = "A machine with systemd that may run nodes. 'millctl host add' creates it.",
+        .is_global = true,
+        .is_machine = true,
+};

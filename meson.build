@@ -630,6 +630,18 @@ openshift_plugin = shared_module('openshift', files(
   include_directories: [include, include_directories('platforms')], dependencies: [libsystemd, dl], link_with: [libmillrace, kubernetes_lowering], name_prefix: '',
   gnu_symbol_visibility: 'hidden', install: true, install_dir: plugindir, install_rpath: privatelibdir)
 
+host_placement = static_library('host-placement', files(
+  'platforms/rhel-baremetal/place-board.c',
+  'platforms/rhel-baremetal/place-bounds.c',
+  'platforms/rhel-baremetal/place-check.c',
+  'platforms/rhel-baremetal/place-fit.c',
+  'platforms/rhel-baremetal/place-labels.c',
+  'platforms/rhel-baremetal/place-risk.c',
+  'platforms/rhel-baremetal/place-room.c',
+  'platforms/rhel-baremetal/place-terms.c',
+  'platforms/rhel-baremetal/placement.c',
+), include_directories: include, pic: true, gnu_symbol_visibility: 'hidden')
+
 rhel_baremetal_plugin = shared_module('rhel-baremetal', files(
   'platforms/rhel-baremetal/batch.c',
   'platforms/rhel-baremetal/brain.c',
@@ -650,7 +662,7 @@ rhel_baremetal_plugin = shared_module('rhel-baremetal', files(
   'platforms/rhel-baremetal/ssh-text.c',
   'platforms/rhel-baremetal/ssh.c',
 ),
-  include_directories: include, dependencies: libsystemd, link_with: libmillrace, name_prefix: '',
+  include_directories: include, dependencies: libsystemd, link_with: [libmillrace, host_placement], name_prefix: '',
   gnu_symbol_visibility: 'hidden', install: true, install_dir: plugindir, install_rpath: privatelibdir)
 
 # Tests: see tests/run.
@@ -659,7 +671,7 @@ if cmocka.found() and get_option('buildtype') != 'release'
   test_environment = environment({'CMOCKA_MESSAGE_OUTPUT': 'STDOUT', 'MILLRACE_SOURCE': meson.current_source_dir(),
     'MILLRACE_BUILD': meson.current_build_dir(), 'MILLRACE_PLUGINS': meson.current_build_dir()})
 
-  test_libraries = [kubernetes_lowering, operand_common, launch, place, fetch, host, daemon, ctl, core, libmillrace]
+  test_libraries = [kubernetes_lowering, host_placement, operand_common, launch, place, fetch, host, daemon, ctl, core, libmillrace]
   test_libraries += static_library('test-support', files(
   'tests/unit/crypto/vault.c',
   'tests/unit/ctl/ctl-fixture.c',
@@ -815,6 +827,8 @@ if cmocka.found() and get_option('buildtype') != 'release'
       'tests/unit/platforms/rhel-baremetal/lower-test.c',
       'tests/unit/platforms/rhel-baremetal/lower-volumes-test.c',
       'tests/unit/platforms/rhel-baremetal/observation-test.c',
+      'tests/unit/platforms/rhel-baremetal/placement-properties-test.c',
+      'tests/unit/platforms/rhel-baremetal/placement-test.c',
       'tests/unit/plugins/common/cron-test.c',
       'tests/unit/plugins/golden-test.c',
       'tests/unit/plugins/operand-certificates-test.c',

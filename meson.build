@@ -941,6 +941,8 @@ if cmocka.found() and get_option('buildtype') != 'release'
   endforeach
   executable('kafka-probe', files('tests/stack/kafka-probe.c'), include_directories: include, dependencies: test_dependencies, link_with: test_libraries)
   executable('bench-plan', files('tests/bench/plan.c'), include_directories: include, dependencies: test_dependencies, link_with: test_libraries)
+  executable('bench-placement', files('tests/bench/placement.c'), include_directories: [include, include_directories('platforms', 'tests')],
+    link_with: [host_placement, libmillrace])
   # Each fuzzer is also a regression test over its corpus, and what reads specs over all of them.
   specs = []
   foreach name : ['specs', 'bad', 'parity']
@@ -956,6 +958,7 @@ if cmocka.found() and get_option('buildtype') != 'release'
       'kafka-wire',
       'pattern',
       'observation',
+      'placement',
       'watch-lines',
       'yaml',
     ]

@@ -137,7 +137,8 @@ static const MrEnum dns_policies[] = {
         {},
 };
 
-/* Only terminationGracePeriodSeconds also applies to a node without a pod. */
+/* The grace period and the rules of placement also apply to a node without a pod. */
+#define RULE(n, shape, d) MR_TREE(n, MrUnread, tree, .flags = (shape), .doc = (d))
 #undef CONCERN
 #define CONCERN MR_POD
 #define POD_ROWS                                                                                   \
@@ -148,9 +149,12 @@ static const MrEnum dns_policies[] = {
                 MR_INT("terminationGracePeriodSeconds", MrUnread, integer, .min = 0,               \
                        .max = INT32_MAX, .unit = "seconds",                                        \
                        .doc = "How long an orderly end may take before the node is killed."),      \
-                FREE("affinity", "Near what, and far from what, the pod should run."),             \
-                FREE_LIST("tolerations", "Taints of machines that the pod puts up with."),         \
-                FREE_LIST("topologySpreadConstraints", "How evenly pods spread over zones."),      \
+                RULE("affinity", MR_ONLY_MAP,                                                      \
+                     "Near what, and far from what, the pod should run."),                         \
+                RULE("tolerations", MR_ONLY_LIST,                                                  \
+                     "Taints of machines that the pod puts up with."),                             \
+                RULE("topologySpreadConstraints", MR_ONLY_LIST,                                    \
+                     "How evenly pods spread over zones."),                                        \
                 TEXT("priorityClassName", "Which pods may make room for this one."),               \
                 TEXT("schedulerName", "Who places the pod."),                                      \
                 FREE_LIST("hostAliases", "Further lines of the pod's /etc/hosts."),                \

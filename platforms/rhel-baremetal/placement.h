@@ -46,7 +46,7 @@ typedef struct PlaceNode {
         /* In: where it is, NULL if new. Out: where it goes, NULL if it fits nowhere. */
         const char *machine;
         /* Out, for new nodes: why there, or why nowhere with every machine's obstacles. It does not
-         * name the node: "h1 has kafka-0; h2 is drained; h3 lacks disk=ssd". */
+         * name the node: "h1 has data-0; h2 is drained; h3 lacks disk=ssd". */
         const char *reason;
 } PlaceNode;
 
@@ -60,7 +60,7 @@ const char *place_machine_risk(MrArena *arena, const PlaceMachine *machines, siz
 const char *place_zone_risk(MrArena *arena, const PlaceMachine *machines, size_t n_machines,
                             const PlaceNode *nodes, size_t n_nodes);
 
-/* Moves that would improve the spread, as sentences: "kafka-1 could move from h1 to h4". Each move
+/* Moves that would improve the spread, as sentences: "data-1 could move from h1 to h4". Each move
  * assumes the ones before it. */
 MrStrings place_hints(MrArena *arena, const PlaceMachine *machines, size_t n_machines,
                       const PlaceNode *nodes, size_t n_nodes);

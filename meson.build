@@ -350,6 +350,7 @@ millctl = executable('millctl', files(
 host = static_library('host', files(
   'daemon/host/disk.c',
   'daemon/host/host-batch.c',
+  'daemon/host/host-brain.c',
   'daemon/host/host-cause.c',
   'daemon/host/host-causes.c',
   'daemon/host/host-claims.c',
@@ -359,6 +360,7 @@ host = static_library('host', files(
   'daemon/host/host-files.c',
   'daemon/host/host-growth.c',
   'daemon/host/host-known.c',
+  'daemon/host/host-logs.c',
   'daemon/host/host-markers.c',
   'daemon/host/host-node-observe.c',
   'daemon/host/host-node.c',
@@ -370,6 +372,7 @@ host = static_library('host', files(
   'daemon/host/host-unit-state.c',
   'daemon/host/host-units.c',
   'daemon/host/host-usage.c',
+  'daemon/host/hostd-call.c',
   'daemon/host/hostd-job.c',
   'daemon/host/hostd-watch.c',
   'daemon/host/hostd.c',

@@ -121,12 +121,14 @@ static const struct {
 
 typedef struct Document {
         int64_t version;
+        const MrTree *brain;
         const MrTree *steps;
 } Document;
 
 static const MrField document_fields[] = {
         MR_INT("version", Document, version, .min = 1, .flags = MR_REQUIRED,
                .doc = "Version of the protocol."),
+        MR_TREE("brain", Document, brain, .doc = "The daemon that sends it."),
         MR_TREE("steps", Document, steps, .flags = MR_REQUIRED, .doc = "What to do, in order."),
         {},
 };
@@ -277,6 +279,7 @@ static int document_decode(HostBatch *batch, const HostConfig *config, MrError *
                 return mr_fail(err, MR_INVALID, "steps",
                                "there are more than %d; send several batches", HOST_STEPS_MAX);
 
+        batch->brain = document.brain;
         batch->n_steps = mr_tree_size(document.steps);
         batch->steps = mr_arena_new_array(batch->arena, HostStep, batch->n_steps + 1);
         for (size_t i = 0; i < batch->n_steps; i++) {

@@ -15,7 +15,7 @@
 #define HOST_FILE_MAX (1024U * 1024)   /* bytes of one file */
 #define HOST_STEPS_MAX 2000
 #define HOST_OBJECT_NAME_MAX 200U /* bytes of the name of an instance or a claim */
-#define HOST_PROTOCOL 2           /* the current version */
+#define HOST_PROTOCOL 3           /* the current version */
 #define HOST_PROTOCOL_OLDEST 1    /* still accepted from an older millraced */
 
 typedef enum HostOp {
@@ -121,7 +121,8 @@ typedef struct HostStep {
 typedef struct HostBatch {
         MrArena *arena;
         MrTree *document;
-        HostStep *steps; /* in the arena */
+        const MrTree *brain; /* who sent it, not checked yet; may be NULL */
+        HostStep *steps;     /* in the arena */
         size_t n_steps;
 } HostBatch;
 

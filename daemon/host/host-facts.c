@@ -10,6 +10,7 @@
 #include <string.h>
 #include <sys/statvfs.h>
 #include <sys/utsname.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "host-distribution.h"
@@ -167,6 +168,19 @@ static void storage_add(MrTree *facts, const char *root, const HostConfig *confi
         }
 }
 
+/* What identifies the host to a daemon on another one. */
+static void machine_add(MrTree *facts, const char *root) {
+        _cleanup_free_ char *etc = mr_strf("%s/etc", root);
+        _cleanup_buf_ MrBuf id = {};
+        struct timespec now = {};
+
+        if (file_text(etc, "machine-id", &id) && strspn(mr_buf_text(&id), "0123456789abcdef") == 32)
+                mr_tree_set(facts, "machine_id", mr_tree_new_string_n(id.data, 32));
+        (void) clock_gettime(CLOCK_REALTIME, &now);
+        mr_tree_set_int(facts, "time", (int64_t) now.tv_sec * 1000 + now.tv_nsec / 1000000);
+        mr_tree_set_string(facts, "package", MILLRACE_VERSION);
+}
+
 /* Every host has a name, so its label needs no configuration. */
 static void labels_add(MrTree *facts, const HostConfig *config) {
         MrTree *labels = mr_tree_need_map(facts, "labels");
@@ -183,6 +197,7 @@ MrTree *host_facts(const char *root, const HostConfig *config, HostIsFetching is
         MrTree *facts = mr_tree_new_map();
 
         names_add(facts, config);
+        machine_add(facts, root);
         addresses_add(mr_tree_need_list(facts, "addresses"));
         mr_tree_set_int(facts, "memory",
                         (int64_t) sysconf(_SC_PHYS_PAGES) * (int64_t) sysconf(_SC_PAGESIZE));

@@ -2,7 +2,6 @@
 
 #include <errno.h>
 #include <malloc.h>
-#include <pwd.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -12,7 +11,10 @@
 #include "base/log.h"
 #include "base/message-ids.h"
 #include "host-batch.h"
+#include "host-brain.h"
+#include "host-logs.h"
 #include "host-observe.h"
+#include "hostd-call.h"
 #include "hostd-job.h"
 #include "hostd-watch.h"
 #include "peers.h"
@@ -54,49 +56,6 @@ typedef struct Request {
 
 static bool hostd_is_busy(const Hostd *hostd) {
         return hostd->n_queued > 0 || host_observer_is_busy(hostd->observer);
-}
-
-/* --- errors on the bus */
-
-static const char *error_name(MrErrorKind kind) {
-        static const char *const names[_MR_ERROR_KIND_MAX] = {
-                [MR_OK] = HOSTD_NAME ".Error.Bug",
-                [MR_INVALID] = HOSTD_NAME ".Error.Invalid",
-                [MR_TRANSIENT] = HOSTD_NAME ".Error.Transient",
-                [MR_CONFLICT] = HOSTD_NAME ".Error.Conflict",
-                [MR_DENIED] = SD_BUS_ERROR_ACCESS_DENIED,
-                [MR_BUG] = HOSTD_NAME ".Error.Bug",
-        };
-
-        return names[kind];
-}
-
-static int reply_error(sd_bus_message *m, int r, const MrError *err) {
-        _cleanup_free_ char *text = mr_error_text(err);
-
-        log_warning(NULL, MSG_HOSTD_REFUSED, "%s: %s", sd_bus_message_get_member(m), text);
-        return sd_bus_reply_method_errorf(m, error_name(mr_error_kind(err, r)), "%s", text);
-}
-
-/* Repeats the check of the bus policy, in case that policy was edited. */
-static int caller_check(sd_bus_message *m, MrError *err) {
-        sd_bus_creds *creds = NULL;
-        uid_t uid = (uid_t) -1;
-
-        int r = sd_bus_query_sender_creds(m, SD_BUS_CREDS_EUID, &creds);
-        if (r >= 0)
-                r = sd_bus_creds_get_euid(creds, &uid);
-        sd_bus_creds_unref(creds);
-        if (r < 0)
-                return mr_fail(err, MR_DENIED, NULL, "the bus does not tell who calls: %s",
-                               strerror(-r));
-        if (uid == 0 || uid == geteuid())
-                return 0;
-
-        const struct passwd *user = getpwnam(HOSTD_USER);
-        if (user && user->pw_uid == uid)
-                return 0;
-        return mr_fail(err, MR_DENIED, NULL, "only root and " HOSTD_USER " may call");
 }
 
 /* --- configuration: reloaded after a change, once nothing borrows from it */
@@ -286,6 +245,55 @@ static int method_observe(sd_bus_message *m, void *userdata, sd_bus_error *ret_e
         return 1;
 }
 
+/* Checks the caller of a method that takes JSON, and reads that text. */
+static int call_read(Hostd *hostd, sd_bus_message *m, const char **ret_text, MrError *err) {
+        int r = caller_check(m, err);
+        if (r < 0)
+                return r;
+        config_need(hostd);
+        if (sd_bus_message_read(m, "s", ret_text) < 0)
+                return mr_fail(err, MR_INVALID, NULL, "the call carries no text; send JSON");
+        return 0;
+}
+
+static int method_logs(sd_bus_message *m, void *userdata, sd_bus_error *ret_error _unused_) {
+        Hostd *hostd = userdata;
+        _cleanup_error_ MrError err = MR_ERROR_INIT;
+        _cleanup_buf_ MrBuf page = {};
+        const char *text = "";
+
+        int r = call_read(hostd, m, &text, &err);
+        if (r >= 0)
+                r = host_logs_read(hostd->config, text, &page, &err);
+        return r < 0 ? reply_error(m, r, &err) : sd_bus_reply_method_return(m, "s", page.data);
+}
+
+/* --- the brain */
+
+/* The signal makes the former brain observe, and so learn that it was replaced. */
+static int brain_admit(Hostd *hostd, const MrTree *brain, MrError *err) {
+        int r = host_brain_admit(hostd->args.root, brain, err);
+        if (r <= 0)
+                return r;
+        log_notice(NULL, NULL, "The millraced on %s manages this host now.",
+                   mr_tree_get_string(brain, "name"));
+        host_changed(hostd, "");
+        return 0;
+}
+
+static int method_claim(sd_bus_message *m, void *userdata, sd_bus_error *ret_error _unused_) {
+        _cleanup_error_ MrError err = MR_ERROR_INIT;
+        _cleanup_(mr_tree_freep) MrTree *brain = NULL;
+        const char *text = "";
+
+        int r = call_read(userdata, m, &text, &err);
+        if (r >= 0)
+                r = mr_json_read(text, strlen(text), NULL, &brain, &err);
+        if (r >= 0)
+                r = brain_admit(userdata, brain, &err);
+        return r < 0 ? reply_error(m, r, &err) : sd_bus_reply_method_return(m, NULL);
+}
+
 /* --- apply */
 
 static char *outcome_text(size_t n_done, const MrError *err) {
@@ -355,16 +363,11 @@ static int job_next(sd_event_source *source, void *userdata) {
 }
 
 static int apply_check(Hostd *hostd, sd_bus_message *m, const char **ret_text, MrError *err) {
-        int r = caller_check(m, err);
+        int r = call_read(hostd, m, ret_text, err);
+        if (r >= 0)
+                r = host_config_check(hostd->config, err);
         if (r < 0)
                 return r;
-        config_need(hostd);
-        r = host_config_check(hostd->config, err);
-        if (r < 0)
-                return r;
-        if (sd_bus_message_read(m, "s", ret_text) < 0)
-                return mr_fail(err, MR_INVALID, NULL,
-                               "the call carries no text; send a batch as JSON");
         if (hostd->n_queued >= QUEUE_MAX)
                 return mr_fail(err, MR_TRANSIENT, NULL,
                                "%u batches wait already; wait for their end", QUEUE_MAX);
@@ -374,19 +377,21 @@ static int apply_check(Hostd *hostd, sd_bus_message *m, const char **ret_text, M
 static int method_apply(sd_bus_message *m, void *userdata, sd_bus_error *ret_error) {
         Hostd *hostd = userdata;
         _cleanup_error_ MrError err = MR_ERROR_INIT;
-        HostBatch *batch = NULL;
-        const char *text = NULL;
+        _cleanup_(host_batch_freep) HostBatch *batch = NULL;
+        const char *text = "";
 
         (void) ret_error;
         int r = apply_check(hostd, m, &text, &err);
         if (r >= 0)
                 r = host_batch_parse(text, strlen(text), hostd->config, &batch, &err);
+        if (r >= 0)
+                r = brain_admit(hostd, batch->brain, &err);
         if (r < 0)
                 return reply_error(m, r, &err);
         Queued *queued = &hostd->queue[hostd->n_queued++];
         *queued = (Queued){
                 .path = mr_strf(HOSTD_PATH "/job/%llu", (unsigned long long) ++hostd->last_id),
-                .batch = batch};
+                .batch = TAKE(batch)};
         idle_arm(hostd);
         /* Reply before starting the job, so that JobDone never arrives first. */
         r = sd_bus_reply_method_return(m, "o", queued->path);
@@ -415,6 +420,10 @@ static const sd_bus_vtable hostd_vtable[] = {
                                 SD_BUS_VTABLE_UNPRIVILEGED),
         SD_BUS_METHOD_WITH_ARGS("Apply", SD_BUS_ARGS("s", batch), SD_BUS_RESULT("o", job),
                                 method_apply, SD_BUS_VTABLE_UNPRIVILEGED),
+        SD_BUS_METHOD_WITH_ARGS("Claim", SD_BUS_ARGS("s", brain), SD_BUS_NO_RESULT, method_claim,
+                                SD_BUS_VTABLE_UNPRIVILEGED),
+        SD_BUS_METHOD_WITH_ARGS("Logs", SD_BUS_ARGS("s", request), SD_BUS_RESULT("s", page),
+                                method_logs, SD_BUS_VTABLE_UNPRIVILEGED),
         SD_BUS_METHOD_WITH_ARGS("Subscribe", SD_BUS_NO_ARGS, SD_BUS_NO_RESULT, method_subscribe,
                                 SD_BUS_VTABLE_UNPRIVILEGED),
         SD_BUS_METHOD_WITH_ARGS("Unsubscribe", SD_BUS_NO_ARGS, SD_BUS_NO_RESULT, method_unsubscribe,

@@ -9,7 +9,6 @@
 
 #define HOSTD_NAME "org.millrace.Host1"
 #define HOSTD_PATH "/org/millrace/Host1"
-#define HOSTD_USER "millrace"
 
 typedef struct HostdArgs {
         sd_event *event;    /* all members are borrowed */

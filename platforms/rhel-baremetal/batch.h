@@ -7,7 +7,7 @@
 
 /* The newest and oldest supported protocol versions. During a package upgrade, one of the two
  * programs may still be the old version. */
-#define PROTOCOL 2
+#define PROTOCOL 3
 #define PROTOCOL_OLDEST 1
 
 /* `protocol` is the negotiated version. */

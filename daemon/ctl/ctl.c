@@ -44,6 +44,17 @@ const Verb ctl_verbs[] = {
          "The exit code is 3 when the time is up.\n", verb_wait},
         {"check", "m", "", "look whether this host is fit to run Kafka, and say what to change",
          NULL, verb_check},
+        {"host", "zkuLt", "COMMAND", "add, drain, replace, remove and upgrade hosts",
+         "add [NAME=]USER@HOST…   install millrace there with your own ssh login, and manage it\n"
+         "invite                  print a line to run on a host where you have no such login\n"
+         "join KEY-TYPE KEY       that line: authorize the key, and print this host as a resource\n"
+         "drain NAME              move or stop its nodes, when quorum and replicas allow\n"
+         "undrain NAME            let it run nodes again\n"
+         "replace OLD USER@NEW    start the nodes of a lost host on a new one, with empty disks\n"
+         "remove NAME             forget a host that has no nodes\n"
+         "leave                   on a removed host: revoke the key of its daemon\n"
+         "upgrade [NAME…]         install this host's package on the others, one by one\n",
+         verb_host},
         {"hold", "nr", "NODE", "keep the daemon's hands off a node, for maintenance", NULL,
          verb_hold},
         {"release", "n", "NODE", "end a hold", NULL, verb_release},

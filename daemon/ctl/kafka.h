@@ -37,6 +37,8 @@ struct Admin {
         MrTree *problems; /* failures that did not stop the command */
 };
 
+void admin_done(Admin *admin);
+
 /* kafka-commands.c; both tables end with an empty row */
 extern const AdminCommand admin_commands[];
 extern const AdminOption admin_options[];

@@ -32,6 +32,10 @@ const Option ctl_options[] = {
          "memory the nodes of this host will take together, for example 6Gi"},
         {'P', 0, "passphrase-file", "FILE", "the first line of this file is the passphrase"},
         {'K', 0, "host-key", NULL, "use the key of this host, as systemd-creds does"},
+        {'z', 0, "zones", "A,B,…", "the zone of each new host, in their order"},
+        {'k', 0, "package", "FILE", "install this package, and not a copy of this host's"},
+        {'u', 0, "user", "USER", "log in as this user, who needs sudo (default: root)"},
+        {'L', 0, "lose-data", NULL, "replace a host even if partitions have no other copy"},
         {'h', 'h', "help", NULL, "this text"},
         {},
 };
@@ -99,6 +103,12 @@ static const char **text_of(Options *options, char id) {
                 return &options->heap;
         case 'P':
                 return &options->passphrase_file;
+        case 'z':
+                return &options->zones;
+        case 'k':
+                return &options->package;
+        case 'u':
+                return &options->user;
         default:
                 return NULL;
         }
@@ -137,6 +147,9 @@ static int option_store(Options *options, const Option *option, const char *valu
                 return 0;
         case 'W':
                 options->no_wait = true;
+                return 0;
+        case 'L':
+                options->lose_data = true;
                 return 0;
         case 'K':
                 options->host_key = true;

@@ -31,6 +31,8 @@ typedef struct Options {
         const char *heap; /* of `check` */
         const char *passphrase_file;
         bool host_key;
+        const char *zones, *package, *user; /* of `host` */
+        bool lose_data;
         bool help;
         char **arguments; /* positional arguments, borrowed */
         size_t n_arguments;

@@ -14,6 +14,7 @@
 #include "config.h"
 #include "crypto/secret.h"
 #include "ctl/backup.h"
+#include "ctl/brain-files.h"
 #include "ctl/ctl-api.h"
 #include "io/directory-watch.h"
 #include "sdk/alloc.h"
@@ -143,6 +144,8 @@ static int collect(const Config *config, Backup *backup, MrError *err) {
                 _cleanup_free_ char *path = mr_strf("/etc/millrace/%s", settings[i]);
                 r = add_file(backup, settings[i], path, err);
         }
+        if (r >= 0)
+                r = brain_back_up(backup, err);
         return r < 0 ? r : add_resources(backup, config->site.resources, err);
 }
 
@@ -266,12 +269,24 @@ static int restore_files(Ctl *ctl, const Config *config, const Backup *all, MrEr
         for (size_t i = 0; r >= 0 && i < all->n; i++) {
                 const BackupFile *file = &all->items[i];
                 const char *name = strrchr(file->name, '/');
-                if (mr_streq(file->name, STATE))
+                if (mr_streq(file->name, STATE) || brain_has_file(file))
                         continue;
                 _cleanup_free_ char *path = name ? mr_strf("%s%s", config->site.resources, name)
                                                  : mr_strf("/etc/millrace/%s", file->name);
                 r = restore_file(ctl, path, &file->content, err);
         }
+        return r;
+}
+
+static int restore_brain(Ctl *ctl, const Backup *all, MrError *err) {
+        int64_t term = 0;
+
+        int r = brain_restore(all, &term, err);
+        if (r >= 0 && term > 0)
+                fprintf(ctl->out,
+                        "Term %lld begins: each host that this daemon reaches refuses the former "
+                        "one.\n",
+                        (long long) term);
         return r;
 }
 
@@ -306,6 +321,9 @@ static int restore(Ctl *ctl, const char *path, MrError *err) {
                 r = restore_files(ctl, config, &all, err);
         if (r >= 0)
                 r = restore_state(ctl, config->site.state, backup_find(&all, STATE), err);
+        /* Last: a new term must not give the hosts to a daemon without their state. */
+        if (r >= 0)
+                r = restore_brain(ctl, &all, err);
         if (r >= 0)
                 fprintf(ctl->out, "Now start the daemon: systemctl start millraced\n");
         return r;

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "ctl/ctl-api.h"
+#include "ctl/hosts.h"
 #include "ctl/nodes.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
@@ -87,6 +88,9 @@ int verb_completion(Ctl *ctl) {
         if (mr_streq(what, "verbs"))
                 for (const Verb *verb = ctl_verbs; verb->name; verb++)
                         fprintf(ctl->out, "%s\n", verb->name);
+        else if (mr_streq(what, "host"))
+                for (const HostCommand *command = host_commands; command->name; command++)
+                        fprintf(ctl->out, "%s\n", command->name);
         else if (mr_streq(what, "options"))
                 print_options(ctl, verb_find(of));
         else if (mr_streq(what, "kinds"))

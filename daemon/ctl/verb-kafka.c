@@ -7,7 +7,7 @@
 
 #define WATCH_SEC 2U
 
-static void admin_done(Admin *admin) {
+void admin_done(Admin *admin) {
         admin->ctl->options.ns = NULL;
         kafka_client_free(admin->client);
         sd_event_unref(admin->event);

@@ -33,7 +33,8 @@ _millctl() {
                 --socket | --context)
                         global=(--socket "${COMP_WORDS[++i]}")
                         ;;
-                -n | --namespace | -o | --output | -f | --filename | --platform | --reason | --replicas | --for | --timeout | -l | --selector)
+                -n | --namespace | -o | --output | -f | --filename | --platform | --reason | --replicas | --for | --timeout | -l | --selector | \
+                        --zones | --package | --user)
                         ((i++))
                         ;;
                 -*) ;;
@@ -46,7 +47,7 @@ _millctl() {
         [[ $verb != kafka ]] || { _millctl_kafka; return; }
 
         case $prev in
-        --socket | --context | -f | --filename)
+        --socket | --context | -f | --filename | --package)
                 mapfile -t COMPREPLY < <(compgen -f -- "$cur")
                 [[ $verb == logs ]] || return
                 ;;
@@ -68,7 +69,7 @@ _millctl() {
                 mapfile -t COMPREPLY < <(compgen -W "condition=Ready delete" -- "$cur")
                 return
                 ;;
-        -n | --namespace | -l | --selector | --reason | --replicas | --timeout | --lines | --since | --heap)
+        -n | --namespace | -l | --selector | --reason | --replicas | --timeout | --lines | --since | --heap | --zones | --user)
                 return
                 ;;
         esac
@@ -95,6 +96,12 @@ _millctl() {
                         _millctl_words nodes
                         mapfile -t -O ${#COMPREPLY[@]} COMPREPLY < <(compgen -W "$(millctl "${global[@]}" completion kinds 2>/dev/null)" -- "$cur")
                 fi
+                ;;
+        host)
+                case ${words[0]:-}:${#words[@]} in
+                :0) _millctl_words host ;;
+                drain:1 | undrain:1 | remove:1 | replace:1 | upgrade:*) _millctl_words names hosts ;;
+                esac
                 ;;
         secret)
                 case ${words[0]:-} in

@@ -7,40 +7,20 @@
 #include <errno.h>
 #include <poll.h>
 #include <string.h>
-#include <strings.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 #include <unistd.h>
 
 #include "base/clock.h"
+#include "io/http-answer.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 
-#define HEAD_MAX (64U * 1024)
-#define CHUNK_LINE_MAX 1024U
-#define BODY_MAX (256U * 1024 * 1024)
 #define TIMEOUT_MSEC 30000
-#define WARNINGS_MAX 64U
-#define INTERIM_MAX 16U
-
-typedef enum Chunk {
-        CHUNK_SIZE,
-        CHUNK_DATA,
-        CHUNK_END,
-        CHUNK_LAST,
-} Chunk;
 
 struct HttpClient {
         int fd;
-        MrBuf raw;  /* received, not yet decoded */
-        MrBuf body; /* decoded, not yet given out */
-        bool is_chunked;
-        Chunk chunk;   /* what comes next */
-        bool is_ended; /* nothing more will be decoded */
-        int64_t left;  /* of the body or of the chunk; -1: until the connection ends */
-        unsigned status;
-        char *warnings[WARNINGS_MAX];
-        size_t n_warnings;
+        HttpAnswer answer;
 };
 
 HttpClient *http_client_free(HttpClient *client) {
@@ -48,16 +28,13 @@ HttpClient *http_client_free(HttpClient *client) {
                 return NULL;
         if (client->fd >= 0)
                 close(client->fd);
-        mr_buf_wipe(&client->raw);
-        mr_buf_wipe(&client->body);
-        for (size_t i = 0; i < client->n_warnings; i++)
-                free(client->warnings[i]);
+        http_answer_done(&client->answer);
         free(client);
         return NULL;
 }
 
 unsigned http_client_status(const HttpClient *client) {
-        return client->status;
+        return client->answer.status;
 }
 
 int http_client_fd(const HttpClient *client) {
@@ -65,7 +42,7 @@ int http_client_fd(const HttpClient *client) {
 }
 
 const char *http_client_warning(const HttpClient *client, size_t i) {
-        return i < client->n_warnings ? client->warnings[i] : NULL;
+        return i < client->answer.n_warnings ? client->answer.warnings[i] : NULL;
 }
 
 void http_encode(const char *text, MrBuf *out) {
@@ -160,7 +137,7 @@ static int client_receive(HttpClient *client, uint64_t deadline, MrError *err) {
                 return mr_fail_errno(err, errno, NULL, "cannot read the answer");
         if (n <= 0)
                 return -ENODATA;
-        mr_buf_append(&client->raw, chunk, (size_t) n);
+        mr_buf_append(&client->answer.raw, chunk, (size_t) n);
         return 1;
 }
 
@@ -175,94 +152,30 @@ static int fail_answer(MrError *err) {
                        "the answer is not HTTP; is it millraced that listens at the socket?");
 }
 
-/* Where `mark` begins in what was received: 1 and its place, 0 when more has to come, negative when
- * it does not begin within `max` bytes. Bytes alone decide, not in which pieces they came. */
-static int find_mark(const MrBuf *raw, const char *mark, size_t max, size_t *ret) {
-        size_t n = strlen(mark), within = raw->size < max + n ? raw->size : max + n;
-        const char *at = within > 0 ? memmem(raw->data, within, mark, n) : NULL;
-
-        if (!at)
-                return within == max + n ? -1 : 0;
-        *ret = (size_t) (at - raw->data);
-        return 1;
-}
-
-static const char *header_value(const char *line, const char *name) {
-        size_t n = strlen(name);
-
-        if (strncasecmp(line, name, n) != 0 || line[n] != ':')
-                return NULL;
-        return line + n + 1 + strspn(line + n + 1, " \t");
-}
-
-static int read_header(HttpClient *client, const char *line, MrError *err) {
-        const char *value;
-
-        if ((value = header_value(line, "Transfer-Encoding"))) {
-                client->is_chunked = strcasecmp(value, "chunked") == 0;
-                client->left = 0;
-        } else if ((value = header_value(line, "Content-Length")) && !client->is_chunked) {
-                if (mr_parse_int(value, &client->left) < 0 || client->left < 0 ||
-                    client->left > BODY_MAX)
-                        return fail_answer(err);
-        } else if ((value = header_value(line, "Warning")) && client->n_warnings < WARNINGS_MAX) {
-                const char *quote = strchr(value, '"');
-                client->warnings[client->n_warnings++] =
-                        quote ? mr_strndup(quote + 1, strcspn(quote + 1, "\"")) : mr_strdup(value);
-        }
-        return 0;
-}
-
-static int read_head(HttpClient *client, char *head, MrError *err) {
-        int64_t status;
-
-        if (!mr_starts_with(head, "HTTP/1.1 ") || strlen(head) < 12)
-                return fail_answer(err);
-        _cleanup_free_ char *code = mr_strndup(head + 9, 3);
-        if (mr_parse_int(code, &status) < 0 || status < 100)
-                return fail_answer(err);
-        client->status = (unsigned) status;
-        client->left = -1;
-        client->is_chunked = false;
-        for (char *end; (end = strstr(head, "\r\n"));) {
-                *end = '\0';
-                int r = read_header(client, head, err);
-                if (r < 0)
-                        return r;
-                head = end + 2;
-        }
-        client->is_ended = !client->is_chunked && client->left == 0;
-        return 0;
-}
-
-static int receive_one_head(HttpClient *client, uint64_t deadline, MrError *err) {
-        size_t size = 0;
+static int client_receive_head(HttpClient *client, uint64_t deadline, MrError *err) {
         int found;
 
-        while ((found = find_mark(&client->raw, "\r\n\r\n", HEAD_MAX, &size)) == 0) {
+        while ((found = http_answer_head(&client->answer)) == 0) {
                 int r = client_receive(client, deadline, err);
                 if (r == 0)
                         return fail_late(err);
                 if (r == -ENODATA)
-                        return client->raw.size > 0 ? fail_answer(err) : fail_gone(err);
+                        return client->answer.raw.size > 0 ? fail_answer(err) : fail_gone(err);
                 if (r < 0)
                         return r;
         }
-        if (found < 0 || memchr(client->raw.data, '\0', size))
-                return fail_answer(err);
-        _cleanup_free_ char *head = mr_strndup(client->raw.data, size + 2);
-        mr_buf_drop(&client->raw, size + 4);
-        return read_head(client, head, err);
+        return found < 0 ? fail_answer(err) : 0;
 }
 
-/* "100 Continue" and its like come before the answer. */
-static int client_receive_head(HttpClient *client, uint64_t deadline, MrError *err) {
-        for (unsigned i = 0; i < INTERIM_MAX; i++) {
-                int r = receive_one_head(client, deadline, err);
-                if (r < 0 || client->status >= 200)
-                        return r;
-        }
-        return fail_answer(err);
+void http_call_write(const HttpCall *call, const char *host, MrBuf *out) {
+        mr_buf_printf(out, "%s %s HTTP/1.1\r\nHost: %s\r\nConnection: close\r\n", call->method,
+                      call->target, host);
+        if (call->content_type)
+                mr_buf_printf(out, "Content-Type: %s\r\nContent-Length: %zu\r\n",
+                              call->content_type, call->body_size);
+        mr_buf_puts(out, "\r\n");
+        if (call->content_type)
+                mr_buf_append(out, call->body, call->body_size);
 }
 
 int http_client_open(const char *socket_path, const HttpCall *call, HttpClient **ret,
@@ -274,14 +187,7 @@ int http_client_open(const char *socket_path, const HttpCall *call, HttpClient *
                 (uint64_t) (call->timeout_msec > 0 ? call->timeout_msec : TIMEOUT_MSEC) * 1000;
 
         client->fd = -1;
-        mr_buf_printf(&request, "%s %s HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n",
-                      call->method, call->target);
-        if (call->content_type)
-                mr_buf_printf(&request, "Content-Type: %s\r\nContent-Length: %zu\r\n",
-                              call->content_type, call->body_size);
-        mr_buf_puts(&request, "\r\n");
-        if (call->content_type)
-                mr_buf_append(&request, call->body, call->body_size);
+        http_call_write(call, "localhost", &request);
 
         int r = client_connect(client, socket_path, err);
         if (r == 0)
@@ -294,109 +200,22 @@ int http_client_open(const char *socket_path, const HttpCall *call, HttpClient *
         return 0;
 }
 
-static void move_bytes(HttpClient *client, size_t n) {
-        if (n == 0)
-                return;
-        mr_buf_append(&client->body, client->raw.data, n);
-        mr_buf_drop(&client->raw, n);
-        if (client->left > 0)
-                client->left -= (int64_t) n;
-}
-
-/* "1a3;extension\r\n" → the size; 0 when the line is not complete, negative when it is none. */
-static int64_t chunk_size(HttpClient *client, bool *ret_is_complete) {
-        int64_t size = 0;
-        size_t n = 0, i = 0;
-
-        int found = find_mark(&client->raw, "\r\n", CHUNK_LINE_MAX, &n);
-        *ret_is_complete = found > 0;
-        if (found <= 0)
-                return found;
-        const char *text = client->raw.data;
-        for (; isxdigit((unsigned char) text[i]); i++) {
-                int c = tolower((unsigned char) text[i]);
-                size = size * 16 + (isdigit(c) ? c - '0' : c - 'a' + 10);
-                if (size > BODY_MAX)
-                        return -1;
-        }
-        if (i == 0 || text[i] == '\0' || !strchr("; \t\r", text[i]))
-                return -1;
-        mr_buf_drop(&client->raw, n + 2);
-        return size;
-}
-
-/* One step through size, data, end of line, size …: 1 when another may follow, 0 when more bytes
- * are needed. */
-static int decode_chunk(HttpClient *client, MrError *err) {
-        bool is_complete;
-
-        switch (client->chunk) {
-        case CHUNK_SIZE:
-                client->left = chunk_size(client, &is_complete);
-                if (client->left < 0)
-                        return fail_answer(err);
-                if (is_complete)
-                        client->chunk = client->left > 0 ? CHUNK_DATA : CHUNK_LAST;
-                return is_complete;
-        case CHUNK_DATA:
-                if (client->raw.size == 0)
-                        return 0;
-                move_bytes(client, client->raw.size < (size_t) client->left
-                                           ? client->raw.size
-                                           : (size_t) client->left);
-                if (client->left == 0)
-                        client->chunk = CHUNK_END;
-                return 1;
-        case CHUNK_END:
-                if (client->raw.size < 2)
-                        return 0;
-                if (memcmp(client->raw.data, "\r\n", 2) != 0)
-                        return fail_answer(err);
-                mr_buf_drop(&client->raw, 2);
-                client->chunk = CHUNK_SIZE;
-                return 1;
-        default:
-                client->is_ended = true;
-                return 0;
-        }
-}
-
-static int client_decode(HttpClient *client, MrError *err) {
-        if (client->is_chunked) {
-                int r;
-                while ((r = decode_chunk(client, err)) == 1)
-                        ;
-                return r;
-        }
-        if (client->left < 0) {
-                move_bytes(client, client->raw.size);
-                return 0;
-        }
-        move_bytes(client, client->raw.size < (size_t) client->left ? client->raw.size
-                                                                    : (size_t) client->left);
-        client->is_ended = client->left == 0;
-        return 0;
-}
-
 /* 1 when more of the body is there, 0 too late, -ENODATA at its end. What came before something
  * wrong is given out first, also when both came at once. */
 static int client_more(HttpClient *client, uint64_t deadline, MrError *err) {
-        size_t before = client->body.size;
+        size_t before = client->answer.body.size;
 
         for (;;) {
-                _cleanup_error_ MrError own = MR_ERROR_INIT;
-                int r = client_decode(client, &own);
-                if (client->body.size > before)
+                int r = http_answer_decode(&client->answer);
+                if (client->answer.body.size > before)
                         return 1;
-                if (r < 0) {
-                        mr_error_move(err, &own);
-                        return r;
-                }
-                if (client->is_ended)
+                if (r < 0)
+                        return fail_answer(err);
+                if (client->answer.is_ended)
                         return -ENODATA;
                 r = client_receive(client, deadline, err);
                 if (r == -ENODATA)
-                        client->is_ended = true;
+                        client->answer.is_ended = true;
                 if (r <= 0)
                         return r;
         }
@@ -407,16 +226,16 @@ int http_client_read(HttpClient *client, MrBuf *out, MrError *err) {
         int r;
 
         while ((r = client_more(client, deadline, err)) == 1)
-                if (client->body.size > BODY_MAX)
+                if (client->answer.body.size > HTTP_ANSWER_MAX)
                         return fail_answer(err);
         if (r == 0)
                 return fail_late(err);
         if (r != -ENODATA)
                 return r;
-        if (client->is_chunked ? client->chunk != CHUNK_LAST : client->left > 0)
+        if (http_answer_broke_off(&client->answer))
                 return mr_fail(err, MR_TRANSIENT, NULL,
                                "the answer of millraced broke off; try again");
-        mr_buf_append(out, mr_buf_text(&client->body), client->body.size);
+        mr_buf_append(out, mr_buf_text(&client->answer.body), client->answer.body.size);
         return 0;
 }
 
@@ -424,17 +243,17 @@ int http_client_read_line(HttpClient *client, int64_t timeout_msec, char **ret, 
         uint64_t deadline = timeout_msec < 0 ? 0 : now_usec() + (uint64_t) timeout_msec * 1000;
         const char *end;
 
-        while (!(end = memchr(mr_buf_text(&client->body), '\n', client->body.size))) {
+        while (!(end = memchr(mr_buf_text(&client->answer.body), '\n', client->answer.body.size))) {
                 int r = client_more(client, deadline, err);
                 if (r <= 0)
                         return r;
-                if (client->body.size > BODY_MAX)
+                if (client->answer.body.size > HTTP_ANSWER_MAX)
                         return fail_answer(err);
         }
-        size_t n = (size_t) (end - client->body.data);
-        if (n > BODY_MAX)
+        size_t n = (size_t) (end - client->answer.body.data);
+        if (n > HTTP_ANSWER_MAX)
                 return fail_answer(err);
-        *ret = mr_strndup(client->body.data, n);
-        mr_buf_drop(&client->body, n + 1);
+        *ret = mr_strndup(client->answer.body.data, n);
+        mr_buf_drop(&client->answer.body, n + 1);
         return 1;
 }

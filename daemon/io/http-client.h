@@ -18,6 +18,9 @@ typedef struct HttpCall {
         int64_t timeout_msec; /* until the head of the response is there; 0: 30 s */
 } HttpCall;
 
+/* Appends the request as it is sent. It asks the server to close the connection afterwards. */
+void http_call_write(const HttpCall *call, const char *host, MrBuf *out);
+
 typedef struct HttpClient HttpClient;
 
 /* Sends the request and reads the head of the response. When nobody listens that is

@@ -64,7 +64,7 @@ static Seen see(const uint8_t *data, size_t size, size_t step, bool as_lines) {
                 see_lines(client, &seen);
         else
                 seen.body = http_client_read(client, &seen.text, NULL);
-        require(client->body.size <= size);
+        require(client->answer.body.size <= size);
         return seen;
 }
 

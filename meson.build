@@ -68,6 +68,7 @@ libmillrace = shared_library('millrace', files(
   'daemon/model/core-kinds.c',
   'daemon/model/document.c',
   'daemon/model/claim.c',
+  'daemon/model/entity.c',
   'daemon/model/expand.c',
   'daemon/model/facts-tree.c',
   'daemon/model/facts.c',
@@ -91,6 +92,11 @@ libmillrace = shared_library('millrace', files(
 
 # The core of the daemon: everything that is neither an operand nor a platform.
 core = static_library('core', files(
+  'daemon/connect/answers.c',
+  'daemon/connect/client.c',
+  'daemon/connect/connectors-change.c',
+  'daemon/connect/connectors.c',
+  'daemon/connect/view.c',
   'daemon/crypto/certificate-check.c',
   'daemon/crypto/certificate-facts.c',
   'daemon/crypto/certificate-memo.c',
@@ -252,7 +258,12 @@ core = static_library('core', files(
   'daemon/engine/inventory.c',
   'daemon/engine/link.c',
   'daemon/engine/look.c',
+  'daemon/engine/protocol-connect.c',
+  'daemon/engine/protocol-kafka.c',
+  'daemon/engine/protocol-nodes.c',
+  'daemon/engine/protocol.c',
   'daemon/engine/system-access.c',
+  'daemon/engine/system-own.c',
   'daemon/engine/system-results.c',
   'daemon/engine/system-standalone.c',
   'daemon/engine/system-strays.c',

@@ -396,7 +396,7 @@ static const MrKind **watched_kinds(const Registry *registry, bool is_standalone
         const MrKind **kinds = mr_new(const MrKind *, n + 1);
         for (n = 0; *all; all++)
                 if (!(*all)->is_machine &&
-                    (!is_standalone || (*all)->is_data || (*all)->about_kind))
+                    (!is_standalone || (*all)->is_data || mr_streq((*all)->about_kind, "Kafka")))
                         kinds[n++] = *all;
         return kinds;
 }

@@ -38,7 +38,7 @@ MrTree *access_of_probe(const MrProbe *probe, const MrManifests *wanted, const M
         _cleanup_(mr_tree_freep) MrTree *access = mr_tree_new_map();
 
         mr_tree_set_string(access, "protocol", probe->protocol);
-        if (add_credentials(probe, facts, access, err) < 0)
+        if (probe->secret && add_credentials(probe, facts, access, err) < 0)
                 return NULL;
         for (size_t i = 0; i < probe->nodes.n; i++) {
                 const MrAddress *address =

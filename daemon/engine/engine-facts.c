@@ -183,6 +183,7 @@ MrFacts *engine_facts(Engine *engine, Tracked *tracked, MrError *err) {
         }
         if (r < 0)
                 return NULL;
+        system_add_facts(engine, &tracked->document->resource, facts);
         if (tracked->views)
                 views_add_facts(tracked->views, facts);
         facts_set_certificate_memo(facts, tracked->certificates);

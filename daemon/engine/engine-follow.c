@@ -6,8 +6,11 @@
 #include "sdk/str.h"
 
 static bool is_made_here(const Desire *desire, const char *ns, const char *name) {
-        return desire && (mr_manifests_find(desire->wanted, "Secret", ns, name) ||
-                          mr_manifests_find(desire->wanted, "ConfigMap", ns, name));
+        const MrManifest *map =
+                desire ? mr_manifests_find(desire->wanted, "ConfigMap", ns, name) : NULL;
+
+        return (desire && mr_manifests_find(desire->wanted, "Secret", ns, name)) ||
+               (map && map->carrier == MR_CARRIER_PLATFORM);
 }
 
 /* Keeps the previous dependencies while the new list is incomplete. */

@@ -402,6 +402,10 @@ bool tenant_look_again(Engine *engine, const MrResource *resource);
 void tenant_acted(Tracked *tracked, bool is_of_platform, int r, const MrError *err);
 int batch_begin_entities(Batch *batch, MrError *err);
 int batch_begin_edit(Batch *batch, MrError *err);
+/* Ends a pass: the store may replace the document of `tracked`. See `answered` in MrDesired. */
+void engine_remove_answered(const Tracked *tracked, const Desire *desire);
+/* For a cluster: adds the tenants that concern it, and the view of the entities that it owns. */
+void system_add_facts(Engine *engine, const MrResource *resource, MrFacts *facts);
 /* After each pass over a cluster. */
 void system_follow_cluster(Tracked *cluster, const Desire *desire, const MrFacts *facts);
 /* These take NULL. */

@@ -118,6 +118,7 @@ static int process(Engine *engine, Tracked *tracked, MrError *err) {
         if (plan_ready(plan) == 0)
                 note_success(tracked);
         engine_look(tracked, desire, plan, facts);
+        engine_remove_answered(tracked, desire);
         return 0;
 }
 

@@ -11,6 +11,7 @@
 
 static void entry_free(Entry *entry) {
         entry_forget(entry);
+        free(entry->own);
         free(entry->owners);
         free(entry);
 }
@@ -74,7 +75,8 @@ void inventory_trim(Inventory *inventory) {
 
         for (size_t i = 0; i < inventory->n; i++) {
                 Entry *entry = inventory->entries[i];
-                if (entry->json || entry->n_owners > 0 || is_just_written(entry))
+                if (entry->json || entry->n_owners > 0 || entry_is_awaited(entry) ||
+                    is_just_written(entry))
                         inventory->entries[n++] = entry;
                 else
                         entry_free(entry);
@@ -98,21 +100,29 @@ bool entry_see(Entry *entry, const MrTree *body) {
                 return false;
         free(entry->json);
         entry->json = mr_strdup(json.data);
-        if (!body)
+        if (!body) {
                 free(TAKE(entry->revision));
+                entry->answer = mr_tree_free(entry->answer);
+        }
         return true;
 }
 
-void entry_write(Entry *entry, const MrTree *body, const char *revision) {
+void entry_write(Entry *entry, const MrTree *body, const char *revision, const MrTree *answer) {
         entry_forget(entry);
         (void) entry_see(entry, body);
         entry->revision = mr_strdup(revision);
+        entry->answer = answer ? mr_tree_copy(answer) : NULL;
         entry->written_usec = now_usec();
+}
+
+bool entry_is_awaited(const Entry *entry) {
+        return entry->own && (entry->own->retry_usec == 0 || now_usec() < entry->own->retry_usec);
 }
 
 void entry_forget(Entry *entry) {
         free(TAKE(entry->json));
         free(TAKE(entry->revision));
+        entry->answer = mr_tree_free(entry->answer);
         entry->seen_usec = entry->written_usec = 0;
 }
 
@@ -127,6 +137,8 @@ MrTree *entry_body(const Entry *entry) {
                 mr_tree_set_string(body, "error", "its description is too large");
         }
         mr_tree_set_string(body, MR_ENTITY_REVISION, entry->revision);
+        if (entry->answer)
+                mr_tree_set(body, MR_ENTITY_ANSWER, mr_tree_copy(entry->answer));
         return body;
 }
 

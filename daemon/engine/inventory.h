@@ -6,10 +6,18 @@
 
 typedef struct Tenant Tenant;
 
+/* A write by the cluster itself. One that failed stays until the next attempt. */
+typedef struct OwnWrite {
+        uint64_t retry_usec; /* 0: it is under way */
+        char error[];
+} OwnWrite;
+
 typedef struct Entry {
         const char *name;
         char *json;         /* its body, as text to save memory; NULL: it does not exist */
         char *revision;     /* see MR_ENTITY_REVISION */
+        MrTree *answer;     /* see MR_ENTITY_ANSWER */
+        OwnWrite *own;      /* NULL: the cluster itself is not writing it, and has not failed to */
         uint64_t seen_usec; /* 0: never read */
         uint64_t written_usec;
         Tenant **owners; /* in the order of their arrival */
@@ -34,7 +42,9 @@ void inventory_trim(Inventory *inventory);
 
 /* `body` NULL: it does not exist. entry_see() returns whether the entry changed. */
 bool entry_see(Entry *entry, const MrTree *body);
-void entry_write(Entry *entry, const MrTree *body, const char *revision);
+void entry_write(Entry *entry, const MrTree *body, const char *revision, const MrTree *answer);
+/* Whether a write by the cluster is under way, or has failed and is not due again. */
+bool entry_is_awaited(const Entry *entry);
 void entry_forget(Entry *entry);
 /* The caller frees it. NULL: it does not exist. */
 MrTree *entry_body(const Entry *entry);

@@ -47,10 +47,13 @@ System *system_of_tenant(Engine *engine, const MrResource *resource) {
         /* What a deleted cluster leaves behind must not move into the standalone one. */
         if (!cluster && mr_tree_find(resource->tree, "status." MR_TENANT_CLUSTER, false))
                 return NULL;
+        System *standalone = engine->tenants->standalone;
         if (!cluster)
-                return mr_labels_match(mr_tree_get(engine->args.standalone, "labels"),
-                                       resource->tree)
-                               ? engine->tenants->standalone
+                return standalone && standalone->ops == ops &&
+                                       mr_labels_match(
+                                               mr_tree_get(engine->args.standalone, "labels"),
+                                               resource->tree)
+                               ? standalone
                                : NULL;
         return cluster->document && !cluster->document->resource.is_deleted
                        ? need_system(cluster, ops)
@@ -63,16 +66,19 @@ void system_follow_cluster(Tracked *cluster, const Desire *desire, const MrFacts
                 registry_operand_of(cluster->engine->args.registry, resource->kind)->tenants;
         const MrProbe *probe = ops ? desire_probe(desire, ops->protocol) : NULL;
 
-        if (!probe)
+        if (!probe && !cluster->system)
                 return;
         System *system = need_system(cluster, ops);
-        const MrTree *view = mr_facts_view(facts, probe->name);
+        const MrTree *view = probe ? mr_facts_view(facts, probe->name) : NULL;
         MrTree *access = view && !mr_tree_get(view, "error") && !resource->is_deleted
                                  ? access_of_probe(probe, desire->wanted, facts, NULL)
                                  : NULL;
         _cleanup_free_ char *down = access ? NULL : not_running(cluster);
         system->sweep_ms = desire->sweep_ms;
         system_connect(system, access, down);
+        system_retry_own(system);
+        if (desire->recheck_sec > 0)
+                engine_schedule(cluster, (uint64_t) desire->recheck_sec * SEC);
 }
 
 void system_sweep_soon(System *system) {

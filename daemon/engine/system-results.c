@@ -7,6 +7,7 @@
 /* A sweep costs as much as all entities, so a large system is swept less often. */
 #define SWEEP_USEC (30 * SEC)
 #define SWEEP_EACH_USEC (SEC / 100)
+#define SWEEP_SOONEST_USEC (SEC / 2)
 
 void system_wake_unsettled(System *system) {
         const TrackedList *all = &system->engine->tenants->all;
@@ -14,6 +15,7 @@ void system_wake_unsettled(System *system) {
         for (size_t i = 0; i < all->n; i++)
                 if (all->items[i]->tenant->system == system && !all->items[i]->is_settled)
                         tenant_wake(all->items[i]->tenant);
+        system_wake_owner(system);
 }
 
 static uint64_t sweep_interval(const System *system) {
@@ -22,6 +24,32 @@ static uint64_t sweep_interval(const System *system) {
         if (usec == 0)
                 return SWEEP_USEC + system->inventory.n * SWEEP_EACH_USEC;
         return usec < SEC ? SEC : usec;
+}
+
+/* Where one request lists everything, sweeps follow a change until its effects have ended. */
+static void schedule_sweep(System *system) {
+        uint64_t now = now_usec(), usec = sweep_interval(system),
+                 soon = SWEEP_SOONEST_USEC + (now - system->changed_usec) / 4;
+
+        if (system->protocol->lists_all)
+                system->sweep_usec =
+                        engine_earlier(system->sweep_usec, now + (soon < usec ? soon : usec));
+        else if (system->sweep_usec == 0)
+                system->sweep_usec = now + usec;
+}
+
+/* A read that began before a write ended may lack it. */
+static bool see(System *system, Entry *entry, const MrTree *body) {
+        if (entry->written_usec > system->request_usec || !entry_see(entry, body))
+                return false;
+        system->changed_usec = now_usec();
+        system_wake_owner(system);
+        return true;
+}
+
+static void resume_owners(const Entry *entry) {
+        for (unsigned i = 0; i < entry->n_owners; i++)
+                tenant_resume(entry->owners[i]);
 }
 
 static void read_failed(System *system, const char *error) {
@@ -34,6 +62,7 @@ static void read_failed(System *system, const char *error) {
                 log_warning(NULL, NULL, "Standalone: %s", system->error);
         system->is_link_outdated = true;
         system->sweep_usec = now_usec() + engine_backoff_usec(++system->failures);
+        system_wake_owner(system);
 }
 
 /* Nothing that is known holds for another cluster behind the same address. */
@@ -57,11 +86,9 @@ static void see_named(System *system, const char *kind, const MrTree *names, con
         for (size_t i = 0; i < mr_tree_size(names); i++) {
                 const char *name = mr_tree_key(names, i);
                 Entry *entry = inventory_need(&system->inventory, kind, name);
-                if (!entry_see(entry, found ? mr_tree_get(found, name) : failure))
-                        continue;
                 /* A preview or a second owner may be the first to see a change. */
-                for (unsigned k = 0; k < entry->n_owners; k++)
-                        tenant_resume(entry->owners[k]);
+                if (see(system, entry, found ? mr_tree_get(found, name) : failure))
+                        resume_owners(entry);
         }
 }
 
@@ -73,7 +100,12 @@ static void see_all(System *system, const char *kind, const MrTree *found) {
         for (size_t i = inventory_place(inventory, kind, "");
              i < inventory->n && mr_streq(inventory->entries[i]->kind, kind); i++) {
                 Entry *entry = inventory->entries[i];
-                if (entry_see(entry, mr_tree_get(found, entry->name)))
+                if (!see(system, entry, mr_tree_get(found, entry->name)))
+                        continue;
+                /* Otherwise the list may lag, and the owners read by name before they act. */
+                if (system->protocol->lists_all)
+                        resume_owners(entry);
+                else
                         entry_wake_owners(entry);
         }
         inventory_trim(inventory);
@@ -92,20 +124,23 @@ void system_described(void *userdata, MrTree *take_result) {
         }
         if (system->error)
                 system_wake_unsettled(system);
+        else if (!system->is_listed)
+                system_wake_owner(system);
+        system->is_listed = true;
         free(TAKE(system->error));
         system->failures = 0;
         note_id(system, mr_tree_get_string(result, "id"));
         for (size_t i = 0; i < mr_tree_size(query); i++) {
                 const char *kind = mr_tree_key(query, i);
                 const MrTree *found = mr_tree_get(mr_tree_get(result, "found"), kind);
-                if (mr_tree_type(mr_tree_at(query, i)) == MR_TREE_MAP)
+                bool is_named = mr_tree_type(mr_tree_at(query, i)) == MR_TREE_MAP;
+                if (found && (!is_named || system->protocol->lists_all))
+                        see_all(system, kind, found);
+                if (is_named)
                         see_named(system, kind, mr_tree_at(query, i), found,
                                   mr_tree_get_string(mr_tree_get(result, "errors"), kind));
-                else if (found)
-                        see_all(system, kind, found);
         }
-        if (system->sweep_usec == 0)
-                system->sweep_usec = now_usec() + sweep_interval(system);
+        schedule_sweep(system);
 }
 
 /* --- changes */
@@ -135,8 +170,7 @@ static void report_change(const Tracked *tracked, const MrTree *change, const Mr
  * an invalid change the entry stays for comparison: otherwise each sweep would see a difference
  * and cause a retry. */
 static void note_change(System *system, const MrTree *change, const MrTree *result) {
-        Entry *entry = inventory_need(&system->inventory, mr_tree_get_string(change, "kind"),
-                                      mr_tree_get_string(change, "name"));
+        Entry *entry = system_entry(system, change);
         _cleanup_buf_ MrBuf error = {};
 
         if (mr_tree_get_bool(result, "invalid", false))
@@ -145,11 +179,13 @@ static void note_change(System *system, const MrTree *change, const MrTree *resu
                 entry_forget(entry);
         else
                 entry_write(entry, mr_tree_get(result, "found"),
-                            mr_tree_get_string(mr_tree_get(change, "wanted"), MR_ENTITY_REVISION));
-        if (mr_tree_get(change, "pruned"))
+                            mr_tree_get_string(mr_tree_get(change, "wanted"), MR_ENTITY_REVISION),
+                            mr_tree_get(result, MR_ENTITY_ANSWER));
+        if (mr_tree_get(change, "own"))
                 report_change(system->cluster, change, result, &error);
-        if (error.size > 0)
+        if (error.size > 0 && !(entry->own && mr_streq(entry->own->error, error.data)))
                 engine_emit_warning(system->engine, system->cluster, "Failed", mr_buf_text(&error));
+        system_end_own(system, change, error.data);
 }
 
 /* A deletion that can never succeed would block the deletion of the namespace. */
@@ -179,12 +215,17 @@ static void report_changes(Tenant *tenant, const MrTree *changes, const MrTree *
 }
 
 void system_changed(void *userdata, MrTree *take_results) {
-        System *system = userdata;
-        _cleanup_(mr_tree_freep) MrTree *results = take_results, *changes = TAKE(system->request);
+        Write *write = userdata;
+        System *system = write->system;
+        _cleanup_(mr_tree_freep) MrTree *results = take_results;
 
-        for (size_t i = 0; i < mr_tree_size(changes); i++)
-                note_change(system, mr_tree_at(changes, i), mr_tree_at(results, i));
-        while (system->writing.first)
-                report_changes(system->writing.first, changes, results);
+        for (size_t i = 0; i < mr_tree_size(write->changes); i++)
+                note_change(system, mr_tree_at(write->changes, i), mr_tree_at(results, i));
+        while (write->tenants.first)
+                report_changes(write->tenants.first, write->changes, results);
+        write_free(write);
+        system->changed_usec = now_usec();
+        if (system->protocol->lists_all)
+                schedule_sweep(system);
         engine_go(system->engine);
 }

@@ -64,7 +64,6 @@ static void add_removal(MrTree *list, const Entry *entry, MrTree *take_body) {
         mr_tree_set(change, "found", take_body);
         mr_tree_set_string(change, "subject", subject);
         mr_tree_set_string(change, "reason", "it has no resource, and the cluster prunes");
-        mr_tree_set_bool(change, "pruned", true);
 }
 
 /* NULL: there is none. The settings were checked when they were read. */
@@ -182,14 +181,16 @@ void system_judge_strays(System *system) {
         _cleanup_(pattern_freep) Pattern *ignored = ignored_pattern(system);
         for (size_t i = 0; i < system->inventory.n && n_imports < IMPORTS_MAX; i++) {
                 Entry *entry = system->inventory.entries[i];
-                if (entry->json && entry->n_owners == 0 && !entry->is_imported)
+                if (entry->json && entry->n_owners == 0 && !entry->is_imported &&
+                    !entry_is_awaited(entry))
                         n_imports += judge(system, entry, ignored, reported, pruned);
         }
         system->has_new_strays = n_imports == IMPORTS_MAX;
         if (system->has_new_strays)
                 return;
         if (mr_tree_size(pruned) > 0 && may_prune(system, pruned, &warning))
-                system->prunes = TAKE(pruned);
+                for (size_t i = 0; i < mr_tree_size(pruned); i++)
+                        system_change_own(system, mr_tree_copy(mr_tree_at(pruned, i)));
         if (warning.size == 0 && mr_tree_size(reported) > 0) {
                 mr_buf_puts(&warning, "no resource manages these entries of the cluster: ");
                 name_them(reported, NAMED_MAX, &warning);

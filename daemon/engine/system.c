@@ -13,8 +13,20 @@ System *system_new(Engine *engine, Tracked *cluster, const MrTenantOps *ops) {
                            .next = engine->tenants->systems,
                            .cluster = cluster,
                            .ops = ops,
+                           .protocol = protocol_find(ops->protocol),
+                           .own = mr_tree_new_list(),
                            .bursts = mr_tree_new_map()};
         return engine->tenants->systems = system;
+}
+
+void write_free(Write *write) {
+        Write **at = &write->system->writes;
+
+        while (*at != write)
+                at = &(*at)->next;
+        *at = write->next;
+        mr_tree_free(write->changes);
+        free(write);
 }
 
 void system_free(System *system) {
@@ -36,12 +48,14 @@ void system_free(System *system) {
                         tenant_move(tenant, &tenants->ready);
         }
         link_free(system->link);
+        while (system->writes)
+                write_free(system->writes);
         inventory_done(&system->inventory);
         mr_tree_free(system->access);
         mr_tree_free(system->query);
         mr_tree_free(system->request);
         mr_tree_free(system->bursts);
-        mr_tree_free(system->prunes);
+        mr_tree_free(system->own);
         free(system->down);
         free(system->error);
         free(system->id);
@@ -57,6 +71,10 @@ const char *system_trouble(const System *system) {
         return system->down ? system->down : system->error;
 }
 
+bool system_is_busy(const System *system) {
+        return system->request || (system->writes && !system->protocol->is_parallel);
+}
+
 void system_connect(System *system, MrTree *take_access, const char *down) {
         _cleanup_(mr_tree_freep) MrTree *access = take_access;
 
@@ -67,10 +85,16 @@ void system_connect(System *system, MrTree *take_access, const char *down) {
         mr_tree_free(system->access);
         system->access = TAKE(access);
         system->is_link_outdated = true;
-        if (system->error || system->sweep_usec == 0)
+        system->is_listed = system->is_listed && !down;
+        if (system->error || system->sweep_usec == 0 || system->protocol->lists_all)
                 system->sweep_usec = now_usec();
         system_wake_unsettled(system);
         engine_go(system->engine);
+}
+
+Entry *system_entry(System *system, const MrTree *change) {
+        return inventory_need(&system->inventory, mr_tree_get_string(change, "kind"),
+                              mr_tree_get_string(change, "name"));
 }
 
 void system_request(System *system, const Entry *entry) {
@@ -93,24 +117,34 @@ static bool open_link(System *system) {
         return false;
 }
 
+static void add_tenant(Write *write, Tenant *tenant) {
+        _cleanup_(mr_tree_freep) MrTree *changes = TAKE(tenant->changes);
+
+        tenant->first = mr_tree_size(write->changes);
+        tenant->count = mr_tree_size(changes);
+        for (size_t i = 0; i < tenant->count; i++)
+                mr_tree_append(write->changes, mr_tree_share(mr_tree_at(changes, i)));
+        tenant_move(tenant, &write->tenants);
+}
+
 static void begin_write(System *system) {
-        if (!open_link(system))
-                return;
-        system->request = system->prunes ? TAKE(system->prunes) : mr_tree_new_list();
-        for (Tenant *tenant;
-             (tenant = system->to_write.first) && mr_tree_size(system->request) < CHANGES_MAX;) {
-                _cleanup_(mr_tree_freep) MrTree *changes = TAKE(tenant->changes);
-                tenant->first = mr_tree_size(system->request);
-                tenant->count = mr_tree_size(changes);
-                for (size_t i = 0; i < tenant->count; i++)
-                        mr_tree_append(system->request, mr_tree_share(mr_tree_at(changes, i)));
-                tenant_move(tenant, &system->writing);
+        size_t most = system->protocol->is_parallel ? 1 : CHANGES_MAX;
+        Write *write = mr_new(Write, 1);
+
+        *write = (Write){.system = system, .next = system->writes, .changes = mr_tree_new_list()};
+        system->writes = write;
+        while (mr_tree_size(system->own) > 0 && mr_tree_size(write->changes) < most) {
+                mr_tree_append(write->changes, mr_tree_share(mr_tree_at(system->own, 0)));
+                mr_tree_remove_at(system->own, 0);
         }
-        link_change(system->link, system->request, system_changed, system);
+        while (system->to_write.first && mr_tree_size(write->changes) < most)
+                add_tenant(write, system->to_write.first);
+        link_change(system->link, write->changes, system_changed, write);
 }
 
 static void begin_read(System *system, MrTree *take_query) {
         system->request = take_query;
+        system->request_usec = now_usec();
         tenant_queue_move(&system->to_read, &system->reading);
         if (open_link(system))
                 link_describe(system->link, system->request, system_described, system);
@@ -138,22 +172,49 @@ static void turn_back(System *system) {
         tenant_queue_move(&system->to_read, &system->engine->tenants->ready);
         tenant_queue_move(&system->to_write, &system->engine->tenants->ready);
         system->query = mr_tree_free(system->query);
+        for (size_t i = mr_tree_size(system->own); i-- > 0;) {
+                system_end_own(system, mr_tree_at(system->own, i), NULL);
+                mr_tree_remove_at(system->own, i);
+        }
+}
+
+/* A parallel link may have a write that hangs, so it is closed without waiting. The write may have
+ * been applied, and its entities are read again. */
+static void close_link(System *system) {
+        system->link = link_free(system->link);
+        system->is_link_outdated = false;
+        for (Write *write; (write = system->writes); write_free(write)) {
+                for (size_t i = 0; i < mr_tree_size(write->changes); i++) {
+                        const MrTree *change = mr_tree_at(write->changes, i);
+                        entry_forget(system_entry(system, change));
+                        system_end_own(system, change, NULL);
+                }
+                while (write->tenants.first) {
+                        write->tenants.first->is_stale = true;
+                        tenant_move(write->tenants.first, &system->engine->tenants->ready);
+                }
+        }
+}
+
+static bool may_write(const System *system) {
+        return system->to_write.n + mr_tree_size(system->own) > 0 && !system->is_link_outdated &&
+               (system->protocol->is_parallel || !system_is_busy(system));
 }
 
 void system_run(System *system) {
-        if (system->request)
-                return;
-        if (system->is_link_outdated)
-                system->link = link_free(system->link);
-        system->is_link_outdated = false;
-        system->prunes = mr_tree_free(system->prunes);
-        if (system_trouble(system))
-                turn_back(system);
-        else if (system->has_new_strays)
-                system_judge_strays(system);
-        if (system->to_write.n > 0 || system->prunes)
+        if (!system_is_busy(system)) {
+                if (system->is_link_outdated)
+                        close_link(system);
+                if (system_trouble(system))
+                        turn_back(system);
+                else if (system->has_new_strays)
+                        system_judge_strays(system);
+        }
+        while (!system_trouble(system) && may_write(system) && open_link(system))
                 begin_write(system);
-        else if (system->query)
+        if (system_is_busy(system) || system->is_link_outdated)
+                return;
+        if (system->query)
                 begin_read(system, TAKE(system->query));
         else if (!system->down && system->sweep_usec > 0 && now_usec() >= system->sweep_usec)
                 begin_sweep(system);

@@ -84,7 +84,7 @@ static bool has_ordinary_entity(const Inventory *inventory, const char *kind) {
 const char *tenant_guard_deletion(Tenant *tenant, Plan *plan) {
         const MrResource *resource = &tenant->tracked.document->resource;
 
-        if (!deletes(tenant, plan) ||
+        if (!deletes(tenant, plan) || tenant->system->ops->deletes_at_once ||
             mr_streq(mr_pairs_get(&resource->annotations, ANNOTATION_CONFIRM), "true")) {
                 tenant->is_counted = false;
                 return NULL;

@@ -99,21 +99,30 @@ void tenant_written(Tenant *tenant, const char *error, bool is_invalid) {
         }
 }
 
-int batch_begin_entities(Batch *batch, MrError *err) {
-        Tenant *tenant = engine_find_key(batch->engine, batch->key)->tenant;
+static MrTree *change_of(const Batch *batch, const Step *step) {
+        MrTree *change =
+                entities_change(step->manifest, batch->desire->wanted, batch->desire->found);
 
-        if (!tenant || !tenant->system)
+        mr_tree_set_string(change, "subject", step->subject);
+        mr_tree_set_string(change, "reason", step->reason);
+        return change;
+}
+
+int batch_begin_entities(Batch *batch, MrError *err) {
+        const Tracked *tracked = engine_find_key(batch->engine, batch->key);
+        Tenant *tenant = tracked->tenant;
+
+        if (!(tenant ? tenant->system : tracked->system))
                 return mr_fail(err, MR_BUG, NULL, "%s has no running system", batch->key);
+        if (!tenant) {
+                for (size_t i = 0; i < batch->n; i++)
+                        system_change_own(tracked->system, change_of(batch, batch->steps[i]));
+                return 0;
+        }
         mr_tree_free(tenant->changes);
         tenant->changes = mr_tree_new_list();
-        for (size_t i = 0; i < batch->n; i++) {
-                const Step *step = batch->steps[i];
-                MrTree *change = mr_tree_append(
-                        tenant->changes, entities_change(step->manifest, batch->desire->wanted,
-                                                         batch->desire->found));
-                mr_tree_set_string(change, "subject", step->subject);
-                mr_tree_set_string(change, "reason", step->reason);
-        }
+        for (size_t i = 0; i < batch->n; i++)
+                mr_tree_append(tenant->changes, change_of(batch, batch->steps[i]));
         tenant_move(tenant, &tenant->system->to_write);
         return 0;
 }
@@ -174,7 +183,7 @@ static void hold_resource(const Tenant *tenant) {
         const Engine *engine = tenant->tracked.engine;
         const MrPlatformOps *ops = engine->args.platform->platform;
 
-        if (!ops->hold || tenant->is_deleted)
+        if (!ops->hold || !tenant->kind->finalizer || tenant->is_deleted)
                 return;
         if (tenant->is_passive || has_lost_cluster(tenant) || declines_finalizers(tenant))
                 ops->release(engine->platform, tenant->kind->name, tenant->ns, tenant->name);
@@ -236,6 +245,8 @@ static int pass(Tenant *tenant, MrError *err) {
         r = engine_act(engine, tracked, &desire, &plan, facts, err);
         if (r > 0)
                 tenant_move(tenant, &engine->tenants->acting);
+        else if (r == 0)
+                engine_remove_answered(tracked, desire);
         return r < 0 ? r : 0;
 }
 

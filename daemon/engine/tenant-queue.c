@@ -86,7 +86,7 @@ uint64_t tenants_next_usec(const Engine *engine) {
         uint64_t next = engine->tenants->wake_usec;
 
         for (const System *system = engine->tenants->systems; system; system = system->next)
-                if (may_run(engine) && !system->down && !system->request)
+                if (may_run(engine) && !system->down && !system_is_busy(system))
                         next = engine_earlier(next, system->sweep_usec);
         return next;
 }

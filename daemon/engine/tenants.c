@@ -16,6 +16,7 @@ Tenants *tenants_new(void) {
 static void tenant_free(Tenant *tenant) {
         tenant->tracked.certificates = NULL;
         tracked_done(&tenant->tracked);
+        document_free(tenant->for_cluster);
         mr_tree_free(tenant->changes);
         free(tenant->entries);
         free(tenant->ns);
@@ -28,6 +29,7 @@ void tenants_free(Tenants *tenants) {
         for (size_t i = 0; i < tenants->all.n; i++)
                 tenant_free(tenants->all.items[i]->tenant);
         free(tenants->all.items);
+        free(tenants->for_clusters.items);
         certificate_memo_free(tenants->certificates);
         free(tenants);
 }
@@ -55,7 +57,58 @@ static Tracked *add(Engine *engine, const MrKind *kind, const char *ns, char *ta
         return &tenant->tracked;
 }
 
+static void queue_cluster(Engine *engine, const MrResource *resource) {
+        const char *name = mr_pairs_get(&resource->labels, resource->kind->about_label);
+        Tracked *cluster =
+                name ? engine_find(engine, resource->kind->about_kind, resource->ns, name) : NULL;
+
+        if (cluster)
+                engine_due(engine, cluster, false);
+}
+
+static void set_for_cluster(Engine *engine, Tenant *tenant, Document *take_document) {
+        if (tenant->for_cluster) {
+                queue_cluster(engine, &tenant->for_cluster->resource);
+                tracked_list_remove(&engine->tenants->for_clusters, &tenant->tracked);
+        }
+        document_free(tenant->for_cluster);
+        tenant->for_cluster = take_document;
+        if (!take_document)
+                return;
+        queue_cluster(engine, &take_document->resource);
+        tracked_list_add(&engine->tenants->for_clusters, &tenant->tracked);
+}
+
+/* This cannot wait for the tenant's turn, because clusters are planned first. A deleted tenant
+ * stays until its entities are gone, since those still need what the nodes have for them. */
+static void read_for_cluster(Engine *engine, Tenant *tenant) {
+        const MrTenantOps *ops = registry_operand_of(engine->args.registry, tenant->kind)->tenants;
+        _cleanup_(document_freep) Document *document = NULL;
+        _cleanup_resource_ StoreResource stored = {};
+
+        if (ops && ops->concerns_cluster &&
+            store_get(engine->args.store, tenant->kind->name, tenant->ns, tenant->name, &stored,
+                      NULL) >= 0 &&
+            document_read(engine->args.registry, TAKE(stored.tree), NULL, &document, NULL) >= 0)
+                set_for_cluster(engine, tenant,
+                                ops->concerns_cluster(&document->resource) ? TAKE(document) : NULL);
+}
+
+void tenants_add_facts(const Engine *engine, const MrResource *cluster, MrFacts *facts) {
+        const TrackedList *list = &engine->tenants->for_clusters;
+
+        for (size_t i = 0; i < list->n; i++) {
+                const MrResource *tenant = &list->items[i]->tenant->for_cluster->resource;
+                if (mr_streq(tenant->kind->about_kind, cluster->kind->name) &&
+                    mr_streq(tenant->ns, cluster->ns) &&
+                    mr_streq(mr_pairs_get(&tenant->labels, tenant->kind->about_label),
+                             cluster->name))
+                        facts_add_resource(facts, tenant);
+        }
+}
+
 static void forget(Engine *engine, Tenant *tenant) {
+        set_for_cluster(engine, tenant, NULL);
         engine_unfollow(engine, &tenant->tracked);
         tenant_unindex(tenant);
         tenant_move(tenant, NULL);
@@ -78,6 +131,7 @@ bool tenants_stored(Engine *engine, const char *kind_name, const char *ns, const
         if (is_gone)
                 return true;
         tracked = tracked ? tracked : add(engine, kind, ns, TAKE(key));
+        read_for_cluster(engine, tracked->tenant);
         tracked->failures = tracked->tenant->rounds = 0;
         free(TAKE(tracked->error));
         tenant_set_settled(tracked->tenant, false);

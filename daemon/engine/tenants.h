@@ -9,12 +9,13 @@
  *      (index)        (one request)  (plan)          (one request)  (status)
  *
  * A system sends one request for a whole queue. From time to time it lists all entities. Such a
- * sweep wakes only the tenants whose entities have changed. */
+ * sweep wakes only the tenants whose entities have changed. With a parallel protocol each tenant
+ * has a write of its own, and reads go on meanwhile. */
 
 #include "base/clock.h"
 #include "engine-private.h"
 #include "inventory.h"
-#include "link.h"
+#include "protocol.h"
 
 #define SEC UINT64_C(1000000)
 
@@ -24,7 +25,8 @@ typedef struct TenantQueue {
 } TenantQueue;
 
 struct Tenant {
-        Tracked tracked; /* `document` is set only during a pass */
+        Tracked tracked;       /* `document` is set only during a pass */
+        Document *for_cluster; /* see `concerns_cluster`; NULL: it does not */
         const MrKind *kind;
         char *ns;
         const char *name;
@@ -46,11 +48,20 @@ struct Tenant {
         bool is_kept; /* it is deleted, and the system has refused for good to remove its entity */
 };
 
+/* Changes under way, and the tenants that wait for them. */
+typedef struct Write {
+        System *system;
+        struct Write *next;
+        MrTree *changes;
+        TenantQueue tenants;
+} Write;
+
 struct System {
         Engine *engine;
         System *next;
         Tracked *cluster; /* NULL: standalone */
         const MrTenantOps *ops;
+        const Protocol *protocol;
         MrTree *access; /* see access.h */
         Link *link;
         bool is_link_outdated;
@@ -59,28 +70,36 @@ struct System {
         unsigned failures;
         char *id;
         Inventory inventory;
-        TenantQueue to_read, reading, to_write, writing;
-        MrTree *query;       /* names for the next read; NULL: none */
-        MrTree *request;     /* the query or the changes under way; NULL: none */
-        uint64_t sweep_usec; /* when the next sweep is due; 0: none is */
-        int64_t sweep_ms;    /* see MrDesired */
-        MrTree *bursts;      /* see tenant-deletions.c */
+        TenantQueue to_read, reading, to_write;
+        Write *writes;
+        MrTree *query;         /* names for the next read; NULL: none */
+        MrTree *request;       /* the query under way; NULL: none */
+        uint64_t request_usec; /* when it was sent */
+        uint64_t changed_usec; /* when an entity was last written or seen to change */
+        bool is_listed;        /* a read has succeeded since it was last down */
+        uint64_t sweep_usec;   /* when the next sweep is due; 0: none is */
+        int64_t sweep_ms;      /* see MrDesired */
+        MrTree *bursts;        /* see tenant-deletions.c */
         bool has_new_strays;
-        char *strays;   /* the warning about them; NULL: none */
-        MrTree *prunes; /* removals that wait to be sent; NULL: none */
+        char *strays; /* the warning about them; NULL: none */
+        MrTree *own;  /* a list: changes of the cluster itself that wait to be sent */
 };
 
 struct Tenants {
         TrackedList all;
         TenantQueue ready;
-        TenantQueue parked; /* until the next observation of the platform */
-        TenantQueue acting; /* until their batch ends */
+        TenantQueue parked;       /* until the next observation of the platform */
+        TenantQueue acting;       /* until their batch ends */
+        TrackedList for_clusters; /* those that have `for_cluster` */
         size_t n_settled, n_unreadable, n_importing;
         uint64_t wake_usec; /* the earliest wish of a tenant; 0: none */
         CertificateMemo *certificates;
         System *systems, *standalone;
         bool import_has_failed; /* a series of failures is logged once */
 };
+
+/* tenants.c: adds the tenants that concern the cluster. */
+void tenants_add_facts(const Engine *engine, const MrResource *cluster, MrFacts *facts);
 
 /* tenant-queue.c. `queue` NULL takes it out of its queue. */
 void tenant_move(Tenant *tenant, TenantQueue *queue);
@@ -118,16 +137,31 @@ System *system_new(Engine *engine, Tracked *cluster, const MrTenantOps *ops);
 const char *system_trouble(const System *system);
 /* Either `take_access` or `down` is NULL. */
 void system_connect(System *system, MrTree *take_access, const char *down);
+/* The entry that a change is about. */
+Entry *system_entry(System *system, const MrTree *change);
 void system_request(System *system, const Entry *entry);
-/* Sends the next request, unless one is under way. */
+/* Whether a read has to wait for a request that is under way. */
+bool system_is_busy(const System *system);
+/* Unlinks and frees a write. Its tenants have left it. */
+void write_free(Write *write);
+/* Sends the next requests that may go now. */
 void system_run(System *system);
 const MrResource *system_resource(const System *system);
 
-/* system-results.c: both are a LinkDone. */
+/* system-results.c: both are a LinkDone, of the System and of a Write. */
 void system_described(void *userdata, MrTree *take_result);
 void system_changed(void *userdata, MrTree *take_results);
 /* Wakes the tenants that waited for the system. */
 void system_wake_unsettled(System *system);
+
+/* system-own.c: queues a change that the cluster itself makes. */
+void system_change_own(System *system, MrTree *take_change);
+/* It has ended, or was cancelled. `error` may be NULL. */
+void system_end_own(System *system, const MrTree *change, const char *error);
+/* Queues the cluster, if it owns the entities. */
+void system_wake_owner(const System *system);
+/* After a pass over the cluster: schedules the next attempt of its failed changes. */
+void system_retry_own(const System *system);
 
 /* system-access.c: the system that a tenant lives in; NULL: there is none. */
 System *system_of_tenant(Engine *engine, const MrResource *resource);

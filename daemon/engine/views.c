@@ -5,14 +5,12 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "protocol.h"
 #include "reconcile/settings.h"
 #include "sdk/str.h"
 
 /* An accepted setting takes a moment to propagate. It is not altered again during this time. */
 #define ACCEPTED_USEC (5 * UINT64_C(1000000))
-/* How long TLS endpoint results are reused at rest. They change only after a write, which ends the
- * rest. */
-#define SHOWN_USEC (600 * UINT64_C(1000000))
 
 typedef struct View {
         char *probe;
@@ -156,8 +154,10 @@ static void forget_others(Views *views, const MrProbes *probes) {
 }
 
 static bool is_known_still(const View *view, const MrProbe *probe) {
-        return view->tree && mr_streq(probe->protocol, "tls") &&
-               view->views->looking_since - view->usec < SHOWN_USEC;
+        const Protocol *protocol = protocol_find(probe->protocol);
+
+        return view->tree && protocol &&
+               view->views->looking_since - view->usec < protocol->rest_usec;
 }
 
 void views_look(Views *views, const MrProbes *probes, const MrManifests *wanted,

@@ -403,11 +403,11 @@ const MrTree *mr_facts_view(const MrFacts *facts, const char *probe) {
 
 MrEntityFact mr_facts_entity(const MrFacts *facts, const char *kind, const char *name) {
         _cleanup_free_ char *key = mr_strf("%s/%s", kind, name);
-        const MrTree *entity =
-                mr_tree_get(mr_tree_get(mr_facts_view(facts, MR_SYSTEM_VIEW), "entities"), key);
+        const MrTree *view = mr_facts_view(facts, MR_SYSTEM_VIEW),
+                     *entity = mr_tree_get(mr_tree_get(view, "entities"), key);
 
         return (MrEntityFact){.found = mr_tree_get(entity, "found"),
-                              .unknown = mr_tree_get_string(entity, "unknown"),
+                              .unknown = mr_tree_get_string(entity ? entity : view, "unknown"),
                               .owner = mr_tree_get_string(entity, "owner")};
 }
 

@@ -90,6 +90,7 @@ static int ask_operand(Scope *scope, const MrOperandOps *ops, const void *spec, 
                 desire->sweep_ms = desired.sweep_ms;
                 desire->recheck_sec = desired.recheck_sec;
                 desire->condition = desired.condition;
+                desire->answered = desired.answered;
         }
         return 0;
 }

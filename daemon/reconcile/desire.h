@@ -18,6 +18,7 @@ typedef struct Desire {
         /* As in MrDesired: */
         int64_t sweep_ms, recheck_sec;
         const char *condition;
+        MrStrings answered;
 } Desire;
 
 /* `observed` is everything the platform has seen, or NULL for an offline plan. */

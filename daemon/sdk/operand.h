@@ -79,6 +79,9 @@ typedef struct MrDesired {
         int64_t recheck_sec; /* of a tenant: its entities are read again after this time; 0: no need
                               */
         const char *condition; /* of a tenant: the type of one more true condition; may be NULL */
+        /* Annotations whose requests are done. The core removes them, unless the resource comes
+         * from a file. So the status must record them, too. */
+        MrStrings answered;
 } MrDesired;
 
 /* `spec` is the decoded struct of the kind or of the section. */

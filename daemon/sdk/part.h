@@ -335,7 +335,8 @@ typedef struct MrEntity {
         const MrTree *secrets; /* further wanted values, never compared or shown; may be NULL */
         const char *reason; /* of an update or a removal; NULL: the core describes the difference */
         const char *pending; /* what must exist first; may be NULL */
-        bool is_resource;    /* it is the tenant itself, and the bodies are its spec */
+        bool is_resource;    /* it is the tenant itself, and the bodies are its spec; or it is a
+                                ConfigMap, and they are the keys to set */
 } MrEntity;
 
 typedef struct MrPart {

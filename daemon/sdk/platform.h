@@ -49,7 +49,7 @@ typedef struct MrAction {
         const MrManifest *manifest;
         const char *ns;
         const char *node;
-        const char *role; /* class of the node, for START, STOP and RESTART */
+        const char *role;    /* class of the node, for START, STOP and RESTART */
         const char *machine; /* as in MrManifest */
 } MrAction;
 
@@ -206,7 +206,8 @@ struct MrPlatformOps {
         /* Adds the finalizer of its kind. */
         void (*hold)(MrPlatform *platform, const char *kind, const char *ns, const char *name);
         /* Creates a resource, replaces its spec, or deletes it. The last two apply only to this
-         * uid, and a new spec only to this generation. */
+         * uid, and a new spec only to this generation. A ConfigMap is created, or gets the keys of
+         * `resource`. */
         int (*edit)(MrPlatform *platform, MrVerb verb, const MrTree *resource, MrApplied done,
                     void *userdata, MrError *err);
         /* Removes our finalizer, once all objects of the resource are gone. */

@@ -26,12 +26,15 @@ typedef struct MrEntityFact {
         const char *owner;   /* key of another tenant that manages it */
 } MrEntityFact;
 
-/* Answers only for entities that the tenant named in `owns`. */
+/* Answers only for entities that the tenant named in `owns`, or for all if a cluster owns them. */
 MrEntityFact mr_facts_entity(const MrFacts *facts, const char *kind, const char *name);
+/* Returns `text` with a mask for each text of the list `hidden`. The caller frees it. */
+char *mr_entity_hide(const char *text, const MrTree *hidden);
 
 /* The view of a tenant is a map: id (of the system), read_only (the resource comes from a file),
  * standalone (the section of millraced.yaml, when the system has no resource), common_name (of a
- * standalone daemon's client certificate), entities. */
+ * standalone daemon's client certificate), entities (by "KIND/NAME"). A cluster that owns its
+ * entities has the last, and unknown (why they cannot be listed). */
 #define MR_SYSTEM_VIEW "system"
 /* A field of the status: "NAMESPACE/NAME" of the managed cluster that the tenant last belonged to.
  */
@@ -41,6 +44,11 @@ MrEntityFact mr_facts_entity(const MrFacts *facts, const char *kind, const char 
 /* A key in the body of an entity that stands for a value that cannot be read back. After a
  * successful write the core adds it to the found body, until the daemon restarts. */
 #define MR_ENTITY_REVISION "revision"
+/* A key beside the revision: what the system answered to that write, if the protocol has answers.
+ */
+#define MR_ENTITY_ANSWER "answer"
+/* A key in the `secrets` of an entity: a list of texts that an error of its write must not show. */
+#define MR_ENTITY_HIDDEN "hidden"
 /* A key in the body of an entity: true if the system creates the entity by itself. */
 #define MR_ENTITY_INTERNAL "internal"
 /* A key beside "error" in a body: true if the node that answered lacks a recent change. */
@@ -75,4 +83,10 @@ typedef struct MrTenantOps {
         /* The kinds of entity that `stray` may care about; `cluster` NULL: standalone. */
         MrStrings (*lists)(const MrResource *cluster, MrArena *arena);
         const char *protocol; /* of the cluster's probe that leads to the entities */
+        /* May be NULL. Whether a cluster has no tenants, and adds entities to its own parts. */
+        bool (*is_owner)(const MrResource *cluster);
+        /* May be NULL. Whether the cluster's nodes need something for this tenant. The core keeps
+         * such a tenant in memory, and adds it to the facts of its cluster. */
+        bool (*concerns_cluster)(const MrResource *tenant);
+        bool deletes_at_once; /* a deletion loses no data, so it needs no guard */
 } MrTenantOps;

@@ -90,7 +90,9 @@ static Request *send_annotation(AnnotationPatch *pending, const ApiKind *kind, c
 static void annotate(MrPlatform *platform, const char *kind, const char *ns, const char *name,
                      const char *annotation, const char *value) {
         _cleanup_free_ char *what = mr_strf("%s/%s/%s %s", kind, ns, name, annotation);
-        const ApiKind *api = NULL;
+        const Followed *followed =
+                platform->follow ? follow_find_kind(platform->follow, kind) : NULL;
+        const ApiKind *api = followed ? &followed->api : NULL;
 
         for (size_t i = 0; i < api_kinds_size(); i++)
                 if (mr_streq(api_kinds[i].kind, kind))

@@ -9,7 +9,7 @@
 
 typedef struct Edit {
         ListEntry entry; /* in Follow.edits */
-        Followed *kind;
+        Followed *kind;  /* NULL: a ConfigMap */
         MrVerb verb;
         Request *request;
         MrApplied done;
@@ -17,16 +17,18 @@ typedef struct Edit {
 } Edit;
 
 /* The core must see the new version before it plans again, and the watch may be slower. */
-static void on_answer(void *userdata, int r, const MrError *err, unsigned status _unused_,
+static void on_answer(void *userdata, int r, const MrError *err, unsigned status,
                       MrTree *take_answer) {
         _cleanup_(mr_tree_freep) MrTree *answer = take_answer;
         _cleanup_free_ Edit *edit = userdata;
 
         list_remove(&edit->entry);
-        if (r >= 0 && mr_streq(mr_tree_get_string(answer, "kind"), edit->kind->kind->name) &&
+        if (r >= 0 && edit->kind &&
+            mr_streq(mr_tree_get_string(answer, "kind"), edit->kind->kind->name) &&
             (edit->verb != MR_VERB_REMOVE || mr_tree_find(answer, "metadata.finalizers", false)))
                 watched_sink.put(edit->kind, answer);
-        if (r == -ENOENT && edit->verb == MR_VERB_REMOVE)
+        /* The watch of a ConfigMap may not have reported its creation yet. */
+        if ((r == -ENOENT && edit->verb == MR_VERB_REMOVE) || (status == 409 && !edit->kind))
                 r = 0;
         edit->done(edit->userdata, r, err, r >= 0);
 }
@@ -54,19 +56,49 @@ static MrTree *content_of(const Followed *kind, MrVerb verb, const MrTree *resou
         return content;
 }
 
+static void send_edit(Follow *follow, Edit like, RequestArgs args) {
+        Edit *edit = mr_new(Edit, 1);
+
+        *edit = like;
+        args.timeout_sec = TIMEOUT_SEC;
+        args.done = on_answer;
+        args.userdata = edit;
+        list_append(&follow->edits, &edit->entry);
+        edit->request = client_request(follow->client, &args);
+}
+
+/* An update sets the keys that `map` has. The core learns the result from its reference. */
+static void edit_config_map(Follow *follow, Edit like, const MrTree *map) {
+        const MrTree *metadata = mr_tree_get(map, "metadata");
+        bool is_new = like.verb == MR_VERB_CREATE;
+        _cleanup_free_ char *path = api_path(api_kind_of_manifest("ConfigMap"),
+                                             mr_tree_get_string(metadata, "namespace"),
+                                             is_new ? NULL : mr_tree_get_string(metadata, "name"));
+
+        send_edit(follow, like,
+                  (RequestArgs){.method = is_new ? "POST" : "PATCH",
+                                .path = path,
+                                .type = is_new ? NULL : MERGE_TYPE,
+                                .content = map});
+}
+
 int edit_begin(Follow *follow, MrVerb verb, const MrTree *resource, MrApplied done, void *userdata,
                MrError *err) {
         const MrTree *metadata = mr_tree_get(resource, "metadata");
         Followed *kind =
                 follow ? follow_find_kind(follow, mr_tree_get_string(resource, "kind")) : NULL;
+        Edit like = {.kind = kind, .verb = verb, .done = done, .userdata = userdata};
 
+        if (follow && mr_streq(mr_tree_get_string(resource, "kind"), "ConfigMap")) {
+                edit_config_map(follow, like, resource);
+                return 0;
+        }
         if (!kind)
                 return mr_fail(err, MR_BUG, NULL, "resources of this kind are not watched");
         _cleanup_free_ char *path =
                 api_path(&kind->api, mr_tree_get_string(metadata, "namespace"),
                          verb == MR_VERB_CREATE ? NULL : mr_tree_get_string(metadata, "name"));
         _cleanup_(mr_tree_freep) MrTree *content = content_of(kind, verb, resource);
-        Edit *edit = mr_new(Edit, 1);
         RequestArgs args = {
                 .method = verb == MR_VERB_CREATE   ? "POST"
                           : verb == MR_VERB_UPDATE ? "PATCH"
@@ -74,14 +106,9 @@ int edit_begin(Follow *follow, MrVerb verb, const MrTree *resource, MrApplied do
                 .path = path,
                 .type = verb == MR_VERB_UPDATE ? PATCH_TYPE : "application/json",
                 .content = content,
-                .timeout_sec = TIMEOUT_SEC,
-                .done = on_answer,
-                .userdata = edit,
         };
 
-        *edit = (Edit){.kind = kind, .verb = verb, .done = done, .userdata = userdata};
-        list_append(&follow->edits, &edit->entry);
-        edit->request = client_request(follow->client, &args);
+        send_edit(follow, like, args);
         return 0;
 }
 

@@ -1,0 +1,17 @@
+#include "protocol.h"
+
+#include "sdk/str.h"
+
+static const Protocol *const protocols[] = {
+        &protocol_connect,
+        &protocol_kafka,
+        &protocol_tls,
+        &protocol_zookeeper,
+};
+
+const Protocol *protocol_find(const char *name) {
+        for (size_t i = 0; i < MR_ELEMENTS(protocols); i++)
+                if (mr_streq(protocols[i]->name, name))
+                        return protocols[i];
+        return NULL;
+}

@@ -336,6 +336,7 @@ int engine_new(const EngineArgs *args, Engine **ret, MrError *err) {
                 .warned = engine_platform_warned,
                 .userdata = engine,
                 .following = args->following,
+                .last = &engine->observation,
         };
 
         engine->args = *args;

@@ -118,6 +118,18 @@ const MrManifest *mr_manifests_find(const MrManifests *manifests, const char *ki
         return manifest && compare(manifest, kind, ns, name) == 0 ? manifest : NULL;
 }
 
+void mr_manifests_remove(MrManifests *manifests, const char *kind, const char *ns,
+                         const char *name) {
+        const MrManifest *manifest = mr_manifests_find(manifests, kind, ns, name);
+
+        if (!manifest)
+                return;
+        size_t at = (size_t) (manifest - manifests->items);
+        mr_tree_free(manifest->body);
+        memmove(manifests->items + at, manifests->items + at + 1,
+                (--manifests->n - at) * sizeof(MrManifest));
+}
+
 static bool comes_before(const MrNodeWanted *a, const MrNodeWanted *b) {
         return a->order != b->order ? a->order < b->order : strcmp(a->node, b->node) < 0;
 }

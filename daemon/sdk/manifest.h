@@ -22,22 +22,22 @@ typedef struct MrManifest {
         const char *ns;
         const char
                 *name; /* unique per kind and namespace: "my-cluster-kafka-0/server.properties" */
-        const char *node;  /* the node it belongs to; NULL: shared by the whole resource */
-        const char *owner; /* found ones: "Kafka/default/my-cluster", or NULL */
+        const char *node;    /* the node it belongs to; NULL: shared by the whole resource */
+        const char *owner;   /* found ones: "Kafka/default/my-cluster", or NULL */
         const char *machine; /* where it is, if the platform has several; else NULL */
-        int rank;          /* applied in this order within a node, removed in the opposite order */
-        bool is_secret;    /* the payload is masked when printed */
-        bool is_private;   /* a file only the process that reads it may read */
-        bool keep;         /* never removed because it is no longer wanted (storage) */
-        bool is_retired;   /* found ones: removed when not wanted, although it has no owner */
-        bool is_in_use;    /* found ones: the process of the node has it open, so it is not removed
-                                      before that restarts */
-        bool lingers;      /* found ones: its process exits some time after the removal */
-        bool restarts;     /* a changed body takes effect only when the node restarts */
-        bool reloads;      /* the running process picks up a changed body by itself */
-        bool expires;      /* a certificate, which expires even while its node is held */
-        bool is_way; /* leads clients to the node: created at once, changed or removed with the
-                        node's restart; if shared, removed after the last node */
+        int rank;        /* applied in this order within a node, removed in the opposite order */
+        bool is_secret;  /* the payload is masked when printed */
+        bool is_private; /* a file only the process that reads it may read */
+        bool keep;       /* never removed because it is no longer wanted (storage) */
+        bool is_retired; /* found ones: removed when not wanted, although it has no owner */
+        bool is_in_use;  /* found ones: the process of the node has it open, so it is not removed
+                                    before that restarts */
+        bool lingers;    /* found ones: its process exits some time after the removal */
+        bool restarts;   /* a changed body takes effect only when the node restarts */
+        bool reloads;    /* the running process picks up a changed body by itself */
+        bool expires;    /* a certificate, which expires even while its node is held */
+        bool is_way;     /* leads clients to the node: created at once, changed or removed with the
+                            node's restart; if shared, removed after the last node */
         const char *pending; /* what must exist before the payload is known: "secret my-user"; NULL:
                                 complete */
         MrTree *body;        /* compared; owned by the manifests */
@@ -54,6 +54,9 @@ MrArena *mr_manifests_arena(MrManifests *manifests);
  * stored one, valid until the next add. A manifest with the same kind, namespace and name is
  * replaced. */
 MrManifest *mr_manifests_add(MrManifests *manifests, MrManifest take_manifest);
+/* Does nothing if there is none. Its strings stay in the arena. */
+void mr_manifests_remove(MrManifests *manifests, const char *kind, const char *ns,
+                         const char *name);
 /* Sorted by kind, namespace, name. */
 size_t mr_manifests_size(const MrManifests *manifests);
 const MrManifest *mr_manifests_at(const MrManifests *manifests, size_t i);

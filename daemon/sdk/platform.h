@@ -103,6 +103,9 @@ typedef struct MrPlatformArgs {
         void *userdata;
         const MrFollowing *following; /* borrowed for as long as it is open; may be NULL */
         MrWarned warned;              /* may be NULL */
+        /* Where the receiver keeps the last observation; may be NULL. Just before it delivers the
+         * next one, the platform may take `found`, `nodes`, `claims` and `host` to update them. */
+        MrObservation *last;
 } MrPlatformArgs;
 
 /* A feature that the platform ignores. The reason is printed after the field names: "services and

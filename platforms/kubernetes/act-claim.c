@@ -85,7 +85,8 @@ static void keep(Act *act) {
 
         /* Record the refusal so that the write is not retried and other steps proceed. */
         if (object)
-                object_refused(object, act->batch->actions[act->at].manifest->body);
+                cache_refused(&act->batch->platform->cache, object,
+                              act->batch->actions[act->at].manifest->body);
         act_done(act,
                  mr_fail(&err, MR_CONFLICT, NULL,
                          "claim %s has a disk, or is to get one with data, and stays as it is",

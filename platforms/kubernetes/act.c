@@ -101,7 +101,7 @@ static void on_written(void *userdata, int r, const MrError *err, unsigned statu
         if (r >= 0)
                 note_written(act, answer);
         else if (known(act) && is_no_growth(act, err))
-                object_refused(known(act), action->manifest->body);
+                cache_refused(cache_of(act), known(act), action->manifest->body);
         else if (!act->is_replaced && needs_recreation(act, err)) {
                 replace_object(act);
                 return;
@@ -419,8 +419,10 @@ static void on_resized(void *userdata, int r, const MrError *err, unsigned statu
         mr_tree_free(take_answer);
         act->request = NULL;
         /* If the server rejects the resize, the node restarts instead. */
-        if (r < 0 && pod && (r == -ENOENT || mr_error_kind(err, r) != MR_TRANSIENT))
+        if (r < 0 && pod && (r == -ENOENT || mr_error_kind(err, r) != MR_TRANSIENT)) {
                 pod->is_refused = true;
+                cache_touch(cache_of(act), pod);
+        }
         if (r < 0)
                 act_done(act, r, err);
         else

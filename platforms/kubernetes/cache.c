@@ -19,7 +19,15 @@ static Object *object_free(Object *object) {
         return NULL;
 }
 
+static void observed_done(Observed *observed) {
+        mr_tree_free(observed->changes);
+        mr_tree_free(observed->users);
+        mr_tree_free(observed->claims);
+        mr_tree_free(observed->asks);
+}
+
 void cache_done(Cache *cache) {
+        observed_done(&cache->observed);
         for (size_t i = 0; i < cache->n; i++)
                 object_free(cache->items[i]);
         free(cache->items);
@@ -58,12 +66,51 @@ Object *cache_find(const Cache *cache, const ApiKind *kind, const char *ns, cons
         return is_there ? cache->items[i] : NULL;
 }
 
+static bool is_of(const Object *object, const ApiKind *kind, const char *ns) {
+        return object->kind == kind && (!ns || mr_streq(object->ns, ns));
+}
+
+CacheRange cache_range(const Cache *cache, const ApiKind *kind, const char *ns,
+                       const char *prefix) {
+        bool is_there;
+        size_t first = place_of(cache, kind, ns, prefix, &is_there), end = first;
+
+        while (end < cache->n && is_of(cache->items[end], kind, ns) &&
+               mr_starts_with(cache->items[end]->name, prefix))
+                end++;
+        return (CacheRange){end > first ? cache->items + first : NULL, end - first};
+}
+
+/* Objects may come and go for long without an observation, so the record is bounded. */
+void cache_touch(Cache *cache, const Object *object) {
+        Observed *observed = &cache->observed;
+
+        if (mr_tree_size(observed->changes) > cache->n + CHANGES_MIN)
+                observed->changes = mr_tree_free(observed->changes);
+        if (!observed->changes)
+                return;
+        _cleanup_free_ char *key =
+                mr_resource_key(object->kind->manifest, object->ns, object->name);
+        mr_tree_set(observed->changes, key, mr_tree_copy(mr_tree_get(object->state, "set")));
+}
+
+void cache_touch_all(Cache *cache) {
+        observed_done(&cache->observed);
+        cache->observed = (Observed){.changes = mr_tree_new_map(),
+                                     .users = mr_tree_new_map(),
+                                     .claims = mr_tree_new_map(),
+                                     .asks = mr_tree_new_map()};
+        for (size_t i = 0; i < cache->n; i++)
+                cache_touch(cache, cache->items[i]);
+}
+
 static void notify(const Cache *cache, const Object *object, const MrTree *whole) {
         if (cache->seen)
                 cache->seen(cache->userdata, object, whole);
 }
 
-static void report_changed(const Cache *cache, const Object *object) {
+static void report_changed(Cache *cache, const Object *object) {
+        cache_touch(cache, object);
         if (cache->changed)
                 cache->changed(cache->userdata, object);
 }
@@ -122,18 +169,23 @@ static void index_fields(Object *object) {
         object->asks = mr_tree_get(object->state, "asks");
 }
 
+/* An equal tree stays, because the observation shares it. Returns whether it differed. */
+static bool replace(MrTree **tree, MrTree *take_new) {
+        bool differs = !mr_tree_equal(*tree, take_new);
+
+        mr_tree_free(differs ? *tree : take_new);
+        if (differs)
+                *tree = take_new;
+        return differs;
+}
+
 /* Returns true if anything relevant changed. */
 static bool fill(Object *object, const MrTree *tree) {
         const MrTree *metadata = mr_tree_get(tree, "metadata");
         bool was_deleting = object->is_deleting;
-        MrTree *body = body_of(object->kind, tree), *state = state_of(object->kind, tree);
-        bool is_changed =
-                !mr_tree_equal(body, object->body) || !mr_tree_equal(state, object->state);
+        bool is_changed = replace(&object->body, body_of(object->kind, tree));
 
-        mr_tree_free(object->body);
-        mr_tree_free(object->state);
-        object->body = body;
-        object->state = state;
+        is_changed |= replace(&object->state, state_of(object->kind, tree));
         index_fields(object);
         object->version = version_of(metadata);
         object->is_deleting = mr_tree_get_string(metadata, "deletionTimestamp") != NULL;
@@ -181,10 +233,6 @@ void cache_remove(Cache *cache, const ApiKind *kind, const MrTree *object) {
                 cache_drop(cache, kind, ns, name);
 }
 
-static bool is_of(const Object *object, const ApiKind *kind, const char *ns) {
-        return object->kind == kind && (!ns || mr_streq(object->ns, ns));
-}
-
 void cache_list_begins(Cache *cache, const ApiKind *kind, const char *ns) {
         for (size_t i = 0; i < cache->n; i++)
                 if (is_of(cache->items[i], kind, ns))
@@ -197,15 +245,17 @@ void cache_list_ends(Cache *cache, const ApiKind *kind, const char *ns) {
                         drop_at(cache, i);
 }
 
-void object_sent(Object *object, const MrTree *body) {
+void cache_sent(Cache *cache, Object *object, const MrTree *body) {
+        cache_touch(cache, object);
         mr_tree_free(object->sent);
         object->sent = mr_tree_equal(object->body, body) ? NULL : mr_tree_copy(body);
-        mr_tree_digest(object->body, object->became);
+        if (object->sent)
+                mr_tree_digest(object->body, object->became);
         object->is_refused = false;
 }
 
-void object_refused(Object *object, const MrTree *body) {
-        object_sent(object, body);
+void cache_refused(Cache *cache, Object *object, const MrTree *body) {
+        cache_sent(cache, object, body);
         object->is_refused = true;
 }
 
@@ -221,7 +271,7 @@ void cache_written(Cache *cache, const ApiKind *kind, const MrTree *answer, cons
         if (object->version != version_of(metadata))
                 became = body_of(kind, answer);
         if (!became || mr_tree_equal(became, object->body))
-                object_sent(object, sent);
+                cache_sent(cache, object, sent);
 }
 
 MrTree *object_body(const Object *object) {

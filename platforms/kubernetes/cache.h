@@ -26,9 +26,23 @@ typedef struct Object {
         uint64_t refused_usec, refused_last_usec;
 } Object;
 
+/* What is needed to update the last observation; see observe-changes.c. All are maps. */
+typedef struct Observed {
+        /* "MANIFEST/NS/NAME" of what changed since → its set, if it names one. NULL: everything. */
+        MrTree *changes;
+        MrTree *users;  /* "NS/CLAIM" → set that mounts it → directory; the first set counts */
+        MrTree *claims; /* "NS/NODE" → claim that depends on the node, or once did → null */
+        MrTree *asks;   /* "MANIFEST/NS/NAME" → an entry of MrObservation.asks */
+        size_t n_converted; /* objects, since the observation was begun anew */
+} Observed;
+
+/* So many changes are always recorded, however small the cache is. */
+#define CHANGES_MIN 256
+
 typedef struct Cache {
         Object **items; /* sorted by kind, namespace, name */
         size_t n, allocated;
+        Observed observed;
         /* Called with each new or updated object. `whole` is NULL after a deletion. Optional. */
         void (*seen)(void *userdata, const Object *object, const MrTree *whole);
         /* Called when a relevant field changed or the object was deleted. Optional. */
@@ -38,6 +52,16 @@ typedef struct Cache {
 
 void cache_done(Cache *cache);
 Object *cache_find(const Cache *cache, const ApiKind *kind, const char *ns, const char *name);
+/* The objects whose names have this prefix. Valid until the cache changes. */
+typedef struct CacheRange {
+        Object *const *items;
+        size_t n;
+} CacheRange;
+CacheRange cache_range(const Cache *cache, const ApiKind *kind, const char *ns, const char *prefix);
+/* Has the next observation convert the object again. Call it after changing an Object directly. */
+void cache_touch(Cache *cache, const Object *object);
+/* Does so for all objects, and empties the rest of Cache.observed. */
+void cache_touch_all(Cache *cache);
 /* Ignores an older version, unless it is the object's first appearance in the current list:
  * versions go backwards after an etcd restore. */
 void cache_put(Cache *cache, const ApiKind *kind, const MrTree *object);
@@ -50,8 +74,8 @@ void cache_written(Cache *cache, const ApiKind *kind, const MrTree *answer, cons
 void cache_list_begins(Cache *cache, const ApiKind *kind, const char *ns);
 void cache_list_ends(Cache *cache, const ApiKind *kind, const char *ns);
 /* Records the body that was sent. */
-void object_sent(Object *object, const MrTree *body);
+void cache_sent(Cache *cache, Object *object, const MrTree *body);
 /* Records a permanently rejected body, so that it is not sent again until something changes. */
-void object_refused(Object *object, const MrTree *body);
+void cache_refused(Cache *cache, Object *object, const MrTree *body);
 /* The body to compare with the wanted one. The caller frees it. */
 MrTree *object_body(const Object *object);

@@ -41,6 +41,16 @@ static bool may_bind(const MrPlatform *platform) {
         return !watches_are_without(platform->watches, platform->n_watches, "ClusterRoleBinding");
 }
 
+static void take_last(const MrPlatform *platform, MrObservation *ret) {
+        MrObservation *last = platform->last;
+
+        if (last)
+                *ret = (MrObservation){.found = TAKE(last->found),
+                                       .nodes = TAKE(last->nodes),
+                                       .claims = TAKE(last->claims),
+                                       .host = TAKE(last->host)};
+}
+
 static int on_look(sd_event_source *source, void *userdata) {
         MrPlatform *platform = userdata;
         MrObservation observation = {};
@@ -52,7 +62,8 @@ static int on_look(sd_event_source *source, void *userdata) {
         if (r < 0)
                 finish(platform, r, &err, NULL);
         else if (r > 0) {
-                observation_of_cache(&platform->cache, platform->host, &observation);
+                take_last(platform, &observation);
+                observation_update(&platform->cache, platform->host, &observation);
                 mr_tree_set_bool(observation.host, BINDS_FACT, may_bind(platform));
                 observation.unseen = TAKE(unseen);
                 finish(platform, 0, NULL, &observation);
@@ -238,6 +249,7 @@ int kubernetes_open(const MrPlatformOps *ops, const MrPlatformArgs *args, MrPlat
         platform->kept = args->kept;
         platform->ended = args->ended;
         platform->warned = args->warned;
+        platform->last = args->last;
         platform->cache.seen = on_seen;
         platform->cache.changed = on_object;
         platform->cache.userdata = platform;

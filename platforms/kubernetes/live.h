@@ -34,7 +34,8 @@ struct MrPlatform {
         Watch **watches;
         size_t n_watches;
         Unseen *unseen;
-        Follow *follow; /* custom resources; NULL: not watched */
+        Follow *follow;      /* custom resources; NULL: not watched */
+        MrObservation *last; /* see MrPlatformArgs */
         /* The pending observation. */
         MrObserved observed;
         void *observed_userdata;
@@ -45,9 +46,10 @@ struct MrPlatform {
         Recorder *recorder;                  /* see recorder.h */
 };
 
-/* observe.c: converts the cache to an observation. Pure. */
-void observation_of_cache(const Cache *cache, const MrTree *host, MrObservation *ret);
-/* The name of the cluster that the object belongs to, or NULL. */
+/* observe-changes.c: converts the cache to an observation. `observation` is empty, or the result of
+ * the last call. Pure. */
+void observation_update(Cache *cache, const MrTree *host, MrObservation *observation);
+/* observe.c: the name of the cluster that the object belongs to, or NULL. */
 const char *object_cluster(const Cache *cache, const Object *object);
 /* The pod of a node, NULL when there is none. */
 const Object *cache_pod(const Cache *cache, const char *ns, const char *node);

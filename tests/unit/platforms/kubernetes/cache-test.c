@@ -89,7 +89,7 @@ static void what_was_sent_counts_until_it_changes(void **state _unused_) {
         assert_true(put(&cache, "ConfigMap", "1", named, "\"data\": {\"k\": \"1\"}"));
         Object *object = cache_find(&cache, api_kind_of_manifest("ConfigMap"), "d", "n");
         mr_tree_set_string(mr_tree_need_map(sent, "data"), "k", "1000m");
-        object_sent(object, sent);
+        cache_sent(&cache, object, sent);
         same = object_body(object);
         assert_true(mr_tree_equal(same, sent));
         assert_true(put(&cache, "ConfigMap", "2", named, "\"data\": {\"k\": \"2\"}"));

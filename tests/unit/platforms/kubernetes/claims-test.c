@@ -10,6 +10,9 @@
 
 #include "kubernetes/cache.c"
 #include "kubernetes/kinds.c"
+#include "kubernetes/observe-changes.c"
+#include "kubernetes/observe-claim.c"
+#include "kubernetes/observe-node.c"
 #include "kubernetes/observe.c"
 #include "kubernetes/owned.c"
 #include "kubernetes/state.c"

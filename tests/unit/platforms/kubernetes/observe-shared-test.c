@@ -10,6 +10,9 @@
 
 #include "kubernetes/cache.c"
 #include "kubernetes/kinds.c"
+#include "kubernetes/observe-changes.c"
+#include "kubernetes/observe-claim.c"
+#include "kubernetes/observe-node.c"
 #include "kubernetes/observe.c"
 #include "kubernetes/owned.c"
 #include "kubernetes/state.c"
@@ -56,7 +59,7 @@ static void claims_say_whose_they_are(void **state _unused_) {
         assert_true(manifest->is_in_use);
 }
 
-static const MrTree *claim_of(const Cache *cache, MrObservation *seen) {
+static const MrTree *claim_of(Cache *cache, MrObservation *seen) {
         (void) look(cache, seen);
         return mr_tree_get(seen->claims, "d/data-n");
 }
@@ -228,7 +231,7 @@ static void a_claim_that_may_not_grow_says_so(void **state _unused_) {
         Object *claim =
                 cache_find(&cache, api_kind_of_manifest("PersistentVolumeClaim"), "d", "data-n");
         mr_tree_set_string(sent, "size", "2Gi");
-        object_refused(claim, sent);
+        cache_refused(&cache, claim, sent);
         (void) look(&cache, &seen);
         const MrTree *fact = mr_tree_get(seen.claims, "d/data-n");
         assert_true(mr_tree_get_bool(fact, "refused", false));

@@ -10,12 +10,15 @@
 
 #include "kubernetes/cache.c"
 #include "kubernetes/kinds.c"
+#include "kubernetes/observe-changes.c"
+#include "kubernetes/observe-claim.c"
+#include "kubernetes/observe-node.c"
 #include "kubernetes/observe.c"
 #include "kubernetes/owned.c"
 #include "kubernetes/state.c"
 #include "unit/platforms/kubernetes/observed.h"
 
-static void assert_state(const Cache *cache, const char *state) {
+static void assert_state(Cache *cache, const char *state) {
         _cleanup_(mr_observation_done) MrObservation seen = {};
 
         assert_string_equal(mr_tree_get_string(look(cache, &seen), "state"), state);
@@ -206,7 +209,7 @@ static void a_pod_is_of_the_cluster_of_its_set(void **state _unused_) {
         assert_null(object_cluster(&cache, cache_pod(&cache, "d", "m")));
 }
 
-static const char *runs_with(const Cache *cache, MrObservation *seen) {
+static const char *runs_with(Cache *cache, MrObservation *seen) {
         return mr_tree_get_string(look(cache, seen), "fingerprint");
 }
 
@@ -227,6 +230,7 @@ static void a_pod_says_which_sizes_it_has(void **state _unused_) {
         assert_string_equal(pod->node, "n");
         /* The server would not change them. */
         cache_find(&cache, api_kind_of_manifest("Pod"), "d", "n-0")->is_refused = true;
+        cache_touch(&cache, cache_pod(&cache, "d", "n"));
         assert_string_equal(runs_with(&cache, &seen), "old cpu_limit=1 memory_limit=2Gi unresized");
 }
 

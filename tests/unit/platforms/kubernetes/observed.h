@@ -32,8 +32,7 @@ static inline void put_pod(Cache *cache, const char *version, const char *metada
         assert_true(put(cache, "Pod", version, all, rest));
 }
 
-static inline const MrTree *look(const Cache *cache, MrObservation *seen) {
-        mr_observation_done(seen);
-        observation_of_cache(cache, NULL, seen);
+static inline const MrTree *look(Cache *cache, MrObservation *seen) {
+        observation_update(cache, NULL, seen);
         return mr_tree_get(seen->nodes, "d/n");
 }

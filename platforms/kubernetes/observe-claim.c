@@ -1,0 +1,126 @@
+/* Finds out which node uses a claim, and whether it holds data or has lost it. */
+
+#include <string.h>
+
+#include "observe.h"
+#include "state.h"
+
+static void relate(Seen *seen, const char *ns, const char *node, const char *claim) {
+        mr_tree_set(mr_tree_need_map(seen->index->claims, seen_key(seen, ns, node)), claim, NULL);
+}
+
+void observe_mounts(Seen *seen, const char *ns, const char *node) {
+        const Object *set = cache_set(seen->cache, ns, node);
+        const MrTree *before = mr_tree_get(seen->index->claims, seen_key(seen, ns, node)),
+                     *mounts = set ? mr_tree_get(set->state, "claims") : NULL;
+        MrTree *users = seen->index->users;
+
+        for (size_t i = 0; i < mr_tree_size(before); i++)
+                mr_tree_remove(mr_tree_get(users, seen_key(seen, ns, mr_tree_key(before, i))),
+                               node);
+        for (size_t i = 0; i < mr_tree_size(mounts); i++) {
+                const char *claim = mr_tree_key(mounts, i);
+                mr_tree_set(mr_tree_need_map(users, seen_key(seen, ns, claim)), node,
+                            mr_tree_copy(mr_tree_at(mounts, i)));
+                relate(seen, ns, node, claim);
+        }
+}
+
+/* Whether the files of the node say that data was in the directory. */
+static bool is_known(const Seen *seen, const char *ns, const char *node, const char *directory) {
+        const Object *files = seen_find(seen, "ConfigMap", ns, node);
+        const char *known = files ? mr_tree_get_string(files->state, KNOWN_KEY) : NULL;
+        const char *prefix = mr_arena_strf(seen->arena, "%s/", directory);
+
+        for (const char *line = known; line && *line; line += *line == '\n') {
+                if (mr_starts_with(line, prefix))
+                        return true;
+                line += strcspn(line, "\n");
+        }
+        return false;
+}
+
+/* Without the node's ConfigMap, only the store knows whether a claim held data. */
+static bool has_files(const Seen *seen, const char *ns, const char *node) {
+        const Object *files = node ? seen_find(seen, "ConfigMap", ns, node) : NULL;
+
+        return files && mr_tree_get_string(files->state, KNOWN_KEY);
+}
+
+/* Records which node uses the claim and whether it holds data. All claims of a ready node do. */
+static void add_use(const Seen *seen, const char *ns, const char *name, bool is_there,
+                    MrTree *claim) {
+        const MrTree *users = mr_tree_get(seen->index->users, name);
+        const char *set = mr_tree_key(users, 0), *directory = mr_tree_string(mr_tree_at(users, 0));
+        const Object *pod = set ? cache_pod(seen->cache, ns, set) : NULL;
+        bool is_ready = pod && is_there && mr_tree_get_bool(pod->state, "ready", false);
+
+        mr_tree_set_string(claim, "node", set);
+        mr_tree_set_string(claim, "directory", directory);
+        if (!directory || !(is_ready || is_known(seen, ns, set, directory))) {
+                if (is_there && !has_files(seen, ns, set)) {
+                        mr_tree_set_bool(claim, "unmarked", true);
+                        mr_tree_set_bool(claim, "lost", false);
+                }
+                return;
+        }
+        mr_tree_set_bool(claim, "prepared", true);
+        if (!is_there || (pod && mr_tree_get_bool(pod->state, "lost", false)))
+                mr_tree_set_bool(claim, "lost", true);
+}
+
+/* A file system resize is pending. If the pod started after that, another restart is useless. */
+static void add_growth(const Seen *seen, const Object *object, MrTree *claim) {
+        const char *name = seen_key(seen, object->ns, object->name),
+                   *set = mr_tree_key(mr_tree_get(seen->index->users, name), 0);
+        const Object *pod = set ? cache_pod(seen->cache, object->ns, set) : NULL;
+        int64_t since = mr_tree_get_int(object->state, "growing", 0);
+
+        if (since > 0 && pod && mr_tree_get_int(pod->state, "created", 0) <= since)
+                mr_tree_set_int(claim, "growing", since);
+}
+
+static void add_claim(Seen *seen, const Object *object) {
+        const MrTree *identity = mr_tree_get(object->state, "identity"),
+                     *spec = mr_tree_get(object->body, "spec");
+        const char *name = seen_key(seen, object->ns, object->name);
+        MrTree *claim = identity ? mr_tree_copy(identity) : mr_tree_new_map();
+
+        copy_field(claim, "storage_class", spec, "storageClassName");
+        copy_field(claim, "class", object->state, "class");
+        copy_field(claim, "attributes", spec, "volumeAttributesClassName");
+        copy_field(claim, "selector", mr_tree_get(spec, "selector"), "matchLabels");
+        copy_field(claim, "size", object->state, "size");
+        copy_field(claim, "capacity", object->state, "capacity");
+        copy_field(claim, "unbound_since", object->state, "unbound_since");
+        if (object->is_refused)
+                mr_tree_set_bool(claim, "refused", true);
+        mr_tree_remove(claim, "node");
+        add_growth(seen, object, claim);
+        add_use(seen, object->ns, name, true, claim);
+        if (!mr_tree_get(claim, "capacity") && !mr_tree_get(claim, "prepared"))
+                mr_tree_set_bool(claim, "blank", true);
+        mr_tree_set(seen->out->claims, name, claim);
+}
+
+/* A claim that no longer exists is reported if it held data. */
+static void add_lost_claim(Seen *seen, const char *ns, const char *key) {
+        _cleanup_(mr_tree_freep) MrTree *claim = mr_tree_new_map();
+
+        add_use(seen, ns, key, false, claim);
+        if (mr_tree_get(claim, "lost"))
+                mr_tree_set(seen->out->claims, key, TAKE(claim));
+}
+
+void observe_claim(Seen *seen, const char *ns, const char *name, const Object *object) {
+        const char *key = seen_key(seen, ns, name),
+                   *node = object ? seen_node_of(seen, object) : NULL;
+
+        mr_tree_remove(seen->out->claims, key);
+        if (node)
+                relate(seen, ns, node, name);
+        if (!object)
+                add_lost_claim(seen, ns, key);
+        else if (!object->is_deleting)
+                add_claim(seen, object);
+}

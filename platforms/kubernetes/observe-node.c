@@ -1,0 +1,127 @@
+/* Converts a set and its pod to a node. */
+
+#include <string.h>
+
+#include "observe.h"
+#include "state.h"
+
+/* The StatefulSet controller labels each pod with the revision of its template. */
+#define REVISION_LABEL "controller-revision-hash"
+
+static MrNodeState node_state(const Object *set, const Object *pod) {
+        if (!pod)
+                return mr_tree_get_int(set->state, "replicas", 0) > 0 && !set->is_deleting
+                               ? MR_NODE_STARTING
+                               : MR_NODE_STOPPED;
+        if (pod->is_deleting)
+                return MR_NODE_STOPPING;
+        if (mr_tree_get_bool(pod->state, "ready", false))
+                return MR_NODE_RUNNING;
+        return mr_tree_get_bool(pod->state, "failed", false) ? MR_NODE_FAILED : MR_NODE_STARTING;
+}
+
+/* Whether the pod was created from the set's current template. */
+static bool is_of_revision(const Object *set, const Object *pod) {
+        const MrTree *labels = mr_tree_get(mr_tree_get(pod->state, "object"), "labels");
+        const char *revision = set ? mr_tree_get_string(set->state, "revision") : NULL;
+
+        return revision && mr_streq(revision, mr_tree_get_string(labels, REVISION_LABEL));
+}
+
+/* The fingerprint of the running pod. A rejected resize or an unknown fingerprint gives a value
+ * that forces a restart. */
+static const char *running_fingerprint(const Seen *seen, const Object *set, const Object *pod) {
+        const char *own = mr_tree_get_string(pod->state, "fingerprint");
+
+        if (!own && is_of_revision(set, pod))
+                return mr_tree_get_string(set->state, "fingerprint");
+        if (!own)
+                return mr_tree_get(pod->state, "set") ? "unknown" : NULL;
+        if (pod->is_refused && set && !mr_streq(own, mr_tree_get_string(set->state, "fingerprint")))
+                return mr_arena_strf(seen->arena, "%s" UNRESIZED, own);
+        return own;
+}
+
+/* A pod has no owner here: it is removed with its set. */
+static void add_pod(Seen *seen, const char *node, const Object *pod) {
+        mr_manifests_add(seen->out->found,
+                         (MrManifest){.kind = "Pod",
+                                      .ns = pod->ns,
+                                      .name = pod->name,
+                                      .node = node,
+                                      .rank = RANK_POD,
+                                      .body = mr_tree_share(mr_tree_get(pod->state, "object"))});
+}
+
+/* Why the set cannot create its pod. Event names end with their creation time, so the newest comes
+ * last. */
+static const char *refusal_of(const Seen *seen, const char *ns, const char *set) {
+        const char *message = NULL;
+        CacheRange events = cache_range(seen->cache, api_kind_of_manifest("Event"), ns, "");
+
+        for (size_t i = 0; i < events.n; i++) {
+                const MrTree *state = events.items[i]->state;
+                if (mr_streq(mr_tree_get_string(state, "set"), set) &&
+                    mr_tree_get(state, "message"))
+                        message = mr_tree_get_string(state, "message");
+        }
+        return message;
+}
+
+/* Either `set` or `pod` may be NULL. */
+static void add_node(Seen *seen, const char *ns, const char *name, const Object *set,
+                     const Object *pod) {
+        const Object *any = set ? set : pod;
+        MrTree *node = mr_tree_need_map(seen->out->nodes, seen_key(seen, ns, name));
+
+        mr_tree_set_string(node, "state", mr_node_state_name(node_state(set, pod)));
+        mr_tree_set_string(node, "owner", seen_owner_of(seen, any, name));
+        copy_field(node, "role", any->state, "role");
+        copy_field(node, "order", any->state, "order");
+        mr_tree_set_string(node, "where", mr_arena_strf(seen->arena, "pod %s-0", name));
+        if (set)
+                copy_field(node, "applied", set->state, "settings");
+        if (!pod) {
+                mr_tree_set_string(node, "message", refusal_of(seen, ns, name));
+                return;
+        }
+        mr_tree_set_string(node, "run", pod->uid);
+        copy_field(node, "since", pod->state, "since");
+        copy_field(node, "message", pod->state, "message");
+        copy_field(node, "restarts", pod->state, "restarts");
+        copy_field(node, "address", pod->state, "address");
+        copy_field(node, "machine", pod->state, "machine");
+        copy_field(node, "moved", pod->state, "moved");
+        copy_field(node, "learned", pod->state, "learned");
+        copy_field(node, "settings", pod->state, "settings");
+        copy_field(node, "version", pod->state, "version");
+        copy_field(node, "unresized", pod->state, "unresized");
+        mr_tree_set_string(node, "fingerprint", running_fingerprint(seen, set, pod));
+        mr_tree_set(node, "object", mr_tree_share(mr_tree_get(pod->state, "object")));
+        add_pod(seen, name, pod);
+}
+
+const char *seen_node_of_pod(const Seen *seen, const char *pod) {
+        const char *dash = strrchr(pod, '-');
+
+        return dash ? mr_arena_strndup(seen->arena, pod, (size_t) (dash - pod)) : pod;
+}
+
+/* A pod whose set is gone still counts as a node until it has terminated. */
+void observe_node(Seen *seen, const char *ns, const char *node) {
+        const Object *set = cache_set(seen->cache, ns, node);
+        CacheRange pods = cache_range(seen->cache, api_kind_of_manifest("Pod"), ns,
+                                      mr_arena_strf(seen->arena, "%s-", node));
+
+        mr_tree_remove(seen->out->nodes, seen_key(seen, ns, node));
+        for (size_t i = 0; i < pods.n; i++) {
+                const Object *pod = pods.items[i];
+                if (!mr_streq(seen_node_of_pod(seen, pod->name), node))
+                        continue;
+                mr_manifests_remove(seen->out->found, "Pod", ns, pod->name);
+                if (!set && mr_streq(mr_tree_get_string(pod->state, "set"), node))
+                        add_node(seen, ns, node, NULL, pod);
+        }
+        if (set)
+                add_node(seen, ns, node, set, cache_pod(seen->cache, ns, node));
+}

@@ -1,0 +1,35 @@
+#pragma once
+
+/* What the files that convert the cache to an observation share. */
+
+#include "live.h"
+
+typedef struct Seen {
+        MrArena *arena;
+        const Cache *cache;
+        Observed *index;
+        MrObservation *out;
+} Seen;
+
+/* observe.c */
+const Object *seen_find(const Seen *seen, const char *manifest, const char *ns, const char *name);
+/* "NS/NAME", in the arena. */
+const char *seen_key(const Seen *seen, const char *ns, const char *name);
+/* The node that the object belongs to, or NULL. */
+const char *seen_node_of(const Seen *seen, const Object *object);
+const char *seen_owner_of(const Seen *seen, const Object *object, const char *node);
+bool object_is(const Object *object, const char *manifest);
+void copy_field(MrTree *to, const char *key, const MrTree *from, const char *from_key);
+/* Replaces all that is derived from one object, which may be gone. Nodes are left out. */
+void observe_object(Seen *seen, const ApiKind *kind, const char *ns, const char *name);
+
+/* observe-node.c: replaces the entry of a node and the manifests of its pods. */
+void observe_node(Seen *seen, const char *ns, const char *node);
+/* The node of a pod by its name, in the arena. */
+const char *seen_node_of_pod(const Seen *seen, const char *pod);
+
+/* observe-claim.c: records the claims that the node's set mounts. Call it before observe_claim().
+ */
+void observe_mounts(Seen *seen, const char *ns, const char *node);
+/* Replaces the entry of a claim. `object` is NULL if it is gone. */
+void observe_claim(Seen *seen, const char *ns, const char *name, const Object *object);

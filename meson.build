@@ -819,6 +819,7 @@ if cmocka.found() and get_option('buildtype') != 'release'
       'tests/unit/platforms/kubernetes/apply-test.c',
       'tests/unit/platforms/kubernetes/cache-test.c',
       'tests/unit/platforms/kubernetes/claims-test.c',
+      'tests/unit/platforms/kubernetes/client-cost-test.c',
       'tests/unit/platforms/kubernetes/client-test.c',
       'tests/unit/platforms/kubernetes/client-tls-test.c',
       'tests/unit/platforms/kubernetes/credential-test.c',

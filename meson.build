@@ -1003,7 +1003,7 @@ endif
 unitdir = get_option('prefix') / 'lib/systemd/system'
 install_data('units/millraced.service', 'units/millrace-hostd.service', 'units/millrace-fetch@.service',
   'units/millrace-disk@.service', 'units/millrace-peers.service', 'units/millrace-zookeeper.target',
-  'units/millrace-first.target', install_dir: unitdir)
+  'units/millrace-first.target', 'units/millrace-firewall.service', install_dir: unitdir)
 foreach class, unit : {
     'kafka': {'TITLE': 'Apache Kafka', 'STOP_SEC': 300, 'FILES': 1000000, 'DEPENDENCIES': '\n'.join([
       'Wants=network-online.target millrace-peers.service',

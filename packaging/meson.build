@@ -2,6 +2,8 @@
 
 install_data('firewalld/millrace-kafka.xml', 'firewalld/millrace-kafka-internal.xml', 'firewalld/millrace-zookeeper.xml',
   install_dir: get_option('prefix') / 'lib/firewalld/services')
+install_data('firewalld/millrace-firewall', install_dir: get_option('prefix') / 'libexec/millrace', install_mode: 'rwxr-xr-x')
+install_data('firewalld/50-millrace.conf', install_dir: unitdir / 'firewalld.service.d')
 install_data('polkit/60-millrace.rules', install_dir: get_option('datadir') / 'polkit-1/rules.d')
 
 # Other hosts. millrace-repack rebuilds the package from its installed files, and needs the settings as they were shipped.
@@ -25,5 +27,5 @@ install_data('doc/README.md', 'doc/annotations.md', 'doc/clusters.md', 'doc/conc
   'doc/certificates.md', 'doc/changes.md', 'doc/clients.md', 'doc/first-cluster.md', 'doc/install.md', 'doc/upgrades.md',
   'doc/kubernetes.md', 'doc/openshift.md', 'doc/safety.md', 'doc/troubleshooting.md',
   'doc/kafka-commands.md', 'doc/lag-metrics.md', 'doc/performance.md', 'doc/placement.md',
-  'doc/standalone.md', 'doc/topics.md', 'doc/users.md',
+  'doc/several-hosts.md', 'doc/standalone.md', 'doc/topics.md', 'doc/users.md',
   install_dir: get_option('datadir') / 'doc/millrace/manual')

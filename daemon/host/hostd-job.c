@@ -29,6 +29,7 @@ struct HostJob {
         size_t n_stale, stale_allocated, stale_asked;
         size_t n_told; /* steps before this index have had their early stop */
         bool needs_reload;
+        bool has_new_ports; /* a ports file was written or removed */
         bool has_new_peers; /* a peers file was written or removed */
         bool is_ending;     /* all steps are over, or one failed: only the reload is left */
         MrError error;
@@ -73,6 +74,22 @@ static int peers_flush(HostJob *job, MrError *err) {
                 return 0;
         job->has_new_peers = false;
         int r = host_units_refresh(job->args.units, PEERS_UNIT, peers_told, job, err);
+        return r < 0 ? r : 1;
+}
+
+static void ports_told(void *userdata, int r, const MrError *err) {
+        if (r < 0)
+                log_warning(NULL, NULL, "Ports are not opened in firewalld: %s", err->message);
+        job_continue(userdata);
+}
+
+/* Starts the unit that updates firewalld. Returns as peers_flush() does. */
+static int ports_flush(HostJob *job, MrError *err) {
+        if (!job->has_new_ports)
+                return 0;
+        job->has_new_ports = false;
+        int r = host_units_restart(job->args.units, "millrace-firewall.service", ports_told, job,
+                                   err);
         return r < 0 ? r : 1;
 }
 
@@ -361,6 +378,7 @@ static int run_file(HostJob *job, const HostStep *step, MrError *err) {
 
         /* Set even if the file was already removed with its node. */
         job->has_new_peers = job->has_new_peers || mr_streq(step->name, PEERS_NAME);
+        job->has_new_ports = job->has_new_ports || mr_streq(step->name, "ports");
         return r < 0 ? r : 0;
 }
 
@@ -418,7 +436,8 @@ static int job_turn(sd_event_source *source, void *userdata) {
         if (job->at >= job->batch->n_steps)
                 job->is_ending = true;
         if (job->is_ending) {
-                if (peers_flush(job, &err) <= 0 && stale_flush(job, &err) <= 0)
+                if (peers_flush(job, &err) <= 0 && ports_flush(job, &err) <= 0 &&
+                    stale_flush(job, &err) <= 0)
                         job_end(job);
                 return 0;
         }

@@ -206,10 +206,18 @@ static void add_workload(const KafkaCluster *cluster, const KafkaNode *node,
                 .settings = *settings,
                 .stop_timeout_sec = STOP_TIMEOUT_SEC,
                 .labels = node_labels(cluster, node),
+                .votes = node->is_controller,
+                .rack_key = node->is_broker && cluster->spec->kafka->rack
+                                    ? cluster->spec->kafka->rack->topology_key
+                                    : NULL,
                 .waits_for_room = mr_streq(
                         mr_pairs_get(&cluster->resource->annotations, WAIT_ANNOTATION), "true"),
         };
 
+        if (node->is_broker)
+                mr_strings_add(arena, &workload.duties, "data");
+        if (node->is_controller)
+                mr_strings_add(arena, &workload.duties, "quorum");
         kafka_note_founders(cluster, &workload.notes);
         mr_strings_add(arena, &workload.arguments, "@{file:server.properties}");
         for (size_t i = 0; i < storage_volumes(node->storage); i++)

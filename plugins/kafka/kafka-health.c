@@ -99,10 +99,11 @@ static const char *lost_with_broker(const KafkaLook *look, const KafkaNode *node
 static void judge_data(const KafkaLook *look, const KafkaNode *node, MrNodeHealth *health) {
         if (node->is_broker)
                 health->only_here = lost_with_broker(look, node);
-        if (!health->only_here && node->is_controller &&
-            !kafka_majority_without(look->cluster, node))
-                health->only_here =
+        if (node->is_controller && !kafka_majority_without(look->cluster, node))
+                health->empty_waits =
                         "the other controllers are not a majority that has all metadata";
+        if (!health->only_here)
+                health->only_here = health->empty_waits;
         health->may_lose_data = !health->only_here;
 }
 

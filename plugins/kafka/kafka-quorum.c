@@ -214,6 +214,9 @@ static bool has_new_disk(const KafkaCluster *cluster, const KafkaNode *node) {
         const MrTree *claim = metadata_claim(cluster, node);
         const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
 
+        /* The disk of a machine that is offline is unknown, not gone. */
+        if (fact && fact->state == MR_NODE_UNKNOWN)
+                return false;
         if (mr_tree_get_bool(claim, "lost", false) || follows_with_another(cluster, node))
                 return true;
         if (!claim)

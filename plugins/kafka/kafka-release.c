@@ -42,7 +42,8 @@ static int compare(const char *a, const char *b) {
 static const MrNodeFact *first_of_another(const KafkaCluster *cluster) {
         for (size_t i = 0; i < cluster->n_nodes; i++) {
                 const MrNodeFact *fact = mr_facts_node(cluster->facts, cluster->nodes[i].name);
-                if (fact && fact->state != MR_NODE_ABSENT && fact->applied &&
+                if (fact && fact->state != MR_NODE_ABSENT &&
+                    (fact->applied || fact->state == MR_NODE_UNKNOWN) &&
                     !mr_streq(fact->version, cluster->version->name))
                         return fact;
         }
@@ -154,7 +155,8 @@ static int check_metadata(KafkaCluster *cluster, MrError *err) {
 static bool is_any_coming_up(const KafkaCluster *cluster) {
         for (size_t i = 0; i < cluster->n_nodes; i++) {
                 const MrNodeFact *fact = mr_facts_node(cluster->facts, cluster->nodes[i].name);
-                if (fact && (fact->state == MR_NODE_STARTING || fact->state == MR_NODE_FAILED))
+                if (fact && (fact->state == MR_NODE_STARTING || fact->state == MR_NODE_FAILED ||
+                             fact->state == MR_NODE_UNKNOWN))
                         return true;
         }
         return false;

@@ -202,6 +202,7 @@ static void add_workload(const Ensemble *ensemble, int64_t i, const KafkaVersion
                 .role = "zookeeper",
                 .group = mr_arena_strf(arena, "%s-zookeeper", ensemble->resource->name),
                 .order = 0,
+                .votes = true,
                 .software = CLUSTER_SOFTWARE,
                 .version = version->name,
                 .main_class = "org.apache.zookeeper.server.quorum.QuorumPeerMain",

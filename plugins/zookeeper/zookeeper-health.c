@@ -136,7 +136,8 @@ void zookeeper_health(const Ensemble *ensemble, MrHealth *ret) {
                 judge_stop(ensemble, view, health);
                 health->may_lose_data = ensemble_majority_without(ensemble, health->node);
                 if (!health->may_lose_data)
-                        health->only_here = "the other members that serve are not a majority";
+                        health->only_here = health->empty_waits =
+                                "the other members that serve are not a majority";
                 const char *state = member_state(view, health->node);
                 bool is_leader = mr_streq(state, "leader") || mr_streq(state, "standalone");
                 health->order = !health->is_ready ? ORDER_NOT_SERVING

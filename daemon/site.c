@@ -74,6 +74,11 @@ static int api_discard(void *userdata, const char *ns, const char *node, const c
         return engine_discard(((Site *) userdata)->engine, ns, node, reason, err);
 }
 
+static int api_move(void *userdata, const char *ns, const char *node, const char *host,
+                    MrError *err) {
+        return engine_move(((Site *) userdata)->engine, ns, node, host, err);
+}
+
 static int api_leftovers(void *userdata, const char *ns, MrTree **ret, MrError *err) {
         return engine_list_kept(((Site *) userdata)->engine, ns, ret, err);
 }
@@ -115,6 +120,7 @@ static const ApiOps api_ops = {
         .restart = api_restart,
         .renew = api_renew,
         .discard = api_discard,
+        .move = api_move,
         .leftovers = api_leftovers,
         .health = api_health,
         .metrics = api_metrics,

@@ -72,6 +72,10 @@ const Verb ctl_verbs[] = {
          "It waits until everything the node has is in sync on other nodes.\n"
          "Without a node, it lists the storage that is kept of removed nodes.\n",
          verb_discard},
+        {"move", "n", "NODE HOST", "move a node to another host",
+         "It waits until everything the node has is in sync on other nodes. It then deletes the\n"
+         "node's data and starts it empty on HOST. Naming its present host cancels a move.\n",
+         verb_move},
         {"secret", "no@", "list | get NAME", "show secrets, or write them to files",
          "-o yaml prints all of it, -o DIR writes one file (mode 0600) for each key.\n",
          verb_secret},

@@ -95,6 +95,7 @@ int verb_pause(Ctl *ctl);
 int verb_resume(Ctl *ctl);
 int verb_renew(Ctl *ctl);
 int verb_discard(Ctl *ctl);
+int verb_move(Ctl *ctl);
 int verb_restart(Ctl *ctl);
 int verb_secret(Ctl *ctl);
 int verb_version(Ctl *ctl);

@@ -114,6 +114,8 @@ static void print_node(Ctl *ctl, const char *base, const MrTree *node, const MrT
                 fprintf(ctl->out, "%s says         %s\n", indent, message);
         if (mr_tree_get_string(node, "held"))
                 fprintf(ctl->out, "%s held         %s\n", indent, mr_tree_get_string(node, "held"));
+        if (mr_tree_get_string(node, "host"))
+                fprintf(ctl->out, "%s host         %s\n", indent, mr_tree_get_string(node, "host"));
         print_unit(ctl, indent, node);
         print_address(ctl, indent, node);
         print_storage(ctl, indent, node);
@@ -191,6 +193,22 @@ static void print_head(Ctl *ctl, const MrTree *answer) {
         if (mr_tree_get_string(answer, "platform"))
                 fprintf(ctl->out, "%s platform    %s\n", branch(ctl)->line,
                         mr_tree_get_string(answer, "platform"));
+}
+
+static void print_survival(Ctl *ctl, const MrTree *answer) {
+        const char *risk = mr_tree_get_string(answer, "risk");
+
+        if (mr_tree_get(answer, "survives"))
+                fprintf(ctl->out, "%s hosts       %s the loss of any one host%s%s\n",
+                        branch(ctl)->line, risk ? "does not survive" : "survives", risk ? ": " : "",
+                        risk ? risk : "");
+}
+
+static void print_hints(Ctl *ctl, const MrTree *hints) {
+        if (mr_tree_size(hints) > 0)
+                fputs("\nBetter placement; 'millctl move NODE HOST' moves a node\n", ctl->out);
+        for (size_t i = 0; i < mr_tree_size(hints); i++)
+                fprintf(ctl->out, "  %s\n", mr_tree_string(mr_tree_at(hints, i)));
 }
 
 /* Listeners of a Kafka cluster, by their bootstrap addresses. */
@@ -276,9 +294,11 @@ static void print_all(Ctl *ctl, const MrTree *answer) {
         const MrTree *status = mr_tree_get(answer, "status");
 
         print_head(ctl, answer);
+        print_survival(ctl, answer);
         print_listeners(ctl, status);
         print_nodes(ctl, mr_tree_get(answer, "nodes"), mr_tree_get(answer, "steps"));
         print_kept(ctl, mr_tree_get(answer, "kept"));
+        print_hints(ctl, mr_tree_get(answer, "hints"));
         print_warnings(ctl, status);
         print_steps(ctl, mr_tree_get(answer, "steps"));
         print_events(ctl, mr_tree_get(answer, "events"));

@@ -148,21 +148,32 @@ void batch_applied(void *userdata, int r, const MrError *err, size_t n_done) {
 }
 
 /* A discard must happen only once, even if the daemon crashes. So the request and the storage
- * records are deleted before the node starts. It then counts as a new node. */
-static int forget_discards(Batch *batch, MrError *err) {
+ * records are deleted before the node starts. It then counts as a new node. A move becomes a
+ * discard when it begins, so that the missing data is no surprise after a crash. */
+static int record_discards(Batch *batch, MrError *err) {
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
-        MrPairs forgotten = {};
+        MrPairs values = {};
         int r = 0;
 
         for (size_t i = 0; r >= 0 && i < batch->n; i++) {
                 const Step *step = batch->steps[i];
-                if (!step->begins_anew)
+                if (!step->begins_anew && !step->is_move)
                         continue;
-                mr_pairs_set(arena, &forgotten,
-                             mr_arena_strf(arena, "discard/%s/%s", step->ns, step->node), NULL);
-                r = engine_add_storage(batch->engine, step->ns, step->node, arena, &forgotten, err);
+                mr_pairs_set(arena, &values,
+                             mr_arena_strf(arena, "discard/%s/%s", step->ns, step->node),
+                             step->is_move ? step->reason : NULL);
+                if (step->begins_anew)
+                        r = engine_add_storage(batch->engine, step->ns, step->node, arena, &values,
+                                               err);
         }
-        return r < 0 ? r : store_remember_all(batch->engine->args.store, &forgotten, err);
+        return r < 0 ? r : store_remember_all(batch->engine->args.store, &values, err);
+}
+
+static const char *machine_of(const Batch *batch, const Step *step) {
+        const MrNodeWanted *node =
+                step->manifest ? NULL : mr_manifests_find_node(batch->desire->wanted, step->node);
+
+        return step->manifest ? step->manifest->machine : node ? node->machine : NULL;
 }
 
 static int begin_platform(Batch *batch, MrError *err) {
@@ -170,7 +181,7 @@ static int begin_platform(Batch *batch, MrError *err) {
 
         batch->is_of_platform = true;
         put_stuck_last(batch, engine_find_key(engine, batch->key)->stuck);
-        int r = forget_discards(batch, err);
+        int r = record_discards(batch, err);
         if (r < 0)
                 return r;
         batch->actions = mr_new(MrAction, batch->n);
@@ -182,6 +193,7 @@ static int begin_platform(Batch *batch, MrError *err) {
                         .ns = step->ns,
                         .node = step->node,
                         .role = step->role,
+                        .machine = machine_of(batch, step),
                 };
         }
         r = engine->args.platform->platform->apply(engine->platform, batch->actions, batch->n,

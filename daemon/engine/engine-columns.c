@@ -39,7 +39,7 @@ void engine_sort_warnings(MrTree *status) {
 
         for (size_t i = 0, left = mr_tree_size(conditions); left > 0; left--) {
                 const MrTree *condition = mr_tree_at(conditions, i);
-                if (!mr_streq(mr_tree_get_string(condition, "reason"), "SharedHost")) {
+                if (!mr_streq(mr_tree_get_string(condition, "reason"), MR_SHARED_HOST)) {
                         i++;
                         continue;
                 }

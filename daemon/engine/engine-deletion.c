@@ -68,10 +68,41 @@ static bool may_hide_objects(const Engine *engine, const Tracked *tracked, const
         return !mr_streq(entry, "distributions");
 }
 
+/* Why a node of the resource cannot be observed, or NULL. After a restart of the daemon, only the
+ * name of such a node is known. */
+static const char *unseen_node(const Engine *engine, const MrResource *resource,
+                               const Desire *desire) {
+        _cleanup_free_ char *prefix = mr_strf("%s/%s-", resource->ns, resource->name);
+        const MrTree *nodes = engine->observation.nodes;
+
+        for (size_t i = mr_tree_place(nodes, prefix);
+             i < mr_tree_size(nodes) && mr_starts_with(mr_tree_key(nodes, i), prefix); i++) {
+                const MrTree *node = mr_tree_at(nodes, i);
+                const char *owner = mr_tree_get_string(node, "owner");
+                if (mr_node_state_from_name(mr_tree_get_string(node, "state")) == MR_NODE_UNKNOWN &&
+                    (!owner || mr_streq(owner, desire->owner)))
+                        return mr_tree_get_string(node, "message");
+        }
+        return NULL;
+}
+
+/* A resource that is created again is placed anew. Kept storage shows its machine itself. */
+static void forget_homes(Engine *engine, const char *ns, const Desire *desire) {
+        for (size_t i = 0; i < mr_manifests_nodes(desire->wanted); i++) {
+                const MrNodeWanted *node = mr_manifests_node_at(desire->wanted, i);
+                _cleanup_free_ char *key = mr_strf(MR_MACHINE_KEY "/%s/%s", ns, node->node);
+                if (node->machine)
+                        (void) store_remember(engine->args.store, key, NULL, NULL);
+        }
+}
+
 int engine_end_deletion(Engine *engine, Tracked *tracked, const Desire *desire, MrError *err) {
         const MrResource *resource = &tracked->document->resource;
         const MrTree *problems = mr_tree_get(engine->observation.host, "problems");
+        const char *unseen = unseen_node(engine, resource, desire);
 
+        if (unseen)
+                return mr_fail(err, MR_TRANSIENT, NULL, "the deletion waits: %s", unseen);
         for (size_t i = 0; i < mr_tree_size(problems); i++)
                 if (may_hide_objects(engine, tracked, desire, mr_tree_at(problems, i)))
                         return mr_fail(err, MR_TRANSIENT, NULL,
@@ -81,6 +112,7 @@ int engine_end_deletion(Engine *engine, Tracked *tracked, const Desire *desire, 
         log_notice(NULL, MSG_RESOURCE_DELETED, "%s is gone; storage that is kept stays.",
                    tracked->key);
         tracked->snapshot = mr_tree_free(tracked->snapshot);
+        forget_homes(engine, resource->ns, desire);
         /* Hidden storage of other clusters would look deleted, and lose its records. */
         if (!mr_tree_element(problems, "entry", STORAGE_CLASSES))
                 engine_forget_gone(engine, resource->ns);

@@ -49,29 +49,23 @@ static int add_remembered_of(Engine *engine, const char *what, const char *ns, M
         return r < 0 ? r : 0;
 }
 
-/* Ports that nodes on the platform were given: "9092" → "NS/NODE/ENDPOINT". */
 static int add_remembered(Engine *engine, const char *ns, MrFacts *facts, MrError *err) {
-        _cleanup_(mr_tree_freep) MrTree *all = NULL;
+        static const char *const prefixes[] = {"claim", "renew", "discard", MR_MACHINE_KEY,
+                                               MR_MOVE_KEY};
+        _cleanup_(mr_tree_freep) MrTree *ports = NULL;
         _cleanup_free_ char *own = mr_strf("port/%s/", ns);
-        MrTree *host = engine->observation.host;
 
-        int r = store_remembered(engine->args.store, "port/", &all, err);
-        if (r < 0)
-                return r;
-        MrTree *taken = mr_tree_set(host, "taken_ports", mr_tree_new_map());
-        for (size_t i = 0; i < mr_tree_size(all); i++) {
-                const char *key = mr_tree_key(all, i), *value = mr_tree_string(mr_tree_at(all, i));
-                const char *slash = strchr(value, '/');
-                if (mr_starts_with(key, own))
-                        facts_remember(facts, key, value);
-                if (slash)
-                        mr_tree_set_string(taken, slash + 1, key + strlen("port/"));
-        }
-        facts_set_host(facts, host);
-        r = add_remembered_of(engine, "claim", ns, facts, err);
+        int r = store_remembered(engine->args.store, "port/", &ports, err);
         if (r >= 0)
-                r = add_remembered_of(engine, "renew", ns, facts, err);
-        return r < 0 ? r : add_remembered_of(engine, "discard", ns, facts, err);
+                r = engine_add_taken_ports(engine, ports, err);
+        for (size_t i = 0; i < mr_tree_size(ports); i++)
+                if (mr_starts_with(mr_tree_key(ports, i), own))
+                        facts_remember(facts, mr_tree_key(ports, i),
+                                       mr_tree_string(mr_tree_at(ports, i)));
+        facts_set_host(facts, engine->observation.host);
+        for (size_t i = 0; r >= 0 && i < MR_ELEMENTS(prefixes); i++)
+                r = add_remembered_of(engine, prefixes[i], ns, facts, err);
+        return r;
 }
 
 /* Adds a generated secret and its annotations. */

@@ -191,6 +191,7 @@ static Batch *batch_of(Engine *engine, const char *ns, const char *node, const M
                         .manifest = mr_manifests_at(batch->desire->found, i),
                         .ns = batch->ns,
                         .node = batch->key,
+                        .machine = mr_manifests_at(batch->desire->found, i)->machine,
                 };
         return batch;
 }

@@ -261,12 +261,22 @@ void engine_forget_gone(Engine *engine, const char *ns);
  * while a problem of the host may hide some of its objects. */
 int engine_end_deletion(Engine *engine, Tracked *tracked, const Desire *desire,
                         MrError *err) _must_check_;
+/* engine-machines.c: gives the platform the current Hosts. */
+void engine_set_machines(Engine *engine);
+/* Writes the status of a Host, or ends its deletion, which frees `tracked`. */
+void engine_pass_machine(Engine *engine, Tracked *tracked);
+/* Adds "taken_ports" to the facts of each machine: "9092" → "NS/NODE/ENDPOINT". `ports` has the
+ * stored values. */
+int engine_add_taken_ports(Engine *engine, const MrTree *ports, MrError *err) _must_check_;
 /* engine-annotations.c: turns annotations of the resource and its members into requests. */
 int engine_follow_annotations(Engine *engine, const Tracked *tracked, MrError *err);
 /* Whether a resource, of a kind whose owner reports for it, belongs to this one. */
 bool engine_is_member(const MrResource *resource, const MrResource *owner);
 /* engine-status.c: the node's health according to its operand, or NULL. */
 const MrNodeHealth *engine_health_of(const Desire *desire, const char *node);
+/* Adds Ready to `status`, and writes it. A NULL `message` means ready. */
+void engine_report_state(Engine *engine, const Tracked *tracked, MrTree *status, const char *reason,
+                         const char *message);
 /* Writes conditions and the operands' fields, if they changed. */
 void engine_report(Engine *engine, Tracked *tracked, const Desire *desire, const Plan *plan,
                    const MrFacts *facts);

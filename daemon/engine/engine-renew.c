@@ -139,12 +139,14 @@ static bool may_come_back(const Engine *engine, const char *ns, const char *reme
 }
 
 void engine_forget_node(Engine *engine, const char *ns, const char *node) {
+        static const char *const prefixes[] = {"run", "counts", MR_MACHINE_KEY, MR_MOVE_KEY};
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
         _cleanup_(mr_tree_freep) MrTree *all = NULL;
         MrPairs forgotten = {};
 
-        mr_pairs_set(arena, &forgotten, mr_arena_strf(arena, "run/%s/%s", ns, node), NULL);
-        mr_pairs_set(arena, &forgotten, mr_arena_strf(arena, "counts/%s/%s", ns, node), NULL);
+        for (size_t i = 0; i < MR_ELEMENTS(prefixes); i++)
+                mr_pairs_set(arena, &forgotten,
+                             mr_arena_strf(arena, "%s/%s/%s", prefixes[i], ns, node), NULL);
         if (store_remembered(engine->args.store, mr_arena_strf(arena, "claim/%s/", ns), &all,
                              NULL) < 0)
                 return;

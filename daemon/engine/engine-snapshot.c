@@ -40,6 +40,7 @@ static void add_node(MrTree *list, const Desire *desire, const MrNodeWanted *wan
         mr_tree_set_string(node, "name", wanted->node);
         mr_tree_set_string(node, "group", wanted->group);
         mr_tree_set_string(node, "role", wanted->role);
+        mr_tree_set_string(node, "host", wanted->machine);
         mr_tree_set_string(node, "state", mr_node_state_name(fact ? fact->state : MR_NODE_ABSENT));
         mr_tree_set_bool(node, "ready",
                          fact && fact->state == MR_NODE_RUNNING && (!health || health->is_ready));
@@ -57,11 +58,50 @@ static void add_node(MrTree *list, const Desire *desire, const MrNodeWanted *wan
         add_storage(node, desire, wanted->node);
 }
 
+/* What the loss of one machine would break, or NULL. The caller frees it. */
+static char *risk_of(const Desire *desire, const MrFacts *facts) {
+        for (size_t i = 0; i < mr_manifests_warnings(desire->wanted); i++) {
+                const char *reason, *message;
+                mr_manifests_warning_at(desire->wanted, i, &reason, &message);
+                if (mr_streq(reason, MR_SHARED_HOST))
+                        return mr_strdup(message);
+        }
+        for (size_t i = 0; i < mr_manifests_nodes(desire->wanted); i++) {
+                const char *node = mr_manifests_node_at(desire->wanted, i)->node;
+                const MrNodeHealth *health = engine_health_of(desire, node);
+                const MrNodeFact *fact = mr_facts_node(facts, node);
+                if (!fact || fact->state != MR_NODE_RUNNING || (health && !health->is_ready))
+                        return mr_strf("%s is not ready", node);
+        }
+        for (size_t i = 0; i < desire->health.n; i++) {
+                const MrNodeHealth *health = &desire->health.items[i];
+                const char *why = health->only_here ? health->only_here : health->in_the_way;
+                if (why && mr_manifests_find_node(desire->wanted, health->node))
+                        return mr_strf("%s: %s", health->node, why);
+        }
+        return NULL;
+}
+
+static void add_placement(MrTree *tree, const Desire *desire, const MrFacts *facts) {
+        const MrStrings *hints = mr_manifests_hints(desire->wanted);
+
+        if (!mr_tree_get(mr_facts_host(facts), "machines") ||
+            mr_manifests_nodes(desire->wanted) == 0)
+                return;
+        _cleanup_free_ char *risk = risk_of(desire, facts);
+        mr_tree_set_bool(tree, "survives", !risk);
+        mr_tree_set_string(tree, "risk", risk);
+        for (size_t i = 0; i < hints->n; i++)
+                mr_tree_append(mr_tree_need_list(tree, "hints"),
+                               mr_tree_new_string(hints->items[i]));
+}
+
 void engine_snapshot(Engine *engine, Tracked *tracked, const Desire *desire, const MrFacts *facts) {
         MrTree *tree = mr_tree_new_map(), *nodes = mr_tree_need_list(tree, "nodes");
 
         for (size_t i = 0; i < mr_manifests_nodes(desire->wanted); i++)
                 add_node(nodes, desire, mr_manifests_node_at(desire->wanted, i), facts);
+        add_placement(tree, desire, facts);
         engine_emit_revivals(engine, tracked, nodes);
         if (!mr_tree_equal(tree, tracked->snapshot))
                 tracked->changed_usec = now_usec();

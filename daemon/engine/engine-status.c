@@ -361,6 +361,15 @@ void engine_report_stray(Engine *engine, const Tracked *member) {
         report_member(engine, member, NULL, &(Verdict){.missing = text, .reason = NOT_READY});
 }
 
+void engine_report_state(Engine *engine, const Tracked *tracked, MrTree *status, const char *reason,
+                         const char *message) {
+        _cleanup_(mr_tree_freep) MrTree *old = old_status(engine, tracked);
+
+        add_condition(status, old, CONDITION_READY, message ? "False" : "True", reason, message);
+        mr_tree_set_int(status, "observedGeneration", tracked->document->resource.generation);
+        write_status(engine, tracked, status);
+}
+
 static bool is_reconciling(const MrTree *status) {
         const MrTree *last =
                 mr_tree_element(mr_tree_get(status, "conditions"), "type", CONDITION_RECONCILING);

@@ -171,6 +171,8 @@ static void queue_dependents(Engine *engine, const Tracked *tracked, const Docum
 
         if (resource->kind->is_data) {
                 queue_readers(engine, resource, before);
+        } else if (resource->kind->is_machine) {
+                engine_kick(engine);
         } else {
                 tenants_cluster_changed(engine, tracked->cluster);
                 engine_due_related(tracked);

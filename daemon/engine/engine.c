@@ -139,7 +139,9 @@ static void take_turn(Engine *engine, Tracked *tracked) {
         /* Members such as pools are not planned. Their owner reports for them. */
         if (document && !mr_kind_is_planned(document->resource.kind)) {
                 tracked->urgency = URGENCY_NONE;
-                if (document->resource.is_deleted)
+                if (document->resource.kind->is_machine)
+                        engine_pass_machine(engine, tracked);
+                else if (document->resource.is_deleted)
                         end_deleted_member(engine, tracked);
                 else
                         engine_report_stray(engine, tracked);
@@ -237,6 +239,7 @@ static void observe(Engine *engine) {
 
         engine->is_observing = true;
         engine->begun++;
+        engine_set_machines(engine);
         int r = engine->args.platform->platform->observe(engine->platform, on_observed, engine,
                                                          &err);
         if (r >= 0)

@@ -73,6 +73,8 @@ int engine_renew(Engine *engine, const char *ns, const char *node, const char *r
 /* Discards a node's data and starts it empty, as soon as the cluster loses nothing by that. */
 int engine_discard(Engine *engine, const char *ns, const char *node, const char *reason,
                    MrError *err);
+/* Moves a node to another Host, under the same condition. Its present Host cancels the request. */
+int engine_move(Engine *engine, const char *ns, const char *node, const char *host, MrError *err);
 /* The storage that is kept of removed nodes, which engine_discard() removes: a list of maps {node,
  * claim, cluster, size}. `cluster` is the key of a resource, and may be gone. With an `owner`, only
  * its storage is listed. Nodes that may still be wanted are left out. */

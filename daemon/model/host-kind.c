@@ -44,7 +44,7 @@ static const MrField host_fields[] = {
                 .doc = "Keep new nodes away, unless template.pod tolerates them."),
         MR_STRING("replaces", MrUnread, text, .pattern = "^[a-z0-9][a-z0-9.-]{0,252}$",
                   .form = "the name of a Host",
-                  .doc = "A host that is lost for ever. While that host is offline, its nodes "
+                  .doc = "A host that is permanently lost. While that host is offline, its nodes "
                          "start here with empty disks."),
         {},
 };

@@ -29,7 +29,7 @@ const Change *diff_at(const Diff *diff, size_t i) {
         return i < diff->n ? &diff->changes[i] : NULL;
 }
 
-static const char *subject_of(MrArena *arena, const MrManifest *manifest) {
+const char *diff_subject(MrArena *arena, const MrManifest *manifest) {
         char *subject = mr_arena_strf(arena, "%s %s", manifest->kind, manifest->name);
 
         /* A name that begins with an abbreviation keeps it: "TLSRoute". */
@@ -92,7 +92,7 @@ static void add_change(Diff *diff, MrArena *arena, MrVerb verb, const MrManifest
                 .wanted = wanted,
                 .found = found,
                 .node = manifest->node,
-                .subject = subject_of(arena, manifest),
+                .subject = diff_subject(arena, manifest),
                 .reason = reason ? reason : "what millrace remembers there has changed",
                 .is_memory = !reason,
                 .pending = wanted ? wanted->pending : NULL,

@@ -29,3 +29,5 @@ const Change *diff_at(const Diff *diff, size_t i);
  * changed. */
 const char *diff_restart_reason(MrArena *arena, const Diff *diff, const MrNodeWanted *wanted,
                                 const MrNodeFact *fact);
+/* How a step names an object: "unit my-cluster-kafka-0". */
+const char *diff_subject(MrArena *arena, const MrManifest *manifest);

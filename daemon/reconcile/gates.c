@@ -31,12 +31,24 @@ bool gates_is_up(MrNodeState state) {
         return state == MR_NODE_RUNNING || state == MR_NODE_STARTING || state == MR_NODE_STOPPING;
 }
 
+const char *gates_unseen(const PlanInput *input, const char *node) {
+        const MrNodeFact *fact = mr_facts_node(input->facts, node);
+
+        if (!fact || fact->state != MR_NODE_UNKNOWN)
+                return NULL;
+        return fact->message ? fact->message : "its machine cannot be observed";
+}
+
 const char *gates_hold(const PlanInput *input, const char *node) {
         const char *reason = input->holds ? mr_pairs_get(input->holds, node) : NULL;
+        MrNodeState state = gates_state(input, node);
 
-        if (!reason && gates_state(input, node) == MR_NODE_HELD)
-                reason = "its unit is masked";
-        return reason;
+        if (reason || gates_is_up(state) || state == MR_NODE_UNKNOWN)
+                return reason;
+        if (state == MR_NODE_HELD)
+                return "its unit is masked";
+        const MrNodeWanted *wanted = mr_manifests_find_node(input->wanted, node);
+        return wanted ? wanted->rests : NULL;
 }
 
 /* A node that is held before it exists is provisioned, but not started. */
@@ -47,11 +59,16 @@ static bool provisions(const PlanInput *input, const Step *step) {
 }
 
 void gates_keep_held(const PlanInput *input, Plan *plan) {
-        for (size_t i = 0; i < plan_size(plan) && !input->is_deleted; i++) {
+        for (size_t i = 0; i < plan_size(plan); i++) {
                 const Step *step = plan_at(plan, i);
                 bool expires = step->manifest && step->manifest->expires;
-                const char *hold = step->node && !expires ? gates_hold(input, step->node) : NULL;
-                if (hold && !provisions(input, step))
+                const char *hold = step->node && !expires && !input->is_deleted
+                                           ? gates_hold(input, step->node)
+                                           : NULL,
+                           *unseen = step->node ? gates_unseen(input, step->node) : NULL;
+                if (unseen)
+                        plan_hold_step(plan, i, unseen);
+                else if (hold && !provisions(input, step))
                         plan_hold_step(plan, i,
                                        mr_arena_strf(plan_arena(plan), "it is held: %s", hold));
         }
@@ -89,6 +106,10 @@ static const char *who_is_not_ready(const PlanInput *input, Plan *plan, const ch
                         continue;
                 if (state == MR_NODE_RUNNING && (!health || health->is_ready))
                         continue;
+                /* It may run, so even an urgent restart could break a quorum. */
+                if (state == MR_NODE_UNKNOWN)
+                        return mr_arena_strf(plan_arena(plan), "%s is not ready: %s", node,
+                                             gates_unseen(input, node));
                 if (!is_urgent || is_given_time(input, plan, node))
                         return mr_arena_strf(plan_arena(plan), "%s is not ready: %s", node,
                                              health && health->waits ? health->waits
@@ -170,4 +191,17 @@ const char *gates_turn(const PlanInput *input, Plan *plan, const MrNodeWanted *w
                 return other;
         /* An unready node may still serve some clients. A node that does not run serves none. */
         return health && fact->state == MR_NODE_RUNNING ? stop_waits(plan, health) : NULL;
+}
+
+const char *gates_empty_start(const PlanInput *input, Plan *plan, const MrNodeWanted *wanted) {
+        const MrNodeHealth *health = gates_health(input, wanted->node);
+        const char *renew =
+                mr_arena_strf(plan_arena(plan), "renew/%s/%s", wanted->ns, wanted->node);
+
+        if (!wanted->replaces_lost || !health || !health->empty_waits ||
+            mr_facts_remembered(input->facts, renew))
+                return NULL;
+        return mr_arena_strf(plan_arena(plan),
+                             "%s; if they are lost too, 'millctl renew %s' starts it anyway",
+                             health->empty_waits, wanted->node);
 }

@@ -8,12 +8,17 @@
 const MrNodeHealth *gates_health(const PlanInput *input, const char *node); /* NULL: unknown */
 MrNodeState gates_state(const PlanInput *input, const char *node);
 bool gates_is_up(MrNodeState state);
-/* The reason why the node is held. */
+/* Why the node cannot be observed. */
+const char *gates_unseen(const PlanInput *input, const char *node);
+/* The reason why the node is held. A node that rests is held once it is down. */
 const char *gates_hold(const PlanInput *input, const char *node);
 /* Peers reject an expired certificate, so they may not become ready until this node restarts. */
 bool gates_has_expired(const PlanInput *input, const char *node);
 /* Why the node cannot restart yet. Inputs that its new configuration lacks are not considered. */
 const char *gates_turn(const PlanInput *input, Plan *plan, const MrNodeWanted *wanted);
-/* Makes all steps on held nodes wait, including repairs. Deleting a cluster ignores holds. */
+/* Makes all steps on held and unseen nodes wait, including repairs. Deleting a cluster ignores
+ * holds. */
 void gates_keep_held(const PlanInput *input, Plan *plan);
 const char *gates_discard(const PlanInput *input, Plan *plan, const char *node);
+/* Why the successor of a lost node cannot be made yet. */
+const char *gates_empty_start(const PlanInput *input, Plan *plan, const MrNodeWanted *wanted);

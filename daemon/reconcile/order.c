@@ -10,8 +10,9 @@
  *    for them only as long as a start takes.
  * 6. A node's objects change with its restart. Its ways (services, routes) are created before and
  *    removed after. Shared ways and policies serve old and new nodes during the whole roll.
- * 7. A discard stops the node and removes its claims, once no data is lost by that.
- * 8. Removals come last. Data is removed only if the spec says so. */
+ * 7. A discard, a move or a rest comes before the roll; see order-leave.c.
+ * 8. Removals come last. Data is removed only if the spec says so.
+ * 9. A node on a machine that cannot be observed gets no step. */
 
 #include "order.h"
 #include "advice.h"
@@ -117,29 +118,11 @@ static void add_ways(Order *order, const char *node, const char *turn) {
         }
 }
 
-static const char *discard_reason(const Order *order, const char *node) {
-        return order->input->discards ? mr_pairs_get(order->input->discards, node) : NULL;
-}
-
-/* Whether this is a claim of the node with data. A claim that was just recreated has none. */
-static bool holds_data(const Order *order, const MrManifest *found, const char *node) {
-        const MrTree *claim = mr_facts_claim(order->input->facts, found->name);
-
-        return mr_streq(found->node, node) && mr_tree_get_bool(claim, "prepared", false);
-}
-
-static bool has_data(const Order *order, const char *node) {
-        for (size_t i = 0; i < mr_manifests_size(order->input->found); i++)
-                if (holds_data(order, mr_manifests_at(order->input->found, i), node))
-                        return true;
-        return false;
-}
-
 /* Seconds until a node stopped by hand is started; 0: now. The same delay applies to a node stopped
  * for a discard that still has its data. */
 static int64_t grace_left(Order *order, const MrNodeFact *fact) {
         if (!fact || fact->state != MR_NODE_STOPPED || fact->since == 0 ||
-            (discard_reason(order, fact->node) && !has_data(order, fact->node)))
+            (order_discard_reason(order, fact->node) && !order_has_data(order, fact->node)))
                 return 0;
         int64_t left = fact->since + order->input->grace_sec - mr_facts_now(order->input->facts);
         return left > 0 ? left : 0;
@@ -148,9 +131,9 @@ static int64_t grace_left(Order *order, const MrNodeFact *fact) {
 static const char *start_reason(Order *order, const MrNodeFact *fact) {
         MrArena *arena = plan_arena(order->plan);
 
-        if (fact && discard_reason(order, fact->node) && !has_data(order, fact->node))
+        if (fact && order_discard_reason(order, fact->node) && !order_has_data(order, fact->node))
                 return mr_arena_strf(arena, "its data was discarded: %s",
-                                     discard_reason(order, fact->node));
+                                     order_discard_reason(order, fact->node));
         if (fact && fact->state == MR_NODE_FAILED && fact->message &&
             mr_starts_with(fact->message, "it failed"))
                 return mr_arena_strdup(arena, fact->message);
@@ -165,10 +148,12 @@ static const char *start_reason(Order *order, const MrNodeFact *fact) {
 
 static void plan_start(Order *order, const MrNodeWanted *wanted) {
         const MrNodeFact *fact = mr_facts_node(order->input->facts, wanted->node);
-        const char *hold = gates_hold(order->input, wanted->node), *waits = wanted->pending;
-        int64_t left = grace_left(order, fact);
+        const char *hold = gates_hold(order->input, wanted->node),
+                   *waits = gates_empty_start(order->input, order->plan, wanted);
+        int64_t left = wanted->placed ? 0 : grace_left(order, fact);
         MrArena *arena = plan_arena(order->plan);
 
+        waits = waits ? waits : wanted->pending;
         if (hold)
                 waits = mr_arena_strf(arena, "it is held: %s", hold);
         else if (!waits && left > 0) {
@@ -176,67 +161,21 @@ static void plan_start(Order *order, const MrNodeWanted *wanted) {
                                       (long long) left);
                 plan_set_recheck(order->plan, left);
         }
-        plan_add(order->plan,
-                 (Step){
-                         .verb = MR_VERB_START,
-                         .ns = wanted->ns,
-                         .node = wanted->node,
-                         .role = wanted->role,
-                         .subject = wanted->node,
-                         .reason = start_reason(order, fact),
-                         .follows_spec = !fact || fact->state == MR_NODE_ABSENT,
-                         .waits = waits,
-                         .is_repair = fact && (fact->state == MR_NODE_FAILED || fact->since > 0),
-                         .begins_anew = discard_reason(order, wanted->node) &&
-                                        !has_data(order, wanted->node),
-                 });
-}
-
-/* Steps that stop the node and take its claims away; false: there is nothing to take. */
-static bool plan_discard(Order *order, const MrNodeWanted *wanted, const char *waits) {
-        const char *reason = mr_arena_strf(plan_arena(order->plan), "its data is discarded: %s",
-                                           discard_reason(order, wanted->node));
-        Step step = {.ns = wanted->ns,
-                     .node = wanted->node,
-                     .reason = reason,
-                     .waits = waits,
-                     .is_gated = true};
-        bool is_stopped = !gates_is_up(gates_state(order->input, wanted->node)), has_any = false;
-
-        for (size_t i = 0; i < mr_manifests_size(order->input->found); i++) {
-                const MrManifest *found = mr_manifests_at(order->input->found, i);
-                if (!holds_data(order, found, wanted->node))
-                        continue;
-                if (!is_stopped) {
-                        step.verb = MR_VERB_STOP;
-                        step.subject = wanted->node;
-                        step.role = wanted->role;
-                        plan_add(order->plan, step);
-                        is_stopped = true;
-                }
-                step.verb = MR_VERB_REMOVE;
-                step.manifest = found;
-                step.subject = mr_arena_strf(plan_arena(order->plan), "volume %s", found->name);
-                step.role = NULL;
-                plan_add(order->plan, step);
-                has_any = true;
-        }
-        return has_any;
-}
-
-/* Discards one node at a time. A waiting discard does not block the others. */
-static void plan_discards(Order *order) {
-        for (size_t i = 0; i < mr_manifests_nodes(order->input->wanted); i++) {
-                const MrNodeWanted *wanted = mr_manifests_node_at(order->input->wanted, i);
-                if (!discard_reason(order, wanted->node))
-                        continue;
-                const char *waits =
-                        order->discarding ? mr_arena_strf(plan_arena(order->plan), "%s comes first",
-                                                          order->discarding)
-                                          : gates_discard(order->input, order->plan, wanted->node);
-                if (plan_discard(order, wanted, waits) && !waits)
-                        order->discarding = wanted->node;
-        }
+        plan_add(
+                order->plan,
+                (Step){
+                        .verb = MR_VERB_START,
+                        .ns = wanted->ns,
+                        .node = wanted->node,
+                        .role = wanted->role,
+                        .subject = wanted->node,
+                        .reason = wanted->placed ? wanted->placed : start_reason(order, fact),
+                        .follows_spec = !wanted->placed && (!fact || fact->state == MR_NODE_ABSENT),
+                        .waits = waits,
+                        .is_repair = fact && (fact->state == MR_NODE_FAILED || fact->since > 0),
+                        .begins_anew = order_discard_reason(order, wanted->node) &&
+                                       !order_has_data(order, wanted->node),
+                });
 }
 
 #define NOT_IN_ROLL INT64_MAX
@@ -253,13 +192,13 @@ static int64_t roll_weight(Order *order, const MrNodeWanted *wanted) {
                (health ? health->order : 0);
 }
 
-static bool is_discarding(const Order *order, const MrNodeWanted *wanted) {
-        return order->discarding && mr_streq(order->discarding, wanted->node);
+static bool is_leaving(const Order *order, const MrNodeWanted *wanted) {
+        return order->leaving && mr_streq(order->leaving, wanted->node);
 }
 
 /* The node's weight in the roll, or NOT_IN_ROLL. */
 static int64_t weigh(Order *order, const MrNodeWanted *wanted) {
-        bool rolls = !is_discarding(order, wanted) &&
+        bool rolls = !is_leaving(order, wanted) &&
                      gates_is_up(gates_state(order->input, wanted->node)) &&
                      order_restart_reason(order, wanted);
 
@@ -298,7 +237,7 @@ static bool restarts_for_config(const Order *order, const MrNodeWanted *wanted) 
 static void plan_roll(Order *order) {
         size_t n = mr_manifests_nodes(order->input->wanted);
         _cleanup_free_ int64_t *weights = mr_new(int64_t, n);
-        const char *before = order->discarding;
+        const char *before = order->leaving;
 
         for (size_t i = 0; i < n; i++)
                 weights[i] = weigh(order, mr_manifests_node_at(order->input->wanted, i));
@@ -330,22 +269,27 @@ static void plan_roll(Order *order) {
         }
 }
 
+static bool is_left_alone(const Order *order, const MrNodeWanted *wanted) {
+        return is_leaving(order, wanted) || gates_unseen(order->input, wanted->node);
+}
+
 static void plan_nodes(Order *order) {
         size_t n = mr_manifests_nodes(order->input->wanted);
 
         for (size_t i = 0; i < n; i++) {
                 const MrNodeWanted *wanted = mr_manifests_node_at(order->input->wanted, i);
                 bool is_running = gates_is_up(gates_state(order->input, wanted->node));
-                if (!is_discarding(order, wanted) &&
+                if (!is_left_alone(order, wanted) &&
                     (!is_running || !order_restart_reason(order, wanted)))
-                        add_changes(order, wanted->node, NULL, NULL, false);
+                        add_changes(order, wanted->node, NULL,
+                                    gates_empty_start(order->input, order->plan, wanted), false);
                 if (wanted->restart_sec > 0)
                         plan_set_recheck(order->plan, wanted->restart_sec);
         }
         /* Starts come after all writes, so that the service manager reloads once. */
         for (size_t i = 0; i < n; i++) {
                 const MrNodeWanted *wanted = mr_manifests_node_at(order->input->wanted, i);
-                if (!is_discarding(order, wanted) &&
+                if (!is_left_alone(order, wanted) &&
                     !gates_is_up(gates_state(order->input, wanted->node)))
                         plan_start(order, wanted);
         }
@@ -430,7 +374,7 @@ int plan_make(const PlanInput *input, Plan **ret, MrError *err) {
         Order order = {.input = input, .plan = plan, .diff = diff};
         if (!input->is_deleted) {
                 plan_shared(&order);
-                plan_discards(&order);
+                order_leaves(&order);
                 plan_nodes(&order);
         }
         if (what_all_lacks(&order))

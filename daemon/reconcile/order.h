@@ -8,7 +8,7 @@ typedef struct Order {
         const PlanInput *input;
         Plan *plan;
         Diff *diff;
-        const char *discarding; /* the node whose data is being discarded, or NULL */
+        const char *leaving; /* the node that this plan takes down on purpose, or NULL */
 } Order;
 
 /* Why the running node has to restart, or NULL. */
@@ -32,3 +32,8 @@ bool order_is_replaced(const Order *order, const Change *removal);
 bool order_is_had(const Order *order, const MrManifest *found);
 /* order-removals.c: adds the removals, in the opposite order of creation. */
 void order_removals(Order *order);
+/* order-leave.c: adds discards, moves and rests. */
+void order_leaves(Order *order);
+/* The reason that a user gave for discarding the node's data, or NULL. */
+const char *order_discard_reason(const Order *order, const char *node);
+bool order_has_data(const Order *order, const char *node);

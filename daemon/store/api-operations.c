@@ -142,6 +142,26 @@ void api_handle_discards(Call *call) {
                    "the node starts empty as soon as other nodes have all its data");
 }
 
+void api_handle_moves(Call *call) {
+        _cleanup_(mr_tree_freep) MrTree *body = NULL;
+        _cleanup_error_ MrError err = MR_ERROR_INIT;
+
+        if (!call_is(call, "POST"))
+                return call_refuse_method(call);
+        if (call_body(call, &body) < 0)
+                return;
+        const char *node = mr_tree_get_string(body, "node"),
+                   *host = mr_tree_get_string(body, "host");
+        if (!node || !host)
+                return call_fail(call, 400, "name the node and the host that it should move to");
+        if (!call->api->ops->move)
+                return call_fail(call, 501, "nodes cannot be moved here");
+        int r = call->api->ops->move(call->api->userdata, call->ns, node, host, &err);
+        if (r < 0)
+                return call_fail_error(call, r, &err);
+        answer_success(call, 202, "the node moves as soon as other nodes have all its data");
+}
+
 void api_handle_leftovers(Call *call) {
         _cleanup_error_ MrError err = MR_ERROR_INIT;
         MrTree *items = NULL;

@@ -77,6 +77,7 @@ void api_handle_holds(Call *call);
 void api_handle_restarts(Call *call);
 void api_handle_renewals(Call *call);
 void api_handle_discards(Call *call);
+void api_handle_moves(Call *call);
 void api_handle_leftovers(Call *call);
 void api_handle_backups(Call *call);
 void api_handle_previews(Call *call);

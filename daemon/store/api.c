@@ -186,6 +186,8 @@ static void route_own(Call *call) {
                 return api_handle_renewals(call);
         if (mr_streq(call->plural, "discards") && call->ns && !call->name)
                 return api_handle_discards(call);
+        if (mr_streq(call->plural, "moves") && call->ns && !call->name)
+                return api_handle_moves(call);
         if (mr_streq(call->plural, "leftovers") && call->ns && !call->name)
                 return api_handle_leftovers(call);
         if (mr_streq(call->plural, "previews") && !call->ns && !call->name)

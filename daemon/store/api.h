@@ -24,6 +24,8 @@
  *       POST {node, reason}
  *   /apis/millrace.io/v1/namespaces/NS/discards
  *       POST {node, reason}
+ *   /apis/millrace.io/v1/namespaces/NS/moves
+ *       POST {node, host}
  *   /apis/millrace.io/v1/namespaces/NS/leftovers
  *       GET: the storage that is kept of removed nodes
  *   /version /api /apis … (discovery), /healthz /readyz /metrics */
@@ -63,6 +65,9 @@ typedef struct ApiOps {
         /* Deletes a node's data and starts it empty, once the cluster can spare that copy. */
         int (*discard)(void *userdata, const char *ns, const char *node, const char *reason,
                        MrError *err);
+        /* Does the same, and starts the node on another host. */
+        int (*move)(void *userdata, const char *ns, const char *node, const char *host,
+                    MrError *err);
         /* Returns a list of maps {node, claim, cluster, size}. */
         int (*leftovers)(void *userdata, const char *ns, MrTree **ret, MrError *err);
         /* Returns 0 if the daemon is alive, or an error with the reason. With `ready`, every

@@ -49,19 +49,18 @@ int lower_guard(Lowering *lowering, const char *node, MrError *err) {
 
 /* All nodes have the same listeners, so warn only once. */
 void lower_guard_warn(Lowering *lowering) {
-        bool has_filter = mr_tree_get_bool(mr_facts_host(lowering->facts), "packet_filter", true);
-
         for (size_t i = 0; i < mr_parts_size(lowering->parts); i++) {
                 const MrPart *part = mr_parts_at(lowering->parts, i);
                 if (!is_guarded(part))
                         continue;
                 MrStrings networks = lower_networks(lowering->arena, &part->endpoint.peers);
-                if (!has_filter)
+                Home home = lower_home(lowering, part->endpoint.node);
+                if (!mr_tree_get_bool(home.facts, "packet_filter", true))
                         mr_manifests_warn(
                                 lowering->out, "PeersNotEnforced",
-                                "any client may reach listener %s, because this host has no nft to "
+                                "any client may reach listener %s, because %s has no nft to "
                                 "enforce networkPolicyPeers; install the package nftables",
-                                part->endpoint.listener);
+                                part->endpoint.listener, home.machine ? home.machine : "this host");
                 else if (!is_enforced(&part->endpoint, &networks))
                         mr_manifests_warn(
                                 lowering->out, "PeersNotEnforced",

@@ -7,6 +7,26 @@
 #include "names.h"
 #include "str.h"
 
+Home lower_home(const Lowering *lowering, const char *node) {
+        const Home *home = homes_find(&lowering->homes, node);
+
+        return home ? *home : (Home){.facts = mr_facts_host(lowering->facts), .keeps_ports = true};
+}
+
+const MrTree *lower_host_fact(const Lowering *lowering, const char *node, const char *key) {
+        return mr_tree_get(lower_home(lowering, node).facts, key);
+}
+
+MrManifest *lower_add(Lowering *lowering, MrManifest take_manifest) {
+        Home home = lower_home(lowering, take_manifest.node);
+
+        take_manifest.ns = lowering->ns;
+        take_manifest.machine = home.machine;
+        if (home.waits)
+                take_manifest.pending = home.waits;
+        return mr_manifests_add(lowering->out, take_manifest);
+}
+
 static const char *class_of(const Lowering *lowering, const char *node, const char *otherwise) {
         const MrPart *owner = mr_parts_find_workload(lowering->parts, node);
         return owner ? owner->workload.role : otherwise;
@@ -29,22 +49,21 @@ int lower_file(Lowering *lowering, const MrFile *file, MrError *err) {
         MrTree *body = mr_tree_new_map();
         mr_tree_set_string(body, "class", class_of(lowering, file->node, NULL));
         mr_tree_set_string(body, "digest", digest);
-        mr_manifests_add(lowering->out, (MrManifest){
-                                                .kind = "File",
-                                                .ns = lowering->ns,
-                                                .node = file->node,
-                                                .rank = RANK_FILE,
-                                                .is_secret = is_secret,
-                                                .is_private = file->is_private,
-                                                .name = mr_arena_strf(lowering->arena, "%s/%s",
-                                                                      file->node, file->name),
-                                                .body = body,
-                                                .restarts = file->effect == MR_EFFECT_RESTART,
-                                                .reloads = file->effect == MR_EFFECT_RELOAD,
-                                                .expires = expires,
-                                                .pending = mask ? mask : pending,
-                                                .payload = content,
-                                        });
+        lower_add(lowering,
+                  (MrManifest){
+                          .kind = "File",
+                          .node = file->node,
+                          .rank = RANK_FILE,
+                          .is_secret = is_secret,
+                          .is_private = file->is_private,
+                          .name = mr_arena_strf(lowering->arena, "%s/%s", file->node, file->name),
+                          .body = body,
+                          .restarts = file->effect == MR_EFFECT_RESTART,
+                          .reloads = file->effect == MR_EFFECT_RELOAD,
+                          .expires = expires,
+                          .pending = mask ? mask : pending,
+                          .payload = content,
+                  });
         return 0;
 }
 
@@ -66,7 +85,7 @@ static void warn_about_sharing(Lowering *lowering) {
                         n++;
                 }
                 if (n > 1 && is_first)
-                        mr_manifests_warn(lowering->out, "SharedHost",
+                        mr_manifests_warn(lowering->out, MR_SHARED_HOST,
                                           "all %zu nodes of %s run on one host, so they fail "
                                           "together; use one host per node where data matters",
                                           n, part->workload.group);
@@ -94,6 +113,7 @@ int rhel_lower(const MrPlatformOps *ops _unused_, const char *ns, const MrParts 
                 .facts = facts,
                 .out = ret,
                 .arena = mr_manifests_arena(ret),
+                .homes = homes_make(ns, parts, facts, ret),
         };
 
         int r = lower_check_host(&lowering, err);
@@ -112,7 +132,9 @@ int rhel_lower(const MrPlatformOps *ops _unused_, const char *ns, const MrParts 
         }
         if (r < 0)
                 return r;
-        warn_about_sharing(&lowering);
+        /* With several machines, placement knows more. */
+        if (!mr_tree_get(mr_facts_host(facts), "machines"))
+                warn_about_sharing(&lowering);
         lower_guard_warn(&lowering);
         lower_warn_of_sizes(&lowering);
         lower_warn_of_growth(&lowering);

@@ -21,19 +21,23 @@ static int64_t remembered_port(Lowering *lowering, const MrEndpoint *endpoint) {
         _cleanup_free_ char *standard = mr_strf("%lld/", (long long) endpoint->port);
         int64_t port;
 
-        if (!text || !mr_starts_with(text, standard) || endpoint->is_fixed)
+        if (!text || !mr_starts_with(text, standard) || endpoint->is_fixed ||
+            !lower_home(lowering, endpoint->node).keeps_ports)
                 return 0;
         return mr_parse_int(text + strlen(standard), &port) < 0 ? 0 : port;
 }
 
-/* Whether this lowering has already allocated the port. */
-static bool is_taken_here(const Lowering *lowering, int64_t port) {
-        _cleanup_free_ char *text = mr_strf("%lld", (long long) port);
+/* Nodes without a machine take no ports from each other. */
+static const char *given_key(const Lowering *lowering, const char *node, int64_t port) {
+        Home home = lower_home(lowering, node);
+        const char *place = home.machine ? home.machine : home.waits ? node : "";
 
-        for (size_t i = 0; i < lowering->ports.n; i++)
-                if (mr_streq(lowering->ports.items[i].value, text))
-                        return true;
-        return false;
+        return mr_arena_strf(lowering->arena, "%s %lld", place, (long long) port);
+}
+
+/* Whether this lowering has already allocated the port on the node's machine. */
+static bool is_taken_here(const Lowering *lowering, const char *node, int64_t port) {
+        return mr_pairs_get(&lowering->given, given_key(lowering, node, port)) != NULL;
 }
 
 static bool is_of_parts(const Lowering *lowering, const char *owner) {
@@ -49,26 +53,30 @@ static bool is_of_parts(const Lowering *lowering, const char *owner) {
 }
 
 /* Our own nodes' earlier ports are reusable, because their endpoints may be gone. */
-static bool is_taken(const Lowering *lowering, int64_t port) {
-        const MrTree *taken = mr_tree_get(mr_facts_host(lowering->facts), "taken_ports");
+static bool is_taken(const Lowering *lowering, const char *node, int64_t port) {
+        const MrTree *taken = lower_host_fact(lowering, node, "taken_ports");
         _cleanup_free_ char *text = mr_strf("%lld", (long long) port);
         const char *owner = mr_tree_get_string(taken, text);
 
-        return is_taken_here(lowering, port) || (owner && !is_of_parts(lowering, owner));
+        return is_taken_here(lowering, node, port) || (owner && !is_of_parts(lowering, owner));
 }
 
 static void give(Lowering *lowering, const MrEndpoint *endpoint, int64_t port) {
         MrArena *arena = lowering->arena;
+        const char *address = lower_address(lowering, endpoint->node);
 
-        mr_manifests_add_address(lowering->out, (MrAddress){
-                                                        .node = endpoint->node,
-                                                        .endpoint = endpoint->name,
-                                                        .host = lower_address(lowering),
-                                                        .port = port,
-                                                });
+        mr_pairs_set(arena, &lowering->given, given_key(lowering, endpoint->node, port), "");
         mr_pairs_set(arena, &lowering->ports,
                      mr_arena_strf(arena, "%s/%s", endpoint->node, endpoint->name),
                      mr_arena_strf(arena, "%lld", (long long) port));
+        if (!address)
+                return;
+        mr_manifests_add_address(lowering->out, (MrAddress){
+                                                        .node = endpoint->node,
+                                                        .endpoint = endpoint->name,
+                                                        .host = address,
+                                                        .port = port,
+                                                });
         mr_manifests_remember(
                 lowering->out, remembered_key(lowering, endpoint),
                 mr_arena_strf(arena, "%lld/%lld", (long long) endpoint->port, (long long) port));
@@ -76,7 +84,7 @@ static void give(Lowering *lowering, const MrEndpoint *endpoint, int64_t port) {
 
 /* Fixed ports are allocated first. */
 static int give_fixed(Lowering *lowering, const MrEndpoint *endpoint, MrError *err) {
-        if (is_taken(lowering, endpoint->port))
+        if (is_taken(lowering, endpoint->node, endpoint->port))
                 return mr_fail(err, MR_INVALID, NULL,
                                "port %lld of %s is in use on this host; choose another for its "
                                "endpoint %s",
@@ -112,7 +120,7 @@ static bool fits(const Lowering *lowering, const Together *together, int64_t off
                 if (!is_to_give(lowering, part, together))
                         continue;
                 int64_t port = part->endpoint.port + offset;
-                if (port > PORT_MAX || is_taken(lowering, port))
+                if (port > PORT_MAX || is_taken(lowering, together->node, port))
                         return false;
         }
         return true;
@@ -184,7 +192,7 @@ int lower_ports(Lowering *lowering, MrError *err) {
                                        ? remembered_port(lowering, &part->endpoint)
                                        : 0;
                 /* The spec may have fixed this port for another node since. */
-                if (port > 0 && !is_taken_here(lowering, port))
+                if (port > 0 && !is_taken_here(lowering, part->endpoint.node, port))
                         give(lowering, &part->endpoint, port);
         }
         int r = give_rest(lowering, false, err);

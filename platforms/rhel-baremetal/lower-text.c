@@ -13,10 +13,6 @@ typedef struct Scope {
         const char *pending;
 } Scope;
 
-static const MrTree *host_of(const Lowering *lowering) {
-        return mr_facts_host(lowering->facts);
-}
-
 const MrVolume *lower_find_volume(const Lowering *lowering, const char *node, const char *name) {
         for (size_t i = 0; i < mr_parts_size(lowering->parts); i++) {
                 const MrPart *part = mr_parts_at(lowering->parts, i);
@@ -27,31 +23,32 @@ const MrVolume *lower_find_volume(const Lowering *lowering, const char *node, co
         return NULL;
 }
 
-const char *lower_address(const Lowering *lowering) {
-        const char *address = mr_tree_get_string(host_of(lowering), "address");
+const char *lower_address(const Lowering *lowering, const char *node) {
+        const MrTree *host = lower_home(lowering, node).facts;
+        const char *address = mr_tree_get_string(host, "address");
 
         if (!address)
-                address = mr_tree_get_string(host_of(lowering), "fqdn");
-        return address ? address : "localhost";
+                address = mr_tree_get_string(host, "fqdn");
+        return address || mr_tree_get(mr_facts_host(lowering->facts), "machines") ? address
+                                                                                  : "localhost";
 }
 
 const char *lower_claim_directory(Lowering *lowering, const MrVolume *volume) {
-        const char *class = volume->storage_class ? volume->storage_class : DEFAULT_STORAGE_CLASS;
         const char *base =
-                mr_tree_get_string(mr_tree_get(host_of(lowering), "storage_classes"), class);
+                mr_tree_get_string(lower_host_fact(lowering, volume->node, "storage_classes"),
+                                   storage_class_of(volume));
 
         return mr_arena_strf(lowering->arena, "%s/%s/data", base ? base : DATA_BASE,
                              instance_name(lowering->arena, lowering->ns, volume->claim));
 }
 
-const MrTree *lower_distribution(const Lowering *lowering, const char *software,
-                                 const char *version) {
-        const MrTree *list = mr_tree_get(host_of(lowering), "distributions");
+const MrTree *lower_distribution(const Lowering *lowering, const MrWorkload *workload) {
+        const MrTree *list = lower_host_fact(lowering, workload->node, "distributions");
 
         for (size_t i = 0; i < mr_tree_size(list); i++) {
                 const MrTree *entry = mr_tree_at(list, i);
-                if (mr_streq(mr_tree_get_string(entry, "software"), software) &&
-                    mr_streq(mr_tree_get_string(entry, "version"), version))
+                if (mr_streq(mr_tree_get_string(entry, "software"), workload->software) &&
+                    mr_streq(mr_tree_get_string(entry, "version"), workload->version))
                         return entry;
         }
         return NULL;
@@ -61,8 +58,7 @@ static int resolve_library(Scope *scope, MrBuf *out) {
         const MrPart *part = mr_parts_find_workload(scope->lowering->parts, scope->node);
         if (!part)
                 return 0;
-        const MrTree *distribution = lower_distribution(scope->lowering, part->workload.software,
-                                                        part->workload.version);
+        const MrTree *distribution = lower_distribution(scope->lowering, &part->workload);
         const char *directory = mr_tree_get_string(distribution, "directory");
 
         if (directory)
@@ -95,8 +91,7 @@ static int resolve_jar(Scope *scope, const char *name, MrBuf *out) {
         const MrPart *part = mr_parts_find_workload(scope->lowering->parts, scope->node);
         if (!part)
                 return 0;
-        const MrTree *distribution = lower_distribution(scope->lowering, part->workload.software,
-                                                        part->workload.version);
+        const MrTree *distribution = lower_distribution(scope->lowering, &part->workload);
         const char *jar = find_jar(distribution, "extra_jars", name);
 
         if (jar) {
@@ -128,6 +123,32 @@ static int resolve_secret(Scope *scope, const char *argument, MrBuf *out) {
         return 1;
 }
 
+/* The node of "NODE" or "NODE/ENDPOINT". */
+static const char *node_of(const Scope *scope, const char *argument) {
+        return mr_arena_strndup(scope->lowering->arena, argument, strcspn(argument, "/"));
+}
+
+static int wait_for_address(Scope *scope, const char *node, MrBuf *out) {
+        const char *why = lower_home(scope->lowering, node).waits;
+
+        mr_buf_printf(out, "<address of %s>", node);
+        scope->pending =
+                why ? why : mr_arena_strf(scope->lowering->arena, "the address of %s", node);
+        return 1;
+}
+
+/* Another name than that of a node stands for the host of the text's own node. */
+static int resolve_address(Scope *scope, const char *argument, MrBuf *out) {
+        const char *node = node_of(scope, argument);
+
+        node = homes_find(&scope->lowering->homes, node) ? node : scope->node;
+        const char *address = lower_address(scope->lowering, node);
+        if (!address)
+                return wait_for_address(scope, node, out);
+        mr_buf_puts(out, address);
+        return 0;
+}
+
 static int resolve_port(Scope *scope, const char *key, MrBuf *out, MrError *err) {
         const char *port = mr_pairs_get(&scope->lowering->ports, key);
 
@@ -142,10 +163,8 @@ static int resolve(const char *what, const char *argument, MrBuf *out, void *use
         Scope *scope = userdata;
         Lowering *lowering = scope->lowering;
 
-        if (mr_streq(what, "addr") || mr_streq(what, "host")) {
-                mr_buf_puts(out, lower_address(lowering));
-                return 0;
-        }
+        if (mr_streq(what, "addr") || mr_streq(what, "host"))
+                return resolve_address(scope, argument, out);
         if (mr_streq(what, "port"))
                 return resolve_port(scope, argument, out, err);
         if (mr_streq(what, "bind")) {
@@ -175,11 +194,11 @@ static int resolve(const char *what, const char *argument, MrBuf *out, void *use
         if (mr_streq(what, "with"))
                 return 0;
         if (mr_streq(what, "label") || mr_streq(what, "variable")) {
-                const MrTree *labels = mr_tree_get(host_of(lowering), "labels");
+                const MrTree *labels = lower_host_fact(lowering, scope->node, "labels");
                 const char *value = mr_tree_get_string(labels, argument);
                 if (value)
                         mr_buf_puts(out, value);
-                else if (!host_of(lowering))
+                else if (!mr_facts_host(lowering->facts))
                         mr_buf_printf(out, "<label %s of the host>", argument);
                 return 0;
         }

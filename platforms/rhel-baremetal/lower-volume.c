@@ -41,7 +41,8 @@ const char *lower_volume_problem(Lowering *lowering, const MrVolume *volume) {
         const MrTree *found = mr_facts_claim(lowering->facts, volume->claim);
         const char *problem = found ? foreign(lowering, volume, found) : NULL;
 
-        return problem ? problem
+        return problem || lower_home(lowering, volume->node).replaces_lost
+                       ? problem
                        : mr_claim_problem(lowering->facts, lowering->ns, volume, lowering->arena);
 }
 
@@ -50,8 +51,7 @@ static void add_making(Lowering *lowering, const MrVolume *volume, const char *c
         _cleanup_(mr_tree_freep) MrTree *making = mr_tree_new_map();
 
         mr_tree_set_string(making, "class", class);
-        mr_tree_set_string(making, "storage_class",
-                           volume->storage_class ? volume->storage_class : DEFAULT_STORAGE_CLASS);
+        mr_tree_set_string(making, "storage_class", storage_class_of(volume));
         mr_tree_set_bool(making, "ephemeral", volume->is_ephemeral);
         mr_tree_set_int(making, "size", (int64_t) volume->size);
         mr_tree_set_bool(making, "delete", volume->delete_claim);
@@ -79,18 +79,16 @@ void lower_volume(Lowering *lowering, const MrVolume *volume) {
         if (found)
                 mr_claim_remember(lowering->out, lowering->ns, volume, found);
         add_making(lowering, volume, owner ? owner->workload.role : volume->role, &payload);
-        mr_manifests_add(lowering->out,
-                         (MrManifest){
-                                 .kind = "Volume",
-                                 .ns = lowering->ns,
-                                 .name = volume->claim,
-                                 .node = volume->node,
-                                 .rank = RANK_VOLUME,
-                                 .keep = !volume->delete_claim && !volume->is_ephemeral,
-                                 .pending = lower_volume_problem(lowering, volume),
-                                 .body = body_of(volume),
-                                 .payload = mr_buf_text(&payload),
-                         });
+        lower_add(lowering, (MrManifest){
+                                    .kind = "Volume",
+                                    .name = volume->claim,
+                                    .node = volume->node,
+                                    .rank = RANK_VOLUME,
+                                    .keep = !volume->delete_claim && !volume->is_ephemeral,
+                                    .pending = lower_volume_problem(lowering, volume),
+                                    .body = body_of(volume),
+                                    .payload = mr_buf_text(&payload),
+                            });
 }
 
 /* --- disks that are too small */
@@ -130,9 +128,10 @@ static void warn_of_claim(Lowering *lowering, const MrVolume *volume, const MrTr
 }
 
 /* All claims of a class of directories share one disk. */
-static void warn_of_class(Lowering *lowering, const char *class, uint64_t asked) {
-        const MrTree *storage =
-                mr_tree_get(mr_tree_get(mr_facts_host(lowering->facts), "storage"), class);
+static void warn_of_class(Lowering *lowering, const MrVolume *volume, uint64_t asked) {
+        const MrTree *storage = mr_tree_get(lower_host_fact(lowering, volume->node, "storage"),
+                                            storage_class_of(volume));
+        const char *class = lower_class_text(lowering, volume);
         uint64_t size = (uint64_t) mr_tree_get_int(storage, "size", 0);
 
         if (is_nearly_full(size, (uint64_t) mr_tree_get_int(storage, "free", (int64_t) size)))
@@ -167,24 +166,26 @@ static void warn_of_limit(Lowering *lowering, const MrVolume *volume, const MrTr
                         size_text(lowering->arena, volume->size));
 }
 
-static const char *class_of(const MrVolume *volume) {
-        return volume->storage_class ? volume->storage_class : DEFAULT_STORAGE_CLASS;
+const char *lower_class_text(const Lowering *lowering, const MrVolume *volume) {
+        return name_on_machine(lowering->arena, storage_class_of(volume),
+                               lower_home(lowering, volume->node).machine);
 }
 
-/* Whether the volume is the first of its class. If so, returns the class's total requested size. */
-static bool is_first_of_class(const MrParts *parts, size_t first, uint64_t *ret_asked) {
-        const char *class = class_of(&mr_parts_at(parts, first)->volume);
-        uint64_t asked = 0;
+bool lower_is_first_of_class(const Lowering *lowering, size_t first, uint64_t *ret_asked) {
+        const MrVolume *volume = &mr_parts_at(lowering->parts, first)->volume;
+        const char *machine = lower_home(lowering, volume->node).machine;
 
-        for (size_t i = 0; i < mr_parts_size(parts); i++) {
-                const MrPart *part = mr_parts_at(parts, i);
-                if (part->kind != MR_PART_VOLUME || !mr_streq(class_of(&part->volume), class))
+        *ret_asked = 0;
+        for (size_t i = 0; i < mr_parts_size(lowering->parts); i++) {
+                const MrPart *part = mr_parts_at(lowering->parts, i);
+                if (part->kind != MR_PART_VOLUME ||
+                    !mr_streq(storage_class_of(&part->volume), storage_class_of(volume)) ||
+                    !mr_streq(lower_home(lowering, part->volume.node).machine, machine))
                         continue;
                 if (i < first)
                         return false;
-                asked += part->volume.size;
+                *ret_asked += part->volume.size;
         }
-        *ret_asked = asked;
         return true;
 }
 
@@ -197,7 +198,7 @@ void lower_warn_of_sizes(Lowering *lowering) {
                 warn_of_claim(lowering, &part->volume, found);
                 warn_of_limit(lowering, &part->volume, found);
                 uint64_t asked;
-                if (is_first_of_class(lowering->parts, i, &asked))
-                        warn_of_class(lowering, class_of(&part->volume), asked);
+                if (lower_is_first_of_class(lowering, i, &asked))
+                        warn_of_class(lowering, &part->volume, asked);
         }
 }

@@ -98,9 +98,7 @@ static void set_volumes(Lowering *lowering, const char *node, MrTree *properties
                 mr_tree_set_string(entry, "name", volume->name);
                 mr_tree_set_string(entry, "claim",
                                    instance_name(lowering->arena, lowering->ns, volume->claim));
-                mr_tree_set_string(entry, "storage_class",
-                                   volume->storage_class ? volume->storage_class
-                                                         : DEFAULT_STORAGE_CLASS);
+                mr_tree_set_string(entry, "storage_class", storage_class_of(volume));
         }
 }
 
@@ -168,8 +166,13 @@ static void fingerprint_of(const Lowering *lowering, const char *node, const MrT
 }
 
 static void need_distribution(Lowering *lowering, const MrWorkload *workload) {
-        MrTree *body = mr_tree_new_map();
+        Home home = lower_home(lowering, workload->node);
+        const char *name =
+                mr_arena_strf(lowering->arena, "%s-%s", workload->software, workload->version);
 
+        if (home.waits)
+                return;
+        MrTree *body = mr_tree_new_map();
         mr_tree_set_string(body, "software", workload->software);
         mr_tree_set_string(body, "version", workload->version);
         mr_tree_set_string(body, "state", "ready");
@@ -180,20 +183,21 @@ static void need_distribution(Lowering *lowering, const MrWorkload *workload) {
                                  .rank = RANK_DISTRIBUTION,
                                  .keep = true,
                                  .body = body,
-                                 .name = mr_arena_strf(lowering->arena, "%s-%s", workload->software,
-                                                       workload->version),
+                                 .name = name_on_machine(lowering->arena, name, home.machine),
+                                 .machine = home.machine,
                          });
 }
 
 /* Why the distribution is not usable yet, or NULL. An offline plan assumes that it is. */
 static const char *distribution_pending(Lowering *lowering, const MrWorkload *workload) {
-        if (!mr_tree_get(mr_facts_host(lowering->facts), "distributions"))
+        if (!lower_host_fact(lowering, workload->node, "distributions"))
                 return NULL;
-        const MrTree *entry = lower_distribution(lowering, workload->software, workload->version);
-        const char *name = mr_arena_strf(lowering->arena, "%s %s", workload->software,
-                                         workload->version),
-                   *problem = lower_distribution_problem(lowering, workload->software,
-                                                         workload->version);
+        const MrTree *entry = lower_distribution(lowering, workload);
+        const char *name = name_on_machine(lowering->arena,
+                                           mr_arena_strf(lowering->arena, "%s %s",
+                                                         workload->software, workload->version),
+                                           lower_home(lowering, workload->node).machine),
+                   *problem = lower_distribution_problem(lowering, workload);
         if (problem)
                 return mr_arena_strf(lowering->arena, "the distribution of %s: %s", name, problem);
         if (!entry)
@@ -248,6 +252,31 @@ static void set_owner(const Lowering *lowering, const MrWorkload *workload, MrTr
                                    mr_owner_of_tags(lowering->arena, &workload->tags));
 }
 
+static void add_node(Lowering *lowering, const MrWorkload *workload, const MrManifest *unit) {
+        const MrTree *properties = mr_tree_get(unit->body, "properties");
+        Home home = lower_home(lowering, workload->node);
+
+        mr_manifests_add_node(
+                lowering->out,
+                (MrNodeWanted){
+                        .node = workload->node,
+                        .ns = lowering->ns,
+                        .group = workload->group,
+                        .role = workload->role,
+                        .order = workload->order,
+                        .fingerprint = unit->pending
+                                               ? NULL
+                                               : mr_tree_get_string(properties, "fingerprint"),
+                        .pending = unit->pending,
+                        .settings = mr_tree_get(properties, "settings"),
+                        .machine = home.machine,
+                        .placed = home.placed,
+                        .leaves = home.leaves,
+                        .rests = home.rests,
+                        .replaces_lost = home.replaces_lost,
+                });
+}
+
 int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *body = mr_tree_new_map();
         MrTree *properties = mr_tree_need_map(body, "properties");
@@ -276,27 +305,15 @@ int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err)
         mr_tree_set_string(body, "dropin", "intact");
         mr_tree_set_bool(body, "enabled", true);
         need_distribution(lowering, workload);
-        MrManifest *unit = mr_manifests_add(lowering->out, (MrManifest){
-                                                                   .kind = "Unit",
-                                                                   .ns = lowering->ns,
-                                                                   .name = workload->node,
-                                                                   .node = workload->node,
-                                                                   .rank = RANK_UNIT,
-                                                                   .restarts = true,
-                                                                   .pending = pending,
-                                                                   .body = TAKE(body),
-                                                           });
-        mr_manifests_add_node(
-                lowering->out,
-                (MrNodeWanted){
-                        .node = workload->node,
-                        .ns = lowering->ns,
-                        .group = workload->group,
-                        .role = workload->role,
-                        .order = workload->order,
-                        .fingerprint = pending ? NULL : fingerprint,
-                        .pending = pending,
-                        .settings = mr_tree_get(mr_tree_get(unit->body, "properties"), "settings"),
-                });
+        MrManifest *unit = lower_add(lowering, (MrManifest){
+                                                       .kind = "Unit",
+                                                       .name = workload->node,
+                                                       .node = workload->node,
+                                                       .rank = RANK_UNIT,
+                                                       .restarts = true,
+                                                       .pending = pending,
+                                                       .body = TAKE(body),
+                                               });
+        add_node(lowering, workload, unit);
         return 0;
 }

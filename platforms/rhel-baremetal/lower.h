@@ -10,6 +10,7 @@
  */
 
 #include "facts.h"
+#include "homes.h"
 #include "platform.h"
 
 enum {
@@ -26,12 +27,20 @@ typedef struct Lowering {
         const MrFacts *facts;
         MrManifests *out;
         MrArena *arena; /* of out */
-        MrPairs ports;  /* "NODE/ENDPOINT" → port */
+        Homes homes;
+        MrPairs ports; /* "NODE/ENDPOINT" → port */
+        MrPairs given; /* set: "MACHINE PORT" */
 } Lowering;
 
 int rhel_lower(const MrPlatformOps *ops, const char *ns, const MrParts *parts, const MrFacts *facts,
                MrManifests *ret, MrError *err);
 
+/* The home of a node. Without a workload of this name, the home has only the common facts. */
+Home lower_home(const Lowering *lowering, const char *node);
+/* One member of the facts of the node's host, or NULL. */
+const MrTree *lower_host_fact(const Lowering *lowering, const char *node, const char *key);
+/* Adds an object of a node, on its machine. */
+MrManifest *lower_add(Lowering *lowering, MrManifest take_manifest);
 /* Allocates a port for every endpoint, the standard one if it is free, and stores the choice. */
 int lower_ports(Lowering *lowering, MrError *err) _must_check_;
 /* Expands the references of `text` for one node. Returns 1 when a secret is not there yet;
@@ -39,14 +48,13 @@ int lower_ports(Lowering *lowering, MrError *err) _must_check_;
  * be NULL. */
 int lower_text(Lowering *lowering, const char *node, const char *text, const char **ret,
                bool *ret_is_secret, const char **ret_pending, MrError *err) _must_check_;
-/* The name or address under which this host is reached. */
-const char *lower_address(const Lowering *lowering);
+/* The name or address under which the node's host is reached. NULL if it is not known yet. */
+const char *lower_address(const Lowering *lowering, const char *node);
 /* The directory with the data of a claim, as the process sees it. */
 const char *lower_claim_directory(Lowering *lowering, const MrVolume *volume);
 /* The distribution the host offers for a workload: a map of mr_facts_host().distributions, or NULL.
  */
-const MrTree *lower_distribution(const Lowering *lowering, const char *software,
-                                 const char *version);
+const MrTree *lower_distribution(const Lowering *lowering, const MrWorkload *workload);
 const MrVolume *lower_find_volume(const Lowering *lowering, const char *node, const char *name);
 /* More networks do not fit into a node's file. */
 #define LOWER_NETWORKS_MAX 20000
@@ -59,8 +67,7 @@ void lower_guard_warn(Lowering *lowering);
 /* Fails when the configuration of the host is wrong where these parts depend on it. */
 int lower_check_host(const Lowering *lowering, MrError *err) _must_check_;
 /* The error in this distribution's entry of hostd.yaml, or NULL. */
-const char *lower_distribution_problem(const Lowering *lowering, const char *software,
-                                       const char *version);
+const char *lower_distribution_problem(const Lowering *lowering, const MrWorkload *workload);
 /* The reason to hold a node whose unit is masked, or NULL. */
 const char *lower_mask(const Lowering *lowering, const char *node);
 /* Warns about file systems that will be full soon. */
@@ -70,5 +77,10 @@ void lower_volume(Lowering *lowering, const MrVolume *volume);
 /* Why the node of this volume must not start: the disk is a foreign one, or has lost its data.
  * NULL: it may. */
 const char *lower_volume_problem(Lowering *lowering, const MrVolume *volume);
+/* The volume's storage class for a message, with its machine. */
+const char *lower_class_text(const Lowering *lowering, const MrVolume *volume);
+/* Whether this part is the first volume of its class on its machine. If so, returns the size that
+ * all of them request. */
+bool lower_is_first_of_class(const Lowering *lowering, size_t first, uint64_t *ret_asked);
 void lower_warn_of_sizes(Lowering *lowering);
 int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err) _must_check_;

@@ -20,3 +20,11 @@ void instance_split(MrArena *arena, const char *instance, const char **ret_ns,
                             : mr_arena_strdup(arena, "default");
         *ret_node = mr_arena_strdup(arena, separator ? separator + 1 : instance);
 }
+
+const char *name_on_machine(MrArena *arena, const char *name, const char *machine) {
+        return machine ? mr_arena_strf(arena, "%s on %s", name, machine) : name;
+}
+
+const char *storage_class_of(const MrVolume *volume) {
+        return volume->storage_class ? volume->storage_class : DEFAULT_STORAGE_CLASS;
+}

@@ -2,15 +2,19 @@
 
 /* Names of nodes and claims on a host; see daemon/host/README.md. */
 
-#include "alloc.h"
+#include "part.h"
 
 #define NODE_BASE "/etc/millrace/nodes"
 #define DATA_BASE "/var/lib/millrace-data"
 #define DISTRIBUTION_BASE "/var/lib/millrace-dist"
 #define DEFAULT_STORAGE_CLASS "directory"
+#define HOSTNAME_LABEL "kubernetes.io/hostname"
 
 /* NODE in the namespace default, NS_NODE elsewhere. */
 const char *instance_name(MrArena *arena, const char *ns, const char *node);
 /* The namespace and the plain name an instance or claim name stands for; both live in the arena. */
 void instance_split(MrArena *arena, const char *instance, const char **ret_ns,
                     const char **ret_node);
+/* The name of an object that each machine has a copy of. `machine` may be NULL. */
+const char *name_on_machine(MrArena *arena, const char *name, const char *machine);
+const char *storage_class_of(const MrVolume *volume);

@@ -2,65 +2,36 @@
  * over D-Bus. */
 
 #include "plugin.h"
-#include "batch.h"
-#include "link.h"
+#include "fleet.h"
 #include "lower.h"
 
 struct MrPlatform {
-        Link *link;
-        MrChanged changed;
-        void *userdata;
-        /* The pending observation. */
-        MrObserved observed;
-        void *observed_userdata;
+        Fleet *fleet;
 };
-
-static void on_changed(void *userdata) {
-        MrPlatform *platform = userdata;
-
-        platform->changed(platform->userdata, NULL, NULL);
-}
-
-static void on_observed(void *userdata, int r, const MrError *failure, MrTree *take_observed) {
-        MrPlatform *platform = userdata;
-        MrObservation observation = {};
-        _cleanup_error_ MrError err = {};
-
-        if (r >= 0) {
-                r = observation_of_host(take_observed, &observation, &err);
-                failure = &err;
-        }
-        platform->observed(platform->observed_userdata, r, failure, r < 0 ? NULL : &observation);
-}
-
-static int rhel_observe(MrPlatform *platform, MrObserved done, void *userdata, MrError *err) {
-        int r = link_observe(platform->link, on_observed, platform, err);
-        if (r < 0)
-                return r;
-        platform->observed = done;
-        platform->observed_userdata = userdata;
-        return 0;
-}
-
-static int rhel_apply(MrPlatform *platform, const MrAction *actions, size_t n, MrApplied done,
-                      void *userdata, MrError *err) {
-        return link_apply(platform->link, actions, n, done, userdata, err);
-}
 
 static int rhel_open(const MrPlatformOps *ops _unused_, const MrPlatformArgs *args,
                      MrPlatform **ret, MrError *err _unused_) {
-        MrPlatform *platform = mr_new(MrPlatform, 1);
-
-        platform->link = link_new(args->event, args->config, NULL, on_changed, platform);
-        platform->changed = args->changed;
-        platform->userdata = args->userdata;
-        *ret = platform;
+        *ret = mr_new(MrPlatform, 1);
+        (*ret)->fleet = fleet_new(args);
         return 0;
 }
 
 static void rhel_close(MrPlatform *platform) {
-        link_free(platform->link);
+        fleet_free(platform->fleet);
         free(platform);
+}
+
+static void rhel_set_machines(MrPlatform *platform, const MrTree *documents) {
+        fleet_set_machines(platform->fleet, documents);
+}
+
+static int rhel_observe(MrPlatform *platform, MrObserved done, void *userdata, MrError *err) {
+        return fleet_observe(platform->fleet, done, userdata, err);
+}
+
+static int rhel_apply(MrPlatform *platform, const MrAction *actions, size_t n, MrApplied done,
+                      void *userdata, MrError *err) {
+        return fleet_apply(platform->fleet, actions, n, done, userdata, err);
 }
 
 static const MrIgnored ignored[] = {
@@ -91,6 +62,7 @@ static const MrPlatformOps rhel_ops = {
         .close = rhel_close,
         .observe = rhel_observe,
         .apply = rhel_apply,
+        .set_machines = rhel_set_machines,
 };
 
 _public_

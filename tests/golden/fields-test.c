@@ -83,11 +83,14 @@ static int tear_down(void **state) {
 }
 
 /* What a platform makes of a field, as the file says it. */
-static void add_state(const World *world, const char *platform, const char *path, unsigned flags,
-                      MrBuf *out) {
+static void add_state(const World *world, const char *platform, const MrKind *kind,
+                      const char *path, unsigned flags, MrBuf *out) {
         const MrPlugin *plugin = plugins_find_platform(&world->plugins, platform);
 
-        ignored_state(plugin ? plugin->platform : NULL, path, flags, out);
+        if (kind->is_machine && plugin && !plugin->platform->set_machines)
+                mr_buf_puts(out, "refused");
+        else
+                ignored_state(plugin ? plugin->platform : NULL, path, flags, out);
 }
 
 /* Which versions know a field is the file's own knowledge; what is new is in all of them. */
@@ -111,7 +114,7 @@ static void add_field(void *userdata, const MrKind *kind, const char *path,
         add_versions(kind, recorded, &rest);
         for (size_t i = 0; i < MR_ELEMENTS(platforms); i++) {
                 mr_buf_putc(&rest, '\t');
-                add_state(world, platforms[i], path, flags, &rest);
+                add_state(world, platforms[i], kind, path, flags, &rest);
         }
         if (!mr_streq(recorded, mr_buf_text(&rest))) {
                 world->differences++;

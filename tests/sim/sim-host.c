@@ -496,6 +496,7 @@ void sim_host_init(Sim *sim) {
         sim->ops.close = sim_close;
         sim->ops.observe = sim_observe;
         sim->ops.apply = sim_apply_batch;
+        sim->ops.set_machines = NULL;
         sim->plugin = *real;
         sim->plugin.platform = &sim->ops;
 }

@@ -1,0 +1,117 @@
+/* Orders the steps that take a node down on purpose, one node at a time:
+ *
+ * - A discard stops the node and removes its claims, once no data is lost by that.
+ * - A move is a discard that also removes the node's other objects. The node is then new.
+ * - A rest only stops the node. */
+
+#include "gates.h"
+#include "order.h"
+#include "str.h"
+
+const char *order_discard_reason(const Order *order, const char *node) {
+        return order->input->discards ? mr_pairs_get(order->input->discards, node) : NULL;
+}
+
+/* Whether this is a claim of the node with data. A claim that was just recreated has none. */
+static bool holds_data(const Order *order, const MrManifest *found, const char *node) {
+        const MrTree *claim = mr_facts_claim(order->input->facts, found->name);
+
+        return mr_streq(found->node, node) && mr_tree_get_bool(claim, "prepared", false);
+}
+
+bool order_has_data(const Order *order, const char *node) {
+        for (size_t i = 0; i < mr_manifests_size(order->input->found); i++)
+                if (holds_data(order, mr_manifests_at(order->input->found, i), node))
+                        return true;
+        return false;
+}
+
+static void add_stop(Order *order, const MrNodeWanted *wanted, Step step) {
+        if (!gates_is_up(gates_state(order->input, wanted->node)))
+                return;
+        step.verb = MR_VERB_STOP;
+        step.subject = wanted->node;
+        step.role = wanted->role;
+        plan_add(order->plan, step);
+}
+
+/* Claims go first, because only the node's other objects show whose they are. */
+static void add_removals(Order *order, const MrNodeWanted *wanted, Step step, bool of_claims) {
+        step.verb = MR_VERB_REMOVE;
+        for (size_t i = mr_manifests_size(order->input->found); i-- > 0;) {
+                const MrManifest *found = mr_manifests_at(order->input->found, i);
+                bool is_claim = mr_facts_claim(order->input->facts, found->name) != NULL;
+                bool goes = wanted->leaves ? mr_streq(found->node, wanted->node) &&
+                                                     mr_streq(found->machine, wanted->machine)
+                                           : holds_data(order, found, wanted->node);
+                if (!goes || is_claim != of_claims)
+                        continue;
+                step.manifest = found;
+                step.subject =
+                        is_claim ? mr_arena_strf(plan_arena(order->plan), "volume %s", found->name)
+                                 : diff_subject(plan_arena(order->plan), found);
+                plan_add(order->plan, step);
+        }
+}
+
+/* The other nodes must know the address of the last node that moved, before the next one does. */
+static const char *move_waits(Order *order, const MrNodeWanted *wanted) {
+        const PlanInput *input = order->input;
+        bool is_up = gates_is_up(gates_state(input, wanted->node));
+        const char *first = is_up ? order_runs_as_before(order) : NULL;
+
+        if (first)
+                return mr_arena_strf(plan_arena(order->plan), "%s restarts first", first);
+        if (order_has_data(order, wanted->node))
+                return gates_discard(input, order->plan, wanted->node);
+        return is_up ? gates_turn(input, order->plan, wanted) : NULL;
+}
+
+static const char *waits_of(Order *order, const MrNodeWanted *wanted, bool discards) {
+        if (order->leaving)
+                return mr_arena_strf(plan_arena(order->plan), "%s comes first", order->leaving);
+        if (wanted->leaves)
+                return move_waits(order, wanted);
+        return discards ? gates_discard(order->input, order->plan, wanted->node)
+                        : gates_turn(order->input, order->plan, wanted);
+}
+
+static void plan_one(Order *order, const MrNodeWanted *wanted) {
+        const char *asked = order_discard_reason(order, wanted->node);
+        bool discards = asked && order_has_data(order, wanted->node),
+             rests = wanted->rests && gates_is_up(gates_state(order->input, wanted->node));
+        size_t before = plan_size(order->plan);
+
+        if (!wanted->leaves && !discards && !rests)
+                return;
+        Step step = {
+                .ns = wanted->ns,
+                .node = wanted->node,
+                .reason = wanted->leaves ? wanted->leaves
+                          : discards     ? mr_arena_strf(plan_arena(order->plan),
+                                                         "its data is discarded: %s", asked)
+                                         : wanted->rests,
+                .waits = waits_of(order, wanted, discards),
+                .is_gated = true,
+                .is_move = wanted->leaves != NULL,
+        };
+        add_stop(order, wanted, step);
+        if (wanted->leaves || discards)
+                add_removals(order, wanted, step, true);
+        if (wanted->leaves)
+                add_removals(order, wanted, step, false);
+        if (!step.waits && plan_size(order->plan) > before)
+                order->leaving = wanted->node;
+}
+
+/* A node that waits does not block the others. Nodes rest in the reverse order of a cold start. */
+void order_leaves(Order *order) {
+        const MrManifests *all = order->input->wanted;
+
+        for (size_t i = 0; i < mr_manifests_nodes(all); i++)
+                if (!mr_manifests_node_at(all, i)->rests)
+                        plan_one(order, mr_manifests_node_at(all, i));
+        for (size_t i = mr_manifests_nodes(all); i-- > 0;)
+                if (mr_manifests_node_at(all, i)->rests)
+                        plan_one(order, mr_manifests_node_at(all, i));
+}

@@ -1,0 +1,82 @@
+/* Applies a batch in order. Consecutive actions for one machine go there together. */
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "fleet-private.h"
+#include "str.h"
+
+#define STEPS "steps["
+
+static void on_applied(void *userdata, int r, const MrError *err, size_t n_done);
+
+static int send_next(Fleet *fleet, MrError *err) {
+        const MrAction *first = fleet->actions + fleet->n_done;
+        const Member *member = fleet_member(fleet, first->machine);
+
+        if (!member || member->offline)
+                return mr_fail(err, MR_TRANSIENT, NULL, "%s",
+                               member ? member->offline : "it is not a Host any more");
+        fleet->n_sent = 1;
+        while (fleet->n_done + fleet->n_sent < fleet->n_actions &&
+               mr_streq(first[fleet->n_sent].machine, first->machine))
+                fleet->n_sent++;
+        return link_apply(member->link, first, fleet->n_sent, on_applied, fleet, err);
+}
+
+/* Names the machine, and counts the failed step from the start of the whole batch. */
+static int locate(const Fleet *fleet, int r, const MrError *err, MrError *ret) {
+        const char *machine = fleet->actions[fleet->n_done].machine;
+        _cleanup_free_ char *path = mr_strdup(err->path);
+
+        if (path && mr_starts_with(path, STEPS)) {
+                char *rest;
+                size_t step = strtoul(err->path + strlen(STEPS), &rest, 10);
+                free(path);
+                path = mr_strf(STEPS "%zu%s", fleet->n_done + step, rest);
+        }
+        return machine ? mr_fail(ret, mr_error_kind(err, r), path, "host %s: %s", machine,
+                                 err->message)
+                       : mr_fail(ret, mr_error_kind(err, r), path, "%s", err->message);
+}
+
+static void fail(Fleet *fleet, int r, const MrError *err, size_t n_done) {
+        _cleanup_error_ MrError located = {};
+        MrApplied done = TAKE(fleet->applied);
+
+        r = locate(fleet, r, err, &located);
+        done(fleet->applied_userdata, r, &located, fleet->n_done + n_done);
+}
+
+static void on_applied(void *userdata, int r, const MrError *failure, size_t n_done) {
+        Fleet *fleet = userdata;
+        _cleanup_error_ MrError err = {};
+
+        if (r < 0)
+                return fail(fleet, r, failure, n_done);
+        fleet->n_done += fleet->n_sent;
+        if (fleet->n_done == fleet->n_actions) {
+                MrApplied done = TAKE(fleet->applied);
+                return done(fleet->applied_userdata, 0, NULL, fleet->n_done);
+        }
+        r = send_next(fleet, &err);
+        if (r < 0)
+                fail(fleet, r, &err, 0);
+}
+
+int fleet_apply(Fleet *fleet, const MrAction *actions, size_t n, MrApplied done, void *userdata,
+                MrError *err) {
+        _cleanup_error_ MrError why = {};
+
+        if (fleet->applied || n == 0)
+                return mr_fail(err, MR_BUG, NULL, "a batch is empty, or another is under way");
+        fleet->actions = actions;
+        fleet->n_actions = n;
+        fleet->n_done = 0;
+        int r = send_next(fleet, &why);
+        if (r < 0)
+                return locate(fleet, r, &why, err);
+        fleet->applied = done;
+        fleet->applied_userdata = userdata;
+        return 0;
+}

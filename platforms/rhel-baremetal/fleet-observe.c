@@ -1,0 +1,210 @@
+/* An observation asks all members that are online, and waits a short time for them. A member that
+ * fails or is late is offline. It is retried in the background, so later observations do not wait
+ * for it. */
+
+#include <stdlib.h>
+#include <time.h>
+
+#include "batch.h"
+#include "fleet-private.h"
+#include "str.h"
+
+#define SEC UINT64_C(1000000)
+/* The first call includes the login. */
+#define FIRST_PATIENCE_USEC (5 * SEC)
+#define PATIENCE_USEC (3 * SEC)
+#define RETRY_MAX_SEC 8U
+/* A smaller difference between clocks counts as none. */
+#define CLOCK_TOLERANCE_MS 2000
+
+static uint64_t usec_of(clockid_t clock) {
+        struct timespec now = {};
+
+        (void) clock_gettime(clock, &now);
+        return (uint64_t) now.tv_sec * SEC + (uint64_t) now.tv_nsec / 1000;
+}
+
+static int set_timer(Fleet *fleet, sd_event_source **source, uint64_t usec,
+                     sd_event_time_handler_t handler) {
+        *source = sd_event_source_disable_unref(*source);
+        return sd_event_add_time(fleet->event, source, CLOCK_MONOTONIC, usec, 1000, handler, fleet);
+}
+
+/* --- one member */
+
+/* The host read its clock at some time during the call. */
+static int64_t clock_offset_sec(const Member *member) {
+        int64_t received = (int64_t) (usec_of(CLOCK_REALTIME) / 1000),
+                latency = (int64_t) (member->latency_usec / 1000),
+                theirs = mr_tree_get_int(mr_tree_get(member->answer, "host"), "time", -1);
+
+        if (theirs < 0 || (theirs > received - latency - CLOCK_TOLERANCE_MS &&
+                           theirs < received + CLOCK_TOLERANCE_MS))
+                return 0;
+        int64_t sec = (theirs - received + latency / 2) / 1000;
+        /* Jitter must not rewrite the status. */
+        return llabs(sec - member->clock_sec) <= 1 ? member->clock_sec : sec;
+}
+
+static void note_answer(Member *member, MrTree *take_answer) {
+        mr_tree_free(member->answer);
+        member->answer = take_answer;
+        member->latency_usec = usec_of(CLOCK_MONOTONIC) - member->asked_usec;
+        member->clock_sec = clock_offset_sec(member);
+        member->failures = 0;
+        free(TAKE(member->offline));
+}
+
+static void note_failure(Member *member, const MrError *err) {
+        unsigned sec = member->failures < 3 ? 1U << member->failures : RETRY_MAX_SEC;
+
+        member_set_offline(member, err->message);
+        member->failures++;
+        member->retry_usec = usec_of(CLOCK_MONOTONIC) + sec * SEC;
+}
+
+static void on_answer(void *userdata, int r, const MrError *err, MrTree *take_answer);
+
+static void ask(Member *member) {
+        _cleanup_error_ MrError err = {};
+
+        member->asked_usec = usec_of(CLOCK_MONOTONIC);
+        member->is_asked = link_observe(member->link, on_answer, member, &err) >= 0;
+        if (!member->is_asked)
+                note_failure(member, &err);
+}
+
+/* --- retries */
+
+static bool needs_retry(const Member *member) {
+        return member->offline && member->link && !member->is_asked;
+}
+
+static void schedule_retry(Fleet *fleet);
+
+static int on_retry(sd_event_source *source _unused_, uint64_t usec _unused_, void *userdata) {
+        Fleet *fleet = userdata;
+
+        for (size_t i = 0; i < fleet->n; i++)
+                if (needs_retry(fleet->members[i]) &&
+                    fleet->members[i]->retry_usec <= usec_of(CLOCK_MONOTONIC))
+                        ask(fleet->members[i]);
+        schedule_retry(fleet);
+        return 0;
+}
+
+static void schedule_retry(Fleet *fleet) {
+        uint64_t next = UINT64_MAX;
+
+        for (size_t i = 0; i < fleet->n; i++)
+                if (needs_retry(fleet->members[i]) && fleet->members[i]->retry_usec < next)
+                        next = fleet->members[i]->retry_usec;
+        (void) set_timer(fleet, &fleet->retry, next, on_retry);
+}
+
+/* --- the observation */
+
+static void finish(Fleet *fleet) {
+        _cleanup_free_ Machine *machines = mr_new(Machine, fleet->n);
+        MrObserved done = TAKE(fleet->observed);
+        MrObservation observation;
+
+        fleet->deadline = sd_event_source_disable_unref(fleet->deadline);
+        for (size_t i = 0; i < fleet->n; i++) {
+                Member *member = fleet->members[i];
+                if (member->is_awaited)
+                        member_set_offline(member, "it does not answer");
+                member->is_awaited = false;
+                machines[i] = (Machine){
+                        .name = member->name,
+                        .document = member->document,
+                        .answer = member->answer,
+                        .offline = member->offline,
+                        .offline_since = member->offline_since,
+                        .clock_sec = member->clock_sec,
+                        .is_local = member->is_local,
+                };
+        }
+        observation_of_machines(machines, fleet->n, &observation);
+        done(fleet->observed_userdata, 0, NULL, &observation);
+}
+
+static int on_deadline(sd_event_source *source _unused_, uint64_t usec _unused_, void *userdata) {
+        finish(userdata);
+        return 0;
+}
+
+static bool awaits_any(const Fleet *fleet) {
+        for (size_t i = 0; i < fleet->n; i++)
+                if (fleet->members[i]->is_awaited)
+                        return true;
+        return false;
+}
+
+static void on_answer(void *userdata, int r, const MrError *err, MrTree *take_answer) {
+        Member *member = userdata;
+        Fleet *fleet = member->fleet;
+        bool was_awaited = member->is_awaited,
+             is_news = r >= 0 || !mr_streq(member->offline, err->message);
+
+        member->is_asked = member->is_awaited = false;
+        if (r < 0) {
+                note_failure(member, err);
+                schedule_retry(fleet);
+        } else {
+                note_answer(member, take_answer);
+        }
+        if (was_awaited && !awaits_any(fleet))
+                finish(fleet);
+        else if (!was_awaited && is_news)
+                fleet->changed(fleet->userdata, NULL, NULL);
+}
+
+/* A slow member gets more time, or it would never be part of an observation. */
+static uint64_t patience_of(const Member *member) {
+        return member->answer ? PATIENCE_USEC + 2 * member->latency_usec : FIRST_PATIENCE_USEC;
+}
+
+static int observe_all(Fleet *fleet, MrError *err) {
+        uint64_t deadline = 0;
+
+        for (size_t i = 0; i < fleet->n; i++) {
+                Member *member = fleet->members[i];
+                if (member->offline)
+                        continue;
+                ask(member);
+                member->is_awaited = member->is_asked;
+                if (member->is_awaited && member->asked_usec + patience_of(member) > deadline)
+                        deadline = member->asked_usec + patience_of(member);
+        }
+        schedule_retry(fleet);
+        int r = set_timer(fleet, &fleet->deadline, deadline, on_deadline);
+        /* Without the timer, the calls still end the observation. */
+        return r < 0 && !awaits_any(fleet) ? mr_fail_errno(err, -r, NULL, "cannot set a timer") : 0;
+}
+
+static void on_single_answer(void *userdata, int r, const MrError *failure, MrTree *take_answer) {
+        Fleet *fleet = userdata;
+        MrObserved done = TAKE(fleet->observed);
+        MrObservation observation = {};
+        _cleanup_error_ MrError err = {};
+
+        if (r >= 0) {
+                r = observation_of_host(take_answer, &observation, &err);
+                failure = &err;
+        }
+        done(fleet->observed_userdata, r, failure, r < 0 ? NULL : &observation);
+}
+
+int fleet_observe(Fleet *fleet, MrObserved done, void *userdata, MrError *err) {
+        if (fleet->observed)
+                return mr_fail(err, MR_BUG, NULL, "an observation is under way already");
+        int r = fleet_is_single(fleet)
+                        ? link_observe(fleet->members[0]->link, on_single_answer, fleet, err)
+                        : observe_all(fleet, err);
+        if (r < 0)
+                return r;
+        fleet->observed = done;
+        fleet->observed_userdata = userdata;
+        return 0;
+}

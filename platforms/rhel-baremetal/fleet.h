@@ -1,0 +1,17 @@
+#pragma once
+
+/* The links to all hosts. Without any Host there is one, to the daemon's own machine, and its
+ * failure fails the observation. With Hosts, a machine that fails is offline and delays no other.
+ */
+
+#include "platform.h"
+
+typedef struct Fleet Fleet;
+
+Fleet *fleet_new(const MrPlatformArgs *args);
+Fleet *fleet_free(Fleet *fleet);
+/* These three are the platform's slots set_machines, observe and apply. */
+void fleet_set_machines(Fleet *fleet, const MrTree *documents);
+int fleet_observe(Fleet *fleet, MrObserved done, void *userdata, MrError *err) _must_check_;
+int fleet_apply(Fleet *fleet, const MrAction *actions, size_t n, MrApplied done, void *userdata,
+                MrError *err) _must_check_;

@@ -1,0 +1,27 @@
+#pragma once
+
+/* Declarations shared by homes*.c. */
+
+#include "homes.h"
+#include "placement.h"
+
+typedef struct Housing {
+        const char *ns;
+        const MrParts *parts;
+        const MrFacts *facts;
+        const MrTree *machines; /* map: name → facts */
+        MrArena *arena;
+        Homes homes;
+} Housing;
+
+/* The input of placement. The first nodes are the homes, in their order. */
+typedef struct Board {
+        PlaceMachine *machines;
+        size_t n_machines;
+        PlaceNode *nodes;
+        size_t n_nodes;
+} Board;
+
+Board homes_board(const Housing *housing);
+/* Why the nodes of a machine should go elsewhere, as in "is drained". NULL: they may stay. */
+const char *homes_why_left(MrArena *arena, const MrTree *machine);

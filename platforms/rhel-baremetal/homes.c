@@ -1,0 +1,317 @@
+/* The stored home is "MACHINE", with a mark while the node is down for a reason that must outlast
+ * the daemon. */
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "claim.h"
+#include "homes-private.h"
+#include "str.h"
+
+#define MARK_REPLACES " replaces"
+#define MARK_RESTS " rests"
+
+static int by_node(const void *a, const void *b) {
+        return strcmp(((const Home *) a)->workload->node, ((const Home *) b)->workload->node);
+}
+
+const Home *homes_find(const Homes *homes, const char *node) {
+        const Home key = {.workload = &(MrWorkload){.node = node}};
+
+        return node && homes->n > 0 ? bsearch(&key, homes->items, homes->n, sizeof(Home), by_node)
+                                    : NULL;
+}
+
+static const char *key_of(const Housing *housing, const char *what, const Home *home) {
+        return mr_arena_strf(housing->arena, "%s/%s/%s", what, housing->ns, home->workload->node);
+}
+
+static const char *stored(const Housing *housing, const char *what, const Home *home) {
+        return mr_facts_remembered(housing->facts, key_of(housing, what, home));
+}
+
+static const char *stored_machine(const Housing *housing, const Home *home) {
+        const char *text = stored(housing, MR_MACHINE_KEY, home);
+
+        return text ? mr_arena_strndup(housing->arena, text, strcspn(text, " ")) : NULL;
+}
+
+static bool has_mark(const Housing *housing, const Home *home, const char *mark) {
+        const char *text = stored(housing, MR_MACHINE_KEY, home);
+
+        return text && mr_ends_with(text, mark);
+}
+
+static const MrTree *machine_named(const Housing *housing, const char *name) {
+        return name ? mr_tree_get(housing->machines, name) : NULL;
+}
+
+/* --- where a node is */
+
+/* Iterates over the volumes of a node. Start with *cursor 0. */
+static const MrVolume *next_volume(const Housing *housing, const Home *home, size_t *cursor) {
+        while (*cursor < mr_parts_size(housing->parts)) {
+                const MrPart *part = mr_parts_at(housing->parts, (*cursor)++);
+                if (part->kind == MR_PART_VOLUME &&
+                    mr_streq(part->volume.node, home->workload->node))
+                        return &part->volume;
+        }
+        return NULL;
+}
+
+/* The machine with the node's unit, files or claims, or NULL. */
+static const char *observed_machine(const Housing *housing, const Home *home) {
+        const MrNodeFact *fact = mr_facts_node(housing->facts, home->workload->node);
+        const char *machine = fact ? fact->host : NULL;
+        const MrVolume *volume;
+
+        for (size_t cursor = 0; !machine && (volume = next_volume(housing, home, &cursor));)
+                machine = mr_tree_get_string(mr_facts_claim(housing->facts, volume->claim), "host");
+        return machine;
+}
+
+static bool held_data(const Housing *housing, const Home *home) {
+        const MrVolume *volume;
+
+        for (size_t cursor = 0; (volume = next_volume(housing, home, &cursor));)
+                if (mr_claim_is_known(housing->facts, housing->ns, volume))
+                        return true;
+        return false;
+}
+
+static bool is_up(const Housing *housing, const Home *home) {
+        const MrNodeFact *fact = mr_facts_node(housing->facts, home->workload->node);
+
+        return fact && (fact->state == MR_NODE_STARTING || fact->state == MR_NODE_RUNNING);
+}
+
+/* The machine that replaces one that is offline or not a Host any more, or NULL. */
+static const char *successor_of(const Housing *housing, const char *name) {
+        const MrTree *machine = machine_named(housing, name);
+
+        if (machine && !mr_tree_get(machine, "offline"))
+                return NULL;
+        for (size_t i = 0; i < mr_tree_size(housing->machines); i++)
+                if (mr_tree_at(housing->machines, i) != machine &&
+                    mr_streq(mr_tree_get_string(mr_tree_at(housing->machines, i), "replaces"),
+                             name))
+                        return mr_tree_key(housing->machines, i);
+        return NULL;
+}
+
+/* Where a node goes that has left its machine. NULL: placement decides. */
+static const char *destination(const Housing *housing, const Home *home, const char *from) {
+        const char *asked = stored(housing, MR_MOVE_KEY, home);
+
+        return machine_named(housing, asked) && !mr_streq(asked, from)
+                       ? asked
+                       : mr_tree_get_string(machine_named(housing, from), "replaced_by");
+}
+
+/* Nothing of the node is observed, so its stored home decides. */
+static void find_absent(const Housing *housing, Home *home, const char *last) {
+        const MrTree *machine = machine_named(housing, last);
+        const char *successor = successor_of(housing, last);
+
+        home->machine = last;
+        if (successor) {
+                home->machine = successor;
+                home->replaces_lost = true;
+        } else if (!machine) {
+                if (!held_data(housing, home))
+                        home->machine = NULL;
+        } else if (mr_tree_get(machine, "offline")) {
+                return;
+        } else if (destination(housing, home, last)) {
+                home->machine = destination(housing, home, last);
+                home->placed = mr_arena_strf(housing->arena, "it moves from %s to %s", last,
+                                             home->machine);
+        } else if (homes_why_left(housing->arena, machine)) {
+                home->machine = NULL;
+        }
+}
+
+static void find(const Housing *housing, Home *home) {
+        const char *last = stored_machine(housing, home);
+
+        home->machine = observed_machine(housing, home);
+        if (!home->machine && last)
+                find_absent(housing, home, last);
+        if (mr_streq(home->machine, last) && !is_up(housing, home))
+                home->replaces_lost = has_mark(housing, home, MARK_REPLACES);
+}
+
+/* --- placing and leaving */
+
+static void place_new(const Housing *housing, const Board *board) {
+        place_nodes(housing->arena, board->machines, board->n_machines, board->nodes,
+                    board->n_nodes);
+        for (size_t i = 0; i < housing->homes.n; i++) {
+                Home *home = &housing->homes.items[i];
+                const PlaceNode *node = &board->nodes[i];
+                if (home->machine)
+                        continue;
+                home->machine = node->machine;
+                if (node->machine)
+                        home->placed = mr_arena_strf(housing->arena, "it goes to %s: %s",
+                                                     node->machine, node->reason);
+                else
+                        home->waits = mr_arena_strf(housing->arena, "%s fits on no host: %s",
+                                                    node->name, node->reason);
+        }
+}
+
+static bool share_duty(const PlaceNode *a, const PlaceNode *b) {
+        for (size_t i = 0; i < a->duties.n; i++)
+                if (mr_strings_has(&b->duties, a->duties.items[i]))
+                        return true;
+        return a->duties.n == 0 && mr_streq(a->role, b->role);
+}
+
+/* Where the node would go, of all machines or of `only`. Nodes that fit nowhere are left out. */
+static PlaceNode try_move(const Housing *housing, const Board *board, size_t at, const char *only) {
+        _cleanup_free_ PlaceNode *nodes = mr_new(PlaceNode, board->n_nodes);
+        size_t n = 1, first = only ? mr_tree_place(housing->machines, only) : 0;
+
+        nodes[0] = board->nodes[at];
+        nodes[0].machine = NULL;
+        for (size_t i = 0; i < board->n_nodes; i++)
+                if (i != at && board->nodes[i].machine)
+                        nodes[n++] = board->nodes[i];
+        place_nodes(housing->arena, board->machines + first, only ? 1 : board->n_machines, nodes,
+                    n);
+        return nodes[0];
+}
+
+/* Copying data to a machine that has a copy already gains nothing. */
+static bool is_worth_it(const Housing *housing, const Board *board, const PlaceNode *moved) {
+        for (size_t i = 0; moved->n_disks > 0 && i < housing->homes.n; i++)
+                if (mr_streq(board->nodes[i].machine, moved->machine) &&
+                    share_duty(moved, &board->nodes[i]))
+                        return false;
+        return true;
+}
+
+/* Decides whether an existing node moves, or stops because its machine is drained. */
+static void decide_leaving(const Housing *housing, const Board *board, size_t at,
+                           MrManifests *out) {
+        Home *home = &housing->homes.items[at];
+        const char *target = destination(housing, home, home->machine),
+                   *why = homes_why_left(housing->arena, home->facts);
+
+        if (home->waits || (!target && !why) || !observed_machine(housing, home))
+                return;
+        PlaceNode moved = try_move(housing, board, at, target);
+        why = why ? mr_arena_strf(housing->arena, "host %s %s", home->machine, why) : NULL;
+        if (moved.machine && (target || is_worth_it(housing, board, &moved))) {
+                home->leaves =
+                        mr_arena_strf(housing->arena, "it moves from %s to %s%s%s", home->machine,
+                                      moved.machine, why ? ", because " : "", why ? why : "");
+                board->nodes[at].machine = moved.machine;
+                return;
+        }
+        home->rests = why;
+        if (target)
+                mr_manifests_warn(out, "MoveWaits", "%s cannot move to %s: %s", moved.name, target,
+                                  moved.reason);
+}
+
+/* --- the result */
+
+static void describe(const Housing *housing, Home *home) {
+        const char *last = stored_machine(housing, home);
+
+        home->facts = machine_named(housing, home->machine);
+        home->keeps_ports = last ? mr_streq(last, home->machine)
+                                 : mr_tree_get_bool(home->facts, "local", false);
+        home->keeps_ports |= mr_facts_node(housing->facts, home->workload->node) != NULL;
+        if (home->machine && !home->facts)
+                home->waits = mr_arena_strf(housing->arena,
+                                            "its host %s is not a Host any more; add it again, or run "
+                                            "'millctl host replace %s USER@HOST'",
+                                            home->machine, home->machine);
+        else if (mr_tree_get(home->facts, "offline"))
+                home->waits = mr_arena_strf(housing->arena, "host %s is offline", home->machine);
+        if (home->replaces_lost)
+                home->placed = mr_arena_strf(housing->arena,
+                                             "it starts empty on %s, which replaces its lost host",
+                                             home->machine);
+}
+
+static void remember(const Housing *housing, Home *home, MrManifests *out) {
+        bool rested = has_mark(housing, home, MARK_RESTS) && !is_up(housing, home) &&
+                      mr_streq(stored_machine(housing, home), home->machine);
+        const char *move = stored(housing, MR_MOVE_KEY, home);
+
+        if (!home->machine)
+                return;
+        if (rested && !home->rests)
+                home->placed = mr_arena_strf(housing->arena, "host %s is no longer drained",
+                                             home->machine);
+        mr_manifests_remember(out, key_of(housing, MR_MACHINE_KEY, home),
+                              mr_arena_strf(housing->arena, "%s%s", home->machine,
+                                            home->replaces_lost     ? MARK_REPLACES
+                                            : home->rests || rested ? MARK_RESTS
+                                                                    : ""));
+        if (move && (mr_streq(move, home->machine) || !machine_named(housing, move)))
+                mr_manifests_remember(out, key_of(housing, MR_MOVE_KEY, home), NULL);
+}
+
+static void advise(const Housing *housing, const Board *board, MrManifests *out) {
+        MrArena *arena = housing->arena;
+        const char *risk = place_machine_risk(arena, board->machines, board->n_machines,
+                                              board->nodes, board->n_nodes),
+                   *zone_risk = place_zone_risk(arena, board->machines, board->n_machines,
+                                                board->nodes, board->n_nodes);
+        MrStrings hints = place_hints(arena, board->machines, board->n_machines, board->nodes,
+                                      board->n_nodes);
+
+        if (risk)
+                mr_manifests_warn(out, MR_SHARED_HOST, "%s", risk);
+        else if (zone_risk)
+                mr_manifests_warn(out, "SharedZone", "%s", zone_risk);
+        for (size_t i = 0; i < hints.n; i++)
+                mr_manifests_hint(out, hints.items[i]);
+}
+
+static Homes homes_of_workloads(const MrParts *parts, const MrTree *facts, MrArena *arena) {
+        Homes homes = {};
+
+        for (size_t i = 0; i < mr_parts_size(parts); i++)
+                homes.n += mr_parts_at(parts, i)->kind == MR_PART_WORKLOAD;
+        homes.items = mr_arena_new_array(arena, Home, homes.n);
+        for (size_t i = 0, n = 0; i < mr_parts_size(parts); i++)
+                if (mr_parts_at(parts, i)->kind == MR_PART_WORKLOAD)
+                        homes.items[n++] = (Home){.workload = &mr_parts_at(parts, i)->workload,
+                                                  .facts = facts,
+                                                  .keeps_ports = true};
+        if (homes.n > 0)
+                qsort(homes.items, homes.n, sizeof(Home), by_node);
+        return homes;
+}
+
+Homes homes_make(const char *ns, const MrParts *parts, const MrFacts *facts, MrManifests *out) {
+        Housing housing = {
+                .ns = ns,
+                .parts = parts,
+                .facts = facts,
+                .machines = mr_tree_get(mr_facts_host(facts), "machines"),
+                .arena = mr_manifests_arena(out),
+        };
+        Homes *homes = &housing.homes;
+
+        *homes = homes_of_workloads(parts, mr_facts_host(facts), housing.arena);
+        if (!housing.machines || homes->n == 0)
+                return *homes;
+        for (size_t i = 0; i < homes->n; i++)
+                find(&housing, &homes->items[i]);
+        Board board = homes_board(&housing);
+        place_new(&housing, &board);
+        advise(&housing, &board, out);
+        for (size_t i = 0; i < homes->n; i++) {
+                describe(&housing, &homes->items[i]);
+                decide_leaving(&housing, &board, i, out);
+                remember(&housing, &homes->items[i], out);
+        }
+        return *homes;
+}

@@ -1,0 +1,31 @@
+#pragma once
+
+/* The home of a node is the machine that it runs on. Pure.
+ *
+ * A node stays where it is observed. Its home is also stored, so that it stays there while the
+ * machine is offline. Only a node without a home is placed. */
+
+#include "facts.h"
+#include "manifest.h"
+
+typedef struct Home {
+        const MrWorkload *workload;
+        const char *machine; /* NULL: there is no Host, or the node fits nowhere */
+        const MrTree *facts; /* of the machine; NULL if they are unknown */
+        const char *waits;   /* why nothing can be made there; may be NULL */
+        bool keeps_ports;    /* its stored ports are those of this machine */
+        /* As in MrNodeWanted: */
+        const char *placed, *leaves, *rests;
+        bool replaces_lost;
+} Home;
+
+typedef struct Homes {
+        Home *items; /* sorted by node */
+        size_t n;
+} Homes;
+
+/* Finds a home for each workload. Adds warnings, hints and the values to remember to `out`, whose
+ * arena holds the result. */
+Homes homes_make(const char *ns, const MrParts *parts, const MrFacts *facts, MrManifests *out);
+/* NULL if there is no workload of this name. */
+const Home *homes_find(const Homes *homes, const char *node);

@@ -435,6 +435,7 @@ launch = static_library('launch', files(
   'daemon/host/launch-self.c',
   'daemon/host/launch-storage.c',
   'daemon/host/launch-text.c',
+  'daemon/host/launch-workspace.c',
 ), include_directories: include)
 
 # Static: it runs on any image that has java.
@@ -449,6 +450,7 @@ launcher = executable('millrace-launch', files(
   'daemon/host/launch-self.c',
   'daemon/host/launch-storage.c',
   'daemon/host/launch-text.c',
+  'daemon/host/launch-workspace.c',
   'daemon/host/launch.c',
 ),
   include_directories: include, link_args: '-static', override_options: ['b_sanitize=none', 'b_coverage=false'],
@@ -486,6 +488,7 @@ operand_common = static_library('operand-common', files(
   'plugins/common/config-map.c',
   'plugins/common/cron.c',
   'plugins/common/ensemble.c',
+  'plugins/common/jaas.c',
   'plugins/common/java.c',
   'plugins/common/java-variables.c',
   'plugins/common/jmx.c',
@@ -495,6 +498,8 @@ operand_common = static_library('operand-common', files(
   'plugins/common/pools.c',
   'plugins/common/probe.c',
   'plugins/common/properties.c',
+  'plugins/common/rack.c',
+  'plugins/common/secret-keys.c',
   'plugins/common/software.c',
   'plugins/common/storage.c',
   'plugins/common/tags.c',
@@ -569,6 +574,27 @@ zookeeper_plugin = shared_module('zookeeper', files(
   'plugins/zookeeper/zookeeper-objects.c',
   'plugins/zookeeper/zookeeper-plugin.c',
   'plugins/zookeeper/zookeeper-spec.c',
+),
+  include_directories: [include, include_directories('plugins/common')], link_with: [libmillrace, operand_common], name_prefix: '',
+  gnu_symbol_visibility: 'hidden', install: true, install_dir: plugindir, install_rpath: privatelibdir)
+
+connect_plugin = shared_module('connect', files(
+  'plugins/connect/client-servers.c',
+  'plugins/connect/client-spec.c',
+  'plugins/connect/client.c',
+  'plugins/connect/connect-cluster.c',
+  'plugins/connect/connect-group.c',
+  'plugins/connect/connect-health.c',
+  'plugins/connect/connect-plugin.c',
+  'plugins/connect/connect-spec.c',
+  'plugins/connect/mirror-spec.c',
+  'plugins/connect/mirror.c',
+  'plugins/connect/workers-files.c',
+  'plugins/connect/workers-jars.c',
+  'plugins/connect/workers-objects.c',
+  'plugins/connect/workers-providers.c',
+  'plugins/connect/workers-spec.c',
+  'plugins/connect/workers.c',
 ),
   include_directories: [include, include_directories('plugins/common')], link_with: [libmillrace, operand_common], name_prefix: '',
   gnu_symbol_visibility: 'hidden', install: true, install_dir: plugindir, install_rpath: privatelibdir)
@@ -1004,7 +1030,7 @@ if cmocka.found() and get_option('buildtype') != 'release'
     test('fuzz-' + name, executable('fuzz_' + name.underscorify(), files('tests/fuzz/fuzz-' + name + '.c', 'tests/fuzz/replay.c'),
       include_directories: [include, include_directories('platforms')], dependencies: test_dependencies, link_with: test_libraries),
       args: [meson.current_source_dir() / 'tests/fuzz/corpus' / name] + (name == 'documents' ? specs : []),
-      depends: [kafka_plugin, zookeeper_plugin, rhel_baremetal_plugin, kubernetes_plugin, openshift_plugin], suite: 'fuzz', env: test_environment, timeout: 120)
+      depends: [kafka_plugin, zookeeper_plugin, connect_plugin, rhel_baremetal_plugin, kubernetes_plugin, openshift_plugin], suite: 'fuzz', env: test_environment, timeout: 120)
   endforeach
 endif
 
@@ -1013,6 +1039,11 @@ unitdir = get_option('prefix') / 'lib/systemd/system'
 install_data('units/millraced.service', 'units/millrace-hostd.service', 'units/millrace-fetch@.service',
   'units/millrace-disk@.service', 'units/millrace-peers.service', 'units/millrace-zookeeper.target',
   'units/millrace-first.target', 'units/millrace-firewall.service', install_dir: unitdir)
+# The launcher links mounted Secrets and ConfigMaps into two private directories.
+worker_unit = {'STOP_SEC': 30, 'FILES': 65536, 'DEPENDENCIES': '\n'.join([
+    'Wants=network-online.target millrace-peers.service',
+    'After=network-online.target time-sync.target millrace-peers.service']),
+  'MOUNTS': ' /mnt:mode=1777 /opt/kafka/external-configuration:mode=1777'}
 foreach class, unit : {
     'kafka': {'TITLE': 'Apache Kafka', 'STOP_SEC': 300, 'FILES': 1000000, 'DEPENDENCIES': '\n'.join([
       'Wants=network-online.target millrace-peers.service',
@@ -1022,9 +1053,10 @@ foreach class, unit : {
       'After=network-online.target time-sync.target',
       'Before=millrace-zookeeper.target',
       'Upholds=millrace-zookeeper.target'])},
+    'connect': worker_unit + {'TITLE': 'Kafka Connect, MirrorMaker or bridge', 'USER': 'kafka-connect'},
   }
   configure_file(input: 'units/node.service.in', output: class + '@.service', install_dir: unitdir,
-    configuration: unit + {'CLASS': class, 'UNIT': class + '@NODE.service'})
+    configuration: {'USER': class, 'MOUNTS': ''} + unit + {'CLASS': class, 'UNIT': class + '@NODE.service'})
 endforeach
 install_data('units/millrace.sysusers', rename: 'millrace.conf', install_dir: get_option('prefix') / 'lib/sysusers.d')
 install_data('units/millrace.tmpfiles', rename: 'millrace.conf', install_dir: get_option('prefix') / 'lib/tmpfiles.d')
@@ -1040,9 +1072,9 @@ install_man('packaging/man/millraced.8', 'packaging/man/millrace-hostd.8', 'pack
 install_data('packaging/completion/millctl.bash', rename: 'millctl', install_dir: get_option('datadir') / 'bash-completion/completions')
 
 # The reference of each kind, from the field tables.
-foreach kind : ['kafka', 'kafkanodepool', 'kafkatopic', 'kafkauser', 'secret', 'configmap', 'storageclass', 'host']
+foreach kind : ['kafka', 'kafkanodepool', 'kafkatopic', 'kafkauser', 'kafkaconnect', 'kafkamirrormaker2', 'secret', 'configmap', 'storageclass', 'host']
   explain = ['env', 'MILLRACE_PLUGINS=' + meson.current_build_dir(), millctl, 'explain', kind, '-o']
-  plugins = [kafka_plugin, zookeeper_plugin, rhel_baremetal_plugin, kubernetes_plugin, openshift_plugin]
+  plugins = [kafka_plugin, zookeeper_plugin, connect_plugin, rhel_baremetal_plugin, kubernetes_plugin, openshift_plugin]
   custom_target('millrace-' + kind + '.5', output: 'millrace-' + kind + '.5', command: explain + ['man'], capture: true,
     depends: plugins, install: true, install_dir: get_option('mandir') / 'man5')
   custom_target(kind + '.md', output: kind + '.md', command: explain + ['markdown'], capture: true,

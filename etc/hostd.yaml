@@ -49,3 +49,6 @@
 #- name: zookeeper
 #  user: zookeeper
 #  group: zookeeper
+#- name: connect
+#  user: kafka-connect
+#  group: kafka-connect

@@ -143,8 +143,7 @@ const MrField host_config_fields[] = {
                   .doc = "Host name or address that nodes advertise. Without it, the full name of "
                          "the host."),
         MR_LIST("classes", HostConfig, classes, HostClass, class_fields, .rule = class_rule,
-                .doc = "Classes of units. Without them, kafka and zookeeper with users of these "
-                       "names."),
+                .doc = "Classes of units. Without them, kafka, zookeeper and connect."),
         MR_LIST("storage_classes", HostConfig, storage_classes, HostStorageClass,
                 storage_class_fields, .rule = storage_class_rule,
                 .doc = "Base directories for claims. Without them, 'directory' at "
@@ -160,6 +159,7 @@ const MrField host_config_fields[] = {
 static const HostClass default_classes[] = {
         {.name = "kafka", .user = "kafka", .group = "kafka"},
         {.name = "zookeeper", .user = "zookeeper", .group = "zookeeper"},
+        {.name = "connect", .user = "kafka-connect", .group = "kafka-connect"},
 };
 
 static const HostStorageClass default_storage_classes[] = {

@@ -14,6 +14,8 @@ static int launch_prepare(const char *node_directory, const char *run_directory,
                 return -1;
         if (files_fill(node_directory, run_directory, launch, failure) < 0)
                 return -1;
+        if (workspace_enter(node_directory, run_directory, launch, failure) < 0)
+                return -1;
         options_find_jars(launch);
         java_find(launch);
         if (java_check(launch, failure) < 0)

@@ -114,6 +114,10 @@ bool storage_is_prepared(const Launch *launch);
 int files_fill(const char *node_directory, const char *run_directory, const Launch *launch,
                Failure *failure) _must_check_;
 
+/* launch-workspace.c: the working directory, links and variables of NODEDIR/workspace. */
+int workspace_enter(const char *node_directory, const char *run_directory, Launch *launch,
+                    Failure *failure) _must_check_;
+
 /* launch-jars.c: optional jars. */
 /* Returns the jar's path, or NULL. The caller frees it. */
 char *jar_find(const Launch *launch, const char *name);

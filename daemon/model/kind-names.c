@@ -11,9 +11,8 @@
 
 /* Kinds of Strimzi's that do nothing here yet. */
 static const char *const later[] = {
-        "KafkaAccess",     "KafkaBridge",       "KafkaConnect",
-        "KafkaConnectS2I", "KafkaConnector",    "KafkaMirrorMaker",
-        "KafkaRebalance",  "KafkaMirrorMaker2", "StrimziPodSet",
+        "KafkaAccess",      "KafkaBridge",    "KafkaConnectS2I", "KafkaConnector",
+        "KafkaMirrorMaker", "KafkaRebalance", "StrimziPodSet",
 };
 
 #define DISTANCE_MAX 2U

@@ -8,17 +8,12 @@
 
 /* Keys of a user's template that go into the pod as they are. */
 static const char *const passed[] = {
-        "affinity",
-        "dnsConfig",
-        "dnsPolicy",
-        "hostAliases",
-        "hostUsers",
-        "imagePullSecrets",
-        "priorityClassName",
-        "schedulerName",
-        "tolerations",
-        "enableServiceLinks",
-        "topologySpreadConstraints",
+        "affinity",           "automountServiceAccountToken",
+        "dnsConfig",          "dnsPolicy",
+        "hostAliases",        "hostUsers",
+        "imagePullSecrets",   "priorityClassName",
+        "schedulerName",      "tolerations",
+        "enableServiceLinks", "topologySpreadConstraints",
 };
 /* Keys that are read elsewhere. */
 static const char *const known[] = {"metadata",         "terminationGracePeriodSeconds",

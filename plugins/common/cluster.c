@@ -104,7 +104,7 @@ MrPairs cluster_labels(MrArena *arena, const MrResource *resource, const char *c
         MrPairs labels = {};
 
         mr_pairs_set(arena, &labels, CLUSTER_LABEL, resource->name);
-        mr_pairs_set(arena, &labels, "strimzi.io/kind", "Kafka");
+        mr_pairs_set(arena, &labels, "strimzi.io/kind", resource->kind->name);
         mr_pairs_set(arena, &labels, "strimzi.io/name",
                      mr_arena_strf(arena, "%s-%s", resource->name, component));
         mr_pairs_set(arena, &labels, "strimzi.io/component-type", component);

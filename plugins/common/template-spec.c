@@ -110,17 +110,29 @@ static const MrField image_volume_fields[] = {
         {},
 };
 
-#define VOLUME_SOURCES                                                                             \
+#define FILE_SOURCES                                                                               \
         TEXT("name", "Name of the volume, to which mounts refer."),                                \
                 OBJECT("secret", secret_volume_fields, "Keys of a Secret as files."),              \
-                OBJECT("configMap", config_volume_fields, "Keys of a ConfigMap as files."),        \
-                OBJECT("persistentVolumeClaim", claim_volume_fields, "A claim that exists.")
+                OBJECT("configMap", config_volume_fields, "Keys of a ConfigMap as files.")
+#define VOLUME_SOURCES                                                                             \
+        FILE_SOURCES, OBJECT("persistentVolumeClaim", claim_volume_fields, "A claim that exists.")
+
+const MrField file_volume_fields[] = {FILE_SOURCES, {}};
 
 static const MrField volume_fields[] = {
         VOLUME_SOURCES,
         OBJECT("emptyDir", empty_volume_fields, "Space that goes away with the pod."),
         OBJECT("csi", driver_volume_fields, "What a storage driver gives to each pod."),
         OBJECT("image", image_volume_fields, "Content of an image."),
+        {},
+};
+
+static const MrField worker_volume_fields[] = {
+        FILE_SOURCES,
+        DETAIL("persistentVolumeClaim", claim_volume_fields, MR_POD, "A claim that exists."),
+        DETAIL("emptyDir", empty_volume_fields, MR_POD, "Space that goes away with the pod."),
+        DETAIL("csi", driver_volume_fields, MR_POD, "What a storage driver gives to each pod."),
+        DETAIL("image", image_volume_fields, MR_POD, "Content of an image."),
         {},
 };
 
@@ -164,19 +176,22 @@ static const MrEnum dns_policies[] = {
                         .doc = "How the pod resolves names."),                                     \
                 FREE("dnsConfig", "Name servers and search domains of the pod."),                  \
                 MR_BYTES("tmpDirSizeLimit", MrUnread, quantity, .flags = CONCERN, .unit = "bytes", \
-                         .doc = "Most the directory for temporary files may hold."),               \
-                LIST("volumes", volume_fields, "Further volumes, for mounting in containers.")
+                         .doc = "Most the directory for temporary files may hold.")
+#define VOLUMES LIST("volumes", volume_fields, "Further volumes, for mounting in containers.")
+#define TEMPLATED_VOLUMES                                                                          \
+        LIST("templatedVolumes", templated_volume_fields,                                          \
+             "Further volumes whose names differ from node to node: {nodeId} and {nodePodName} "   \
+             "are "                                                                                \
+             "replaced.")
 
-const MrField pod_template[] = {
-        POD_ROWS,
-        {},
-};
+const MrField pod_template[] = {POD_ROWS, VOLUMES, {}};
+const MrField node_pod_template[] = {POD_ROWS, VOLUMES, TEMPLATED_VOLUMES, {}};
 
-const MrField node_pod_template[] = {
+const MrField worker_pod_template[] = {
         POD_ROWS,
-        LIST("templatedVolumes", templated_volume_fields,
-             "Further volumes whose names differ from node to node: {nodeId} and {nodePodName} are "
-             "replaced."),
+        MR_LIST("volumes", MrUnread, list, MrUnread, worker_volume_fields,
+                .doc = "Further volumes. Those of Secrets and ConfigMaps work on hosts, too."),
+        TEMPLATED_VOLUMES,
         {},
 };
 
@@ -189,7 +204,7 @@ static const MrField value_source_fields[] = {
         {},
 };
 
-static const MrField variable_fields[] = {
+const MrField variable_fields[] = {
         TEXT("name", "Name of the environment variable."),
         TEXT("value", "Its value."),
         OBJECT("valueFrom", value_source_fields, "Where its value comes from instead."),
@@ -211,6 +226,14 @@ const MrField container_template[] = {
         LIST("env", variable_fields, "Environment variables of the container."),
         FREE("securityContext", "User and privileges of the container."),
         LIST("volumeMounts", mount_fields, "Where further volumes appear."),
+        {},
+};
+
+const MrField worker_container_template[] = {
+        LIST("env", variable_fields, "Environment variables of the process."),
+        MR_TREE("securityContext", MrUnread, tree, .flags = MR_ONLY_MAP | MR_POD,
+                .doc = "User and privileges of the container."),
+        LIST("volumeMounts", mount_fields, "Where further volumes appear; on hosts below /mnt."),
         {},
 };
 

@@ -19,5 +19,10 @@ extern const MrField budget_template[];     /* of disruption */
 extern const MrField set_template[];        /* legacy StatefulSet template */
 extern const MrField deployment_template[]; /* how it is rolled out */
 
+/* For nodes whose variables and file volumes work on every platform. */
+extern const MrField worker_pod_template[], worker_container_template[];
+extern const MrField variable_fields[];    /* one environment variable */
+extern const MrField file_volume_fields[]; /* a volume of a Secret or a ConfigMap */
+
 /* A key of a ConfigMap or Secret. */
 extern const MrField key_reference_fields[];

@@ -2,14 +2,6 @@
 
 #include "kafka-trust.h"
 
-static const MrField secret_key_fields[] = {
-        MR_STRING("secretName", SecretKey, secret, .pattern = SECRET_NAME, .form = SECRET_NAME_FORM,
-                  .flags = MR_REQUIRED, .doc = "Name of the Secret."),
-        MR_STRING("key", SecretKey, key, .pattern = SECRET_KEY, .form = SECRET_KEY_FORM,
-                  .flags = MR_REQUIRED, .doc = "Key in the Secret."),
-        {},
-};
-
 /* --- authentication */
 
 #define OAUTH_FLAG(n, m, usual, d)                                                                 \

@@ -48,19 +48,6 @@ static const MrEnum address_types[] = {
         {"InternalIP", 4, "Address inside."}, {},
 };
 
-static const MrField key_pair_fields[] = {
-        MR_STRING("secretName", KeyPairSecret, secret, .pattern = SECRET_NAME,
-                  .form = SECRET_NAME_FORM, .flags = MR_REQUIRED, .doc = "Name of the Secret."),
-        MR_STRING("certificate", KeyPairSecret, certificate, .pattern = SECRET_KEY,
-                  .form = SECRET_KEY_FORM, .flags = MR_REQUIRED,
-                  .doc = "Key in the Secret with the certificate, followed by those of its "
-                         "authorities, as PEM."),
-        MR_STRING("key", KeyPairSecret, key, .pattern = SECRET_KEY, .form = SECRET_KEY_FORM,
-                  .flags = MR_REQUIRED,
-                  .doc = "Key in the Secret with the private key, as PEM in PKCS#8."),
-        {},
-};
-
 const MrField listener_bootstrap_fields[] = {
         MR_STRING("host", ListenerBootstrap, host, .pattern = HOST, .form = HOST_FORM,
                   .doc = "Name of the first contact, of a route, tlsroute or ingress. It gets into "

@@ -21,68 +21,6 @@ static const struct Reporter {
          "io.strimzi.kafka.metrics.YammerPrometheusMetricsReporter"},
 };
 
-static const MrEnum rack_types[] = {
-        {"topology-label", RACK_LABEL, "A label of the place where the node runs."},
-        {"environment-variable", RACK_ENVIRONMENT, "A variable in the environment of the node."},
-        {},
-};
-
-const MrField rack_fields[] = {
-        MR_ENUM("type", Rack, type, rack_types, .fallback = "topology-label",
-                .doc = "Where the rack is written down. A host has no environment for its nodes, "
-                       "so there both are a label of the host."),
-        MR_STRING("topologyKey", Rack, topology_key,
-                  .doc = "The label that says the rack or zone. "
-                         "Labels of a host are in its hostd.yaml."),
-        MR_STRING("envVarName", Rack, variable,
-                  .doc = "With type environment-variable: the name of the variable."),
-        {},
-};
-
-const MrCheck rack_checks[] = {
-        {"(has(self.type) && self.type != 'topology-label') || "
-         "(has(self.topologyKey) && self.topologyKey != '')",
-         "topologyKey is missing; name the label that says the rack or zone"},
-        {"!has(self.type) || self.type != 'environment-variable' || "
-         "(has(self.envVarName) && self.envVarName != '')",
-         "envVarName is missing; name the variable that says the rack"},
-        {},
-};
-
-int rack_rule(const void *object, MrError *err) {
-        const Rack *rack = object;
-        bool is_label = rack->type != RACK_ENVIRONMENT;
-        const char *field = is_label ? "topologyKey" : "envVarName";
-        const char *value = is_label ? rack->topology_key : rack->variable;
-
-        if (mr_is_empty(value))
-                return mr_fail(err, MR_INVALID, field, "is missing; %s",
-                               is_label ? "name the label that says the rack or zone"
-                                        : "name the variable that says the rack");
-        if (!mr_matches(value, "[A-Za-z0-9_][A-Za-z0-9._/-]*"))
-                return mr_fail(
-                        err, MR_INVALID, field,
-                        "\"%s\" cannot be a name; use letters, digits, '.', '-', '_' and '/'",
-                        value);
-        return 0;
-}
-
-static const char *rack_label(const KafkaCluster *cluster) {
-        const Rack *rack = cluster->spec->kafka->rack;
-
-        if (!rack)
-                return NULL;
-        return rack->type == RACK_ENVIRONMENT ? rack->variable : rack->topology_key;
-}
-
-/* Assumes that the label exists if host labels are unknown, as in an offline plan or where nodes
- * may run on any machine. */
-static bool is_labelled(const KafkaCluster *cluster, const char *label) {
-        const MrTree *labels = mr_tree_get(mr_facts_host(cluster->facts), "labels");
-
-        return !labels || !mr_is_empty(mr_tree_get_string(labels, label));
-}
-
 static bool wants_reporter(const KafkaCluster *cluster) {
         const Metrics *metrics = cluster->spec->kafka->metrics;
 
@@ -158,17 +96,13 @@ static void add_reporter(const KafkaCluster *cluster, MrPairs *properties, MrPar
 
 void kafka_metrics_options(const KafkaCluster *cluster, const KafkaNode *node, MrPairs *properties,
                            MrParts *parts) {
-        const char *label = rack_label(cluster);
+        const char *rack =
+                rack_reference(cluster->arena, cluster->spec->kafka->rack, cluster->facts);
 
         keep_jmx(cluster, properties);
         add_reporter(cluster, properties, parts);
-        if (label && node->is_broker && is_labelled(cluster, label))
-                mr_pairs_set(cluster->arena, properties, "broker.rack",
-                             mr_arena_strf(cluster->arena, "@{%s:%s}",
-                                           cluster->spec->kafka->rack->type == RACK_ENVIRONMENT
-                                                   ? "variable"
-                                                   : "label",
-                                           label));
+        if (rack && node->is_broker)
+                mr_pairs_set(cluster->arena, properties, "broker.rack", rack);
 }
 
 static const char *jmx_secret(const KafkaCluster *cluster) {
@@ -199,13 +133,7 @@ static bool is_silent(const KafkaCluster *cluster) {
 }
 
 static void warn(const KafkaCluster *cluster, MrParts *parts) {
-        const char *label = rack_label(cluster);
-
-        if (label && !is_labelled(cluster, label))
-                mr_parts_warn(parts, "RackUnknown",
-                              "spec.kafka.rack has no effect: the host has no label %s; add it to "
-                              "labels in /etc/millrace/hostd.yaml",
-                              label);
+        rack_warn(parts, cluster->spec->kafka->rack, cluster->facts, "spec.kafka.rack");
         if (is_silent(cluster))
                 mr_parts_warn(parts, "MetricsUnavailable",
                               "spec.kafka.metricsConfig has no effect: nothing listens on port %d "

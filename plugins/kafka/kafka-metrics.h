@@ -4,10 +4,6 @@
 
 #include "kafka-cluster.h"
 
-extern const MrField rack_fields[];
-extern const MrCheck rack_checks[];
-int rack_rule(const void *object, MrError *err);
-
 /* Options of Strimzi's reporter and of the rack, for one node. */
 void kafka_metrics_options(const KafkaCluster *cluster, const KafkaNode *node, MrPairs *properties,
                            MrParts *parts);

@@ -6,6 +6,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "jaas.h"
 #include "kafka-listener.h"
 #include "kafka-trust.h"
 #include "software.h"
@@ -132,79 +133,49 @@ void oauth_add_jar(const KafkaCluster *cluster, MrStrings *jars) {
 
 /* --- options */
 
-typedef struct Jaas {
-        MrParts *parts;
-        MrBuf text;
-} Jaas;
-
-static void add_reference(Jaas *jaas, const char *key, const char *value) {
-        mr_buf_printf(&jaas->text, " %s=\"%s\"", key, value);
-}
-
-/* Escapes quotes, so that a value cannot inject another JAAS option. */
-static void add_text(Jaas *jaas, const char *key, const char *value) {
-        _cleanup_buf_ MrBuf quoted = {};
-
-        if (!value)
-                return;
-        for (const char *c = value; *c; c++)
-                mr_buf_printf(&quoted, "%s%c", *c == '"' || *c == '\\' ? "\\" : "", *c);
-        add_reference(jaas, key, mr_parts_literal(jaas->parts, mr_buf_text(&quoted)));
-}
-
-static void add_number(Jaas *jaas, const char *key, int64_t value, int64_t least) {
-        if (value != MR_INT_UNSET && value >= least)
-                mr_buf_printf(&jaas->text, " %s=\"%" PRId64 "\"", key, value);
-}
-
-static void add_flag(Jaas *jaas, const char *key, int value, bool usual) {
-        if (value != usual)
-                add_reference(jaas, key, value ? "true" : "false");
-}
-
 /* Options for the token's issuer and validation. */
 static void add_tokens(Jaas *jaas, const OAuth *oauth) {
-        add_text(jaas, "oauth.client.id", oauth->client_id);
-        add_text(jaas, "oauth.valid.issuer.uri", oauth->issuer);
-        add_flag(jaas, "oauth.check.issuer", oauth->checks_issuer, true);
-        add_flag(jaas, "oauth.check.audience", oauth->checks_audience, false);
-        add_text(jaas, "oauth.custom.claim.check", oauth->claim_check);
-        add_text(jaas, "oauth.scope", oauth->scope);
-        add_text(jaas, "oauth.audience", oauth->audience);
-        add_text(jaas, "oauth.jwks.endpoint.uri", oauth->keys_uri);
-        add_number(jaas, "oauth.jwks.refresh.seconds", oauth->refresh_sec, 1);
-        add_number(jaas, "oauth.jwks.expiry.seconds", oauth->expiry_sec, 1);
-        add_number(jaas, "oauth.jwks.refresh.min.pause.seconds", oauth->pause_sec, 0);
-        add_text(jaas, "oauth.server.bearer.token.location", oauth->token_location);
-        add_flag(jaas, "oauth.jwks.ignore.key.use", oauth->ignores_key_use, false);
-        add_text(jaas, "oauth.introspection.endpoint.uri", oauth->introspection_uri);
-        add_text(jaas, "oauth.userinfo.endpoint.uri", oauth->user_info_uri);
+        jaas_add_text(jaas, "oauth.client.id", oauth->client_id);
+        jaas_add_text(jaas, "oauth.valid.issuer.uri", oauth->issuer);
+        jaas_add_flag(jaas, "oauth.check.issuer", oauth->checks_issuer, true);
+        jaas_add_flag(jaas, "oauth.check.audience", oauth->checks_audience, false);
+        jaas_add_text(jaas, "oauth.custom.claim.check", oauth->claim_check);
+        jaas_add_text(jaas, "oauth.scope", oauth->scope);
+        jaas_add_text(jaas, "oauth.audience", oauth->audience);
+        jaas_add_text(jaas, "oauth.jwks.endpoint.uri", oauth->keys_uri);
+        jaas_add_number(jaas, "oauth.jwks.refresh.seconds", oauth->refresh_sec, 1);
+        jaas_add_number(jaas, "oauth.jwks.expiry.seconds", oauth->expiry_sec, 1);
+        jaas_add_number(jaas, "oauth.jwks.refresh.min.pause.seconds", oauth->pause_sec, 0);
+        jaas_add_text(jaas, "oauth.server.bearer.token.location", oauth->token_location);
+        jaas_add_flag(jaas, "oauth.jwks.ignore.key.use", oauth->ignores_key_use, false);
+        jaas_add_text(jaas, "oauth.introspection.endpoint.uri", oauth->introspection_uri);
+        jaas_add_text(jaas, "oauth.userinfo.endpoint.uri", oauth->user_info_uri);
 }
 
 static void add_names(Jaas *jaas, const OAuth *oauth) {
-        add_text(jaas, "oauth.username.claim", oauth->name_claim);
-        add_text(jaas, "oauth.username.prefix", oauth->name_prefix);
-        add_text(jaas, "oauth.fallback.username.claim", oauth->fallback_claim);
-        add_text(jaas, "oauth.fallback.username.prefix", oauth->fallback_prefix);
-        add_text(jaas, "oauth.groups.claim", oauth->groups_claim);
-        add_text(jaas, "oauth.groups.claim.delimiter", oauth->groups_delimiter);
-        add_flag(jaas, "oauth.access.token.is.jwt", oauth->is_jwt, true);
-        add_flag(jaas, "oauth.check.access.token.type", oauth->checks_type, true);
-        add_text(jaas, "oauth.valid.token.type", oauth->valid_token_type);
+        jaas_add_text(jaas, "oauth.username.claim", oauth->name_claim);
+        jaas_add_text(jaas, "oauth.username.prefix", oauth->name_prefix);
+        jaas_add_text(jaas, "oauth.fallback.username.claim", oauth->fallback_claim);
+        jaas_add_text(jaas, "oauth.fallback.username.prefix", oauth->fallback_prefix);
+        jaas_add_text(jaas, "oauth.groups.claim", oauth->groups_claim);
+        jaas_add_text(jaas, "oauth.groups.claim.delimiter", oauth->groups_delimiter);
+        jaas_add_flag(jaas, "oauth.access.token.is.jwt", oauth->is_jwt, true);
+        jaas_add_flag(jaas, "oauth.check.access.token.type", oauth->checks_type, true);
+        jaas_add_text(jaas, "oauth.valid.token.type", oauth->valid_token_type);
 }
 
 /* How the authorization server is reached. */
 static void add_server(Jaas *jaas, const Listener *listener, const OAuth *oauth, const char *id) {
         if (oauth->skips_host_name > 0)
-                add_reference(jaas, "oauth.ssl.endpoint.identification.algorithm", "");
-        add_number(jaas, "oauth.connect.timeout.seconds", oauth->connect_sec, 1);
-        add_number(jaas, "oauth.read.timeout.seconds", oauth->read_sec, 1);
-        add_number(jaas, "oauth.http.retries", oauth->retries, 1);
-        add_number(jaas, "oauth.http.retry.pause.millis", oauth->retry_pause_ms, 1);
-        add_flag(jaas, "oauth.enable.metrics", oauth->has_metrics, false);
-        add_flag(jaas, "oauth.fail.fast", oauth->fails_fast, true);
-        add_flag(jaas, "oauth.include.accept.header", oauth->has_accept_header, true);
-        add_reference(jaas, "oauth.config.id", id);
+                jaas_add_reference(jaas, "oauth.ssl.endpoint.identification.algorithm", "");
+        jaas_add_number(jaas, "oauth.connect.timeout.seconds", oauth->connect_sec, 1);
+        jaas_add_number(jaas, "oauth.read.timeout.seconds", oauth->read_sec, 1);
+        jaas_add_number(jaas, "oauth.http.retries", oauth->retries, 1);
+        jaas_add_number(jaas, "oauth.http.retry.pause.millis", oauth->retry_pause_ms, 1);
+        jaas_add_flag(jaas, "oauth.enable.metrics", oauth->has_metrics, false);
+        jaas_add_flag(jaas, "oauth.fail.fast", oauth->fails_fast, true);
+        jaas_add_flag(jaas, "oauth.include.accept.header", oauth->has_accept_header, true);
+        jaas_add_reference(jaas, "oauth.config.id", id);
         if (oauth->client_secret)
                 mr_buf_printf(&jaas->text, " oauth.client.secret=\"@{secret:%s/%s}\"",
                               oauth->client_secret->secret, oauth->client_secret->key);
@@ -213,7 +184,7 @@ static void add_server(Jaas *jaas, const Listener *listener, const OAuth *oauth,
         mr_buf_printf(&jaas->text,
                       " oauth.ssl.truststore.location=\"@{file:oauth-%s-%" PRId64 ".crt}\"",
                       listener->name, listener->port);
-        add_reference(jaas, "oauth.ssl.truststore.type", "PEM");
+        jaas_add_reference(jaas, "oauth.ssl.truststore.type", "PEM");
 }
 
 void oauth_add_options(const KafkaCluster *cluster, const Listener *listener, const char *id,
@@ -237,7 +208,7 @@ void oauth_add_options(const KafkaCluster *cluster, const Listener *listener, co
                     mr_buf_text(&jaas.text));
         }
         if (oauth->has_plain) {
-                add_text(&jaas, "oauth.token.endpoint.uri", oauth->token_uri);
+                jaas_add_text(&jaas, "oauth.token.endpoint.uri", oauth->token_uri);
                 SET("plain.sasl.server.callback.handler.class",
                     HANDLERS "plain.JaasServerOauthOverPlainValidatorCallbackHandler");
                 SET("plain.sasl.jaas.config", PLAIN_MODULE " required%s;", mr_buf_text(&jaas.text));

@@ -4,10 +4,6 @@
 
 #include "kafka-cluster.h"
 
-/* The fields and the rule of TrustedCertificate. */
-extern const MrField trusted_certificate_fields[];
-int trusted_certificate_rule(const void *object, MrError *err);
-
 /* Adds a file with all certificates in `trusted`, a list of TrustedCertificate. Adds nothing for an
  * empty list. If a Secret is missing, the file waits for it. */
 void trust_add_file(const KafkaCluster *cluster, const KafkaNode *node, const char *file,

@@ -9,6 +9,8 @@
 #include "jmx.h"
 #include "logging.h"
 #include "metrics.h"
+#include "rack.h"
+#include "secret-keys.h"
 #include "storage.h"
 
 typedef enum ListenerType {
@@ -27,22 +29,6 @@ typedef enum AuthenticationType {
         AUTHENTICATION_OAUTH,
         AUTHENTICATION_CUSTOM,
 } AuthenticationType;
-
-/* Patterns for Secret names and keys, and their descriptions for error messages. */
-#define SECRET_NAME "^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$"
-#define SECRET_KEY "^[A-Za-z0-9._-]{1,253}$"
-#define SECRET_NAME_FORM "the name of a Secret: lower-case letters, digits, '-' and '.'"
-#define SECRET_KEY_FORM "a key of the Secret: letters, digits, '.', '_' and '-'"
-
-/* One value in a secret of the namespace. */
-typedef struct SecretKey {
-        const char *secret, *key;
-} SecretKey;
-
-/* One key of a Secret, or all that match a pattern. */
-typedef struct TrustedCertificate {
-        const char *secret, *certificate, *pattern;
-} TrustedCertificate;
 
 /* Authentication of type oauth: token validation, user names and the server connection. */
 typedef struct OAuth {
@@ -68,10 +54,6 @@ typedef struct ListenerAuthentication {
         OAuth oauth;
         MrUnread unread;
 } ListenerAuthentication;
-
-typedef struct KeyPairSecret {
-        const char *secret, *certificate, *key;
-} KeyPairSecret;
 
 typedef struct ListenerBootstrap {
         const char *host;
@@ -179,17 +161,6 @@ typedef struct Quotas {
         double min_available_ratio;
         MrStrings excluded;
 } Quotas;
-
-typedef enum RackType {
-        RACK_LABEL,
-        RACK_ENVIRONMENT,
-} RackType;
-
-typedef struct Rack {
-        int type;
-        const char *topology_key;
-        const char *variable;
-} Rack;
 
 /* spec.kafka.tieredStorage */
 typedef struct StorageManager {

@@ -50,6 +50,16 @@ rules:
 - apiGroups: [kafka.strimzi.io]
   resources: [kafkas/finalizers, kafkausers/finalizers]
   verbs: [update]
+# The same rights for Connect and its relatives.
+- apiGroups: [kafka.strimzi.io]
+  resources: [kafkaconnects, kafkamirrormaker2s]
+  verbs: [get, list, watch, patch]
+- apiGroups: [kafka.strimzi.io]
+  resources: [kafkaconnects/status, kafkamirrormaker2s/status]
+  verbs: [patch]
+- apiGroups: [kafka.strimzi.io]
+  resources: [kafkaconnects/finalizers, kafkamirrormaker2s/finalizers]
+  verbs: [update]
 # Optional. The daemon writes Events for its steps, and reads why a StatefulSet cannot create its pod.
 - apiGroups: [events.k8s.io]
   resources: [events]

@@ -167,6 +167,16 @@ spec:
       version: v1beta2
       displayName: Kafka user
       description: A client of a cluster, with its certificate or password.
+    - name: kafkaconnects.kafka.strimzi.io
+      kind: KafkaConnect
+      version: v1beta2
+      displayName: Kafka Connect
+      description: Workers that run connectors.
+    - name: kafkamirrormaker2s.kafka.strimzi.io
+      kind: KafkaMirrorMaker2
+      version: v1beta2
+      displayName: Kafka MirrorMaker 2
+      description: Copies topics and the offsets of groups between clusters.
   install:
     strategy: deployment
     spec:

@@ -50,7 +50,7 @@ static void an_empty_file_gives_the_defaults(void **state _unused_) {
 
                 assert_string_equal(config->java, "/usr/bin/java");
                 assert_null(config->address);
-                assert_int_equal(config->classes.n, 2);
+                assert_int_equal(config->classes.n, 3);
                 assert_string_equal(host_config_class(config, "zookeeper")->user, "zookeeper");
                 assert_null(host_config_class(config, "other"));
                 assert_string_equal(host_config_storage_class(config, "directory")->path,

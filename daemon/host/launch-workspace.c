@@ -1,0 +1,82 @@
+/* NODEDIR/workspace shows files of the node's flat directory elsewhere:
+ *
+ *      link FILE PATH          a symbolic link to FILE; a relative PATH is in the working directory
+ *      variable FILE NAME      an environment variable with the content of FILE
+ *
+ * A node that has this file gets RUNDIR/work as its working directory. */
+
+#include "launch.h"
+
+#include <errno.h>
+#include <string.h>
+#include <sys/stat.h>
+
+static int make_parents(char *path) {
+        for (char *slash = strchr(path + 1, '/'); slash; slash = strchr(slash + 1, '/')) {
+                *slash = '\0';
+                int r = access(path, F_OK) == 0 ? 0 : mkdir(path, 0700);
+                *slash = '/';
+                if (r < 0)
+                        return -1;
+        }
+        return 0;
+}
+
+/* The run directory outlives a restart, so the link may exist already. */
+static int add_link(const char *file, char *path, Failure *failure) {
+        struct stat status;
+
+        if (lstat(path, &status) == 0 && S_ISLNK(status.st_mode))
+                (void) unlink(path);
+        if (make_parents(path) < 0 || symlink(file, path) < 0)
+                return failure_set(failure, LAUNCH_NO_STORAGE,
+                                   "cannot make the link %s: %s; choose another path for the mount",
+                                   path, strerror(errno));
+        return 0;
+}
+
+static int add_variable(const char *file, const char *name, Launch *launch, Failure *failure) {
+        _cleanup_(text_free) char *value = NULL;
+        size_t size;
+
+        if (!file_read(file, &value, &size) || setenv(name, value, 1) < 0)
+                return failure_set(failure, LAUNCH_NO_STORAGE,
+                                   "cannot set the variable %s from %s: %s", name, file,
+                                   strerror(errno));
+        char *copy = text_format("%s", name);
+        words_add(&launch->made, copy);
+        words_add(&launch->environment, copy);
+        return 0;
+}
+
+static int apply_line(char *line, Launch *launch, Failure *failure) {
+        const char *verb = strsep(&line, " "), *file = strsep(&line, " ");
+
+        if (line && *line && strcmp(verb, "link") == 0)
+                return add_link(file, line, failure);
+        if (line && *line && strcmp(verb, "variable") == 0)
+                return add_variable(file, line, launch, failure);
+        return failure_set(failure, LAUNCH_BAD_FILE,
+                           "the file workspace has a wrong line; the daemon writes this file, and "
+                           "puts it right when it runs");
+}
+
+int workspace_enter(const char *node_directory, const char *run_directory, Launch *launch,
+                    Failure *failure) {
+        _cleanup_(text_free) char *path = text_format("%s/workspace", node_directory);
+        _cleanup_(text_free) char *work = text_format("%s/work", run_directory);
+        _cleanup_(text_free) char *text = NULL;
+        size_t size;
+
+        if (!file_read(path, &text, &size))
+                return errno == ENOENT ? 0
+                                       : failure_set(failure, LAUNCH_BAD_FILE, "cannot read %s: %s",
+                                                     path, strerror(errno));
+        if ((mkdir(work, 0700) < 0 && errno != EEXIST) || chdir(work) < 0)
+                return failure_set(failure, LAUNCH_NO_STORAGE, "cannot enter %s: %s", work,
+                                   strerror(errno));
+        for (char *rest = text, *line; (line = strsep(&rest, "\n"));)
+                if (*line && apply_line(line, launch, failure) < 0)
+                        return -1;
+        return 0;
+}

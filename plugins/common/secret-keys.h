@@ -1,0 +1,33 @@
+#pragma once
+
+/* The ways in which a spec names values of Secrets. */
+
+#include "facts.h"
+#include "part.h"
+
+/* Patterns for Secret names and keys, and their descriptions for error messages. */
+#define SECRET_NAME "^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$"
+#define SECRET_KEY "^[A-Za-z0-9._-]{1,253}$"
+#define SECRET_NAME_FORM "the name of a Secret: lower-case letters, digits, '-' and '.'"
+#define SECRET_KEY_FORM "a key of the Secret: letters, digits, '.', '_' and '-'"
+
+/* One value in a secret of the namespace. */
+typedef struct SecretKey {
+        const char *secret, *key;
+} SecretKey;
+
+/* One key of a Secret, or all that match a pattern. */
+typedef struct TrustedCertificate {
+        const char *secret, *certificate, *pattern;
+} TrustedCertificate;
+
+typedef struct KeyPairSecret {
+        const char *secret, *certificate, *key;
+} KeyPairSecret;
+
+extern const MrField secret_key_fields[], key_pair_fields[], trusted_certificate_fields[];
+int trusted_certificate_rule(const void *object, MrError *err);
+
+/* The content of a file with all certificates in `trusted`, a list of TrustedCertificate. If a
+ * Secret is missing, the file waits for it. */
+const char *trusted_certificates_text(MrArena *arena, const MrFacts *facts, const MrList *trusted);

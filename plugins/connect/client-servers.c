@@ -1,0 +1,118 @@
+/* NAME-kafka-bootstrap:PORT is a service of the Kafka NAME. A platform without services has no such
+ * name, so the addresses that the brokers advertise take its place. */
+
+#include "client.h"
+
+#include <string.h>
+
+#define BOOTSTRAP "-kafka-bootstrap"
+
+typedef struct Server {
+        const char *text, *host, *port;
+        const char *cluster; /* NULL: not the service of a Kafka */
+        bool is_local;       /* the service is in the client's namespace */
+} Server;
+
+/* Reads the next server of a list and advances *list. */
+static Server server_next(MrArena *arena, const char *ns, const char **list) {
+        const char *start = *list + strspn(*list, " ,");
+        size_t n = strcspn(start, " ,");
+        Server server = {.text = mr_arena_strndup(arena, start, n), .port = ""};
+        const char *scheme = strstr(server.text, "://");
+        char *host = mr_arena_strdup(arena, scheme ? scheme + 3 : server.text);
+        char *colon = strrchr(host, ':');
+
+        *list = start + n + strspn(start + n, " ,");
+        if (colon) {
+                *colon = '\0';
+                server.port = colon + 1;
+        }
+        server.host = host;
+        const char *service = mr_arena_strndup(arena, host, strcspn(host, ".")),
+                   *rest = host + strlen(service), *own = mr_arena_strf(arena, ".%s", ns);
+        if (!mr_ends_with(service, BOOTSTRAP))
+                return server;
+        server.is_local = !*rest || mr_streq(rest, own) ||
+                          mr_starts_with(rest, mr_arena_strf(arena, "%s.svc", own));
+        server.cluster = mr_arena_strndup(arena, service, strlen(service) - strlen(BOOTSTRAP));
+        return server;
+}
+
+/* A broker's listeners are called NAME-PORT, with the port of the spec. */
+static void add_advertised(MrArena *arena, const MrNodeFact *broker, const char *port, MrBuf *out) {
+        const char *all = mr_tree_get_string(mr_node_told(broker), "advertised.listeners"),
+                   *mark = mr_arena_strf(arena, "-%s://", port),
+                   *found = all ? strstr(all, mark) : NULL;
+
+        if (!found)
+                return;
+        found += strlen(mark);
+        mr_buf_printf(out, "%s%.*s", out->size > 0 ? "," : "", (int) strcspn(found, ","), found);
+}
+
+static int add_brokers(const Workers *workers, const Server *server, MrBuf *out, MrError *err) {
+        const char *owner = mr_arena_strf(workers->arena, "Kafka/%s/%s", workers->resource->ns,
+                                          server->cluster);
+        size_t before = out->size;
+        const MrNodeFact *node;
+
+        if (!mr_facts_resource(workers->facts, "Kafka", server->cluster))
+                return mr_fail(err, MR_TRANSIENT, "bootstrapServers",
+                               "there is no Kafka %s in this namespace; add it, or name the "
+                               "brokers by their addresses",
+                               server->cluster);
+        for (size_t i = 0; (node = mr_facts_node_at(workers->facts, i)); i++)
+                if (mr_streq(node->owner, owner))
+                        add_advertised(workers->arena, node, server->port, out);
+        if (out->size > before)
+                return 0;
+        return mr_fail(err, MR_TRANSIENT, "bootstrapServers",
+                       "the Kafka %s has no broker with a listener of port %s yet; wait for it, or "
+                       "use the port of one of its listeners",
+                       server->cluster, server->port);
+}
+
+/* An offline plan knows no brokers, and a deletion needs none. */
+static bool is_translated(const Workers *workers) {
+        return !java_is_in_container(workers->facts) && workers_are_observed(workers);
+}
+
+int client_servers(const Workers *workers, const Client *client, const char **ret, MrError *err) {
+        _cleanup_buf_ MrBuf out = {};
+
+        for (const char *list = client->servers; *list;) {
+                Server server = server_next(workers->arena, workers->resource->ns, &list);
+                if (server.is_local && is_translated(workers)) {
+                        int r = add_brokers(workers, &server, &out, err);
+                        if (r < 0)
+                                return r;
+                        continue;
+                }
+                if (server.cluster && is_translated(workers) && strstr(server.host, ".svc"))
+                        workers_warn(workers, "OtherNamespace",
+                                     "%s is a service of another namespace, which hosts know only "
+                                     "through DNS; use the addresses in the status of that Kafka",
+                                     server.host);
+                mr_buf_printf(&out, "%s%s", out.size > 0 ? "," : "", server.text);
+        }
+        *ret = mr_arena_strdup(workers->arena, mr_buf_text(&out));
+        return 0;
+}
+
+static bool is_same(const Server *a, const Server *b) {
+        if (a->is_local && b->is_local)
+                return mr_streq(a->cluster, b->cluster);
+        return mr_streq(a->host, b->host) && mr_streq(a->port, b->port);
+}
+
+bool client_servers_overlap(MrArena *arena, const char *ns, const char *a, const char *b) {
+        while (*a) {
+                Server one = server_next(arena, ns, &a);
+                for (const char *list = b; *list;) {
+                        Server other = server_next(arena, ns, &list);
+                        if (is_same(&one, &other))
+                                return true;
+                }
+        }
+        return false;
+}

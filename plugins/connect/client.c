@@ -1,0 +1,244 @@
+/* The options of one Kafka client. They hold no secret: a configuration provider reads each from a
+ * file of the node. So the same options also serve connectors, which Connect stores in a topic. */
+
+#include "client.h"
+
+#include <string.h>
+
+#include "jaas.h"
+
+#define MODULES "org.apache.kafka.common.security."
+#define OAUTH_JAR "kafka-oauth-client"
+
+typedef struct Making {
+        Workers *workers;
+        const Login *login;
+        MrPairs *options;
+        Jaas jaas;
+} Making;
+
+static void set(Making *making, const char *key, const char *value) {
+        mr_pairs_set(making->workers->arena, making->options, key, value);
+}
+
+/* The name follows from the content, so clients with the same certificates share the file. */
+static const char *trust_file(Workers *workers, const MrList *trusted) {
+        const char *text = trusted_certificates_text(workers->arena, workers->facts, trusted);
+        char digest[MR_DIGEST_MAX];
+
+        mr_digest(text, strlen(text), digest);
+        const char *name = mr_arena_strf(workers->arena, "trusted-%.8s.crt", digest);
+        workers_share(workers, name, text);
+        return name;
+}
+
+static const char *secret_value(Workers *workers, const char *secret, const char *key) {
+        const char *name = workers_file_name(workers, "secret", secret, key);
+
+        workers_share(workers, name, mr_arena_strf(workers->arena, "@{secret:%s/%s}", secret, key));
+        return workers_value(workers, name);
+}
+
+/* The provider inserts the value between quotes without escaping it. */
+static int add_secret(Making *making, const char *option, const SecretKey *from, MrError *err) {
+        if (!from)
+                return 0;
+        const char *value = mr_facts_secret(making->workers->facts, from->secret, from->key);
+        if (value && strpbrk(value, "\"\\\r\n") && !making->workers->resource->is_deleted)
+                return mr_fail(err, MR_INVALID, "authentication",
+                               "%s of the Secret %s has a quote, a backslash or a line break, "
+                               "which Kafka cannot read there; use a value without them",
+                               from->key, from->secret);
+        jaas_add_reference(&making->jaas, option,
+                           secret_value(making->workers, from->secret, from->key));
+        return 0;
+}
+
+static void set_module(Making *making, const char *mechanism, const char *module) {
+        set(making, "sasl.mechanism", mechanism);
+        set(making, "sasl.jaas.config",
+            mr_arena_strf(making->workers->arena, MODULES "%s required%s;", module,
+                          mr_buf_text(&making->jaas.text)));
+}
+
+static int set_password(Making *making, const char *mechanism, const char *module, MrError *err) {
+        jaas_add_text(&making->jaas, "username", making->login->user);
+        int r = add_secret(making, "password", making->login->password, err);
+        set_module(making, mechanism, module);
+        return r;
+}
+
+/* github.com/strimzi/strimzi-kafka-oauth documents these options. */
+static void add_oauth_texts(Making *making) {
+        const LoginOAuth *oauth = &making->login->oauth;
+        Jaas *jaas = &making->jaas;
+
+        jaas_add_text(jaas, "oauth.client.id", oauth->client_id);
+        jaas_add_text(jaas, "oauth.password.grant.username", making->login->user);
+        jaas_add_text(jaas, "oauth.token.endpoint.uri", oauth->token_uri);
+        jaas_add_text(jaas, "oauth.scope", oauth->scope);
+        jaas_add_text(jaas, "oauth.audience", oauth->audience);
+        jaas_add_text(jaas, "oauth.access.token.location", oauth->token_location);
+        jaas_add_text(jaas, "oauth.client.assertion.location", oauth->assertion_location);
+        jaas_add_text(jaas, "oauth.client.assertion.type", oauth->assertion_type);
+        jaas_add_flag(jaas, "oauth.access.token.is.jwt", oauth->is_jwt, true);
+        jaas_add_number(jaas, "oauth.max.token.expiry.seconds", oauth->expiry_sec, 1);
+        for (size_t i = 0; i < oauth->extensions.n; i++)
+                jaas_add_text(jaas,
+                              mr_arena_strf(making->workers->arena, "oauth.sasl.extension.%s",
+                                            oauth->extensions.items[i].key),
+                              oauth->extensions.items[i].value);
+}
+
+static void add_oauth_server(Making *making) {
+        const LoginOAuth *oauth = &making->login->oauth;
+        Jaas *jaas = &making->jaas;
+
+        if (oauth->skips_host_name > 0)
+                jaas_add_reference(jaas, "oauth.ssl.endpoint.identification.algorithm", "");
+        jaas_add_number(jaas, "oauth.connect.timeout.seconds", oauth->connect_sec, 1);
+        jaas_add_number(jaas, "oauth.read.timeout.seconds", oauth->read_sec, 1);
+        jaas_add_number(jaas, "oauth.http.retries", oauth->retries, 1);
+        jaas_add_number(jaas, "oauth.http.retry.pause.millis", oauth->retry_pause_ms, 1);
+        jaas_add_flag(jaas, "oauth.enable.metrics", oauth->has_metrics, false);
+        jaas_add_flag(jaas, "oauth.include.accept.header", oauth->has_accept_header, true);
+        if (oauth->trusted.n == 0)
+                return;
+        jaas_add_reference(jaas, "oauth.ssl.truststore.location",
+                           mr_arena_strf(making->workers->arena, SHARED_DIRECTORY "/%s",
+                                         trust_file(making->workers, &oauth->trusted)));
+        jaas_add_reference(jaas, "oauth.ssl.truststore.type", "PEM");
+}
+
+static int set_oauth(Making *making, MrError *err) {
+        const LoginOAuth *oauth = &making->login->oauth;
+        const struct {
+                const char *option;
+                const SecretKey *from;
+        } secrets[] = {
+                {"oauth.client.secret", oauth->client_secret},
+                {"oauth.access.token", oauth->access_token},
+                {"oauth.refresh.token", oauth->refresh_token},
+                {"oauth.client.assertion", oauth->assertion},
+                {"oauth.password.grant.password", making->login->password},
+        };
+
+        int r = workers_need_jar(making->workers, OAUTH_JAR, "authentication.type", err);
+        add_oauth_texts(making);
+        add_oauth_server(making);
+        for (size_t i = 0; r >= 0 && i < MR_ELEMENTS(secrets); i++)
+                r = add_secret(making, secrets[i].option, secrets[i].from, err);
+        set_module(making, "OAUTHBEARER", "oauthbearer.OAuthBearerLoginModule");
+        set(making, "sasl.login.callback.handler.class",
+            "io.strimzi.kafka.oauth.client.JaasClientOauthLoginCallbackHandler");
+        return r;
+}
+
+static void set_key_pair(Making *making, const KeyPairSecret *pair) {
+        set(making, "ssl.keystore.type", "PEM");
+        set(making, "ssl.keystore.certificate.chain",
+            secret_value(making->workers, pair->secret, pair->certificate));
+        set(making, "ssl.keystore.key", secret_value(making->workers, pair->secret, pair->key));
+}
+
+static int set_login(Making *making, MrError *err) {
+        const Login *login = making->login;
+
+        switch (login->type) {
+        case LOGIN_TLS:
+                set_key_pair(making, login->key_pair);
+                return 0;
+        case LOGIN_SCRAM_SHA_256:
+                return set_password(making, "SCRAM-SHA-256", "scram.ScramLoginModule", err);
+        case LOGIN_SCRAM_SHA_512:
+                return set_password(making, "SCRAM-SHA-512", "scram.ScramLoginModule", err);
+        case LOGIN_PLAIN:
+                return set_password(making, "PLAIN", "plain.PlainLoginModule", err);
+        case LOGIN_OAUTH:
+                return set_oauth(making, err);
+        default:
+                for (size_t i = 0; i < login->config.n; i++)
+                        set(making,
+                            mr_parts_literal(making->jaas.parts, login->config.items[i].key),
+                            mr_parts_literal(making->jaas.parts, login->config.items[i].value));
+                return 0;
+        }
+}
+
+/* A client certificate implies TLS. */
+static const char *protocol_of(const Client *client) {
+        const Login *login = client->login;
+        bool has_tls = client->tls || (login && login->type == LOGIN_TLS);
+
+        if (login && (login->type == LOGIN_CUSTOM ? login->sasl > 0 : login->type != LOGIN_TLS))
+                return has_tls ? "SASL_SSL" : "SASL_PLAINTEXT";
+        return has_tls ? "SSL" : "PLAINTEXT";
+}
+
+int client_options(Workers *workers, const Client *client, const char *where, MrPairs *ret,
+                   MrError *err) {
+        Making making = {.workers = workers,
+                         .login = client->login,
+                         .options = ret,
+                         .jaas = {.parts = workers->parts}};
+        const char *servers;
+
+        int r = client_servers(workers, client, &servers, err);
+        if (r < 0)
+                return mr_error_within(err, r, "%s", where);
+        set(&making, SERVERS_OPTION, servers);
+        set(&making, "security.protocol", protocol_of(client));
+        if (client->tls && client->tls->trusted.n > 0) {
+                set(&making, "ssl.truststore.type", "PEM");
+                set(&making, "ssl.truststore.certificates",
+                    workers_value(workers, trust_file(workers, &client->tls->trusted)));
+        }
+        if (client->login)
+                r = set_login(&making, err);
+        mr_buf_done(&making.jaas.text);
+        return r < 0 ? mr_error_within(err, r, "%s", where) : 0;
+}
+
+static bool has_prefix(const char *key, const char *const *prefixes) {
+        for (; prefixes && *prefixes; prefixes++)
+                if (mr_starts_with(key, *prefixes))
+                        return true;
+        return false;
+}
+
+void client_add_config(Workers *workers, const MrPairs *config, const char *where,
+                       const char *const *ours, MrPairs *options) {
+        static const char *const security[] = {"ssl.", "sasl.", "security.", SERVERS_OPTION, NULL};
+        static const char *const allowed[] = {"ssl.endpoint.identification.algorithm",
+                                              "ssl.cipher.suites", "ssl.protocol",
+                                              "ssl.enabled.protocols", NULL};
+
+        for (size_t i = 0; i < config->n; i++) {
+                const MrPair *pair = &config->items[i];
+                if (has_prefix(pair->key, ours) ||
+                    (has_prefix(pair->key, security) && !has_prefix(pair->key, allowed)))
+                        workers_warn(workers, "IgnoredOption",
+                                     "%s.config: millrace sets %s itself; remove it", where,
+                                     pair->key);
+                else
+                        mr_pairs_set(workers->arena, options,
+                                     mr_parts_literal(workers->parts, pair->key),
+                                     mr_parts_literal(workers->parts, pair->value));
+        }
+}
+
+void options_add(MrArena *arena, const char *prefix, const MrPairs *from, MrPairs *to) {
+        for (size_t i = 0; i < from->n; i++)
+                mr_pairs_set(arena, to, mr_arena_strf(arena, "%s%s", prefix, from->items[i].key),
+                             from->items[i].value);
+}
+
+void options_append(MrArena *arena, MrPairs *options, const char *key, const char *condition,
+                    const char *value) {
+        const char *before = mr_pairs_get(options, key);
+
+        mr_pairs_set(arena, options, key,
+                     mr_is_empty(before)
+                             ? mr_arena_strf(arena, "%s%s", condition, value)
+                             : mr_arena_strf(arena, "%s%s,%s", before, condition, value));
+}

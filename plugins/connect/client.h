@@ -1,0 +1,86 @@
+#pragma once
+
+/* How a process reaches a Kafka cluster: servers, TLS, authentication and further options. */
+
+#include "secret-keys.h"
+#include "workers.h"
+
+typedef struct ClientTls {
+        MrList trusted; /* of TrustedCertificate; empty: the authorities of the JVM */
+} ClientTls;
+
+typedef enum LoginType {
+        LOGIN_TLS,
+        LOGIN_SCRAM_SHA_256,
+        LOGIN_SCRAM_SHA_512,
+        LOGIN_PLAIN,
+        LOGIN_OAUTH,
+        LOGIN_CUSTOM,
+} LoginType;
+
+typedef struct LoginOAuth {
+        const char *client_id, *token_uri, *scope, *audience;
+        const char *token_location, *assertion_location, *assertion_type;
+        SecretKey *client_secret, *access_token, *refresh_token, *assertion;
+        int is_jwt, skips_host_name, has_metrics, has_accept_header;
+        int64_t connect_sec, read_sec, retries, retry_pause_ms, expiry_sec;
+        MrPairs extensions;
+        MrList trusted; /* of TrustedCertificate */
+} LoginOAuth;
+
+typedef struct Login {
+        int type;
+        KeyPairSecret *key_pair;
+        const char *user;
+        SecretKey *password;
+        int sasl;
+        MrPairs config;
+        LoginOAuth oauth;
+} Login;
+
+typedef struct Client {
+        const char *servers;
+        ClientTls *tls;
+        Login *login;
+        MrPairs config;
+} Client;
+
+/* client-spec.c */
+extern const MrField client_tls_fields[], login_fields[];
+int login_rule(const void *object, MrError *err);
+
+/* The rows of the Client in the member `m` of T, except its options. */
+#define CLIENT_ROWS(T, m)                                                                          \
+        MR_STRING("bootstrapServers", T, m.servers, .flags = MR_REQUIRED,                          \
+                  .pattern = "^ *[]A-Za-z0-9._:/%${}[-]+( *, *[]A-Za-z0-9._:/%${}[-]+)* *$",       \
+                  .form = "HOST:PORT, or several with commas between them",                        \
+                  .doc = "Addresses of the Kafka cluster. NAME-kafka-bootstrap:PORT means the "    \
+                         "listener with that port of the Kafka NAME, on hosts too."),              \
+                MR_OBJECT("tls", T, m.tls, ClientTls, client_tls_fields,                           \
+                          .doc = "Connects with TLS."),                                            \
+                MR_OBJECT("authentication", T, m.login, Login, login_fields, .rule = login_rule,   \
+                          .doc = "How the client proves who it is.")
+
+/* client.c */
+
+/* Sets bootstrap.servers and the security options, and gives the workers the files that these
+ * refer to. `where` is the path of the client in the resource: "spec.target". */
+int client_options(Workers *workers, const Client *client, const char *where, MrPairs *ret,
+                   MrError *err) _must_check_;
+/* Copies a user's options, except security options and those that begin with one of `ours`
+ * (NULL-terminated, or NULL). Warns about each that it leaves out. */
+void client_add_config(Workers *workers, const MrPairs *config, const char *where,
+                       const char *const *ours, MrPairs *options);
+/* Copies options, each behind a prefix. */
+void options_add(MrArena *arena, const char *prefix, const MrPairs *from, MrPairs *to);
+/* Appends to an option that is a list with commas. `condition` is "", or from software.h. */
+void options_append(MrArena *arena, MrPairs *options, const char *key, const char *condition,
+                    const char *value);
+
+/* client-servers.c */
+
+/* The servers as the workers reach them. Fails while a cluster of ours has no brokers. */
+int client_servers(const Workers *workers, const Client *client, const char **ret,
+                   MrError *err) _must_check_;
+/* Whether two lists of servers, written in the namespace `ns`, share a server or a cluster. */
+bool client_servers_overlap(MrArena *arena, const char *ns, const char *a, const char *b);

@@ -1,0 +1,34 @@
+/* The Connect operand, and which function serves which of its kinds. */
+
+#include "plugin.h"
+
+#include "mirror.h"
+#include "written.h"
+
+static const MrKind *const kinds[] = {&connect_kind, &mirror_kind, NULL};
+
+static int desire(const MrResource *resource, const void *spec _unused_, const MrFacts *facts,
+                  MrDesired *ret, MrError *err) {
+        if (resource->kind == &mirror_kind)
+                return mirror_desire(resource, facts, ret, err);
+        return connect_desire(resource, facts, ret, err);
+}
+
+static int admit(const MrResource *resource, const void *spec _unused_, MrError *err) {
+        return written_check(mr_tree_get(resource->tree, "spec"), err);
+}
+
+static const MrOperandOps connect_ops = {
+        .struct_size = sizeof(MrOperandOps),
+        .kinds = kinds,
+        .desire = desire,
+        .admit = admit,
+};
+
+_public_
+const MrPlugin mr_plugin = {
+        MR_PLUGIN_HEADER,
+        .name = "connect",
+        .doc = "Kafka Connect, MirrorMaker and the HTTP bridge.",
+        .operand = &connect_ops,
+};

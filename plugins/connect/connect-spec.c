@@ -1,0 +1,45 @@
+/* KafkaConnect: its rows. */
+
+#include "connect.h"
+#include "workers-spec.h"
+
+static const MrField connect_fields[] = {
+        CONNECT_ROWS(ConnectSpec, connect_template_fields),
+        HOME_ROWS(ConnectSpec),
+        MR_TREE("build", ConnectSpec, workers.unread.tree, .flags = MR_ONLY_MAP | MR_NOT_YET,
+                .doc = "Connector plugins to download, and the image to build with them."),
+        MR_TREE("plugins", ConnectSpec, workers.unread.tree, .flags = MR_ONLY_LIST | MR_NOT_YET,
+                .doc = "Connector plugins in container images."),
+        {},
+};
+
+const MrField connector_plugin_fields[] = {
+        MR_STRING("class", MrUnread, text, .doc = "Class of the connector."),
+        MR_STRING("type", MrUnread, text, .doc = "Either source or sink."),
+        MR_STRING("version", MrUnread, text, .doc = "Version of the plugin."),
+        {},
+};
+
+static const MrField status_fields[] = {
+        STATUS_ROWS,
+        URL_ROW,
+        MR_LIST("connectorPlugins", MrUnread, list, MrUnread, connector_plugin_fields,
+                .doc = "Connectors that the workers can run."),
+        {},
+};
+
+static const char *const short_names[] = {"kc", NULL};
+
+const MrKind connect_kind = {
+        .group = "kafka.strimzi.io",
+        .versions = served_versions,
+        .name = CONNECT_KIND,
+        .plural = "kafkaconnects",
+        .short_names = short_names,
+        .spec = connect_fields,
+        .spec_size = sizeof(ConnectSpec),
+        .columns = workers_columns,
+        .status = status_fields,
+        .scale = WORKERS_SCALE,
+        .doc = "A cluster of Kafka Connect workers, which run connectors.",
+};

@@ -1,0 +1,74 @@
+#pragma once
+
+/* Clusters of Kafka Connect: KafkaConnect, and the workers of KafkaMirrorMaker2. */
+
+#include "client.h"
+
+#define CONNECT_KIND "KafkaConnect"
+#define MIRROR_KIND "KafkaMirrorMaker2"
+/* Name and protocol of the probe. */
+#define CONNECT_PROBE "connect"
+
+/* The Kafka cluster that holds the state of a Connect cluster. */
+typedef struct ConnectHome {
+        Client client;
+        const char *group, *configs, *offsets, *statuses;
+} ConnectHome;
+
+/* clang-format off */
+#define TOPIC_ROW(n, T, m, d)                                                                      \
+        MR_STRING(n, T, m, .pattern = "^[A-Za-z0-9._-]{1,249}$",                                   \
+                  .form = "the name of a topic: letters, digits, '.', '_' and '-'", .doc = (d))
+/* The rows of the member `home` of T. */
+#define HOME_ROWS(T)                                                                               \
+        CLIENT_ROWS(T, home.client),                                                               \
+        MR_STRING("groupId", T, home.group, .pattern = "^[^[:cntrl:]]{1,255}$",                    \
+                  .form = "one line of text",                                                      \
+                  .doc = "Group of the workers; group.id of config when absent."),                 \
+        TOPIC_ROW("configStorageTopic", T, home.configs, "Topic for connector configurations."),   \
+        TOPIC_ROW("offsetStorageTopic", T, home.offsets, "Topic for offsets of connectors."),      \
+        TOPIC_ROW("statusStorageTopic", T, home.statuses, "Topic for states of connectors."),      \
+        MR_MAP("config", T, home.client.config,                                                    \
+               .doc = "Options of the workers. Addresses, security and plugin.path are set by "    \
+                      "millrace; options that touch them are left out with a warning.")
+/* clang-format on */
+
+typedef struct ConnectSpec {
+        WorkersSpec workers;
+        ConnectHome home;
+} ConnectSpec;
+
+/* The members of a WorkersKind for Connect. */
+#define CONNECT_WORKERS                                                                            \
+        .role = "connect", .main_class = "org.apache.kafka.connect.cli.ConnectDistributed",        \
+        .set_template = "podSet", .container_template = "connectContainer", .api_suffix = "-api",  \
+        .is_private = true
+
+/* What differs between the kinds that run Connect. */
+typedef struct ConnectCluster {
+        Workers *workers;
+        const ConnectHome *home;
+        const char *where;        /* path of the home: "spec" */
+        const MrPair *defaults;   /* options; a NULL key ends */
+        const MrTree *connectors; /* list of the connectors' configurations, for placeholders */
+} ConnectCluster;
+
+/* connect-spec.c */
+extern const MrKind connect_kind;
+extern const MrField connector_plugin_fields[];
+
+/* connect-cluster.c */
+int connect_desire(const MrResource *resource, const MrFacts *facts, MrDesired *ret, MrError *err);
+/* Calls workers_begin() with the software and ports of Connect. */
+int connect_begin(Workers *workers, MrError *err) _must_check_;
+/* Adds the workers, their shared objects, the probe, health and status. */
+int connect_end(const ConnectCluster *cluster, MrDesired *ret, MrError *err) _must_check_;
+
+/* connect-group.c */
+/* Sets the options for the group and its three topics. */
+void connect_set_group(const ConnectCluster *cluster, MrPairs *options);
+/* Fails if another resource of the namespace already uses the group or one of its topics. */
+int connect_check_group(const ConnectCluster *cluster, MrError *err) _must_check_;
+
+/* connect-health.c */
+void connect_look(const Workers *workers, MrDesired *ret);

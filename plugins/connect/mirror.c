@@ -1,0 +1,179 @@
+/* The connectors of a KafkaMirrorMaker2, with the options that Strimzi gives them. */
+
+#include "mirror.h"
+
+#define BYTES "org.apache.kafka.connect.converters.ByteArrayConverter"
+#define POLICY "replication.policy.class"
+
+static const struct {
+        const char *field, *class;
+} roles[_MIRROR_ROLE_MAX] = {
+        [MIRROR_SOURCE] = {"sourceConnector", "MirrorSourceConnector"},
+        [MIRROR_CHECKPOINT] = {"checkpointConnector", "MirrorCheckpointConnector"},
+        [MIRROR_HEARTBEAT] = {"heartbeatConnector", "MirrorHeartbeatConnector"},
+};
+
+static const char *path_of(MrArena *arena, const MirrorSpec *spec, const MirrorCluster *cluster) {
+        const MirrorCluster *clusters = spec->clusters.items;
+        const Mirror *mirrors = spec->mirrors.items;
+
+        for (size_t i = 0; i < spec->clusters.n; i++)
+                if (cluster == &clusters[i])
+                        return mr_arena_strf(arena, "spec.clusters[%zu]", i);
+        for (size_t i = 0; i < spec->mirrors.n; i++)
+                if (cluster == mirrors[i].source)
+                        return mr_arena_strf(arena, "spec.mirrors[%zu].source", i);
+        return "spec.target";
+}
+
+static int refuse_reference(const char *what, const char *argument _unused_, MrBuf *out _unused_,
+                            void *userdata _unused_, MrError *err) {
+        return mr_fail(err, MR_BUG, NULL, "a connector cannot refer to \"%s\"", what);
+}
+
+/* No platform expands a connector's options, so this undoes mr_parts_literal(). */
+static int plain_text(MrArena *arena, const char **text, MrError *err) {
+        _cleanup_buf_ MrBuf out = {};
+
+        int r = mr_expand(*text, refuse_reference, NULL, &out, err);
+        *text = mr_arena_strdup(arena, mr_buf_text(&out));
+        return r;
+}
+
+static int add_cluster(Workers *workers, const MirrorSpec *spec, const MirrorCluster *cluster,
+                       const char *prefix, MrPairs *config, MrError *err) {
+        const char *where = path_of(workers->arena, spec, cluster);
+        MrPairs options = {};
+
+        int r = client_options(workers, &cluster->home.client, where, &options, err);
+        client_add_config(workers, &cluster->home.client.config, where, NULL, &options);
+        mr_pairs_set(workers->arena, &options, "alias", cluster->alias);
+        for (size_t i = 0; r >= 0 && i < options.n; i++) {
+                r = plain_text(workers->arena, &options.items[i].key, err);
+                if (r >= 0)
+                        r = plain_text(workers->arena, &options.items[i].value, err);
+        }
+        options_add(workers->arena, prefix, &options, config);
+        return r;
+}
+
+static void set_patterns(MrArena *arena, const Mirror *mirror, MrPairs *config) {
+        const MrPair patterns[] = {
+                {"topics", mirror->topics},
+                {"topics.exclude", mirror->topics_blacklist},
+                {"topics.exclude", mirror->topics_excluded},
+                {"groups", mirror->groups},
+                {"groups.exclude", mirror->groups_blacklist},
+                {"groups.exclude", mirror->groups_excluded},
+        };
+
+        for (size_t i = 0; i < MR_ELEMENTS(patterns); i++)
+                if (patterns[i].value)
+                        mr_pairs_set(arena, config, patterns[i].key, patterns[i].value);
+}
+
+/* Each worker reads its own rack from a file. */
+static void set_rack(Workers *workers, MrPairs *config) {
+        const char *rack = rack_reference(workers->arena, workers->spec->rack, workers->facts);
+
+        if (!rack)
+                return;
+        workers_share(workers, "rack", rack);
+        mr_pairs_set(workers->arena, config, "consumer.client.rack",
+                     workers_value(workers, "rack"));
+}
+
+/* With different policies, checkpoints name topics that do not exist. */
+static void warn_of_policies(const Workers *workers, const Mirror *mirror, size_t i) {
+        const MirrorConnectorSpec *source = mirror->connectors[MIRROR_SOURCE],
+                                  *checkpoint = mirror->connectors[MIRROR_CHECKPOINT];
+
+        if (source && checkpoint &&
+            !mr_streq(mr_pairs_get(&source->config, POLICY),
+                      mr_pairs_get(&checkpoint->config, POLICY)))
+                workers_warn(workers, "ReplicationPolicy",
+                             "spec.mirrors[%zu]: the connectors differ in " POLICY
+                             ", so offsets of groups are not translated; give both the same",
+                             i);
+}
+
+/* A connector's own options win over those of its clusters, and the patterns over both. */
+static int add_mirror(Workers *workers, const MirrorSpec *spec, size_t i, MirrorConnectors *ret,
+                      MrError *err) {
+        const Mirror *mirror = (const Mirror *) spec->mirrors.items + i;
+        const MrTree *tree =
+                mr_tree_at(mr_tree_find(workers->resource->tree, "spec.mirrors", false), i);
+        const MirrorCluster *source = mirror_source(spec, mirror),
+                            *target = mirror_target(spec, mirror);
+        MrArena *arena = workers->arena;
+        MrPairs shared = {};
+
+        int r = add_cluster(workers, spec, source, "source.cluster.", &shared, err);
+        if (r >= 0)
+                r = add_cluster(workers, spec, target, "target.cluster.", &shared, err);
+        set_rack(workers, &shared);
+        warn_of_policies(workers, mirror, i);
+        for (size_t role = 0; r >= 0 && role < _MIRROR_ROLE_MAX; role++) {
+                if (!mirror->connectors[role])
+                        continue;
+                MirrorConnector *connector = &ret->items[ret->n++];
+                *connector = (MirrorConnector){
+                        .name = mr_arena_strf(arena, "%s->%s.%s", source->alias, target->alias,
+                                              roles[role].class),
+                        .class = mr_arena_strf(arena, "org.apache.kafka.connect.mirror.%s",
+                                               roles[role].class),
+                        .spec = mirror->connectors[role],
+                        .tree = mr_tree_get(tree, roles[role].field),
+                };
+                options_add(arena, "", &shared, &connector->config);
+                options_add(arena, "", &connector->spec->config, &connector->config);
+                set_patterns(arena, mirror, &connector->config);
+        }
+        return r;
+}
+
+int mirror_connectors(Workers *workers, const MirrorSpec *spec, MirrorConnectors *ret,
+                      MrError *err) {
+        int r = 0;
+
+        *ret = (MirrorConnectors){.items = mr_arena_new_array(workers->arena, MirrorConnector,
+                                                              spec->mirrors.n * _MIRROR_ROLE_MAX)};
+        for (size_t i = 0; r >= 0 && i < spec->mirrors.n; i++)
+                r = add_mirror(workers, spec, i, ret, err);
+        return r;
+}
+
+static const MrTree *configs_of(const Workers *workers, const MirrorConnectors *connectors) {
+        MrTree *list = mr_parts_own(workers->parts, mr_tree_new_list());
+
+        for (size_t i = 0; i < connectors->n; i++)
+                mr_tree_append(list, mr_pairs_tree(&connectors->items[i].config));
+        return list;
+}
+
+int mirror_desire(const MrResource *resource, const MrFacts *facts, MrDesired *ret, MrError *err) {
+        static const WorkersKind kind = {
+                .component = "kafka-mirror-maker-2",
+                .suffix = "mirrormaker2",
+                CONNECT_WORKERS,
+        };
+        static const MrPair defaults[] = {{"key.converter", BYTES},
+                                          {"value.converter", BYTES},
+                                          {"header.converter", BYTES},
+                                          {}};
+        const MirrorSpec *spec = resource->spec;
+        Workers workers = workers_of(&kind, &spec->workers, resource, facts, ret->parts);
+        MirrorConnectors connectors;
+
+        int r = connect_begin(&workers, err);
+        if (r >= 0)
+                r = mirror_connectors(&workers, spec, &connectors, err);
+        if (r < 0)
+                return r;
+        ConnectCluster cluster = {.workers = &workers,
+                                  .home = mirror_home(spec),
+                                  .where = path_of(workers.arena, spec, mirror_home_cluster(spec)),
+                                  .defaults = defaults,
+                                  .connectors = configs_of(&workers, &connectors)};
+        return connect_end(&cluster, ret, err);
+}

@@ -1,0 +1,65 @@
+#pragma once
+
+/* KafkaMirrorMaker2: Connect workers, and up to three connectors for each mirror. The spec has two
+ * forms: `target` with a `source` in each mirror, or `clusters` that mirrors name by alias. */
+
+#include "connect.h"
+
+typedef struct MirrorCluster {
+        const char *alias;
+        ConnectHome home;
+} MirrorCluster;
+
+typedef enum MirrorRole {
+        MIRROR_SOURCE,
+        MIRROR_CHECKPOINT,
+        MIRROR_HEARTBEAT,
+        _MIRROR_ROLE_MAX,
+} MirrorRole;
+
+typedef struct MirrorConnectorSpec {
+        MrPairs config;
+        MrUnread unread;
+} MirrorConnectorSpec;
+
+typedef struct Mirror {
+        MirrorCluster *source;
+        const char *source_alias, *target_alias;
+        MirrorConnectorSpec *connectors[_MIRROR_ROLE_MAX];
+        const char *topics, *topics_excluded, *topics_blacklist;
+        const char *groups, *groups_excluded, *groups_blacklist;
+} Mirror;
+
+typedef struct MirrorSpec {
+        WorkersSpec workers;
+        MirrorCluster *target;
+        const char *home_alias;
+        MrList clusters; /* of MirrorCluster */
+        MrList mirrors;  /* of Mirror */
+} MirrorSpec;
+
+typedef struct MirrorConnector {
+        const char *name;  /* "a->b.MirrorSourceConnector" */
+        const char *class; /* with its package */
+        MrPairs config;    /* plain text, without name, connector.class and tasks.max */
+        const MirrorConnectorSpec *spec;
+        const MrTree *tree; /* the same in the document: tasksMax, state, autoRestart … */
+} MirrorConnector;
+
+typedef struct MirrorConnectors {
+        MirrorConnector *items;
+        size_t n;
+} MirrorConnectors;
+
+/* mirror-spec.c. The spec's rule ensures that none of these returns NULL. */
+extern const MrKind mirror_kind;
+const MirrorCluster *mirror_home_cluster(const MirrorSpec *spec);
+const ConnectHome *mirror_home(const MirrorSpec *spec);
+const MirrorCluster *mirror_source(const MirrorSpec *spec, const Mirror *mirror);
+const MirrorCluster *mirror_target(const MirrorSpec *spec, const Mirror *mirror);
+
+/* mirror.c */
+/* The connectors of all mirrors. Gives the workers the files that they refer to. */
+int mirror_connectors(Workers *workers, const MirrorSpec *spec, MirrorConnectors *ret,
+                      MrError *err) _must_check_;
+int mirror_desire(const MrResource *resource, const MrFacts *facts, MrDesired *ret, MrError *err);

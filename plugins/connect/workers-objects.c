@@ -1,0 +1,158 @@
+/* The services, account, firewall and guard that workers share, and the tags of all their parts. */
+
+#include "workers.h"
+
+#include <inttypes.h>
+
+#include "tags.h"
+
+#define NAME_LABEL "strimzi.io/name"
+#define POD_NAME_LABEL "strimzi.io/pod-name"
+
+const MrTree *workers_template(const Workers *workers, const char *name) {
+        return mr_tree_get(mr_tree_find(workers->resource->tree, "spec.template", false), name);
+}
+
+const char *workers_jmx_secret(const Workers *workers) {
+        return mr_arena_strf(workers->arena, "%s-kafka-%s-jmx", workers->resource->name,
+                             workers->kind->suffix);
+}
+
+static MrTags tags_of(const Workers *workers, const char *template) {
+        MrTags tags =
+                cluster_tags(workers->arena, workers->resource, NULL, workers->kind->component);
+
+        tags_label(workers->arena, &tags, NAME_LABEL, workers->group);
+        if (template)
+                tags.template = workers_template(workers, template);
+        return tags;
+}
+
+static MrPairs selector_of(const Workers *workers) {
+        return cluster_selector(workers->arena, workers->resource, workers->kind->suffix);
+}
+
+void workers_tag(const Workers *workers, MrWorkload *workload) {
+        const MrTree *spec = mr_tree_get(workers->resource->tree, "spec");
+        const char *image = mr_tree_get_string(spec, "image");
+
+        workload->image = image ? image : workers->image;
+        workload->resources = mr_tree_get(spec, "resources");
+        workload->readiness = mr_tree_get(spec, "readinessProbe");
+        workload->service = workload->account = workers->group;
+        workload->selector = selector_of(workers);
+        mr_pairs_set(workers->arena, &workload->selector, POD_NAME_LABEL, workload->node);
+        workload->tags = tags_of(workers, workers->kind->set_template);
+        workload->labels = workload->tags.labels;
+        workload->pod_tags = tags_of(workers, "pod");
+        tags_label(workers->arena, &workload->pod_tags, POD_NAME_LABEL, workload->node);
+        workload->pod = workers->pod;
+        workload->container = workers->container;
+        workload->init = workers_template(workers, "initContainer");
+}
+
+static void add_service(const Workers *workers, const char *suffix, MrReach reach,
+                        const char *template) {
+        MrServicePort *ports =
+                mr_arena_new_array(workers->arena, MrServicePort, workers->n_ports + 1);
+        size_t n = 0;
+
+        for (; n < workers->n_ports; n++)
+                ports[n] = workers->ports[n];
+        if (reach == MR_REACH_INSIDE && jmx_is_reached(workers->spec->jmx))
+                ports[n++] = (MrServicePort){.name = JMX_ENDPOINT, .port = JMX_PORT};
+        MrService service = {.name = mr_arena_strf(workers->arena, "%s%s", workers->group, suffix),
+                             .reach = reach,
+                             .selector = selector_of(workers),
+                             .ports = ports,
+                             .n_ports = n,
+                             .template = workers_template(workers, template),
+                             .tags = tags_of(workers, template)};
+        mr_parts_add(workers->parts, (MrPart){.kind = MR_PART_SERVICE, .service = service});
+}
+
+static void add_account(const Workers *workers) {
+        MrAccount account = {
+                .name = workers->group,
+                .tags = tags_of(workers, "serviceAccount"),
+                .binding = mr_arena_strf(workers->arena, "strimzi-%s-%s-init",
+                                         workers->resource->ns, workers->group),
+                .binding_tags = tags_of(workers, "clusterRoleBinding"),
+        };
+
+        mr_parts_add(workers->parts, (MrPart){.kind = MR_PART_ACCOUNT, .account = account});
+}
+
+/* The REST API has no password. Metrics and JMX with a password are open to all. */
+static void add_firewall(const Workers *workers) {
+        MrPeer *peers = mr_arena_new_array(workers->arena, MrPeer, 2);
+        MrAccess *accesses = mr_arena_new_array(workers->arena, MrAccess, 3);
+        MrFirewall firewall = {.name = workers->group,
+                               .selector = selector_of(workers),
+                               .accesses = accesses,
+                               .tags = tags_of(workers, NULL)};
+
+        peers[0].labels = selector_of(workers);
+        mr_pairs_set(workers->arena, &peers[1].labels, "strimzi.io/kind", "cluster-operator");
+        peers[1].is_anywhere = true;
+        accesses[firewall.n_accesses++] =
+                (MrAccess){.port = workers->ports[0].port, .peers = peers, .n_peers = 2};
+        if (workers->metrics_rules || workers->has_reporter)
+                accesses[firewall.n_accesses++] = (MrAccess){.port = METRICS_PORT};
+        if (jmx_is_reached(workers->spec->jmx))
+                accesses[firewall.n_accesses++] = (MrAccess){.port = JMX_PORT};
+        mr_parts_add(workers->parts, (MrPart){.kind = MR_PART_FIREWALL, .firewall = firewall});
+}
+
+static void add_guard(const Workers *workers) {
+        MrGuard guard = {.group = workers->group,
+                         .selector = selector_of(workers),
+                         .tags = tags_of(workers, "podDisruptionBudget")};
+
+        guard.max_unavailable = mr_tree_get_int(guard.tags.template, "maxUnavailable", 1);
+        mr_parts_add(workers->parts, (MrPart){.kind = MR_PART_GUARD, .guard = guard});
+}
+
+static void add_jmx_secret(const Workers *workers) {
+        MrTags tags = tags_of(workers, "jmxSecret");
+        size_t at = mr_parts_size(workers->parts);
+
+        jmx_add_secret(workers->parts, workers->spec->jmx, workers_jmx_secret(workers),
+                       tags.labels);
+        if (mr_parts_size(workers->parts) > at)
+                mr_parts_edit(workers->parts, at)->secret.tags = tags;
+}
+
+/* Without services, the first worker stands for all. */
+static const char *url_of(const Workers *workers) {
+        const char *node = workers_node(workers, 0), *scheme = workers->is_https ? "https" : "http";
+
+        if (java_is_in_container(workers->facts))
+                return mr_arena_strf(workers->arena, "%s://%s%s.%s.svc:%" PRId64, scheme,
+                                     workers->group, workers->kind->api_suffix,
+                                     workers->resource->ns, workers->ports[0].port);
+        return mr_arena_strf(workers->arena, "%s://@{addr:%s}:@{port:%s/" REST_ENDPOINT "}", scheme,
+                             node, node);
+}
+
+void workers_end(const Workers *workers, MrTree *status) {
+        const MrResource *resource = workers->resource;
+
+        add_account(workers);
+        add_guard(workers);
+        add_jmx_secret(workers);
+        if (workers->kind->is_private)
+                add_firewall(workers);
+        if (workers->kind->api_suffix) {
+                add_service(workers, workers->kind->api_suffix, MR_REACH_INSIDE, "apiService");
+                add_service(workers, "", MR_REACH_NODES, "headlessService");
+                if (workers->spec->replicas > 0)
+                        mr_tree_set_string(status, "url", url_of(workers));
+        }
+        mr_tree_set_int(status, "replicas", workers->spec->replicas);
+        mr_tree_set_string(status, "labelSelector",
+                           mr_arena_strf(workers->arena,
+                                         "strimzi.io/cluster=%s," NAME_LABEL
+                                         "=%s,strimzi.io/kind=%s",
+                                         resource->name, workers->group, resource->kind->name));
+}

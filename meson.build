@@ -793,6 +793,7 @@ if cmocka.found() and get_option('buildtype') != 'release'
       'tests/unit/ctl/table-test.c',
       'tests/unit/config-standalone-test.c',
       'tests/unit/config-test.c',
+      'tests/unit/connect/connectors-test.c',
       'tests/unit/engine/events-test.c',
       'tests/unit/environment-test.c',
       'tests/unit/host/disk-test.c',
@@ -1014,6 +1015,7 @@ if cmocka.found() and get_option('buildtype') != 'release'
     specs += meson.current_source_dir() / 'tests/golden' / name
   endforeach
   foreach name : [
+      'connect-answer',
       'documents',
       'fields',
       'host-batch',

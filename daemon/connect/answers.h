@@ -7,6 +7,7 @@
 
 typedef struct ConnectAnswer {
         const char *error; /* why no worker answered; NULL: one did */
+        bool is_late;      /* the error is a timeout */
         unsigned status;
         const char *text;
         size_t size;

@@ -81,6 +81,7 @@ static void on_exchanged(void *userdata, const MrError *err, unsigned status, co
                 .error = error, .status = status, .text = mr_buf_text(body), .size = body->size};
         ConnectAnswered answered = call->answered;
 
+        answer.is_late = err && !is_in_time(call);
         call->exchange = http_exchange_free(call->exchange);
         wake_at(call->client, 0);
         if (tries_again(call, &answer))

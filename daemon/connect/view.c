@@ -45,7 +45,7 @@ static void note_worker(Asking *asking, bool has_joined, const ConnectAnswer *an
                 mr_tree_set_bool(worker, "joined", true);
         mr_tree_set_string(worker, "waits", why);
         view->n_joined += has_joined;
-        view->n_silent += answer->error != NULL;
+        view->n_silent += answer->is_late;
         end_one(view);
 }
 

@@ -1,0 +1,328 @@
+/* The client for Connect against a worker that follows a script. The answers are Kafka 4.3's. */
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include <netinet/in.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "connect/connectors.h"
+#include "connect/view.h"
+#include "io/http-server.h"
+#include "sdk/alloc.h"
+#include "sdk/str.h"
+
+#define LIST "GET /connectors expand expand"
+#define CONFIGS "GET /connectors expand"
+#define INFO "'info':{'name':'a','config':{'name':'a'},'tasks':[],'type':'sink'}"
+#define RUNNING "'connector':{'state':'RUNNING','worker_id':'w:8083'}"
+#define MISSING "{'error_code':404,'message':'Connector - not found'}"
+#define CREATE(name) "[{'name':'" name "','wanted':{'config':{'k':'v'},'state':'PAUSED'}}]"
+#define CHANGE(wanted)                                                                             \
+        "[{'name':'a','found':{'config':{'k':'v'},'status':{}},'wanted':{" wanted "}}]"
+#define HANGS 0
+
+/* The request is its method, path, the names of its parameters, and its body. In all texts an
+ * apostrophe stands for a quotation mark. */
+typedef struct Line {
+        const char *request;
+        unsigned status;
+        const char *answer;
+} Line;
+
+typedef struct Fixture {
+        sd_event *event;
+        HttpServer *server;
+        MrTree *workers, *result;
+        Connectors *connectors;
+        const Line *script;
+        int dead; /* bound, but not listening */
+} Fixture;
+
+static char *json_of(const char *text) {
+        char *json = mr_strdup(text ? text : "");
+
+        for (char *c = json; (c = strchr(c, '\''));)
+                *c = '"';
+        return json;
+}
+
+static MrTree *tree_of(const char *text) {
+        _cleanup_free_ char *json = json_of(text);
+        MrTree *tree = NULL;
+
+        assert_int_equal(mr_json_read(json, strlen(json), NULL, &tree, NULL), 0);
+        return tree;
+}
+
+static void on_gone(void *userdata _unused_, HttpStream *stream) {
+        http_stream_unref(stream);
+}
+
+static void serve(void *userdata, const HttpRequest *request, HttpResponse *response) {
+        Fixture *f = userdata;
+        _cleanup_free_ char *expected = json_of(f->script->request),
+                            *answer = json_of(f->script->answer);
+        _cleanup_buf_ MrBuf text = {};
+
+        mr_buf_printf(&text, "%s %s", request->method, request->path);
+        for (size_t i = 0; i < request->n_parameters; i++)
+                mr_buf_printf(&text, " %s", request->parameters[i].name);
+        mr_buf_printf(&text, "%s%s", request->body.size > 0 ? " " : "",
+                      mr_buf_text(&request->body));
+        assert_string_equal(text.data, expected);
+        response->content_type = "application/json";
+        response->status = f->script->status == HANGS ? 200 : f->script->status;
+        if (f->script++->status == HANGS)
+                response->stream = http_stream_ref(http_stream_new(on_gone, NULL));
+        mr_buf_puts(&response->body, answer);
+}
+
+static int add_worker(Fixture *f, const char *node) {
+        struct sockaddr_in address = {.sin_family = AF_INET,
+                                      .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
+        int fd = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+        MrTree *worker = mr_tree_append(f->workers, mr_tree_new_map());
+        socklen_t size = sizeof(address);
+
+        assert_int_equal(bind(fd, (struct sockaddr *) &address, size), 0);
+        assert_int_equal(getsockname(fd, (struct sockaddr *) &address, &size), 0);
+        mr_tree_set_string(worker, "node", node);
+        mr_tree_set_string(worker, "host", "127.0.0.1");
+        mr_tree_set_int(worker, "port", ntohs(address.sin_port));
+        return fd;
+}
+
+static ConnectClient *client_of(const Fixture *f) {
+        ConnectClient *client = NULL;
+
+        assert_int_equal(connect_client_new(f->event, f->workers, &client, NULL), 0);
+        return client;
+}
+
+/* The first worker refuses connections, so every test also goes on to the next. */
+static int setup(void **state) {
+        Fixture *f = *state = mr_new(Fixture, 1);
+
+        assert_true(sd_event_new(&f->event) >= 0);
+        f->workers = mr_tree_new_list();
+        f->dead = add_worker(f, "dead");
+        int fd = add_worker(f, "live");
+        assert_int_equal(listen(fd, 128), 0);
+        assert_int_equal(http_server_new(f->event, fd, serve, f, &f->server, NULL), 0);
+        f->connectors = connectors_new(client_of(f));
+        return 0;
+}
+
+static int teardown(void **state) {
+        Fixture *f = *state;
+
+        connectors_free(f->connectors);
+        http_server_free(f->server);
+        close(f->dead);
+        sd_event_unref(f->event);
+        mr_tree_free(f->workers);
+        free(f);
+        return 0;
+}
+
+static void on_done(void *userdata, MrTree *take_result) {
+        Fixture *f = userdata;
+
+        assert_null(f->result);
+        f->result = take_result;
+}
+
+static MrTree *await(Fixture *f) {
+        while (!f->result)
+                assert_true(sd_event_run(f->event, UINT64_MAX) >= 0);
+        assert_null(f->script->request);
+        return TAKE(f->result);
+}
+
+static void assert_json(const MrTree *tree, const char *expected) {
+        _cleanup_free_ char *json = json_of(expected);
+        _cleanup_buf_ MrBuf text = {};
+
+        mr_json_write(tree, 0, &text);
+        assert_string_equal(text.data, json);
+}
+
+static void run(Fixture *f, const char *input, const Line *script, const char *expected) {
+        _cleanup_(mr_tree_freep) MrTree *tree = tree_of(input);
+
+        f->script = script;
+        (*input == '[' ? connectors_change : connectors_describe)(f->connectors, tree, on_done, f);
+        _cleanup_(mr_tree_freep) MrTree *result = await(f);
+        assert_json(result, expected);
+}
+
+#define SCRIPT(...) ((const Line[]){__VA_ARGS__, {}})
+
+static void one_request_lists_all(void **state) {
+        run(*state, "{'Connector':true}",
+            SCRIPT({LIST, 200,
+                    "{'a':{'status':{'name':'a'," RUNNING
+                    ",'tasks':[{'id':0,'state':'FAILED','odd':1,"
+                    "'trace':'A: x, }\\n\\tat 1\\n\\tat 2\\nCaused by: B\\n\\tat 3\\n\\tat "
+                    "4\\n'}]}," INFO "}}"}),
+            "{'found':{'Connector':{'a':{'config':{'name':'a'},'status':{" RUNNING
+            ",'name':'a','tasks':[{'id':0,"
+            "'state':'FAILED','trace':'A: x, }\\n\\tat 1\\nCaused by: B\\n\\tat 3\\n'}]}}}}}");
+}
+
+static void an_absence_is_confirmed(void **state) {
+        run(*state, "{'Connector':{'a':null}}",
+            SCRIPT({LIST, 200, "{}"}, {"GET /connectors/-", 404, MISSING},
+                   {CONFIGS, 200, "{'a':{" INFO "}}"}),
+            "{'found':{'Connector':{'a':{'config':{'name':'a'}}}}}");
+        run(*state, "{'Connector':true}",
+            SCRIPT({LIST, 200, "{}"},
+                   {"GET /connectors/-", 500, "{'message':'Worker is still starting'}"}),
+            "{'error':'Worker is still starting'}");
+}
+
+static void a_strange_list_is_not_an_empty_one(void **state) {
+        static const char *const answers[] = {"", "[]", "{", "{'a':1}", "{'a':{},", "<html>"};
+
+        for (size_t i = 0; i < MR_ELEMENTS(answers); i++)
+                run(*state, "{'Connector':true}", SCRIPT({LIST, 200, answers[i]}),
+                    "{'error':'Connect gave an unexpected answer with the HTTP status 200'}");
+}
+
+static void more_connectors_than_a_document_holds(void **state _unused_) {
+        _cleanup_buf_ MrBuf text = {};
+
+        for (unsigned i = 0; i < 5000; i++)
+                mr_buf_printf(&text, "%c\"c%05u\":{\"info\":{\"config\":{\"k\":\"%01000u\"}}}",
+                              i ? ',' : '{', i, i);
+        mr_buf_putc(&text, '}');
+        assert_true(text.size > MR_DOCUMENT_MAX);
+        _cleanup_(mr_tree_freep) MrTree *all = connect_answer_connectors(
+                &(ConnectAnswer){.status = 200, .text = text.data, .size = text.size});
+        assert_int_equal(mr_tree_size(all), 5000);
+}
+
+#define POST(name)                                                                                 \
+        "POST /connectors {'config':{'k':'v'},'initial_state':'PAUSED','name':'" name "'}"
+
+static void a_rebalance_at_every_write(void **state) {
+        static const char *const
+                stale = "{'message':'Cannot complete request momentarily due to stale "
+                        "configuration'}",
+                *const expected =
+                        "{'message':'Request cannot be completed because a rebalance is expected'}";
+
+        run(*state, CREATE("a"),
+            SCRIPT({POST("a"), 409, stale}, {POST("a"), 500, expected}, {POST("a"), 201, "{}"}),
+            "[{'found':{'config':{'k':'v'}}}]");
+        run(*state, "[{'name':'a->b ?#','found':{}}]",
+            SCRIPT({"DELETE /connectors/a->b ?#", 409, stale},
+                   {"DELETE /connectors/a->b ?#", 404, MISSING}),
+            "[{}]");
+}
+
+static void an_equal_config_is_never_written(void **state) {
+        run(*state, CREATE("a"),
+            SCRIPT({POST("a"), 409, "{'message':'Connector a already exists'}"},
+                   {"GET /connectors/a/config", 200, "{'k':'v'}"}),
+            "[{'found':{'config':{'k':'v'}}}]");
+        run(*state, CHANGE("'config':{'k':'w'}"),
+            SCRIPT({"GET /connectors/a/config", 200, "{'k':'w'}"}),
+            "[{'found':{'config':{'k':'w'},'status':{}}}]");
+}
+
+static void it_stops_before_a_config_that_is_refused(void **state) {
+        run(*state, CHANGE("'config':{'k':'w'},'state':'STOPPED','hidden':['hunter2']"),
+            SCRIPT({"PUT /connectors/a/stop", 204},
+                   {"GET /connectors/a/status", 200, "{" RUNNING "}"},
+                   {"GET /connectors/a/status", 200, "{'connector':{'state':'STOPPED'}}"},
+                   {"GET /connectors/a/config", 200, "{'k':'v'}"},
+                   {"PUT /connectors/a/config {'k':'w'}", 400,
+                    "{'message':'Invalid:\\nvalue hunter2\\nYou can also find the above list of "
+                    "errors'}"}),
+            "[{'error':'Invalid: value [hidden]'}]");
+}
+
+static void actions_have_answers(void **state) {
+        run(*state, CHANGE("'config':{'k':'v'},'action':'list-offsets'"),
+            SCRIPT({"GET /connectors/a/offsets", 200, "{'offsets':[]}"}),
+            "[{'answer':{'offsets':{'offsets':[]}},'found':{'config':{'k':'v'},'status':{}}}]");
+        run(*state, CHANGE("'config':{'k':'v'},'action':'restart-task','task':7"),
+            SCRIPT({"POST /connectors/a/tasks/7/restart", 404, "{'message':'Unknown task: a-7'}"}),
+            "[{'answer':{'refused':'Unknown task: "
+            "a-7'},'found':{'config':{'k':'v'},'status':{}}}]");
+        run(*state, CHANGE("'config':{'k':'v'},'action':'restart-failed'"),
+            SCRIPT({"POST /connectors/a/restart includeTasks onlyFailed", 202, "{}"}),
+            "[{'answer':{},'found':{'config':{'k':'v'}}}]");
+}
+
+/* More of them hang than the client sends at once. */
+static void connectors_that_hang_delay_no_other(void **state) {
+        _cleanup_(mr_tree_freep) MrTree *hanging = tree_of(CREATE("h"));
+        Line script[22] = {};
+        Fixture *f = *state;
+
+        for (size_t i = 0; i < 20; i++) {
+                script[i] = (Line){POST("h"), HANGS};
+                connectors_change(f->connectors, hanging, on_done, f);
+        }
+        for (f->script = script; f->script->request;)
+                assert_true(sd_event_run(f->event, UINT64_MAX) >= 0);
+        run(f, CREATE("a"), SCRIPT({POST("a"), 201, "{}"}), "[{'found':{'config':{'k':'v'}}}]");
+}
+
+static MrTree *look(Fixture *f, const Line *script) {
+        ConnectView *view = connect_view_new(client_of(f), UINT64_C(60000000), on_done, f);
+
+        f->script = script;
+        MrTree *result = await(f);
+        connect_view_free(view);
+        return result;
+}
+
+/* The plugins are asked for after the first worker has failed, and so after the health. */
+static void the_view_says_who_has_joined(void **state) {
+        _cleanup_(mr_tree_freep)
+                MrTree *joined = look(*state,
+                                      SCRIPT({"GET /health", 200, "{}"},
+                                             {"GET /connector-plugins", 200,
+                                              "[{'class':'C','type':'sink','version':'1'}]"})),
+                       *starting =
+                               look(*state, SCRIPT({"GET /health", 503,
+                                                    "{'message':'Worker is still starting up'}"},
+                                                   {"GET /connector-plugins", 200, "[]"}));
+
+        assert_json(mr_tree_find(joined, "workers.live", false), "{'joined':true}");
+        assert_non_null(strstr(mr_tree_string(mr_tree_find(joined, "workers.dead.waits", false)),
+                               "cannot connect"));
+        assert_json(mr_tree_get(joined, "plugins"), "[{'class':'C','type':'sink','version':'1'}]");
+        assert_null(mr_tree_get(joined, "error"));
+        assert_json(mr_tree_find(starting, "workers.live", false),
+                    "{'waits':'Worker is still starting up'}");
+        assert_non_null(mr_tree_get(starting, "error"));
+}
+
+#define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
+
+int main(void) {
+        const struct CMUnitTest tests[] = {
+                TEST(one_request_lists_all),
+                TEST(an_absence_is_confirmed),
+                TEST(a_strange_list_is_not_an_empty_one),
+                TEST(more_connectors_than_a_document_holds),
+                TEST(a_rebalance_at_every_write),
+                TEST(an_equal_config_is_never_written),
+                TEST(it_stops_before_a_config_that_is_refused),
+                TEST(actions_have_answers),
+                TEST(connectors_that_hang_delay_no_other),
+                TEST(the_view_says_who_has_joined),
+        };
+
+        return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -487,6 +487,7 @@ operand_common = static_library('operand-common', files(
   'plugins/common/cluster.c',
   'plugins/common/config-map.c',
   'plugins/common/cron.c',
+  'plugins/common/desired.c',
   'plugins/common/ensemble.c',
   'plugins/common/jaas.c',
   'plugins/common/java.c',
@@ -587,6 +588,12 @@ connect_plugin = shared_module('connect', files(
   'plugins/connect/connect-health.c',
   'plugins/connect/connect-plugin.c',
   'plugins/connect/connect-spec.c',
+  'plugins/connect/connector-actions.c',
+  'plugins/connect/connector-mirror.c',
+  'plugins/connect/connector-resource.c',
+  'plugins/connect/connector-secrets.c',
+  'plugins/connect/connector-spec.c',
+  'plugins/connect/connector.c',
   'plugins/connect/mirror-spec.c',
   'plugins/connect/mirror.c',
   'plugins/connect/workers-files.c',
@@ -898,6 +905,7 @@ if cmocka.found() and get_option('buildtype') != 'release'
       'tests/unit/plugins/common/cron-test.c',
       'tests/unit/plugins/golden-test.c',
       'tests/unit/plugins/operand-certificates-test.c',
+      'tests/unit/plugins/operand-connectors-test.c',
       'tests/unit/plugins/operand-container-test.c',
       'tests/unit/plugins/operand-ensemble-test.c',
       'tests/unit/plugins/operand-health-controllers-test.c',
@@ -1074,7 +1082,7 @@ install_man('packaging/man/millraced.8', 'packaging/man/millrace-hostd.8', 'pack
 install_data('packaging/completion/millctl.bash', rename: 'millctl', install_dir: get_option('datadir') / 'bash-completion/completions')
 
 # The reference of each kind, from the field tables.
-foreach kind : ['kafka', 'kafkanodepool', 'kafkatopic', 'kafkauser', 'kafkaconnect', 'kafkamirrormaker2', 'secret', 'configmap', 'storageclass', 'host']
+foreach kind : ['kafka', 'kafkanodepool', 'kafkatopic', 'kafkauser', 'kafkaconnect', 'kafkaconnector', 'kafkamirrormaker2', 'secret', 'configmap', 'storageclass', 'host']
   explain = ['env', 'MILLRACE_PLUGINS=' + meson.current_build_dir(), millctl, 'explain', kind, '-o']
   plugins = [kafka_plugin, zookeeper_plugin, connect_plugin, rhel_baremetal_plugin, kubernetes_plugin, openshift_plugin]
   custom_target('millrace-' + kind + '.5', output: 'millrace-' + kind + '.5', command: explain + ['man'], capture: true,

@@ -27,5 +27,5 @@ install_data('doc/README.md', 'doc/annotations.md', 'doc/clusters.md', 'doc/conc
   'doc/certificates.md', 'doc/changes.md', 'doc/clients.md', 'doc/first-cluster.md', 'doc/install.md', 'doc/upgrades.md',
   'doc/kubernetes.md', 'doc/openshift.md', 'doc/safety.md', 'doc/troubleshooting.md',
   'doc/kafka-commands.md', 'doc/lag-metrics.md', 'doc/performance.md', 'doc/placement.md',
-  'doc/several-hosts.md', 'doc/standalone.md', 'doc/topics.md', 'doc/users.md',
+  'doc/several-hosts.md', 'doc/standalone.md', 'doc/topics.md', 'doc/connectors.md', 'doc/users.md',
   install_dir: get_option('datadir') / 'doc/millrace/manual')

@@ -11,7 +11,7 @@
 
 /* Kinds of Strimzi's that do nothing here yet. */
 static const char *const later[] = {
-        "KafkaAccess",      "KafkaBridge",    "KafkaConnectS2I", "KafkaConnector",
+        "KafkaAccess",      "KafkaBridge",    "KafkaConnectS2I",
         "KafkaMirrorMaker", "KafkaRebalance", "StrimziPodSet",
 };
 

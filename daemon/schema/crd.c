@@ -293,7 +293,8 @@ static void add_subresources(const MrKind *kind, MrTree *version) {
         MrTree *scale = mr_tree_need_map(subresources, "scale");
         add_path(scale, "specReplicasPath", kind->scale.wanted);
         add_path(scale, "statusReplicasPath", kind->scale.found);
-        add_path(scale, "labelSelectorPath", kind->scale.selector);
+        if (kind->scale.selector)
+                add_path(scale, "labelSelectorPath", kind->scale.selector);
 }
 
 /* The first version is the one that is stored. */

@@ -278,6 +278,13 @@ static Date date_of(int64_t when) {
         return date;
 }
 
+const char *cron_time_text(MrArena *arena, int64_t when) {
+        Date date = date_of(when);
+
+        return mr_arena_strf(arena, "%04d-%02d-%02dT%02d:%02d:%02dZ", date.year, date.month,
+                             date.day, date.hour, date.minute, (int) (when % 60));
+}
+
 static int weekday_of(const Date *date, int day) {
         return ((date->weekday - 1 + day - date->day) % 7 + 7) % 7 + 1;
 }

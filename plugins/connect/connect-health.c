@@ -2,7 +2,39 @@
 
 #include "connect.h"
 
+#include <string.h>
+
+/* A restart moves a worker's tasks to the others, so it breaks no promise. */
+static MrNodeHealth health_of(const Workers *workers, const MrTree *view, const char *node) {
+        const MrTree *worker = mr_tree_get(mr_tree_get(view, "workers"), node);
+        const char *waits = mr_tree_get_string(worker ? worker : view, worker ? "waits" : "error");
+        const MrNodeFact *fact = mr_facts_node(workers->facts, node);
+        MrNodeHealth health = {.node = node, .may_stop = true, .may_lose_data = true};
+
+        if (!fact || fact->state != MR_NODE_RUNNING)
+                return health;
+        health.is_ready = mr_tree_get_bool(worker, "joined", false);
+        if (!health.is_ready)
+                health.waits = waits ? mr_arena_strf(workers->arena,
+                                                     "it has not joined the group: %s", waits)
+                                     : "it has not been looked at yet";
+        return health;
+}
+
+/* The list stays while no worker answers. The core expands references in a status. */
+static void report_plugins(const Workers *workers, const MrTree *view, MrTree *status) {
+        const MrTree *plugins = mr_tree_get(view, "plugins");
+        _cleanup_buf_ MrBuf text = {};
+
+        plugins = plugins ? plugins
+                          : mr_tree_find(workers->resource->tree, "status.connectorPlugins", false);
+        mr_json_write(plugins, 0, &text);
+        if (mr_tree_size(plugins) > 0 && !strstr(text.data, "@{"))
+                mr_tree_set(status, "connectorPlugins", mr_tree_copy(plugins));
+}
+
 void connect_look(const Workers *workers, MrDesired *ret) {
+        const MrTree *view = mr_facts_view(workers->facts, CONNECT_PROBE);
         MrProbe *probe = mr_arena_new_array(workers->arena, MrProbe, 1);
 
         *probe = (MrProbe){
@@ -10,4 +42,9 @@ void connect_look(const Workers *workers, MrDesired *ret) {
         for (int64_t i = 0; i < workers->spec->replicas; i++)
                 mr_strings_add(workers->arena, &probe->nodes, workers_node(workers, i));
         ret->probes = (MrProbes){.items = probe, .n = probe->nodes.n > 0};
+        ret->health.items = mr_arena_new_array(workers->arena, MrNodeHealth, probe->nodes.n);
+        for (size_t i = 0; i < probe->nodes.n; i++)
+                ret->health.items[ret->health.n++] =
+                        health_of(workers, view, probe->nodes.items[i]);
+        report_plugins(workers, view, ret->status);
 }

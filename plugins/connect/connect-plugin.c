@@ -5,10 +5,12 @@
 #include "mirror.h"
 #include "written.h"
 
-static const MrKind *const kinds[] = {&connect_kind, &mirror_kind, NULL};
+static const MrKind *const kinds[] = {&connect_kind, &connector_kind, &mirror_kind, NULL};
 
 static int desire(const MrResource *resource, const void *spec _unused_, const MrFacts *facts,
                   MrDesired *ret, MrError *err) {
+        if (resource->kind == &connector_kind)
+                return connector_desire(resource, facts, ret, err);
         if (resource->kind == &mirror_kind)
                 return mirror_desire(resource, facts, ret, err);
         return connect_desire(resource, facts, ret, err);
@@ -23,6 +25,7 @@ static const MrOperandOps connect_ops = {
         .kinds = kinds,
         .desire = desire,
         .admit = admit,
+        .tenants = &connector_tenant_ops,
 };
 
 _public_

@@ -21,56 +21,10 @@ static const MrField cluster_fields[] = {
         {},
 };
 
-static const MrEnum states[] = {
-        {"running", 0, "The connector and its tasks run."},
-        {"paused", 1, "The tasks stay, but do no work."},
-        {"stopped", 2, "There are no tasks."},
-        {},
-};
-
-static const MrField restart_fields[] = {
-        MR_BOOL("enabled", MrUnread, word, .doc = "Whether failures cause a restart."),
-        MR_INT("maxRestarts", MrUnread, integer, .min = 0, .max = INT32_MAX,
-               .doc = "Most restarts; no limit when absent."),
-        {},
-};
-
-static const MrField name_fields[] = {
-        MR_STRING("name", MrUnread, text, .doc = "Name of the ConfigMap."),
-        {},
-};
-
-static const MrField list_fields[] = {
-        DETAIL("toConfigMap", name_fields, MR_REQUIRED, "The ConfigMap that gets the offsets."),
-        {},
-};
-
-static const MrField alter_fields[] = {
-        DETAIL("fromConfigMap", name_fields, MR_REQUIRED, "The ConfigMap with the new offsets."),
-        {},
-};
-
-static const MrField connector_fields[] = {
-        MR_INT("tasksMax", MirrorConnectorSpec, unread.integer, .min = 1, .max = INT32_MAX,
-               .doc = "Most tasks of the connector."),
-        MR_STRING("version", MirrorConnectorSpec, unread.text,
-                  .doc = "Version or range of versions of the plugin, from Kafka 4.1 on."),
-        MR_MAP("config", MirrorConnectorSpec, config, .doc = "Options of the connector."),
-        MR_ENUM("state", MirrorConnectorSpec, unread.word, states,
-                .doc = "Whether the connector runs."),
-        MR_BOOL("pause", MirrorConnectorSpec, unread.word, .flags = MR_DEPRECATED,
-                .doc = "Pauses the connector; use state."),
-        MR_OBJECT("autoRestart", MirrorConnectorSpec, unread.object, MrUnread, restart_fields,
-                  .doc = "Restarts the connector and its tasks when they fail."),
-        MR_OBJECT("listOffsets", MirrorConnectorSpec, unread.object, MrUnread, list_fields,
-                  .doc = "Where offsets are listed."),
-        MR_OBJECT("alterOffsets", MirrorConnectorSpec, unread.object, MrUnread, alter_fields,
-                  .doc = "Where new offsets come from."),
-        {},
-};
+static const MrField connector_fields[] = {CONNECTOR_ROWS, {}};
 
 #define CONNECTOR(n, role, d)                                                                      \
-        MR_OBJECT(n, Mirror, connectors[role], MirrorConnectorSpec, connector_fields, .doc = (d))
+        MR_OBJECT(n, Mirror, connectors[role], ConnectorSpec, connector_fields, .doc = (d))
 #define PATTERN(n, m, f, d) MR_STRING(n, Mirror, m, .flags = (f), .doc = (d))
 
 static const MrField mirror_fields[] = {
@@ -183,13 +137,6 @@ static int spec_rule(const void *object, MrError *err) {
         return 0;
 }
 
-static const MrField restart_status_fields[] = {
-        MR_STRING("connectorName", MrUnread, text, .doc = "Name of the connector."),
-        MR_INT("count", MrUnread, integer, .doc = "Number of automatic restarts."),
-        MR_STRING("lastRestartTimestamp", MrUnread, text, .doc = "Time of the last one."),
-        {},
-};
-
 static const MrField status_fields[] = {
         STATUS_ROWS,
         URL_ROW,
@@ -197,8 +144,9 @@ static const MrField status_fields[] = {
                 .doc = "Connectors that the workers can run."),
         MR_TREE("connectors", MrUnread, tree, .flags = MR_ONLY_LIST,
                 .doc = "State of each connector and its tasks, as Connect reports it."),
-        MR_LIST("autoRestartStatuses", MrUnread, list, MrUnread, restart_status_fields,
+        MR_LIST("autoRestartStatuses", MrUnread, list, MrUnread, connector_restart_status_fields,
                 .doc = "Automatic restarts of each connector."),
+        CONNECTOR_MEMORY_ROW,
         {},
 };
 

@@ -85,8 +85,8 @@ static void set_rack(Workers *workers, MrPairs *config) {
 
 /* With different policies, checkpoints name topics that do not exist. */
 static void warn_of_policies(const Workers *workers, const Mirror *mirror, size_t i) {
-        const MirrorConnectorSpec *source = mirror->connectors[MIRROR_SOURCE],
-                                  *checkpoint = mirror->connectors[MIRROR_CHECKPOINT];
+        const ConnectorSpec *source = mirror->connectors[MIRROR_SOURCE],
+                            *checkpoint = mirror->connectors[MIRROR_CHECKPOINT];
 
         if (source && checkpoint &&
             !mr_streq(mr_pairs_get(&source->config, POLICY),
@@ -175,5 +175,8 @@ int mirror_desire(const MrResource *resource, const MrFacts *facts, MrDesired *r
                                   .where = path_of(workers.arena, spec, mirror_home_cluster(spec)),
                                   .defaults = defaults,
                                   .connectors = configs_of(&workers, &connectors)};
-        return connect_end(&cluster, ret, err);
+        r = connect_end(&cluster, ret, err);
+        if (r >= 0)
+                connectors_of_mirror(resource, facts, &connectors, ret);
+        return r;
 }

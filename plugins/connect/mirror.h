@@ -4,6 +4,7 @@
  * forms: `target` with a `source` in each mirror, or `clusters` that mirrors name by alias. */
 
 #include "connect.h"
+#include "connector.h"
 
 typedef struct MirrorCluster {
         const char *alias;
@@ -17,15 +18,10 @@ typedef enum MirrorRole {
         _MIRROR_ROLE_MAX,
 } MirrorRole;
 
-typedef struct MirrorConnectorSpec {
-        MrPairs config;
-        MrUnread unread;
-} MirrorConnectorSpec;
-
 typedef struct Mirror {
         MirrorCluster *source;
         const char *source_alias, *target_alias;
-        MirrorConnectorSpec *connectors[_MIRROR_ROLE_MAX];
+        ConnectorSpec *connectors[_MIRROR_ROLE_MAX];
         const char *topics, *topics_excluded, *topics_blacklist;
         const char *groups, *groups_excluded, *groups_blacklist;
 } Mirror;
@@ -42,7 +38,7 @@ typedef struct MirrorConnector {
         const char *name;  /* "a->b.MirrorSourceConnector" */
         const char *class; /* with its package */
         MrPairs config;    /* plain text, without name, connector.class and tasks.max */
-        const MirrorConnectorSpec *spec;
+        const ConnectorSpec *spec;
         const MrTree *tree; /* the same in the document: tasksMax, state, autoRestart … */
 } MirrorConnector;
 

@@ -3,6 +3,7 @@
 /* The Kafka operand: clusters (Kafka), their pools (KafkaNodePool) and users (KafkaUser). This
  * header holds the structs the field tables fill. */
 
+#include "desired.h"
 #include "operand.h"
 
 #include "java.h"
@@ -255,8 +256,3 @@ int pool_status(const MrResource *resource, const PoolSpec *spec, const MrFacts 
 const char *kafka_lacks(const MrResource *resource, const KafkaSpec *spec, const MrFacts *facts,
                         MrArena *arena);
 const char *kafka_missing(const char *name, const MrFacts *facts, const char *ns, MrArena *arena);
-/* Marks the whole resource as not ready; the first call counts. Does nothing when `lacks` is NULL.
- * `reason` may be NULL. */
-void desired_lacks(MrDesired *desired, const char *reason, const char *lacks);
-/* Copies the fields of the last status. */
-void desired_keep_status(MrDesired *desired, const MrResource *resource);

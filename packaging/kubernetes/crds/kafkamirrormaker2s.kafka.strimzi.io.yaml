@@ -628,10 +628,10 @@ spec:
                           description: Restarts the connector and its tasks when they fail.
                           properties:
                             enabled:
-                              description: Whether failures cause a restart.
+                              description: 'Whether failures cause a restart. Default: true.'
                               type: boolean
                             maxRestarts:
-                              description: Most restarts; no limit when absent.
+                              description: Most restarts in a row; no limit when absent.
                               format: int64
                               maximum: 2147483647
                               minimum: 0
@@ -703,10 +703,10 @@ spec:
                           description: Restarts the connector and its tasks when they fail.
                           properties:
                             enabled:
-                              description: Whether failures cause a restart.
+                              description: 'Whether failures cause a restart. Default: true.'
                               type: boolean
                             maxRestarts:
-                              description: Most restarts; no limit when absent.
+                              description: Most restarts in a row; no limit when absent.
                               format: int64
                               maximum: 2147483647
                               minimum: 0
@@ -1029,10 +1029,10 @@ spec:
                           description: Restarts the connector and its tasks when they fail.
                           properties:
                             enabled:
-                              description: Whether failures cause a restart.
+                              description: 'Whether failures cause a restart. Default: true.'
                               type: boolean
                             maxRestarts:
-                              description: Most restarts; no limit when absent.
+                              description: Most restarts in a row; no limit when absent.
                               format: int64
                               maximum: 2147483647
                               minimum: 0
@@ -2234,6 +2234,10 @@ spec:
                 description: Number of nodes.
                 format: int64
                 type: integer
+              sync:
+                description: Requests and restarts that are done, by connector.
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
               url:
                 description: Address of the REST API.
                 type: string
@@ -2857,10 +2861,10 @@ spec:
                           description: Restarts the connector and its tasks when they fail.
                           properties:
                             enabled:
-                              description: Whether failures cause a restart.
+                              description: 'Whether failures cause a restart. Default: true.'
                               type: boolean
                             maxRestarts:
-                              description: Most restarts; no limit when absent.
+                              description: Most restarts in a row; no limit when absent.
                               format: int64
                               maximum: 2147483647
                               minimum: 0
@@ -2932,10 +2936,10 @@ spec:
                           description: Restarts the connector and its tasks when they fail.
                           properties:
                             enabled:
-                              description: Whether failures cause a restart.
+                              description: 'Whether failures cause a restart. Default: true.'
                               type: boolean
                             maxRestarts:
-                              description: Most restarts; no limit when absent.
+                              description: Most restarts in a row; no limit when absent.
                               format: int64
                               maximum: 2147483647
                               minimum: 0
@@ -3258,10 +3262,10 @@ spec:
                           description: Restarts the connector and its tasks when they fail.
                           properties:
                             enabled:
-                              description: Whether failures cause a restart.
+                              description: 'Whether failures cause a restart. Default: true.'
                               type: boolean
                             maxRestarts:
-                              description: Most restarts; no limit when absent.
+                              description: Most restarts in a row; no limit when absent.
                               format: int64
                               maximum: 2147483647
                               minimum: 0
@@ -4463,6 +4467,10 @@ spec:
                 description: Number of nodes.
                 format: int64
                 type: integer
+              sync:
+                description: Requests and restarts that are done, by connector.
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
               url:
                 description: Address of the REST API.
                 type: string

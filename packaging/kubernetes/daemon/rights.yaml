@@ -52,10 +52,10 @@ rules:
   verbs: [update]
 # The same rights for Connect and its relatives.
 - apiGroups: [kafka.strimzi.io]
-  resources: [kafkaconnects, kafkamirrormaker2s]
+  resources: [kafkaconnectors, kafkaconnects, kafkamirrormaker2s]
   verbs: [get, list, watch, patch]
 - apiGroups: [kafka.strimzi.io]
-  resources: [kafkaconnects/status, kafkamirrormaker2s/status]
+  resources: [kafkaconnectors/status, kafkaconnects/status, kafkamirrormaker2s/status]
   verbs: [patch]
 - apiGroups: [kafka.strimzi.io]
   resources: [kafkaconnects/finalizers, kafkamirrormaker2s/finalizers]

@@ -167,6 +167,11 @@ spec:
       version: v1beta2
       displayName: Kafka user
       description: A client of a cluster, with its certificate or password.
+    - name: kafkaconnectors.kafka.strimzi.io
+      kind: KafkaConnector
+      version: v1beta2
+      displayName: Kafka Connector
+      description: A connector on the workers of a Kafka Connect.
     - name: kafkaconnects.kafka.strimzi.io
       kind: KafkaConnect
       version: v1beta2

@@ -117,6 +117,10 @@ static int desire(const World *world, const Document *document, MrDesired *all, 
                 int r = spec ? ops->desire(&document->resource, spec, world->facts, &one, err) : 0;
                 if (r < 0)
                         return r;
+                if (spec == document->resource.spec) {
+                        all->recheck_sec = one.recheck_sec;
+                        all->answered = one.answered;
+                }
                 for (size_t k = 0; k < one.health.n && all->health.n < JOINED_MAX; k++)
                         all->health.items[all->health.n++] = one.health.items[k];
                 for (size_t k = 0; k < one.probes.n && all->probes.n < JOINED_MAX; k++)

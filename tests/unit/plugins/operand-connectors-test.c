@@ -1,0 +1,301 @@
+/* What passes over a connector write, and what they remember for the next. */
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include <string.h>
+
+#include "operand-fixture.h"
+#include "str.h"
+
+#define CONNECT(uses)                                                                              \
+        "{apiVersion: kafka.strimzi.io/v1, kind: KafkaConnect, metadata: {name: c, annotations: "  \
+        "{strimzi.io/use-connector-resources: '" uses                                              \
+        "'}}, spec: {replicas: 1, bootstrapServers: 'k:9092'}}\n"
+#define CONFIG "config: {name: a, connector.class: C}"
+#define STATUS(connector, tasks) "status: {connector: {state: " connector "}, tasks: [" tasks "]}"
+#define RUNNING CONFIG ", " STATUS("RUNNING", "{id: 0, state: RUNNING}")
+#define FAILED CONFIG ", " STATUS("RUNNING", "{id: 0, state: FAILED}")
+#define STOPPED CONFIG ", " STATUS("STOPPED", "")
+#define SECRET(value)                                                                              \
+        "---\n{apiVersion: v1, kind: Secret, metadata: {name: db}, stringData: {key: " value "}}"  \
+        "\n"
+#define PLACEHOLDER "pw: '${strimzisecrets:default/db:key}'"
+
+/* The inputs of a pass are YAML without the outer braces. The status goes from pass to pass. */
+typedef struct Pass {
+        const char *spec, *annotations, *found, *others;
+        int64_t after_sec;
+} Pass;
+
+typedef struct Fixture {
+        World *world;
+        MrDesired desired;
+        MrTree *status;
+        int64_t elapsed;
+} Fixture;
+
+static int setup(void **state) {
+        *state = mr_new(Fixture, 1);
+        return 0;
+}
+
+static int teardown(void **state) {
+        Fixture *f = *state;
+
+        world_free(f->world);
+        mr_tree_free(f->status);
+        free(f);
+        return 0;
+}
+
+static const char *text(const char *s) {
+        return s ? s : "";
+}
+
+static void plan(Fixture *f, const char *yaml, const char *kind, const char *view) {
+        _cleanup_(mr_tree_freep) MrTree *views = NULL;
+        _cleanup_error_ MrError err = {};
+
+        world_free(f->world);
+        f->world = world_new();
+        facts_free(f->world->facts);
+        f->world->facts = facts_new(WORLD_NOW + f->elapsed, "test");
+        if (world_read(f->world, yaml, &err) < 0 ||
+            mr_yaml_read(view, strlen(view), NULL, &views, NULL, &err) < 0)
+                fail_msg("%s", err.message);
+        facts_take_system(f->world->facts, mr_tree_copy(mr_tree_at(views, 0)));
+        mr_tree_free(f->status);
+        f->status = mr_tree_new_map();
+        f->desired = (MrDesired){.status = f->status};
+        if (world_desire(f->world, world_find(f->world, kind, "a"), &f->desired, &err) < 0)
+                fail_msg("%s", err.message);
+}
+
+static char *status_of(const Fixture *f) {
+        _cleanup_buf_ MrBuf json = {};
+
+        if (f->status)
+                mr_json_write(f->status, 0, &json);
+        return f->status ? mr_buf_take(&json) : mr_strdup("{}");
+}
+
+static const MrEntity *entity_of(const Fixture *f, const char *name) {
+        for (size_t i = 0; i < mr_parts_size(f->desired.parts); i++) {
+                const MrPart *part = mr_parts_at(f->desired.parts, i);
+                if (part->kind == MR_PART_ENTITY && mr_streq(part->entity.name, name))
+                        return &part->entity;
+        }
+        return NULL;
+}
+
+/* Returns what is written to the connector, or NULL. */
+static const MrTree *run(Fixture *f, Pass pass) {
+        _cleanup_free_ char *status = status_of(f);
+        _cleanup_free_ char *yaml = mr_strf("%s---\n{apiVersion: kafka.strimzi.io/v1, kind: "
+                                            "KafkaConnector, metadata: {name: a, labels: "
+                                            "{strimzi.io/cluster: c}, annotations: {%s}}, spec: "
+                                            "{class: C, %s}, status: %s}\n%s",
+                                            CONNECT("true"), text(pass.annotations),
+                                            text(pass.spec), status, text(pass.others));
+        _cleanup_free_ char *view =
+                pass.found ? mr_strf("{entities: {Connector/a: {found: {%s}}}}", pass.found)
+                           : mr_strdup("{}");
+
+        f->elapsed += pass.after_sec;
+        plan(f, yaml, "KafkaConnector", view);
+        return entity_of(f, "a") ? entity_of(f, "a")->wanted : NULL;
+}
+
+#define RUN(...) run(f, (Pass){__VA_ARGS__})
+
+static void assert_at(const MrTree *tree, const char *path, const char *expected) {
+        _cleanup_buf_ MrBuf found = {};
+
+        assert_true(mr_tree_text(mr_tree_find(tree, path, false), &found));
+        assert_string_equal(mr_buf_text(&found), expected);
+}
+
+static const char *lack_of(const Fixture *f) {
+        const MrHealth *health = &f->desired.health;
+
+        return health->n > 0 && !health->items[health->n - 1].node
+                       ? health->items[health->n - 1].waits
+                       : "";
+}
+
+static void only_differences_are_written(void **state) {
+        Fixture *f = *state;
+
+        const MrTree *wanted =
+                RUN(.spec = "tasksMax: 2, version: '[1,2)', pause: true, config: {n: 1}");
+        assert_at(wanted, "config[\"tasks.max\"]", "2");
+        assert_at(wanted, "config[\"connector.plugin.version\"]", "[1,2)");
+        assert_at(wanted, "state", "PAUSED");
+        assert_null(RUN(.spec = "config: {tasks.max: 3}", .found = RUNNING));
+        assert_true(is_warned(f->desired.parts, "NotConfigurable", "use the field tasksMax"));
+        assert_string_equal(lack_of(f), "");
+        assert_at(f->status, "tasksMax", "1");
+        assert_non_null(RUN(.spec = "config: {password: hunter2}", .found = RUNNING));
+        assert_string_equal(entity_of(f, "a")->reason, "its config differs in password");
+}
+
+static void a_failed_connector_can_only_be_stopped(void **state) {
+        Fixture *f = *state;
+
+        assert_null(RUN(.spec = "state: paused", .found = CONFIG ", " STATUS("FAILED", "")));
+        assert_string_equal(lack_of(f), "the connector has failed");
+        assert_at(RUN(.spec = "state: stopped", .found = CONFIG ", " STATUS("FAILED", "")), "state",
+                  "STOPPED");
+        assert_null(RUN(.spec = "state: stopped",
+                        .found = CONFIG ", " STATUS("STOPPED", "{id: 0, state: RUNNING}")));
+        assert_string_equal(lack_of(f), "task 0 is RUNNING, not STOPPED");
+}
+
+static void restarts_back_off(void **state) {
+        static const char *const spec = "autoRestart: {maxRestarts: 3}";
+        static const int64_t minutes[] = {0, 2, 6};
+        Fixture *f = *state;
+
+        assert_null(RUN(.spec = "autoRestart: {enabled: false}", .found = FAILED));
+        for (size_t i = 0; i < MR_ELEMENTS(minutes); i++) {
+                if (i > 0) {
+                        assert_null(RUN(spec, .found = FAILED, .after_sec = minutes[i] * 60 - 1));
+                        assert_int_equal(f->desired.recheck_sec, 1);
+                }
+                const MrTree *wanted = RUN(spec, .found = FAILED, .after_sec = 1);
+                assert_at(wanted, "action", "restart-failed");
+                _cleanup_free_ char *found =
+                        mr_strf(CONFIG ", revision: %s", mr_tree_get_string(wanted, "revision"));
+                assert_null(RUN(spec, .found = found));
+                assert_null(RUN(spec, .found = found));
+                assert_int_equal(
+                        mr_tree_int(mr_tree_find(f->status, "autoRestart.count", false), 0), i + 1);
+        }
+        assert_at(f->status, "autoRestart.lastRestartTimestamp", "2026-09-21T14:21:21Z");
+        assert_null(RUN(spec, .found = RUNNING));
+        assert_non_null(mr_tree_get(f->status, "autoRestart"));
+        assert_null(RUN(spec, .found = FAILED, .after_sec = 86400));
+        assert_null(RUN(spec, .found = RUNNING));
+        assert_null(mr_tree_get(f->status, "autoRestart"));
+}
+
+/* The annotation of a resource from a file stays. */
+static void an_annotation_is_served_once(void **state) {
+        static const char *const asked = "strimzi.io/restart: includeTasks",
+                                 *const done = RUNNING
+                                 ", revision: 0 strimzi.io/restart=includeTasks, answer: {}";
+        Fixture *f = *state;
+
+        assert_at(RUN(.annotations = asked, .found = RUNNING), "action", "restart-all");
+        assert_int_equal(f->desired.answered.n, 0);
+        assert_null(RUN(.annotations = asked, .found = done));
+        assert_true(mr_strings_has(&f->desired.answered, "strimzi.io/restart"));
+        assert_null(RUN(.annotations = asked, .found = RUNNING));
+        assert_null(RUN(.found = done));
+        assert_non_null(RUN(.annotations = asked, .found = done));
+}
+
+static void a_refused_request_is_tried_again(void **state) {
+        static const char
+                *const asked = "strimzi.io/restart-task: '7'",
+                       *const refused = RUNNING
+                       ", revision: 0 strimzi.io/restart-task=7, answer: {refused: Unknown}";
+        Fixture *f = *state;
+
+        assert_null(RUN(.annotations = "strimzi.io/restart-task: ../x", .found = RUNNING));
+        assert_true(is_warned(f->desired.parts, "RequestRefused", "number of a task"));
+        assert_null(RUN(.annotations = asked, .found = refused));
+        assert_true(is_warned(f->desired.parts, "RequestRefused", "Unknown"));
+        assert_int_equal(f->desired.answered.n, 0);
+        assert_at(RUN(.annotations = asked, .found = refused, .after_sec = 60), "task", "7");
+}
+
+#define OFFSETS(json)                                                                              \
+        "---\n{apiVersion: v1, kind: ConfigMap, metadata: {name: m}, data: {offsets.json: " json   \
+        "}}\n"
+
+static void offsets_go_through_config_maps(void **state) {
+        static const char
+                *const spec = "state: stopped, listOffsets: {toConfigMap: {name: m}}, "
+                              "alterOffsets: {fromConfigMap: {name: m}}",
+                       *const list = "strimzi.io/connector-offsets: list",
+                       *const alter = "strimzi.io/connector-offsets: alter",
+                       *const listed = STOPPED
+                       ", revision: 0 strimzi.io/connector-offsets=list, answer: {offsets: {}}";
+        Fixture *f = *state;
+
+        assert_null(RUN(spec, list, listed));
+        assert_at(entity_of(f, "m")->wanted, "[\"offsets.json\"]", "{}\n");
+        assert_int_equal(f->desired.answered.n, 0);
+        assert_null(RUN(spec, list, listed, OFFSETS("\"{}\\n\"")));
+        assert_null(entity_of(f, "m"));
+        assert_int_equal(f->desired.answered.n, 1);
+        assert_null(RUN(spec, alter, STOPPED, OFFSETS("'{'")));
+        assert_true(is_warned(f->desired.parts, "RequestRefused", "needs the key offsets.json"));
+        assert_at(RUN(spec, alter, STOPPED, OFFSETS("'{\"offsets\": [1]}'")), "offsets.offsets[0]",
+                  "1");
+}
+
+static void secrets_are_masked_and_followed(void **state) {
+        static const char *const spec = "config: {" PLACEHOLDER "}",
+                                 *const failed =
+                                         "config: {name: a, connector.class: C, " PLACEHOLDER
+                                         "}, " STATUS(
+                                                 "FAILED, trace: \"A\\nCaused by: B: hunter2\\n\"",
+                                                 "");
+        Fixture *f = *state;
+
+        assert_null(RUN(spec, NULL, failed, SECRET("hunter2")));
+        assert_string_equal(lack_of(f), "the connector has failed: B: [hidden]");
+        _cleanup_free_ char *status = status_of(f);
+        assert_null(strstr(status, "hunter2"));
+        assert_null(RUN(spec, NULL, failed, SECRET("another")));
+        _cleanup_free_ char *later = status_of(f);
+        assert_null(strstr(later, "hunter2"));
+        assert_at(RUN(spec, NULL, failed, SECRET("another"), 3), "action", "restart-all");
+}
+
+#define MIRROR(annotations)                                                                        \
+        "{apiVersion: kafka.strimzi.io/v1, kind: KafkaMirrorMaker2, metadata: {name: a, "          \
+        "annotations: {" annotations "}}, "                                                        \
+        "spec: {replicas: 1, target: {alias: t, bootstrapServers: 't:9092'}, mirrors: [{source: "  \
+        "{alias: s, "                                                                              \
+        "bootstrapServers: 's:9092'}, sourceConnector: {tasksMax: 2}, checkpointConnector: {}}]}}"
+#define SOURCE "s->t.MirrorSourceConnector"
+
+static void a_mirror_owns_its_connectors(void **state) {
+        Fixture *f = *state;
+
+        plan(f, MIRROR(""), "KafkaMirrorMaker2", "{unknown: it is down}");
+        assert_null(entity_of(f, SOURCE));
+        assert_string_equal(lack_of(f), SOURCE ": it is down");
+        plan(f, MIRROR("strimzi.io/restart-connector: typo"), "KafkaMirrorMaker2",
+             "{entities: {Connector/old: {found: {}}, 'Connector/s->t.MirrorCheckpointConnector': "
+             "{unknown: it hangs}}}");
+        assert_at(entity_of(f, SOURCE)->wanted, "config[\"source.cluster.alias\"]", "s");
+        assert_null(entity_of(f, "s->t.MirrorCheckpointConnector"));
+        assert_null(entity_of(f, "old")->wanted);
+        assert_true(is_warned(f->desired.parts, "RequestRefused", "strimzi.io/restart-connector"));
+}
+
+#define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
+
+int main(void) {
+        const struct CMUnitTest tests[] = {
+                TEST(only_differences_are_written),
+                TEST(a_failed_connector_can_only_be_stopped),
+                TEST(restarts_back_off),
+                TEST(an_annotation_is_served_once),
+                TEST(a_refused_request_is_tried_again),
+                TEST(offsets_go_through_config_maps),
+                TEST(secrets_are_masked_and_followed),
+                TEST(a_mirror_owns_its_connectors),
+        };
+
+        return cmocka_run_group_tests(tests, NULL, NULL);
+}

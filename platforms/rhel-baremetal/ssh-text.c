@@ -21,9 +21,7 @@ static const char *const fixed[] = {
         "-oIdentitiesOnly=yes",
         "-oIdentityAgent=none",
         /* The key belongs to the host and not to its address. Only the pinned key counts. */
-        "-oHostKeyAlias=pinned",
         "-oStrictHostKeyChecking=yes",
-        "-oUserKnownHostsFile=/dev/null",
         "-oGlobalKnownHostsFile=/dev/null",
         "-oUpdateHostKeys=no",
         "-oCheckHostIP=no",
@@ -41,7 +39,7 @@ static bool is_like(const char *text, size_t max, const char *pattern) {
         return text && strlen(text) <= max && mr_matches(text, pattern);
 }
 
-static int target_check(const LinkTarget *target, MrError *err) {
+int ssh_target_check(const LinkTarget *target, MrError *err) {
         if (!is_like(target->address, ADDRESS_MAX, ADDRESS_PATTERN))
                 return mr_fail(err, MR_INVALID, "spec.address",
                                "host %s needs a DNS name or an IP address here", target->name);
@@ -56,16 +54,13 @@ static int target_check(const LinkTarget *target, MrError *err) {
         return 0;
 }
 
-int ssh_arguments(MrArena *arena, const LinkTarget *target, const char *key, const char *config,
-                  char ***ret, MrError *err) {
-        int r = target_check(target, err);
-        if (r < 0)
-                return r;
+char **ssh_arguments(MrArena *arena, const LinkTarget *target, const SshFiles *files) {
         const char *const own[] = {
-                mr_arena_strf(arena, "-F%s", config),
-                mr_arena_strf(arena, "-i%s", key),
+                mr_arena_strf(arena, "-F%s", files->config),
+                mr_arena_strf(arena, "-i%s", files->key),
                 mr_arena_strf(arena, "-p%" PRId64, port_of(target)),
-                mr_arena_strf(arena, "-oKnownHostsCommand=/bin/echo pinned %s", target->host_key),
+                mr_arena_strf(arena, "-oUserKnownHostsFile=%s", files->known_hosts),
+                mr_arena_strf(arena, "-oHostKeyAlias=%s", SSH_ALIAS),
                 "--",
                 target->address,
                 "systemd-stdio-bridge",
@@ -76,8 +71,7 @@ int ssh_arguments(MrArena *arena, const LinkTarget *target, const char *key, con
                 all[i] = mr_arena_strdup(arena, fixed[i]);
         for (size_t i = 0; i < MR_ELEMENTS(own); i++)
                 all[MR_ELEMENTS(fixed) + i] = mr_arena_strdup(arena, own[i]);
-        *ret = all;
-        return 0;
+        return all;
 }
 
 /* The other host can write to stderr too, so the line is quoted. Of "ssh: connect to host h port

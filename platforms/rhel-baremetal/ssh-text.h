@@ -4,9 +4,16 @@
 
 #include "link.h"
 
-/* The command line, ended by NULL, in the arena. Refuses a target whose text ssh could read as an
- * option. `key` and `config` are paths. */
-int ssh_arguments(MrArena *arena, const LinkTarget *target, const char *key, const char *config,
-                  char ***ret, MrError *err) _must_check_;
+/* The name of the host in its file of known hosts. */
+#define SSH_ALIAS "pinned"
+
+typedef struct SshFiles {
+        const char *key, *config, *known_hosts;
+} SshFiles;
+
+/* Refuses a target whose text ssh could read as an option, or as a second known host. */
+int ssh_target_check(const LinkTarget *target, MrError *err) _must_check_;
+/* The command line for a target that passed that check. It ends with NULL and is in the arena. */
+char **ssh_arguments(MrArena *arena, const LinkTarget *target, const SshFiles *files);
 /* Fails with an error that explains `said`, the stderr of an ssh that has ended. */
 int ssh_explain(const char *said, const LinkTarget *target, MrError *err);

@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <signal.h>
 #include <spawn.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
@@ -20,7 +21,8 @@
 struct Ssh {
         sd_event_source *child; /* NULL once it has ended */
         sd_event_source *errors;
-        MrBuf said; /* the end of its stderr */
+        char *known_hosts; /* a temporary file */
+        MrBuf said;        /* the end of its stderr */
 };
 
 /* Reads once. Returns false when there is nothing to read now. */
@@ -108,35 +110,62 @@ static int child_start(Ssh *ssh, sd_event *event, char **arguments, int socket) 
         return r;
 }
 
-int ssh_start(sd_event *event, const LinkTarget *target, const char *key, Ssh **ret, int *ret_fd,
-              MrError *err) {
-        _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
-        const char *policy = access(CRYPTO_POLICY, R_OK) == 0 ? CRYPTO_POLICY : "/dev/null";
-        char **arguments = NULL;
+/* KnownHostsCommand would need no file, but it calls setresuid(), which the sandbox forbids. The
+ * daemon's /tmp is private. */
+static int known_hosts_write(Ssh *ssh, const char *host_key, MrError *err) {
+        char path[] = "/tmp/millrace-host-XXXXXX";
+
+        int fd = mkostemp(path, O_CLOEXEC);
+        if (fd < 0)
+                return mr_fail_errno(err, errno, NULL, "cannot create a file for ssh in /tmp");
+        ssh->known_hosts = mr_strdup(path);
+        int r = dprintf(fd, SSH_ALIAS " %s\n", host_key) < 0
+                        ? mr_fail_errno(err, errno, NULL, "cannot write %s", path)
+                        : 0;
+        close(fd);
+        return r;
+}
+
+static int ssh_run(Ssh *ssh, sd_event *event, char **arguments, int *ret_fd, MrError *err) {
         int pair[2];
 
-        int r = ssh_arguments(arena, target, key, policy, &arguments, err);
-        if (r < 0)
-                return r;
-        if (access(key, R_OK) < 0)
-                return mr_fail(err, MR_TRANSIENT, NULL,
-                               "cannot read the ssh key %s: %s; 'millctl host add' and 'millctl "
-                               "host invite' create it",
-                               key, strerror(errno));
         if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, pair) < 0)
                 return mr_fail_errno(err, errno, NULL, "cannot create a socket for ssh");
-        Ssh *ssh = mr_new(Ssh, 1);
-        r = child_start(ssh, event, arguments, pair[1]);
+        int r = child_start(ssh, event, arguments, pair[1]);
         close(pair[1]);
         if (r < 0) {
                 close(pair[0]);
-                ssh_free(ssh);
                 return mr_fail(err, MR_TRANSIENT, NULL, "cannot run " SSH_PROGRAM ": %s%s",
                                strerror(-r), r == -ENOENT ? "; install the OpenSSH client" : "");
         }
-        *ret = ssh;
         *ret_fd = pair[0];
         return 0;
+}
+
+int ssh_start(sd_event *event, const LinkTarget *target, const char *key, Ssh **ret, int *ret_fd,
+              MrError *err) {
+        _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
+        _cleanup_(ssh_freep) Ssh *ssh = mr_new(Ssh, 1);
+
+        int r = ssh_target_check(target, err);
+        if (r >= 0 && access(key, R_OK) < 0)
+                r = mr_fail(err, MR_TRANSIENT, NULL,
+                            "cannot read the ssh key %s: %s; 'millctl host add' and 'millctl "
+                            "host invite' create it",
+                            key, strerror(errno));
+        if (r >= 0)
+                r = known_hosts_write(ssh, target->host_key, err);
+        if (r < 0)
+                return r;
+        const SshFiles files = {
+                .key = key,
+                .config = access(CRYPTO_POLICY, R_OK) == 0 ? CRYPTO_POLICY : "/dev/null",
+                .known_hosts = ssh->known_hosts,
+        };
+        r = ssh_run(ssh, event, ssh_arguments(arena, target, &files), ret_fd, err);
+        if (r >= 0)
+                *ret = TAKE(ssh);
+        return r;
 }
 
 Ssh *ssh_free(Ssh *ssh) {
@@ -149,6 +178,9 @@ Ssh *ssh_free(Ssh *ssh) {
                 sd_event_source_unref(ssh->child);
         }
         sd_event_source_disable_unref(ssh->errors);
+        if (ssh->known_hosts)
+                (void) unlink(ssh->known_hosts);
+        free(ssh->known_hosts);
         mr_buf_done(&ssh->said);
         free(ssh);
         return NULL;

@@ -13,5 +13,6 @@ int ssh_start(sd_event *event, const LinkTarget *target, const char *key, Ssh **
               MrError *err) _must_check_;
 /* Kills the process. The event loop reaps it later. */
 Ssh *ssh_free(Ssh *ssh);
+DEFINE_CLEANUP(Ssh *, ssh_free);
 /* Fails with the reason why the socket was closed. */
 int ssh_fail(Ssh *ssh, const LinkTarget *target, MrError *err);

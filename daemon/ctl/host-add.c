@@ -53,7 +53,7 @@ static int zones_read(Adding *adding, MrError *err) {
 }
 
 static int newcomer_parse(Newcomer *one, const char *text, MrError *err) {
-        const char *sign = *text == '-' ? NULL : strchr(text, '=');
+        const char *sign = mr_matches(text, "^[a-z0-9][a-z0-9.-]*=.*$") ? strchr(text, '=') : NULL;
 
         one->is_named = sign;
         if (sign)

@@ -4,6 +4,15 @@
 
 #include "part.h"
 
+/* An IPv6 address needs its brackets only before a port. */
+static void drop_brackets(MrBuf *out, size_t start) {
+        if (out->size < start + 2 || out->data[start] != '[' || out->data[out->size - 1] != ']')
+                return;
+        memmove(out->data + start, out->data + start + 1, out->size - start - 2);
+        out->size -= 2;
+        out->data[out->size] = '\0';
+}
+
 static int expand_one(const char *start, const char *end, MrResolver resolver, void *userdata,
                       MrBuf *out, MrError *err) {
         _cleanup_free_ char *what = mr_strndup(start, (size_t) (end - start));
@@ -15,7 +24,11 @@ static int expand_one(const char *start, const char *end, MrResolver resolver, v
                 mr_buf_putc(out, '@');
                 return 0;
         }
-        return resolver(what, colon ? colon + 1 : "", out, userdata, err);
+        size_t before = out->size;
+        int r = resolver(what, colon ? colon + 1 : "", out, userdata, err);
+        if (end[1] != ':' && (strcmp(what, "addr") == 0 || strcmp(what, "host") == 0))
+                drop_brackets(out, before);
+        return r;
 }
 
 int mr_expand(const char *text, MrResolver resolver, void *userdata, MrBuf *out, MrError *err) {

@@ -19,12 +19,18 @@ static const MrAddress *find_address(const Scope *scope, const char *node, const
         return address && address->is_passing && !scope->is_for_display ? NULL : address;
 }
 
+static void put_host(const Scope *scope, const char *host, MrBuf *out) {
+        bool is_v6 = scope->is_for_display && strchr(host, ':') && *host != '[';
+
+        mr_buf_printf(out, is_v6 ? "[%s]" : "%s", host);
+}
+
 static int resolve_address(const Scope *scope, const char *node, MrBuf *out) {
         const MrAddress *address = find_address(scope, node, NULL);
 
         if (!address)
                 return 1;
-        mr_buf_puts(out, address->host);
+        put_host(scope, address->host, out);
         return 0;
 }
 
@@ -51,7 +57,7 @@ static int resolve_host(const Scope *scope, const char *argument, MrBuf *out) {
 
         if (!address || !address->host)
                 return 1;
-        mr_buf_puts(out, address->host);
+        put_host(scope, address->host, out);
         return 0;
 }
 

@@ -391,7 +391,7 @@ MrPairs mr_pairs_of(MrArena *arena, const MrTree *map);
 
 /* Expands references in text. The resolver appends what a reference stands for ("port",
  * "NODE/ENDPOINT") or fails; it returns 1 when the value is not known yet (the caller then gets 1
- * and out is incomplete). */
+ * and out is incomplete). It may put an address in brackets, which stay only before a ":". */
 typedef int (*MrResolver)(const char *what, const char *argument, MrBuf *out, void *userdata,
                           MrError *err);
 int mr_expand(const char *text, MrResolver resolver, void *userdata, MrBuf *out,

@@ -145,7 +145,7 @@ static int resolve_address(Scope *scope, const char *argument, MrBuf *out) {
         const char *address = lower_address(scope->lowering, node);
         if (!address)
                 return wait_for_address(scope, node, out);
-        mr_buf_puts(out, address);
+        mr_buf_printf(out, lower_host_fact(scope->lowering, node, "brackets") ? "[%s]" : "%s", address);
         return 0;
 }
 

@@ -64,6 +64,9 @@ static void add_document(const Machine *machine, MrTree *facts) {
                 mr_tree_set_string(facts, "package", mr_tree_get_string(status, "version"));
         }
         mr_tree_set_string(facts, "address", address);
+        /* An IPv6 address of hostd.yaml stays bare, because a change would restart its nodes. */
+        if (address && strchr(address, ':'))
+                mr_tree_set_bool(facts, "brackets", true);
         if (!machine->document)
                 mr_tree_set_bool(facts, "unlisted", true);
         if (mr_tree_find(machine->document, "metadata.deletionTimestamp", false))
@@ -157,7 +160,7 @@ static void set_unknown(MrTree *node, int64_t since, const char *why) {
         mr_tree_set_string(node, "message", why);
 }
 
-static void add_node(const Merge *merge, const char *key, const MrTree *seen) {
+static void merge_node(const Merge *merge, const char *key, const MrTree *seen) {
         const Machine *machine = merge->machine;
         MrTree *node =
                 mr_tree_set(merge->out->nodes, key, seen ? mr_tree_copy(seen) : mr_tree_new_map());
@@ -211,12 +214,12 @@ static void add_nodes(const Merge *merge) {
                 if (mr_tree_get(merge->out->nodes, key))
                         note_twin(merge, key);
                 if (!mr_tree_get(merge->twins, key))
-                        add_node(merge, key, mr_tree_at(nodes, i));
+                        merge_node(merge, key, mr_tree_at(nodes, i));
         }
         for (size_t i = 0; !nodes && i < mr_tree_size(listed); i++) {
                 const char *key = mr_tree_string(mr_tree_at(listed, i));
                 if (key && strchr(key, '/') && !mr_tree_get(merge->out->nodes, key))
-                        add_node(merge, key, NULL);
+                        merge_node(merge, key, NULL);
         }
 }
 

@@ -193,15 +193,9 @@ static void print_head(Ctl *ctl, const MrTree *answer) {
         if (mr_tree_get_string(answer, "platform"))
                 fprintf(ctl->out, "%s platform    %s\n", branch(ctl)->line,
                         mr_tree_get_string(answer, "platform"));
-}
-
-static void print_survival(Ctl *ctl, const MrTree *answer) {
-        const char *risk = mr_tree_get_string(answer, "risk");
-
-        if (mr_tree_get(answer, "survives"))
-                fprintf(ctl->out, "%s hosts       %s the loss of any one host%s%s\n",
-                        branch(ctl)->line, risk ? "does not survive" : "survives", risk ? ": " : "",
-                        risk ? risk : "");
+        if (mr_tree_get_string(answer, "survival"))
+                fprintf(ctl->out, "%s hosts       %s\n", branch(ctl)->line,
+                        mr_tree_get_string(answer, "survival"));
 }
 
 static void print_hints(Ctl *ctl, const MrTree *hints) {
@@ -294,7 +288,6 @@ static void print_all(Ctl *ctl, const MrTree *answer) {
         const MrTree *status = mr_tree_get(answer, "status");
 
         print_head(ctl, answer);
-        print_survival(ctl, answer);
         print_listeners(ctl, status);
         print_nodes(ctl, mr_tree_get(answer, "nodes"), mr_tree_get(answer, "steps"));
         print_kept(ctl, mr_tree_get(answer, "kept"));

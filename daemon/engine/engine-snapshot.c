@@ -58,6 +58,8 @@ static void add_node(MrTree *list, const Desire *desire, const MrNodeWanted *wan
         add_storage(node, desire, wanted->node);
 }
 
+#define AT_RISK "the loss of one host can stop it: "
+
 /* What the loss of one machine would break, or NULL. The caller frees it. */
 static char *risk_of(const Desire *desire, const MrFacts *facts) {
         for (size_t i = 0; i < mr_manifests_warnings(desire->wanted); i++) {
@@ -71,13 +73,13 @@ static char *risk_of(const Desire *desire, const MrFacts *facts) {
                 const MrNodeHealth *health = engine_health_of(desire, node);
                 const MrNodeFact *fact = mr_facts_node(facts, node);
                 if (!fact || fact->state != MR_NODE_RUNNING || (health && !health->is_ready))
-                        return mr_strf("%s is not ready", node);
+                        return mr_strf(AT_RISK "%s is not ready", node);
         }
         for (size_t i = 0; i < desire->health.n; i++) {
                 const MrNodeHealth *health = &desire->health.items[i];
                 const char *why = health->only_here ? health->only_here : health->in_the_way;
                 if (why && mr_manifests_find_node(desire->wanted, health->node))
-                        return mr_strf("%s: %s", health->node, why);
+                        return mr_strf(AT_RISK "without %s, %s", health->node, why);
         }
         return NULL;
 }
@@ -89,8 +91,7 @@ static void add_placement(MrTree *tree, const Desire *desire, const MrFacts *fac
             mr_manifests_nodes(desire->wanted) == 0)
                 return;
         _cleanup_free_ char *risk = risk_of(desire, facts);
-        mr_tree_set_bool(tree, "survives", !risk);
-        mr_tree_set_string(tree, "risk", risk);
+        mr_tree_set_string(tree, "survival", risk ? risk : "it survives the loss of any one host");
         for (size_t i = 0; i < hints->n; i++)
                 mr_tree_append(mr_tree_need_list(tree, "hints"),
                                mr_tree_new_string(hints->items[i]));

@@ -226,10 +226,11 @@ static void describe(const Housing *housing, Home *home) {
                                  : mr_tree_get_bool(home->facts, "local", false);
         home->keeps_ports |= mr_facts_node(housing->facts, home->workload->node) != NULL;
         if (home->machine && !home->facts)
-                home->waits = mr_arena_strf(housing->arena,
-                                            "its host %s is not a Host any more; add it again, or run "
-                                            "'millctl host replace %s USER@HOST'",
-                                            home->machine, home->machine);
+                home->waits =
+                        mr_arena_strf(housing->arena,
+                                      "its host %s is not a Host any more; add it again, or run "
+                                      "'millctl host replace %s USER@HOST'",
+                                      home->machine, home->machine);
         else if (mr_tree_get(home->facts, "offline"))
                 home->waits = mr_arena_strf(housing->arena, "host %s is offline", home->machine);
         if (home->replaces_lost)
@@ -267,9 +268,11 @@ static void advise(const Housing *housing, const Board *board, MrManifests *out)
                                       board->n_nodes);
 
         if (risk)
-                mr_manifests_warn(out, MR_SHARED_HOST, "%s", risk);
+                mr_manifests_warn(out, MR_SHARED_HOST, "the loss of one host can stop it: %s",
+                                  risk);
         else if (zone_risk)
-                mr_manifests_warn(out, "SharedZone", "%s", zone_risk);
+                mr_manifests_warn(out, "SharedZone", "the loss of one zone can stop it: %s",
+                                  zone_risk);
         for (size_t i = 0; i < hints.n; i++)
                 mr_manifests_hint(out, hints.items[i]);
 }

@@ -893,6 +893,7 @@ if cmocka.found() and get_option('buildtype') != 'release'
       'tests/unit/platforms/kubernetes/unseen-test.c',
       'tests/unit/platforms/openshift/hosts-test.c',
       'tests/unit/platforms/rhel-baremetal/batch-test.c',
+      'tests/unit/platforms/rhel-baremetal/homes-test.c',
       'tests/unit/platforms/rhel-baremetal/lower-files-test.c',
       'tests/unit/platforms/rhel-baremetal/lower-guard-test.c',
       'tests/unit/platforms/rhel-baremetal/lower-host-test.c',

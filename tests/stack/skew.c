@@ -1,15 +1,20 @@
 /* Loaded before a program (LD_PRELOAD): its idea of the time of day is MILLRACE_SKEW seconds off.
- * What only measures how long something takes is as it was. */
+ * Without the variable it is SKEW_SEC off, for /etc/ld.so.preload. What only measures how long
+ * something takes is as it was. */
 
 #include <dlfcn.h>
 #include <stdlib.h>
 #include <sys/time.h>
 #include <time.h>
 
+#ifndef SKEW_SEC
+#define SKEW_SEC 0
+#endif
+
 static time_t skew(void) {
         const char *text = getenv("MILLRACE_SKEW");
 
-        return text ? (time_t) strtol(text, NULL, 10) : 0;
+        return text ? (time_t) strtol(text, NULL, 10) : SKEW_SEC;
 }
 
 int clock_gettime(clockid_t clock, struct timespec *ret) {

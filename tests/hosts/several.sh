@@ -1,0 +1,17 @@
+#!/bin/bash
+# One KRaft cluster on three fresh hosts, under load: a host is drained, loses its power, and is replaced.
+# long
+MILLRACE_VERSIONS=4.3.1
+. "$(dirname "$0")/../stack/lib.sh"
+. "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/../stack/several.sh"
+. "$(dirname "$0")/../stack/several-cluster.sh"
+
+cp "$MILLRACE_REPOSITORY/tests/specs/kraft-combined.yaml" "$spec"
+hosts_fresh h1 h2 h3
+scenario_first_commands
+check "a producer begins" load_begin h1 h2 h3
+scenario_drain_without_room h3
+scenario_replace h2 h4
+scenario_lost_host_returns h2
+load_end

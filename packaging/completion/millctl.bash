@@ -90,6 +90,7 @@ _millctl() {
         case $verb in
         help) _millctl_words verbs ;;
         hold | release | logs | renew | discard) _millctl_words nodes ;;
+        move) if ((${#words[@]} > 0)); then _millctl_words names hosts; else _millctl_words nodes; fi ;;
         backup | restore | bundle) mapfile -t COMPREPLY < <(compgen -f -- "$cur") ;;
         restart)
                 if ((${#words[@]} > 0)); then _millctl_words names "${words[0]}"; else

@@ -167,7 +167,7 @@ static void print_state(Ctl *ctl, const MrTree *status) {
         fputc('\n', ctl->out);
 }
 
-static void print_head(Ctl *ctl, const MrTree *answer) {
+static void print_head(Ctl *ctl, const MrKind *kind, const MrTree *answer) {
         const MrTree *ready = condition(mr_tree_get(answer, "status"), "Ready"),
                      *paused = condition(mr_tree_get(answer, "status"), "ReconciliationPaused");
         const char *value = mr_tree_get_string(ready, "status"),
@@ -175,8 +175,9 @@ static void print_head(Ctl *ctl, const MrTree *answer) {
         const char *error = mr_tree_get_string(answer, "error"),
                    *source = mr_tree_get_string(answer, "source");
 
-        fprintf(ctl->out, "%s %s/%s  ", mr_tree_get_string(answer, "kind"),
-                mr_tree_get_string(answer, "namespace"), mr_tree_get_string(answer, "name"));
+        fprintf(ctl->out, "%s %s%s%s  ", kind->name,
+                kind->is_global ? "" : mr_tree_get_string(answer, "namespace"),
+                kind->is_global ? "" : "/", mr_tree_get_string(answer, "name"));
         print_state(ctl, mr_tree_get(answer, "status"));
         if (message && !mr_streq(value, "True"))
                 fprintf(ctl->out, "%s reason      %s\n", branch(ctl)->line, message);
@@ -284,10 +285,10 @@ static void print_events(Ctl *ctl, const MrTree *events) {
         table_print(&table, ctl->out);
 }
 
-static void print_all(Ctl *ctl, const MrTree *answer) {
+static void print_all(Ctl *ctl, const MrKind *kind, const MrTree *answer) {
         const MrTree *status = mr_tree_get(answer, "status");
 
-        print_head(ctl, answer);
+        print_head(ctl, kind, answer);
         print_listeners(ctl, status);
         print_nodes(ctl, mr_tree_get(answer, "nodes"), mr_tree_get(answer, "steps"));
         print_kept(ctl, mr_tree_get(answer, "kept"));
@@ -311,7 +312,7 @@ static int describe_one(Ctl *ctl, const Name *name) {
         else if (mr_streq(ctl->options.output, "yaml"))
                 mr_yaml_write(answer, &text);
         else
-                print_all(ctl, answer);
+                print_all(ctl, name->kind, answer);
         ctl_print(ctl, &text);
         return CTL_OK;
 }

@@ -172,7 +172,8 @@ static void plan_start(Order *order, const MrNodeWanted *wanted) {
                         .reason = wanted->placed ? wanted->placed : start_reason(order, fact),
                         .follows_spec = !wanted->placed && (!fact || fact->state == MR_NODE_ABSENT),
                         .waits = waits,
-                        .is_repair = fact && (fact->state == MR_NODE_FAILED || fact->since > 0),
+                        .is_repair = fact && !wanted->placed &&
+                                     (fact->state == MR_NODE_FAILED || fact->since > 0),
                         .begins_anew = order_discard_reason(order, wanted->node) &&
                                        !order_has_data(order, wanted->node),
                 });

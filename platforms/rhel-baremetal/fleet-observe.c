@@ -7,7 +7,6 @@
 
 #include "batch.h"
 #include "fleet-private.h"
-#include "str.h"
 
 #define SEC UINT64_C(1000000)
 /* The first call includes the login. */
@@ -55,12 +54,13 @@ static void note_answer(Member *member, MrTree *take_answer) {
         free(TAKE(member->offline));
 }
 
-static void note_failure(Member *member, const MrError *err) {
+/* Returns whether the reason is new. */
+static bool note_failure(Member *member, const MrError *err) {
         unsigned sec = member->failures < 3 ? 1U << member->failures : RETRY_MAX_SEC;
 
-        member_set_offline(member, err->message);
         member->failures++;
         member->retry_usec = usec_of(CLOCK_MONOTONIC) + sec * SEC;
+        return member_set_offline(member, err->message);
 }
 
 static void on_answer(void *userdata, int r, const MrError *err, MrTree *take_answer);
@@ -144,12 +144,11 @@ static bool awaits_any(const Fleet *fleet) {
 static void on_answer(void *userdata, int r, const MrError *err, MrTree *take_answer) {
         Member *member = userdata;
         Fleet *fleet = member->fleet;
-        bool was_awaited = member->is_awaited,
-             is_news = r >= 0 || !mr_streq(member->offline, err->message);
+        bool was_awaited = member->is_awaited, is_news = true;
 
         member->is_asked = member->is_awaited = false;
         if (r < 0) {
-                note_failure(member, err);
+                is_news = note_failure(member, err);
                 schedule_retry(fleet);
         } else {
                 note_answer(member, take_answer);

@@ -44,4 +44,5 @@ struct Fleet {
 Member *fleet_member(const Fleet *fleet, const char *name);
 /* Whether there is no Host. */
 bool fleet_is_single(const Fleet *fleet);
-void member_set_offline(Member *member, const char *why);
+/* Returns whether the reason is new. */
+bool member_set_offline(Member *member, const char *why);

@@ -22,11 +22,15 @@ static Member *member_free(Member *member) {
         return NULL;
 }
 
-void member_set_offline(Member *member, const char *why) {
-        if (!member->offline)
+/* The reason is always shown after the host's name, so it does not repeat it. */
+bool member_set_offline(Member *member, const char *why) {
+        _cleanup_free_ char *subject = mr_strf("host %s ", member->name), *before = member->offline;
+
+        if (!before)
                 member->offline_since = time(NULL);
-        free(member->offline);
-        member->offline = mr_strdup(why);
+        member->offline = mr_starts_with(why, subject) ? mr_strf("it %s", why + strlen(subject))
+                                                       : mr_strdup(why);
+        return !mr_streq(before, member->offline);
 }
 
 /* An offline member is retried by a timer, which reports its return. */

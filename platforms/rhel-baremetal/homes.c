@@ -128,6 +128,8 @@ static void find_absent(const Housing *housing, Home *home, const char *last) {
                                              home->machine);
         } else if (homes_why_left(housing->arena, machine)) {
                 home->machine = NULL;
+        } else if (!held_data(housing, home)) {
+                home->placed = mr_arena_strf(housing->arena, "it goes to %s", last);
         }
 }
 

@@ -153,10 +153,15 @@ static void check_firewall(Check *check) {
         _cleanup_free_ char *zone = default_zone(check);
         _cleanup_free_ char *path = mr_strf("/etc/firewalld/zones/%s.xml", zone);
         _cleanup_free_ char *text = check_read(check, path);
+        _cleanup_free_ char *authorized = check_read(check, "/etc/ssh/millrace_authorized_keys");
         bool is_open = false;
 
         if (!is_running(check, "firewalld"))
                 return check_add(check, CHECK_OK, NULL, "no firewalld is running");
+        if (authorized)
+                return check_add(
+                        check, CHECK_OK, NULL,
+                        "firewalld runs, and millrace opens the ports of this host's nodes");
         for (size_t i = 0; text && i < MR_ELEMENTS(open); i++)
                 is_open = is_open || strstr(text, open[i]);
         check_add(check, is_open ? CHECK_OK : CHECK_WARN,

@@ -1,5 +1,6 @@
 /* Writes a node's "peers" file, from which millrace-peers builds nftables rules. Each line is "PORT
- * NETWORK", or just "PORT" if only the host itself may connect. */
+ * NETWORK", or just "PORT" if only the host itself may connect. Its "ports" file has the ports to
+ * open in firewalld. */
 
 #include <inttypes.h>
 
@@ -16,11 +17,24 @@ static bool is_enforced(const MrEndpoint *endpoint, const MrStrings *networks) {
         return !endpoint->has_other_peers && networks->n <= LOWER_NETWORKS_MAX;
 }
 
+static const char *port_of(Lowering *lowering, const MrEndpoint *endpoint) {
+        return mr_pairs_get(&lowering->ports, mr_arena_strf(lowering->arena, "%s/%s",
+                                                            endpoint->node, endpoint->name));
+}
+
+static int add_file(Lowering *lowering, const char *node, const char *name, const MrBuf *lines,
+                    MrError *err) {
+        const MrFile file = {.node = node,
+                             .name = name,
+                             .effect = MR_EFFECT_NONE,
+                             .content = mr_arena_strdup(lowering->arena, mr_buf_text(lines))};
+
+        return lines->size == 0 ? 0 : lower_file(lowering, &file, err);
+}
+
 static void add_lines(Lowering *lowering, const MrEndpoint *endpoint, MrBuf *out) {
         MrStrings networks = lower_networks(lowering->arena, &endpoint->peers);
-        const char *port =
-                mr_pairs_get(&lowering->ports, mr_arena_strf(lowering->arena, "%s/%s",
-                                                             endpoint->node, endpoint->name));
+        const char *port = port_of(lowering, endpoint);
 
         if (!is_enforced(endpoint, &networks))
                 return;
@@ -38,13 +52,22 @@ int lower_guard(Lowering *lowering, const char *node, MrError *err) {
                 if (is_guarded(part) && mr_streq(part->endpoint.node, node))
                         add_lines(lowering, &part->endpoint, &lines);
         }
-        if (lines.size == 0)
+        return add_file(lowering, node, "peers", &lines, err);
+}
+
+/* Only where there are Hosts: an upgrade must not open the firewall of a single one. */
+int lower_firewall(Lowering *lowering, const char *node, MrError *err) {
+        _cleanup_buf_ MrBuf lines = {};
+
+        if (!lower_home(lowering, node).machine)
                 return 0;
-        const MrFile file = {.node = node,
-                             .name = "peers",
-                             .effect = MR_EFFECT_NONE,
-                             .content = mr_arena_strdup(lowering->arena, mr_buf_text(&lines))};
-        return lower_file(lowering, &file, err);
+        for (size_t i = 0; i < mr_parts_size(lowering->parts); i++) {
+                const MrPart *part = mr_parts_at(lowering->parts, i);
+                if (part->kind == MR_PART_ENDPOINT && mr_streq(part->endpoint.node, node) &&
+                    !part->endpoint.loopback_only)
+                        mr_buf_printf(&lines, "%s\n", port_of(lowering, &part->endpoint));
+        }
+        return add_file(lowering, node, "ports", &lines, err);
 }
 
 /* All nodes have the same listeners, so warn only once. */

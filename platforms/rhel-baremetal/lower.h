@@ -64,6 +64,8 @@ MrStrings lower_networks(MrArena *arena, const MrStrings *peers);
 /* Add a node's "peers" file, and warn about peers that cannot be enforced. */
 int lower_guard(Lowering *lowering, const char *node, MrError *err) _must_check_;
 void lower_guard_warn(Lowering *lowering);
+/* Adds a node's "ports" file. */
+int lower_firewall(Lowering *lowering, const char *node, MrError *err) _must_check_;
 /* Fails when the configuration of the host is wrong where these parts depend on it. */
 int lower_check_host(const Lowering *lowering, MrError *err) _must_check_;
 /* The error in this distribution's entry of hostd.yaml, or NULL. */

@@ -25,9 +25,9 @@ static const char *const fixed[] = {
         "-oGlobalKnownHostsFile=/dev/null",
         "-oUpdateHostKeys=no",
         "-oCheckHostIP=no",
-        /* ssh ends after four intervals of silence, which is 16 s. */
+        /* ssh ends after four intervals of silence, which is 12 s. */
         "-oConnectTimeout=10",
-        "-oServerAliveInterval=4",
+        "-oServerAliveInterval=3",
         "-oServerAliveCountMax=3",
 };
 

@@ -170,10 +170,7 @@ int hosts_add(Ctl *ctl, char **logins, size_t n, const char *replaces, MrError *
                 r = newcomer_check(&adding, i, err);
         for (size_t i = 0; r >= 0 && i < n; i++)
                 r = newcomer_enrol(&adding, &adding.all[i], err);
-        for (size_t i = 0; r >= 0 && i < n; i++) {
+        for (size_t i = 0; r >= 0 && i < n; i++)
                 r = host_wait(ctl, adding.all[i].name, NULL, err);
-                if (r >= 0)
-                        fprintf(ctl->out, "%s: ready\n", adding.all[i].name);
-        }
         return r;
 }

@@ -49,7 +49,7 @@ static bool is_same_machine(const Newcomer *one, const MrTree *host) {
                 return false;
         if (one->is_named)
                 return has_name;
-        return (has_name && !host_is_ready(host)) ||
+        return (has_name && !host_answers(host)) ||
                (mr_streq(one->address, host_text(host, "spec.address")) &&
                 one->port == mr_tree_int(mr_tree_find(host, "spec.port", false), 22));
 }

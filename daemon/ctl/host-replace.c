@@ -148,7 +148,7 @@ static int turn_check(const MrTree *hosts, const char *name, MrError *err) {
                         return mr_fail(err, MR_INVALID, NULL,
                                        "%s replaces %s already; see 'millctl get hosts'", by, name);
                 if (mr_tree_size(mr_tree_find(old, "status.nodes", false)) > 0 &&
-                    !host_is_ready(old))
+                    !host_answers(old))
                         return mr_fail(err, MR_INVALID, NULL,
                                        "%s is still replacing %s; replace one host at a time", by,
                                        lost);
@@ -163,7 +163,11 @@ int host_replace(Ctl *ctl, char **words, size_t n _unused_, MrError *err) {
         int r = hosts_list(ctl, &hosts, err);
         if (r >= 0)
                 r = hosts_find(hosts, words[0], &lost, err);
-        if (r >= 0 && host_is_ready(lost))
+        if (r >= 0 && !host_state(lost))
+                return mr_fail(err, MR_TRANSIENT, NULL,
+                               "millraced has not tried to reach %s yet; try again in a moment",
+                               words[0]);
+        if (r >= 0 && host_answers(lost))
                 return mr_fail(err, MR_INVALID, NULL,
                                "%s is not lost; add the new host, and move the nodes with 'millctl "
                                "host drain %s'",

@@ -17,8 +17,13 @@ const char *host_text(const MrTree *host, const char *path) {
         return mr_tree_string(mr_tree_find(host, path, false));
 }
 
-bool host_is_ready(const MrTree *host) {
-        return mr_streq(host_text(host, "status.conditions[Ready].status"), "True");
+const char *host_state(const MrTree *host) {
+        return host_text(host, "status.conditions[Ready].reason");
+}
+
+bool host_answers(const MrTree *host) {
+        return host_state(host) &&
+               mr_matches(host_state(host), "^(Online|Draining|Drained|Misconfigured)$");
 }
 
 int hosts_list(Ctl *ctl, MrTree **ret, MrError *err) {
@@ -85,11 +90,21 @@ static char *host_lacks(const MrTree *host, const char *version) {
                 return mr_strdup("millraced does not answer");
         if (mr_tree_int(mr_tree_find(host, "status.observedGeneration", false), wanted) < wanted)
                 return mr_strdup("millraced has not connected yet");
-        if (!host_is_ready(host))
+        if (!host_answers(host))
                 return mr_strdup(message ? message : "millraced has not connected yet");
         if (version && !mr_streq(host_text(host, "status.version"), version))
                 return mr_strf("it does not report version %s yet", version);
         return NULL;
+}
+
+static int state_print(Ctl *ctl, const char *name, const MrTree *host) {
+        const char *version = host_text(host, "status.version"),
+                   *message = host_text(host, "status.conditions[Ready].message");
+        bool is_ready = mr_streq(host_state(host), "Online") || !message;
+
+        fprintf(ctl->out, "%s: %s with %s%s%s\n", name, is_ready ? "ready" : "connected",
+                version ? version : "millrace", is_ready ? "" : "; ", is_ready ? "" : message);
+        return 0;
 }
 
 int host_wait(Ctl *ctl, const char *name, const char *version, MrError *err) {
@@ -103,7 +118,7 @@ int host_wait(Ctl *ctl, const char *name, const char *version, MrError *err) {
                 (void) !api_get(ctl, target, &host, NULL);
                 _cleanup_free_ char *lacks = host_lacks(host, version);
                 if (!lacks)
-                        return 0;
+                        return state_print(ctl, name, host);
                 if (seconds >= limit) {
                         (void) mr_fail(err, MR_TRANSIENT, NULL, "%s is not ready: %s", name, lacks);
                         return -ETIMEDOUT;

@@ -41,7 +41,7 @@ static int upgrade_one(Ctl *ctl, HostPackage *package, const MrTree *host, MrErr
         _cleanup_(login_done) Login login = {};
         _cleanup_(mr_tree_freep) MrTree *facts = NULL;
 
-        if (!package->given && host_is_ready(host) && had &&
+        if (!package->given && host_answers(host) && had &&
             strverscmp(had, MILLRACE_VERSION) >= 0) {
                 fprintf(ctl->out, "%s: has %s already\n", name, had);
                 return 0;
@@ -55,12 +55,7 @@ static int upgrade_one(Ctl *ctl, HostPackage *package, const MrTree *host, MrErr
                 fprintf(ctl->out, "%s: installing millrace\n", name);
                 r = package_replace(package, &login, &facts, err);
         }
-        const char *version = mr_tree_get_string(facts, "version");
-        if (r >= 0)
-                r = host_wait(ctl, name, version, err);
-        if (r >= 0)
-                fprintf(ctl->out, "%s: ready with %s\n", name, version ? version : "its package");
-        return r;
+        return r < 0 ? r : host_wait(ctl, name, mr_tree_get_string(facts, "version"), err);
 }
 
 /* It stops at the first failure, so a bad package reaches one host. */

@@ -25,13 +25,17 @@ int hosts_find(const MrTree *hosts, const char *name, const MrTree **ret,
                MrError *err) _must_check_;
 /* The string at a path such as "spec.address", or NULL. */
 const char *host_text(const MrTree *host, const char *path);
-bool host_is_ready(const MrTree *host);
+/* The reason of its condition Ready, or NULL before the daemon has looked. */
+const char *host_state(const MrTree *host);
+/* Whether the daemon is connected to it. A drained host answers, but is not ready. */
+bool host_answers(const MrTree *host);
 /* A new resource for the machine with these facts. */
 MrTree *host_document(const char *name, const char *address, int64_t port, const MrTree *facts);
 /* `body` is a resource for POST, a merge patch for PATCH, and NULL for DELETE. */
 int host_send(Ctl *ctl, const char *method, const char *name, const MrTree *body, bool is_dry_run,
               MrError *err) _must_check_;
-/* Waits until the daemon reaches the host, and sees `version` there unless that is NULL. */
+/* Waits until the daemon reaches the host, and sees `version` there unless that is NULL. Then
+ * prints its state. */
 int host_wait(Ctl *ctl, const char *name, const char *version, MrError *err) _must_check_;
 
 /* host-package.c */
@@ -79,6 +83,13 @@ int host_nodes_check(const MrTree *facts, const char *host, MrError *err) _must_
 /* Refuses a machine that a brain with another key than `key` manages. */
 int host_brain_check(const MrTree *facts, const char *key, const char *host,
                      MrError *err) _must_check_;
+
+/* host-logs.c */
+
+/* The host of --host, or else of the node. `ret` is NULL for this machine, and the caller frees it.
+ */
+int host_of_node(Ctl *ctl, const char *node, char **ret, MrError *err) _must_check_;
+int host_logs_print(Ctl *ctl, const char *host, const char *node, MrError *err) _must_check_;
 
 /* The commands with a file of their own. `words` are their arguments. */
 int host_replace(Ctl *ctl, char **words, size_t n, MrError *err);

@@ -83,6 +83,17 @@ static int api_leftovers(void *userdata, const char *ns, MrTree **ret, MrError *
         return engine_list_kept(((Site *) userdata)->engine, ns, ret, err);
 }
 
+static int api_logs(void *userdata, const MrTree *request, MrAnswered done, void *done_userdata,
+                    MrError *err) {
+        const Site *site = userdata;
+        const MrPlatformOps *ops = site->platform->platform;
+
+        if (!ops->logs)
+                return mr_fail(err, MR_INVALID, NULL, "the platform %s serves no logs",
+                               site->platform->name);
+        return ops->logs(engine_platform(site->engine), request, done, done_userdata, err);
+}
+
 static int api_health(void *userdata, bool ready, MrError *err) {
         return engine_health(((Site *) userdata)->engine, ready, err);
 }
@@ -122,6 +133,7 @@ static const ApiOps api_ops = {
         .discard = api_discard,
         .move = api_move,
         .leftovers = api_leftovers,
+        .logs = api_logs,
         .health = api_health,
         .metrics = api_metrics,
 };

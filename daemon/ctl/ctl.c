@@ -88,7 +88,7 @@ const Verb ctl_verbs[] = {
          "Values of secrets are masked. FILE is a tar archive, compressed by gzip; look into it "
          "before you\ngive it away: it holds names, addresses and settings.\n",
          verb_bundle},
-        {"logs", "nFNs", "NODE", "show what a node has logged", NULL, verb_logs},
+        {"logs", "nFNsH", "NODE", "show what a node has logged", NULL, verb_logs},
         {"kafka", "", "COMMAND", "show and change topics, consumer groups, ACLs, users and quotas",
          "millctl kafka --help lists the commands and their options.\n", verb_kafka, true},
         {"version", "", "", "show the versions of this program and of the daemon", NULL,

@@ -27,6 +27,7 @@ const Option ctl_options[] = {
         {'F', 'f', "follow", NULL, "go on with new lines"},
         {'N', 0, "lines", "N", "only the last N lines"},
         {'s', 0, "since", "TIME", "only lines since this time, as journalctl takes it"},
+        {'H', 0, "host", "NAME", "read on this host, for a node that has left it"},
         {'W', 0, "no-wait", NULL, "do not wait until it is gone"},
         {'m', 0, "heap", "SIZE",
          "memory the nodes of this host will take together, for example 6Gi"},
@@ -103,6 +104,8 @@ static const char **text_of(Options *options, char id) {
                 return &options->heap;
         case 'P':
                 return &options->passphrase_file;
+        case 'H':
+                return &options->host;
         case 'z':
                 return &options->zones;
         case 'k':

@@ -33,6 +33,7 @@ typedef struct Options {
         bool host_key;
         const char *zones, *package, *user; /* of `host` */
         bool lose_data;
+        const char *host; /* of `logs` */
         bool help;
         char **arguments; /* positional arguments, borrowed */
         size_t n_arguments;

@@ -1,10 +1,11 @@
-/* millctl logs: becomes journalctl for the unit of a node. */
+/* millctl logs: becomes journalctl for the unit of a node, unless that is on another host. */
 
 #include <errno.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "ctl/ctl-api.h"
+#include "ctl/hosts.h"
 #include "ctl/nodes.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
@@ -33,16 +34,11 @@ static void tell_unknown(Ctl *ctl, const char *node) {
         mr_buf_done(&known.others);
 }
 
-int verb_logs(Ctl *ctl) {
+static int journal_show(Ctl *ctl, const char *ns, const char *node) {
         const Options *options = &ctl->options;
         const char *arguments[12] = {"journalctl", "--output=cat"};
         size_t n = 2;
 
-        if (options->n_arguments != 1)
-                return ctl_misused(ctl, "name one node: millctl logs NODE");
-        const char *node = options->arguments[0], *ns = api_namespace(ctl);
-        if (!mr_is_object_name(node) || !mr_is_object_name(ns))
-                return ctl_misused(ctl, "\"%s\" cannot be the name of a node", node);
         /* Matches any unit class. A namespace other than the default is a prefix of the name. */
         bool is_default = mr_streq(ns, "default");
         _cleanup_free_ char *unit =
@@ -66,4 +62,20 @@ int verb_logs(Ctl *ctl) {
         memcpy(argv, arguments, sizeof(argv));
         (void) execvp(argv[0], argv);
         return ctl_fail_text(ctl, "cannot run journalctl: %s", strerror(errno));
+}
+
+int verb_logs(Ctl *ctl) {
+        _cleanup_error_ MrError err = MR_ERROR_INIT;
+        _cleanup_free_ char *host = NULL;
+
+        if (ctl->options.n_arguments != 1)
+                return ctl_misused(ctl, "name one node: millctl logs NODE");
+        const char *node = ctl->options.arguments[0], *ns = api_namespace(ctl);
+        if (!mr_is_object_name(node) || !mr_is_object_name(ns))
+                return ctl_misused(ctl, "\"%s\" cannot be the name of a node", node);
+        if (host_of_node(ctl, node, &host, &err) < 0)
+                return ctl_fail(ctl, &err);
+        if (!host)
+                return journal_show(ctl, ns, node);
+        return host_logs_print(ctl, host, node, &err) < 0 ? ctl_fail(ctl, &err) : CTL_OK;
 }

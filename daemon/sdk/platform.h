@@ -58,6 +58,8 @@ typedef void (*MrObserved)(void *userdata, int r, const MrError *err,
 /* `n_done` actions of the batch succeeded, in order. On failure, r and err describe the next
  * action, or action N if the path of err begins with "steps[N]". */
 typedef void (*MrApplied)(void *userdata, int r, const MrError *err, size_t n_done);
+/* `answer` is borrowed, and NULL after a failure. */
+typedef void (*MrAnswered)(void *userdata, int r, const MrError *err, const MrTree *answer);
 /* Reports a change, so that the resource is observed again before its next plan. A NULL `name`
  * means the whole namespace, a NULL `ns` everything. A platform must report every outside change to
  * observed state, because plans may use the last observation. */
@@ -230,4 +232,9 @@ struct MrPlatformOps {
         /* May be NULL. Called before each observation with the list of all documents whose kind
          * has `is_machine`, sorted by name. The list is borrowed. */
         void (*set_machines)(MrPlatform *platform, const MrTree *documents);
+        /* May be NULL. Reads one page of a node's log on a machine. `request` is {host, namespace,
+         * node, lines, since, after}, and the answer {lines, cursor, more}. After a successful call
+         * `done` is called once, at the latest by `close`. */
+        int (*logs)(MrPlatform *platform, const MrTree *request, MrAnswered done, void *userdata,
+                    MrError *err);
 };

@@ -79,6 +79,7 @@ void api_handle_renewals(Call *call);
 void api_handle_discards(Call *call);
 void api_handle_moves(Call *call);
 void api_handle_leftovers(Call *call);
+void api_handle_logs(Call *call);
 void api_handle_backups(Call *call);
 void api_handle_previews(Call *call);
 void api_handle_view(Call *call); /* plan, describe, events */

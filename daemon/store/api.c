@@ -190,6 +190,8 @@ static void route_own(Call *call) {
                 return api_handle_moves(call);
         if (mr_streq(call->plural, "leftovers") && call->ns && !call->name)
                 return api_handle_leftovers(call);
+        if (mr_streq(call->plural, "logs") && call->ns && !call->name)
+                return api_handle_logs(call);
         if (mr_streq(call->plural, "previews") && !call->ns && !call->name)
                 return api_handle_previews(call);
         if (mr_streq(call->plural, "backups") && !call->ns && !call->name)

@@ -28,10 +28,13 @@
  *       POST {node, host}
  *   /apis/millrace.io/v1/namespaces/NS/leftovers
  *       GET: the storage that is kept of removed nodes
+ *   /apis/millrace.io/v1/namespaces/NS/logs
+ *       POST {host, node, lines, since, after}: one page of a node's log, or {error}
  *   /version /api /apis … (discovery), /healthz /readyz /metrics */
 
 #include "io/http-server.h"
 #include "sdk/field.h"
+#include "sdk/platform.h"
 #include "store/store.h"
 
 /* Each callback gets the Api's userdata, runs on the event loop and must not block. The caller owns
@@ -70,6 +73,9 @@ typedef struct ApiOps {
                     MrError *err);
         /* Returns a list of maps {node, claim, cluster, size}. */
         int (*leftovers)(void *userdata, const char *ns, MrTree **ret, MrError *err);
+        /* As `logs` of the platform. */
+        int (*logs)(void *userdata, const MrTree *request, MrAnswered done, void *done_userdata,
+                    MrError *err);
         /* Returns 0 if the daemon is alive, or an error with the reason. With `ready`, every
          * resource must also have had its first pass. */
         int (*health)(void *userdata, bool ready, MrError *err);

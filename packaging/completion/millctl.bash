@@ -34,7 +34,7 @@ _millctl() {
                         global=(--socket "${COMP_WORDS[++i]}")
                         ;;
                 -n | --namespace | -o | --output | -f | --filename | --platform | --reason | --replicas | --for | --timeout | -l | --selector | \
-                        --zones | --package | --user)
+                        --zones | --package | --user | --host)
                         ((i++))
                         ;;
                 -*) ;;
@@ -63,6 +63,10 @@ _millctl() {
                 ;;
         --platform)
                 _millctl_words platforms
+                return
+                ;;
+        --host)
+                _millctl_words names hosts
                 return
                 ;;
         --for)

@@ -10,8 +10,10 @@ typedef struct Fleet Fleet;
 
 Fleet *fleet_new(const MrPlatformArgs *args);
 Fleet *fleet_free(Fleet *fleet);
-/* These three are the platform's slots set_machines, observe and apply. */
+/* These are the platform's slots of the same names. */
 void fleet_set_machines(Fleet *fleet, const MrTree *documents);
 int fleet_observe(Fleet *fleet, MrObserved done, void *userdata, MrError *err) _must_check_;
 int fleet_apply(Fleet *fleet, const MrAction *actions, size_t n, MrApplied done, void *userdata,
                 MrError *err) _must_check_;
+int fleet_logs(Fleet *fleet, const MrTree *request, MrAnswered done, void *userdata,
+               MrError *err) _must_check_;

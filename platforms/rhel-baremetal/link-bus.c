@@ -138,3 +138,11 @@ int link_connect(Link *link, MrError *err) {
         link_disconnect(link);
         return r;
 }
+
+int link_need(Link *link, MrError *err) {
+        if (link->target && !link->is_up)
+                return mr_fail(err, MR_TRANSIENT, NULL,
+                               "host %s is not connected; see 'millctl get hosts'",
+                               link->target->name);
+        return link_connect(link, err);
+}

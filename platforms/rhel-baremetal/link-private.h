@@ -37,6 +37,8 @@ Link *link_unref(Link *link);
 DEFINE_CLEANUP(Link *, link_unref);
 
 int link_connect(Link *link, MrError *err) _must_check_;
+/* Connects to the local bus. Over ssh, fails unless the right machine has answered. */
+int link_need(Link *link, MrError *err) _must_check_;
 void link_disconnect(Link *link);
 
 void link_tell_changed(Link *link);

@@ -230,11 +230,7 @@ int link_apply(Link *link, const MrAction *actions, size_t n, MrApplied done, vo
 
         if (link->applied)
                 return mr_fail(err, MR_BUG, NULL, "a batch is under way already");
-        if (link->target && !link->is_up)
-                return mr_fail(err, MR_TRANSIENT, NULL,
-                               "host %s is not connected; see 'millctl get hosts'",
-                               link->target->name);
-        int r = link_connect(link, err);
+        int r = link_need(link, err);
         if (r >= 0 && link->protocol >= PROTOCOL_BRAINS)
                 r = brain_read(link->brain_directory, &brain, err);
         if (brain)

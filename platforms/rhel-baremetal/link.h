@@ -32,3 +32,7 @@ int link_observe(Link *link, LinkObserved done, void *userdata, MrError *err) _m
 /* Over ssh this fails until an observation on the same connection has shown the machine id. */
 int link_apply(Link *link, const MrAction *actions, size_t n, MrApplied done, void *userdata,
                MrError *err) _must_check_;
+/* Calls hostd's Logs, under the same condition. Unlike other callbacks, `done` is called when the
+ * link is freed too, so it must not use the link. */
+int link_logs(Link *link, const MrTree *request, MrAnswered done, void *userdata,
+              MrError *err) _must_check_;

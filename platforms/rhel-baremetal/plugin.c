@@ -34,6 +34,11 @@ static int rhel_apply(MrPlatform *platform, const MrAction *actions, size_t n, M
         return fleet_apply(platform->fleet, actions, n, done, userdata, err);
 }
 
+static int rhel_logs(MrPlatform *platform, const MrTree *request, MrAnswered done, void *userdata,
+                     MrError *err) {
+        return fleet_logs(platform->fleet, request, done, userdata, err);
+}
+
 static const MrIgnored ignored[] = {
         MR_IGNORED_COMPANION,
         {MR_POD, "hosts run units, and neither pods nor containers"},
@@ -63,6 +68,7 @@ static const MrPlatformOps rhel_ops = {
         .observe = rhel_observe,
         .apply = rhel_apply,
         .set_machines = rhel_set_machines,
+        .logs = rhel_logs,
 };
 
 _public_

@@ -1,0 +1,50 @@
+/* Requests for logs. Any number may be under way, each on a slot that the bus owns. */
+
+#include "link-private.h"
+
+typedef struct Reading {
+        MrAnswered done; /* NULL once it was called */
+        void *userdata;
+} Reading;
+
+static int on_page(sd_bus_message *message, void *userdata, sd_bus_error *error _unused_) {
+        _cleanup_(mr_tree_freep) MrTree *page = NULL;
+        _cleanup_error_ MrError err = {};
+        Reading *reading = userdata;
+
+        int r = reply_read_json(message, &page, &err);
+        TAKE(reading->done)(reading->userdata, r, &err, page);
+        return 0;
+}
+
+static void reading_end(void *userdata) {
+        _cleanup_free_ Reading *reading = userdata;
+        _cleanup_error_ MrError err = {};
+
+        if (reading->done)
+                reading->done(reading->userdata,
+                              mr_fail(&err, MR_TRANSIENT, NULL,
+                                      "the connection to the host was closed; try again"),
+                              &err, NULL);
+}
+
+int link_logs(Link *link, const MrTree *request, MrAnswered done, void *userdata, MrError *err) {
+        _cleanup_free_ Reading *reading = mr_new(Reading, 1);
+        _cleanup_buf_ MrBuf text = {};
+        sd_bus_slot *slot = NULL;
+
+        int r = link_need(link, err);
+        if (r < 0)
+                return r;
+        *reading = (Reading){done, userdata};
+        mr_json_write(request, 0, &text);
+        r = sd_bus_call_method_async(link->bus, &slot, HOSTD_NAME, HOSTD_PATH, HOSTD_NAME, "Logs",
+                                     on_page, reading, "s", text.data);
+        if (r < 0)
+                return mr_fail_errno(err, -r, NULL, "cannot call millrace-hostd");
+        reading = NULL;
+        (void) sd_bus_slot_set_destroy_callback(slot, reading_end);
+        (void) sd_bus_slot_set_floating(slot, true);
+        sd_bus_slot_unref(slot);
+        return 0;
+}

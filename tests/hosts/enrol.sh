@@ -1,0 +1,144 @@
+#!/bin/bash
+# millctl host and the link to other hosts, without Kafka: enrolment, clones, keys, two brains, a dead link, an upgrade.
+export MILLRACE_VERSIONS=4.3.1 MILLRACE_CLASSES=no
+. "$(dirname "$0")/../stack/lib.sh"
+. "$(dirname "$0")/../stack/several.sh"
+
+h1() { on h1 "$@"; }
+h2() { on h2 "$@"; }
+h3() { on h3 "$@"; }
+hosts_are() { same "$*" "$(h1 millctl get hosts -o json | jq -r '[.items[].metadata.name] | join(" ")')"; }
+brain_of() { jq -r .name "$(root_of "$1")/var/lib/millrace-host/brain.json"; }
+follows() { same "$2" "$(brain_of "$1")"; } # HOST BRAIN
+hostd=(org.millrace.Host1 /org/millrace/Host1 org.millrace.Host1)
+observe() { on "$1" busctl --json=short call "${hostd[@]}" Observe | jq -r ".data[0] | fromjson | $2"; } # HOST FILTER
+hang_up() { on "$1" loginctl terminate-user millrace-remote; }
+version=$(sed -n "s/^  version: '\(.*\)',/\1/p" "$MILLRACE_REPOSITORY/meson.build")
+
+hosts_fresh h1 h2 h3
+mv "$(root_of h1)"/var/tmp/packages/*.deb "$scratch/millrace.deb"
+
+# --- add
+
+check "a host that no brain has claimed takes a batch of protocol 2" h1 busctl call "${hostd[@]}" Apply s '{"version":2,"steps":[]}'
+check "an option is not a login" host_refuses "is not a login" h1 millctl host add -- root@-oProxyCommand=true
+check "zones must match the hosts" host_refuses "one zone for each host" h1 millctl host add root@h2 root@h3 --zones a
+check "a login that fails names the other way" host_refuses "millctl host invite" h1 millctl host add root@h2 root@h3:2222
+check "then no host was changed" eval 'hosts_are && ! h2 test -e /usr/bin/millctl'
+
+check "two hosts are added without the package file" h1 millctl host add root@h1 root@h2 --zones a,b || bail "nothing more works"
+check "h2 is ready, with its zone, id and version" same "True b $(h2 cat /etc/machine-id) $version" \
+        "$(host_ready h1 h2) $(host_field h1 h2 '[.status.zone, .spec.machineId, .status.version] | join(" ")')"
+check "its package is intact, apart from the distributions" same /etc/millrace/hostd.yaml "$(h2 dpkg --verify millrace | awk '{print $NF}')"
+check "it has the distributions of h1" same "4.3.1 ready" "$(observe h2 '.host.distributions[] | "\(.version) \(.state)"')"
+check "and not the address of h1" same h2.millrace.test "$(observe h2 .host.address)"
+check "both follow h1" eval 'follows h1 h1 && follows h2 h1'
+check "no root login is left open" wait_for 5 "root's session to end" eval '! h2 pgrep -f "^sshd: root"'
+check "the daemon's key is no key of root" host_refuses "Permission denied" h1 ssh -F none -oBatchMode=yes -oStrictHostKeyChecking=no \
+        -oUserKnownHostsFile=/dev/null -oIdentitiesOnly=yes -i /var/lib/millrace/brain/key root@h2 true
+check "adding a host again changes nothing" eval 'h1 millctl host add root@h2 && hosts_are h1 h2 && same 1 "$(host_field h1 h2 .metadata.generation)"'
+
+# --- clones
+
+own_id=$(h3 cat /etc/machine-id)
+h2 cat /etc/machine-id >"$(root_of h3)/etc/machine-id"
+check "a cloned machine id is refused" host_refuses "machine id of host h2" h1 millctl host add root@h3
+h1 cat /etc/machine-id >"$(root_of h3)/etc/machine-id"
+check "so is a clone of the brain" host_refuses "machine id of this host" h1 millctl host add root@h3
+echo "$own_id" >"$(root_of h3)/etc/machine-id"
+cp "$(root_of h2)"/etc/ssh/ssh_host_* "$(root_of h3)/etc/ssh/"
+check "a cloned host key is refused" host_refuses "host key of host h2" h1 millctl host add root@h3
+host_new_keys h3
+check "a name that is taken is refused" host_refuses "another machine" h1 millctl host add h2=root@h3
+check "the clone got nothing" eval 'hosts_are h1 h2 && ! h3 test -e /usr/bin/millctl'
+
+# --- invite
+
+cp "$scratch/millrace.deb" "$(root_of h3)/var/tmp/"
+h3 dpkg -i /var/tmp/millrace.deb >/dev/null 2>&1
+line=$(h1 millctl host invite 2>/dev/null)
+check "a line that was cut is refused" host_refuses "copy the whole line" h3 sh -c "${line:0:100}"
+check "the line of an invitation prints a Host to apply" eval 'h3 sh -c "$line" | h1 millctl apply -f -'
+check "the invited host becomes ready" wait_for 20 h3 host_is_ready h1 h3
+
+# --- a stolen key
+
+install -m 0600 "$(root_of h1)/var/lib/millrace/brain/key" "$(root_of h3)/root/stolen"
+printf '%s\n' 'Match user millrace-remote' 'IdentityFile /root/stolen' >>"$(root_of h3)/root/.ssh/config"
+thief=(busctl -H millrace-remote@h2)
+check "a stolen key reaches hostd" h3 "${thief[@]}" call "${hostd[@]}" Observe
+check "but not systemd" host_refuses "denied" h3 "${thief[@]}" call org.freedesktop.systemd1 /org/freedesktop/systemd1 \
+        org.freedesktop.systemd1.Manager ListUnits
+check "nor the list of the bus" host_refuses "denied" h3 "${thief[@]}" call org.freedesktop.DBus /org/freedesktop/DBus org.freedesktop.DBus ListNames
+h3 ssh millrace-remote@h2 touch /tmp/was-here </dev/null >/dev/null 2>&1
+check "it runs no command" fails h2 test -e /tmp/was-here
+check "it forwards no port" host_refuses "forwarding failed" h3 ssh -W 127.0.0.1:22 millrace-remote@h2 </dev/null
+
+# --- a changed host key, and a refused key
+
+host_new_keys h2
+hang_up h2
+check "a changed host key is refused, with what to do" wait_for 20 "the refusal" host_is_down h1 h2 "host key of h2 has changed"
+check "that command pins the new key" h1 millctl host add root@h2
+check "a host can revoke the daemon's key" h3 millctl host leave
+check "the daemon says so" wait_for 20 "the refusal" host_is_down h1 h3 "refuses the ssh key"
+check "a host is added again at another address" h1 millctl host add "h3=root@$(host address h3)"
+
+# --- a dead link
+
+check "a host that answers is not replaced" host_refuses "is not lost" h1 millctl host replace h2 root@h3
+host cut h2
+start=$(seconds)
+check "a dead link is noticed" wait_for 25 "h2 to be offline" host_is_down h1 h2 ""
+note "noticed after $(since "$start") s"
+check "the reason follows" wait_for 15 "the reason" host_is_down h1 h2 "unreachable"
+check "h2 ends its side, too" wait_for 25 "the bridge to end" fails h2 pgrep -f systemd-stdio-bridge
+check "the other hosts stay ready" host_is_ready h1 h3
+host join h2
+check "the link comes back" wait_for 60 h2 host_is_ready h1 h2
+check "no ssh process is left over" same 2 "$(h1 pgrep -c -u millrace -x ssh)"
+
+# --- upgrade
+
+# The same programs under a lower number.
+older=$(tr '0-9' 0 <<<"$version")
+dpkg-deb -R "$scratch/millrace.deb" "$scratch/older"
+sed -i "s/^Version: .*/Version: $older/" "$scratch/older/DEBIAN/control"
+sed -i "s/${version//./\\.}\x00/$older\x00/g" "$scratch/older/usr/libexec/millrace/millrace-hostd"
+dpkg-deb -Znone -b "$scratch/older" "$(root_of h1)/var/tmp/older.deb" >/dev/null
+check "a host takes the package that is named" host_says "h2: ready with $older" h1 millctl host upgrade h2 --package /var/tmp/older.deb
+h1 millctl host upgrade >"$scratch/upgrade" 2>&1
+check "an upgrade brings it back" contains "h2: ready with $version" <"$scratch/upgrade"
+check "and leaves the others alone" contains "h3: has $version already" <"$scratch/upgrade"
+
+# --- drain and remove
+
+check "drain sets the field" eval 'h1 millctl host drain h3 && same true "$(host_field h1 h3 .spec.drain)"'
+check "a drained host is not lost" host_refuses "is not lost" h1 millctl host replace h3 root@h2
+check "undrain removes it" eval 'h1 millctl host undrain h3 && same null "$(host_field h1 h3 .spec.drain)"'
+check "an unknown host is named with the others" host_refuses "there are: h1, h2, h3" h1 millctl host drain h9
+
+# --- two brains
+
+h3 systemctl start millraced
+check "another daemon cannot add a managed host" host_refuses "the millraced on h1 manages h2" h3 millctl host add root@h2
+check "its own host refuses it" wait_for 20 "the refusal" host_says "the millraced on h1" h3 journalctl -u millraced -o cat
+h3 systemctl stop millraced
+check "a batch without a brain is refused on the local bus" host_refuses "the millraced on h1" h2 busctl call "${hostd[@]}" Apply s '{"version":2,"steps":[]}'
+
+echo "correct horse" | tee "$(root_of h1)/root/phrase" >"$(root_of h2)/root/phrase"
+h1 millctl backup --passphrase-file /root/phrase /root/backup >/dev/null
+cp "$(root_of h1)/root/backup" "$(root_of h2)/root/"
+check "a restore on h2 begins a new term" host_says "Term " h2 millctl restore --passphrase-file /root/phrase /root/backup
+h2 systemctl start millraced
+for name in h1 h2 h3; do
+        check "$name follows h2" wait_for 30 "$name" eval "host_is_ready h2 $name && follows $name h2"
+        check "and refuses h1" wait_for 30 "$name" host_is_down h1 "$name" "the millraced on h2"
+done
+former=$(jq -c '{version: 3, brain: ., steps: []}' "$(root_of h1)/var/lib/millrace/brain/identity.json")
+h2 systemctl stop millraced
+host crash h3 && host boot h3
+check "a host keeps the term through a power failure" host_refuses "the millraced on h2" h3 busctl call "${hostd[@]}" Apply s "$former"
+h2 systemctl start millraced
+check "a host without nodes is removed" host_says "h3: removed" h2 millctl host remove h3
+check "and its link ends" wait_for 20 "one link" eval 'same 1 "$(h2 pgrep -c -u millrace -x ssh)"'

@@ -1,0 +1,82 @@
+#!/bin/bash
+# A node on another host, behind firewalld: its ports, its log, an upgrade under it, and the guards of remove and replace.
+export MILLRACE_VERSIONS=4.3.1
+. "$(dirname "$0")/../stack/lib.sh"
+. "$(dirname "$0")/../stack/several.sh"
+
+h1() { on h1 "$@"; }
+h2() { on h2 "$@"; }
+node=my-cluster-dual-role-0
+ports() { h2 firewall-cmd "$@" --list-ports; }
+has_port() { ports "${@:2}" | contains "$1/tcp"; } # PORT [--permanent]
+
+# Only the test host gets firewalld. On this machine it would start filtering.
+firewalld_install() { # HOST
+        local archives=$MILLRACE_TEST_CACHE/firewalld
+        mkdir -p "$archives/partial"
+        apt-get -q -y --download-only --reinstall --no-install-recommends -o "Dir::Cache::archives=$archives" install firewalld &&
+                on "$1" sh -c "dpkg -i $archives/*.deb" || return
+        # A container cannot load kernel modules.
+        sed -i 's/^IPv6_rpfilter=.*/IPv6_rpfilter=no/' "$(root_of "$1")/etc/firewalld/firewalld.conf"
+        on "$1" systemctl restart firewalld && on "$1" firewall-cmd --state
+}
+
+hosts_fresh h1 h2 h3
+check "firewalld runs on h2" firewalld_install h2 || bail "there is no firewall to test"
+h2 sh -c 'firewall-cmd -q --permanent --add-port=9093/tcp && firewall-cmd -q --add-port=9093/tcp'
+check "h2 is added" h1 millctl host add root@h2 || bail "nothing more works"
+h1 millctl host add root@h1 >/dev/null && h1 millctl host drain h1 >/dev/null
+example kraft-single-node | sed "s|size: .*|size: 1Gi|" | h1 millctl apply -f - >/dev/null
+check "the cluster becomes ready through the firewall" h1 millctl wait kafka/my-cluster --timeout 10m || bail "there is no cluster"
+check "its node is on h2" same "default/$node" "$(host_field h1 h2 '.status.nodes[]')"
+
+# --- firewalld
+
+check "the node's ports are open" has_port 9092
+h2 firewall-cmd -q --reload
+check "also after a reload" has_port 9091
+
+# --- logs
+
+whole() { diff <(h2 millctl logs "$node" "$@") <(h1 millctl logs "$node" "$@"); }
+check "the log is that of its host" wait_for 10 "equal logs" whole
+check "it has Kafka's lines" host_says "Kafka Server started" h1 millctl logs "$node"
+check "--lines takes the end" wait_for 10 "equal ends" whole --lines 3
+check "--since takes a time" same "" "$(h1 millctl logs "$node" --since tomorrow 2>&1)"
+check "a time that is none is refused" host_refuses "--since takes" h1 millctl logs "$node" --since soon
+check "other units are not served" same "" "$(h1 millctl logs ssh --host h2 2>&1)"
+h1 timeout 600 millctl logs "$node" -f --lines 0 >"$scratch/followed" 2>&1 &
+follower=$!
+write_more() { h1 millctl kafka topics create "t$((++made))" --replicas 1 && grep -q "Created log for partition t" "$scratch/followed"; }
+made=0
+check "-f prints new lines" wait_for 20 "a new line" write_more
+check "and no old ones" fails grep "Kafka Server started" "$scratch/followed"
+kill "$follower"
+
+# --- upgrade, remove, replace
+
+pid() { h2 systemctl show -P MainPID "kafka@$node"; }
+before=$(pid)
+check "the package is installed again" h1 sh -c 'millctl host upgrade h2 --package /var/tmp/packages/*.deb'
+check "the node did not restart" same "$before" "$(pid)"
+check "a host with nodes is not removed" host_refuses "has the nodes default/$node" h1 millctl host remove h2
+
+h2 systemctl stop ssh.service
+h2 loginctl terminate-user millrace-remote
+wait_for 30 "h2 to be offline" host_is_down h1 h2 unreachable
+check "logs of an offline host say so" host_refuses "not connected" h1 millctl logs "$node"
+h1 millctl host replace h2 root@h3 >"$scratch/replace" 2>&1
+check "replace lists the partitions without another copy" grep -E '^default/my-cluster +t1 +0 +no other replica$' "$scratch/replace"
+check "and refuses" contains --lose-data <"$scratch/replace"
+check "h3 was not touched" fails on h3 test -e /usr/bin/millctl
+h2 systemctl start ssh.service
+wait_for 60 h2 host_is_ready h1 h2
+
+h1 millctl delete kafka my-cluster >/dev/null
+check "the ports close with the node, apart from the administrator's" wait_for 30 "closed ports" \
+        eval 'same "9093/tcp 9093/tcp" "$(ports) $(ports --permanent)"'
+
+host crash h2
+wait_for 30 "h2 to be offline" host_is_down h1 h2 unreachable
+check "a lost host is replaced" h1 millctl host replace h2 root@h3
+check "the new Host names it" same h2 "$(host_field h1 h3 .spec.replaces)"

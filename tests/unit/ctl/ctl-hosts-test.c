@@ -1,0 +1,127 @@
+/* millctl host: logins, which Host a machine is, and the commands that need no ssh. */
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "ctl-fixture.h"
+#include "ctl/hosts.h"
+#include "sdk/alloc.h"
+
+#define ID_2 "22222222222222222222222222222222"
+#define ID_9 "99999999999999999999999999999999"
+#define H2                                                                                         \
+        "{\"apiVersion\": \"millrace.io/v1alpha1\", \"kind\": \"Host\", \"spec\": {\"address\": "  \
+        "\"10.0.0.2\", \"hostKey\": \"ssh-ed25519 two\", \"machineId\": \"" ID_2 "\"}, "
+
+static void expect_login(const char *text, const char *expected) {
+        _cleanup_(login_done) Login login = {};
+
+        assert_int_equal(login_parse(text, &login, NULL), 0);
+        _cleanup_free_ char *found =
+                mr_strf("%s %s %s", login.user, login.host, login.port ? login.port : "-");
+        assert_string_equal(found, expected);
+}
+
+static void logins_are_read(void **state _unused_) {
+        static const char *const bad[] = {"",    "root@", "@h2",     "-l@h2",    "root@-h", "a@b@c",
+                                          "h2:", "h2:0",  "fd00::2", "[fd00::2", "h2;true", "h2\n"};
+        Login login = {};
+
+        expect_login("h2", "root h2 -");
+        expect_login("me@h2.example.com:2222", "me h2.example.com 2222");
+        expect_login("root@[fd00::2]", "root fd00::2 -");
+        expect_login("[fd00::2]:22", "root fd00::2 22");
+        for (size_t i = 0; i < MR_ELEMENTS(bad); i++)
+                assert_true(login_parse(bad[i], &login, NULL) < 0);
+}
+
+typedef struct Case {
+        const char *login, *id, *key;
+        const char *h2_state;
+        const char *replaces;
+        const char *result; /* "known NAME", "new NAME" or words of the error */
+} Case;
+
+static void expect_identity(const Case *c) {
+        _cleanup_free_ char *json = mr_strf(
+                "{\"h2\": " H2 "\"metadata\": {\"name\": \"h2\", \"resourceVersion\": \"1\"}, "
+                "\"status\": {\"conditions\": [{\"type\": \"Ready\", \"reason\": \"%s\"}]}}}",
+                c->h2_state);
+        _cleanup_(mr_tree_freep) MrTree *hosts = NULL, *facts = mr_tree_new_map();
+        _cleanup_error_ MrError err = MR_ERROR_INIT;
+        Newcomer one = {.facts = facts, .port = 22};
+
+        assert_int_equal(mr_json_read(json, strlen(json), NULL, &hosts, NULL), 0);
+        assert_int_equal(login_parse(c->login, &one.login, NULL), 0);
+        one.address = one.login.host;
+        mr_tree_set_string(facts, "name", "h2");
+        mr_tree_set_string(facts, "machine_id", c->id);
+        mr_tree_set_string(facts, "host_key", c->key);
+        _cleanup_free_ char *found =
+                newcomer_identify(&one, hosts, c->replaces, &err) < 0
+                        ? mr_strdup(err.message)
+                        : mr_strf("%s %s.", one.is_known ? "known" : "new", one.name);
+        assert_says(found, c->result);
+        login_done(&one.login);
+        free(one.name);
+}
+
+static void a_machine_is_known_by_its_id_and_key(void **state _unused_) {
+        static const Case cases[] = {
+                {"H9.example.com", ID_9, "ssh-ed25519 nine", "Online", NULL, "new h9."},
+                {"10.0.0.2", ID_2, "ssh-ed25519 renewed", "Offline", NULL, "known h2."},
+                {"10.0.0.7", ID_2, "ssh-ed25519 two", "Offline", NULL, "known h2."},
+                {"10.0.0.7", ID_2, "ssh-ed25519 two", "Drained", NULL, "if it is a clone"},
+                {"h9", ID_2, "ssh-ed25519 nine", "Offline", NULL, "if it is a clone"},
+                {"h9", ID_9, "ssh-ed25519 two", "Online", NULL, "host key of host h2"},
+                {"h2", ID_9, "ssh-ed25519 nine", "Offline", NULL, "another machine"},
+                {"h2", ID_9, "ssh-ed25519 nine", "Offline", "h2", "new h2-2."},
+                {"h2", ID_2, "ssh-ed25519 two", "Offline", "h2", "must be a new machine"},
+        };
+
+        for (size_t i = 0; i < MR_ELEMENTS(cases); i++)
+                expect_identity(&cases[i]);
+}
+
+static void commands_edit_the_resource(void **state) {
+        CtlFixture *fixture = *state;
+
+        put(fixture, "h2.yaml", H2 "\"metadata\": {\"name\": \"h2\"}}");
+        assert_int_equal(type(fixture, "apply -f @/h2.yaml"), CTL_OK);
+        assert_int_equal(type(fixture, "host drain h2"), CTL_OK);
+        assert_int_equal(type(fixture, "get host h2 -o yaml"), CTL_OK);
+        assert_says(fixture->out, "drain: true");
+        assert_int_equal(type(fixture, "host undrain h2"), CTL_OK);
+        assert_int_equal(type(fixture, "get host h2 -o yaml"), CTL_OK);
+        assert_null(strstr(fixture->out, "drain: true"));
+        assert_int_equal(type(fixture, "host remove h9"), CTL_FAILED);
+        assert_says(fixture->errors, "there are: h2");
+        assert_int_equal(type(fixture, "host remove h2"), CTL_OK);
+        assert_int_equal(type(fixture, "get host h2"), CTL_FAILED);
+}
+
+static void misuse_is_named(void **state) {
+        static const char *const lines[] = {"host", "host paint", "host add", "host replace h2",
+                                            "host drain h2 --zones a"};
+
+        for (size_t i = 0; i < MR_ELEMENTS(lines); i++)
+                assert_int_equal(type(*state, lines[i]), CTL_USAGE);
+}
+
+#define TEST(f) cmocka_unit_test_setup_teardown(f, ctl_fixture_begin, ctl_fixture_end)
+
+int main(void) {
+        const struct CMUnitTest tests[] = {
+                cmocka_unit_test(logins_are_read),
+                cmocka_unit_test(a_machine_is_known_by_its_id_and_key),
+                TEST(commands_edit_the_resource),
+                TEST(misuse_is_named),
+        };
+
+        return cmocka_run_group_tests(tests, NULL, NULL);
+}

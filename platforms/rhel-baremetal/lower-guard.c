@@ -1,6 +1,7 @@
 /* Writes a node's "peers" file, from which millrace-peers builds nftables rules. Each line is "PORT
- * NETWORK", or just "PORT" if only the host itself may connect. Its "ports" file has the ports to
- * open in firewalld. */
+ * NETWORK", or just "PORT" if only the host itself may connect. A guarded endpoint that belongs to
+ * no listener is open only to the hosts of its resource and of the daemon. The "ports" file has the
+ * ports to open in firewalld. */
 
 #include <inttypes.h>
 
@@ -12,8 +13,27 @@ static bool is_guarded(const MrPart *part) {
                part->endpoint.is_guarded;
 }
 
-/* Pod selectors mean nothing on a host, so a listener that has them stays open to all. */
-static bool is_enforced(const MrEndpoint *endpoint, const MrStrings *networks) {
+/* The facts of the Host that runs the daemon, or NULL. */
+static const MrTree *local_host(const Lowering *lowering) {
+        const MrTree *host = mr_facts_host(lowering->facts),
+                     *machines = mr_tree_get(host, "machines");
+
+        for (size_t i = 0; i < mr_tree_size(machines); i++)
+                if (mr_tree_get_bool(mr_tree_at(machines, i), "local", false))
+                        return mr_tree_at(machines, i);
+        return NULL;
+}
+
+static bool has_machines(const Lowering *lowering) {
+        return mr_tree_get(mr_facts_host(lowering->facts), "machines");
+}
+
+/* Pod selectors mean nothing on a host, so a listener that has them stays open to all. So does a
+ * port that the daemon must reach from an unknown address. */
+static bool is_enforced(const Lowering *lowering, const MrEndpoint *endpoint,
+                        const MrStrings *networks) {
+        if (!endpoint->listener)
+                return !has_machines(lowering) || local_host(lowering);
         return !endpoint->has_other_peers && networks->n <= LOWER_NETWORKS_MAX;
 }
 
@@ -32,11 +52,34 @@ static int add_file(Lowering *lowering, const char *node, const char *name, cons
         return lines->size == 0 ? 0 : lower_file(lowering, &file, err);
 }
 
+static void add_addresses(MrArena *arena, const MrTree *host, MrStrings *ret) {
+        const MrTree *addresses = mr_tree_get(host, "addresses");
+
+        for (size_t i = 0; i < mr_tree_size(addresses); i++) {
+                const char *address = mr_tree_string(mr_tree_at(addresses, i));
+                if (address && mr_matches(address, "[0-9a-fA-F.:]+") &&
+                    !mr_strings_has(ret, address))
+                        mr_strings_add(arena, ret, address);
+        }
+}
+
+static MrStrings own_addresses(const Lowering *lowering) {
+        MrStrings ret = {};
+
+        if (!has_machines(lowering))
+                return ret;
+        add_addresses(lowering->arena, local_host(lowering), &ret);
+        for (size_t i = 0; i < lowering->homes.n; i++)
+                add_addresses(lowering->arena, lowering->homes.items[i].facts, &ret);
+        return ret;
+}
+
 static void add_lines(Lowering *lowering, const MrEndpoint *endpoint, MrBuf *out) {
-        MrStrings networks = lower_networks(lowering->arena, &endpoint->peers);
+        MrStrings networks = endpoint->listener ? lower_networks(lowering->arena, &endpoint->peers)
+                                                : own_addresses(lowering);
         const char *port = port_of(lowering, endpoint);
 
-        if (!is_enforced(endpoint, &networks))
+        if (!is_enforced(lowering, endpoint, &networks))
                 return;
         if (networks.n == 0)
                 mr_buf_printf(out, "%s\n", port);
@@ -55,6 +98,31 @@ int lower_guard(Lowering *lowering, const char *node, MrError *err) {
         return add_file(lowering, node, "peers", &lines, err);
 }
 
+/* Why any client may reach the endpoint, or NULL. */
+static const char *why_open(Lowering *lowering, const MrEndpoint *endpoint) {
+        MrStrings networks = lower_networks(lowering->arena, &endpoint->peers);
+        Home home = lower_home(lowering, endpoint->node);
+
+        if (!mr_tree_get_bool(home.facts, "packet_filter", true))
+                return mr_arena_strf(lowering->arena,
+                                     ", because %s has no nft%s; install the package nftables",
+                                     home.machine ? home.machine : "this host",
+                                     endpoint->listener ? " to enforce networkPolicyPeers" : "");
+        if (is_enforced(lowering, endpoint, &networks))
+                return NULL;
+        if (!endpoint->listener)
+                return ", because the daemon's address is not known; add its host as a Host";
+        return mr_arena_strf(lowering->arena,
+                             ": on a host networkPolicyPeers can be up to %d networks, and it has "
+                             "more, or selectors",
+                             LOWER_NETWORKS_MAX);
+}
+
+/* A private port is opened only behind its own filter. */
+static bool stays_closed(Lowering *lowering, const MrPart *part) {
+        return is_guarded(part) && !part->endpoint.listener && why_open(lowering, &part->endpoint);
+}
+
 /* Only where there are Hosts: an upgrade must not open the firewall of a single one. */
 int lower_firewall(Lowering *lowering, const char *node, MrError *err) {
         _cleanup_buf_ MrBuf lines = {};
@@ -64,7 +132,7 @@ int lower_firewall(Lowering *lowering, const char *node, MrError *err) {
         for (size_t i = 0; i < mr_parts_size(lowering->parts); i++) {
                 const MrPart *part = mr_parts_at(lowering->parts, i);
                 if (part->kind == MR_PART_ENDPOINT && mr_streq(part->endpoint.node, node) &&
-                    !part->endpoint.loopback_only)
+                    !part->endpoint.loopback_only && !stays_closed(lowering, part))
                         mr_buf_printf(&lines, "%s\n", port_of(lowering, &part->endpoint));
         }
         return add_file(lowering, node, "ports", &lines, err);
@@ -74,24 +142,13 @@ int lower_firewall(Lowering *lowering, const char *node, MrError *err) {
 void lower_guard_warn(Lowering *lowering) {
         for (size_t i = 0; i < mr_parts_size(lowering->parts); i++) {
                 const MrPart *part = mr_parts_at(lowering->parts, i);
-                if (!is_guarded(part))
+                const char *why = is_guarded(part) ? why_open(lowering, &part->endpoint) : NULL;
+                if (!why)
                         continue;
-                MrStrings networks = lower_networks(lowering->arena, &part->endpoint.peers);
-                Home home = lower_home(lowering, part->endpoint.node);
-                if (!mr_tree_get_bool(home.facts, "packet_filter", true))
-                        mr_manifests_warn(
-                                lowering->out, "PeersNotEnforced",
-                                "any client may reach listener %s, because %s has no nft to "
-                                "enforce networkPolicyPeers; install the package nftables",
-                                part->endpoint.listener, home.machine ? home.machine : "this host");
-                else if (!is_enforced(&part->endpoint, &networks))
-                        mr_manifests_warn(
-                                lowering->out, "PeersNotEnforced",
-                                "any client may reach listener %s: on a host networkPolicyPeers "
-                                "can be up to %d networks, and it has more, or selectors",
-                                part->endpoint.listener, LOWER_NETWORKS_MAX);
-                else
-                        continue;
+                const char *listener = part->endpoint.listener;
+                mr_manifests_warn(lowering->out, "PeersNotEnforced", "any client may reach %s %s%s",
+                                  listener ? "listener" : "the port",
+                                  listener ? listener : part->endpoint.name, why);
                 return;
         }
 }

@@ -83,10 +83,12 @@ static const char *peers(World *w) {
 static const char *warning(const World *w) {
         const char *reason, *message;
 
-        if (mr_manifests_warnings(w->out) == 0)
-                return "";
-        mr_manifests_warning_at(w->out, 0, &reason, &message);
-        return message;
+        for (size_t i = 0; i < mr_manifests_warnings(w->out); i++) {
+                mr_manifests_warning_at(w->out, i, &reason, &message);
+                if (mr_streq(reason, "PeersNotEnforced"))
+                        return message;
+        }
+        return "";
 }
 
 static void without_peers_everybody_may_connect(void **state _unused_) {
@@ -126,6 +128,40 @@ static void without_a_packet_filter_that_is_told(void **state _unused_) {
         add(&w, "a", 2000, "10.0.0.0/8");
         assert_string_equal(peers(&w), "2000 10.0.0.0/8\n");
         assert_non_null(strstr(warning(&w), "install the package nftables"));
+}
+
+static void add_private(World *w, const char *host) {
+        w->host = mr_tree_free(w->host);
+        assert_int_equal(mr_json_read(host, strlen(host), "host", &w->host, NULL), 0);
+        facts_set_host(w->facts, w->host);
+        mr_parts_add(w->parts, (MrPart){.kind = MR_PART_ENDPOINT,
+                                        .endpoint = {.node = "n",
+                                                     .name = "rest",
+                                                     .port = 2000,
+                                                     .is_external = true,
+                                                     .is_guarded = true}});
+}
+
+static void a_port_without_a_listener_is_for_nodes_and_daemon(void **state _unused_) {
+        static const struct {
+                const char *host, *lines, *warning;
+        } cases[] = {
+                {"{\"addresses\": [\"10.0.0.1\"]}", "2000\n", ""},
+                {"{\"machines\": {\"a\": {\"addresses\": [\"10.0.0.1\"]},"
+                 "\"b\": {\"addresses\": [\"10.0.0.2\"], \"local\": true, \"drain\": true},"
+                 "\"c\": {\"addresses\": [\"10.0.0.3\"], \"drain\": true}}}",
+                 "2000 10.0.0.2\n2000 10.0.0.1\n", ""},
+                {"{\"machines\": {\"a\": {\"addresses\": [\"10.0.0.1\"]}}}", "",
+                 "any client may reach the port rest, because the daemon's address is not known; "
+                 "add its host as a Host"},
+        };
+
+        for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
+                _cleanup_world_ w = world();
+                add_private(&w, cases[i].host);
+                assert_string_equal(peers(&w), cases[i].lines);
+                assert_string_equal(warning(&w), cases[i].warning);
+        }
 }
 
 static void exceptions_are_what_is_left_without_them(void **state _unused_) {
@@ -182,6 +218,7 @@ int main(void) {
                 cmocka_unit_test(each_listener_has_its_own),
                 cmocka_unit_test(pods_are_no_peers_on_a_host),
                 cmocka_unit_test(without_a_packet_filter_that_is_told),
+                cmocka_unit_test(a_port_without_a_listener_is_for_nodes_and_daemon),
                 cmocka_unit_test(exceptions_are_what_is_left_without_them),
                 cmocka_unit_test(more_networks_than_fit_are_not_enforced),
                 cmocka_unit_test(peers_restart_nobody),

@@ -582,6 +582,8 @@ zookeeper_plugin = shared_module('zookeeper', files(
   gnu_symbol_visibility: 'hidden', install: true, install_dir: plugindir, install_rpath: privatelibdir)
 
 connect_plugin = shared_module('connect', files(
+  'plugins/connect/bridge-spec.c',
+  'plugins/connect/bridge.c',
   'plugins/connect/client-servers.c',
   'plugins/connect/client-spec.c',
   'plugins/connect/client.c',
@@ -596,6 +598,7 @@ connect_plugin = shared_module('connect', files(
   'plugins/connect/connector-secrets.c',
   'plugins/connect/connector-spec.c',
   'plugins/connect/connector.c',
+  'plugins/connect/legacy-mirror.c',
   'plugins/connect/mirror-spec.c',
   'plugins/connect/mirror.c',
   'plugins/connect/workers-files.c',
@@ -834,6 +837,7 @@ if cmocka.found() and get_option('buildtype') != 'release'
       'tests/unit/host/launch-retry-test.c',
       'tests/unit/host/launch-self-test.c',
       'tests/unit/host/launch-storage-test.c',
+      'tests/unit/host/launch-workspace-test.c',
       'tests/unit/host/place-test.c',
       'tests/unit/io/directory-watch-test.c',
       'tests/unit/io/documents-test.c',
@@ -931,6 +935,7 @@ if cmocka.found() and get_option('buildtype') != 'release'
       'tests/unit/plugins/operand-state-test.c',
       'tests/unit/plugins/operand-storage-test.c',
       'tests/unit/plugins/operand-versions-test.c',
+      'tests/unit/plugins/operand-workers-test.c',
       'tests/unit/reconcile/diff-test.c',
       'tests/unit/reconcile/grace-test.c',
       'tests/unit/reconcile/identity-test.c',
@@ -1085,13 +1090,14 @@ install_data('units/org.millrace.Host1.conf', install_dir: get_option('datadir')
 install_data('units/org.millrace.Host1.service', install_dir: get_option('datadir') / 'dbus-1/system-services')
 install_data('etc/millraced.yaml', 'etc/hostd.yaml', install_dir: get_option('sysconfdir') / 'millrace')
 install_data('etc/examples/kafka-persistent.yaml', 'etc/examples/kafka-single.yaml', 'etc/examples/kraft-single-node.yaml',
+  'etc/examples/connect.yaml', 'etc/examples/mirror-maker-2.yaml', 'etc/examples/bridge.yaml',
   install_dir: get_option('datadir') / 'doc/millrace/examples')
 install_man('packaging/man/millraced.8', 'packaging/man/millrace-hostd.8', 'packaging/man/millrace-fetch.8', 'packaging/man/millctl.1',
   'packaging/man/millraced.yaml.5', 'packaging/man/hostd.yaml.5')
 install_data('packaging/completion/millctl.bash', rename: 'millctl', install_dir: get_option('datadir') / 'bash-completion/completions')
 
 # The reference of each kind, from the field tables.
-foreach kind : ['kafka', 'kafkanodepool', 'kafkatopic', 'kafkauser', 'kafkaconnect', 'kafkaconnector', 'kafkamirrormaker2', 'secret', 'configmap', 'storageclass', 'host']
+foreach kind : ['kafka', 'kafkanodepool', 'kafkatopic', 'kafkauser', 'kafkaconnect', 'kafkaconnector', 'kafkamirrormaker2', 'kafkamirrormaker', 'kafkabridge', 'secret', 'configmap', 'storageclass', 'host']
   explain = ['env', 'MILLRACE_PLUGINS=' + meson.current_build_dir(), millctl, 'explain', kind, '-o']
   plugins = [kafka_plugin, zookeeper_plugin, connect_plugin, rhel_baremetal_plugin, kubernetes_plugin, openshift_plugin]
   custom_target('millrace-' + kind + '.5', output: 'millrace-' + kind + '.5', command: explain + ['man'], capture: true,

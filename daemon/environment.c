@@ -7,9 +7,8 @@
 #include "sdk/platform.h"
 #include "sdk/str.h"
 
-#define OTHER_KINDS                                                                                \
-        "Kafka Connect, MirrorMaker, the Bridge, Cruise Control and the exporter are not run by "  \
-        "this version"
+#define OTHER_KINDS "this version runs no builds, Cruise Control or separate exporter"
+#define SAME_IMAGES "workers run the images of STRIMZI_KAFKA_IMAGES, or that of spec.image"
 #define NO_THREADS "one loop does everything, and nothing on it waits"
 #define NO_JAVA "this program does not run on Java"
 #define NOT_YET "this version does not know how"
@@ -69,8 +68,9 @@ static const Variable known[] = {
         {"ZOOKEEPER_ADMIN_SESSION_TIMEOUT_MS", NULL, NULL,
          "no session with ZooKeeper is kept open"},
         {"CONNECT_BUILD_TIMEOUT_MS", NULL, NULL, OTHER_KINDS},
-        {"KAFKA_CONNECT_*", NULL, NULL, OTHER_KINDS},
-        {"KAFKA_MIRROR_MAKER_*", NULL, NULL, OTHER_KINDS},
+        {"KAFKA_CONNECT_*", NULL, NULL, SAME_IMAGES},
+        {"KAFKA_MIRROR_MAKER_*", NULL, NULL, SAME_IMAGES},
+        {"DEFAULT_KAFKA_BRIDGE_IMAGE", NULL, NULL, "name the image in spec.image of a KafkaBridge"},
         {"DEFAULT_TOPIC_OPERATOR_IMAGE", NULL, NULL,
          "no operator of its own runs beside a cluster"},
         {"DEFAULT_USER_OPERATOR_IMAGE", NULL, NULL, "no operator of its own runs beside a cluster"},

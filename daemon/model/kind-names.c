@@ -11,8 +11,10 @@
 
 /* Kinds of Strimzi's that do nothing here yet. */
 static const char *const later[] = {
-        "KafkaAccess",      "KafkaBridge",    "KafkaConnectS2I",
-        "KafkaMirrorMaker", "KafkaRebalance", "StrimziPodSet",
+        "KafkaAccess",
+        "KafkaConnectS2I",
+        "KafkaRebalance",
+        "StrimziPodSet",
 };
 
 #define DISTANCE_MAX 2U

@@ -110,14 +110,13 @@ static void copy_amounts(const MrWorkload *workload, MrTree *container) {
 }
 
 static void set_ports(const Lowering *lowering, const MrWorkload *workload, MrTree *container) {
-        MrTree *ports = mr_tree_need_list(container, "ports");
-
         for (size_t i = 0; i < mr_parts_size(lowering->parts); i++) {
                 const MrPart *part = mr_parts_at(lowering->parts, i);
                 if (part->kind != MR_PART_ENDPOINT || part->endpoint.loopback_only ||
                     !mr_streq(part->endpoint.node, workload->node))
                         continue;
-                MrTree *entry = mr_tree_append(ports, mr_tree_new_map());
+                MrTree *entry =
+                        mr_tree_append(mr_tree_need_list(container, "ports"), mr_tree_new_map());
                 mr_tree_set_string(entry, "name", part->endpoint.name);
                 mr_tree_set_int(entry, "containerPort", inner_port(&part->endpoint));
                 mr_tree_set_string(entry, "protocol", "TCP");

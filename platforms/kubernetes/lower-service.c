@@ -126,6 +126,7 @@ static void lower_plain(Lowering *lowering, const MrService *service) {
         if (service->reach == MR_REACH_NODE_PORT || service->reach == MR_REACH_BALANCER)
                 object_copy(spec, service->options, "externalTrafficPolicy");
         set_families(lowering, spec, service);
+        object_copy(spec, service->options, "sessionAffinity");
         object_copy(spec, service->own, "externalIPs");
         set_balancer(lowering, body, spec, service);
         add_way(lowering, service, "Service", service->name, body);

@@ -39,7 +39,7 @@ const MrField login_fields[] = {
                 .doc = "The kind of authentication."),
         MR_OBJECT("certificateAndKey", Login, key_pair, KeyPairSecret, key_pair_fields,
                   .doc = "With type tls: the client's certificate and key."),
-        MR_STRING("username", Login, user, .pattern = "^[^[:cntrl:]]+$", .form = "one line of text",
+        MR_STRING("username", Login, user, .pattern = ONE_LINE, .form = "one line of text",
                   .doc = "Name of the user."),
         MR_OBJECT("passwordSecret", Login, password, SecretKey, password_fields,
                   .doc = "The user's password."),

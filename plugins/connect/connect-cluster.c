@@ -8,6 +8,9 @@
 #define OPTIONS_FILE "connect.properties"
 #define JSON "org.apache.kafka.connect.json.JsonConverter"
 
+/* The search for plugins warns about every optional class that it cannot load. */
+const MrPair connect_log_levels[] = {{"org.reflections", "ERROR"}, {}};
+
 static const MrServicePort ports[] = {{.name = REST_ENDPOINT, .port = 8083}};
 
 int connect_begin(Workers *workers, MrError *err) {
@@ -27,7 +30,7 @@ static void set_clients(Workers *workers, const MrPairs *security, MrPairs *opti
                 if (!mr_streq(security->items[i].key, SERVERS_OPTION))
                         mr_pairs_set(workers->arena, &shared, security->items[i].key,
                                      security->items[i].value);
-        (void) workers_report(workers, true, &shared);
+        workers_report(workers, &shared);
         for (size_t i = 0; i < MR_ELEMENTS(prefixes); i++)
                 options_add(workers->arena, prefixes[i], &shared, options);
         mr_pairs_set(workers->arena, options, SERVERS_OPTION,
@@ -35,12 +38,8 @@ static void set_clients(Workers *workers, const MrPairs *security, MrPairs *opti
 }
 
 static int make_options(const ConnectCluster *cluster, MrPairs *ret, MrError *err) {
-        static const char *const ours[] = {"listeners",
-                                           "admin.listeners",
-                                           "plugin.path",
-                                           "rest.",
-                                           "prometheus.metrics.reporter.",
-                                           NULL};
+        static const char *const ours[] = {"listeners", "admin.listeners", "plugin.path",
+                                           "rest.",     REPORTER,          NULL};
         Workers *workers = cluster->workers;
         MrArena *arena = workers->arena;
         const char *rack = rack_reference(arena, workers->spec->rack, workers->facts);

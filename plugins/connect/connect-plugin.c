@@ -2,10 +2,13 @@
 
 #include "plugin.h"
 
+#include "bridge.h"
+#include "legacy-mirror.h"
 #include "mirror.h"
 #include "written.h"
 
-static const MrKind *const kinds[] = {&connect_kind, &connector_kind, &mirror_kind, NULL};
+static const MrKind *const kinds[] = {&connect_kind,       &connector_kind, &mirror_kind,
+                                      &legacy_mirror_kind, &bridge_kind,    NULL};
 
 static int desire(const MrResource *resource, const void *spec _unused_, const MrFacts *facts,
                   MrDesired *ret, MrError *err) {
@@ -13,6 +16,10 @@ static int desire(const MrResource *resource, const void *spec _unused_, const M
                 return connector_desire(resource, facts, ret, err);
         if (resource->kind == &mirror_kind)
                 return mirror_desire(resource, facts, ret, err);
+        if (resource->kind == &legacy_mirror_kind)
+                return legacy_mirror_desire(resource, facts, ret, err);
+        if (resource->kind == &bridge_kind)
+                return bridge_desire(resource, facts, ret, err);
         return connect_desire(resource, facts, ret, err);
 }
 

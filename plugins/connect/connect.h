@@ -22,7 +22,7 @@ typedef struct ConnectHome {
 /* The rows of the member `home` of T. */
 #define HOME_ROWS(T)                                                                               \
         CLIENT_ROWS(T, home.client),                                                               \
-        MR_STRING("groupId", T, home.group, .pattern = "^[^[:cntrl:]]{1,255}$",                    \
+        MR_STRING("groupId", T, home.group, .pattern = ONE_LINE,                                   \
                   .form = "one line of text",                                                      \
                   .doc = "Group of the workers; group.id of config when absent."),                 \
         TOPIC_ROW("configStorageTopic", T, home.configs, "Topic for connector configurations."),   \
@@ -40,9 +40,9 @@ typedef struct ConnectSpec {
 
 /* The members of a WorkersKind for Connect. */
 #define CONNECT_WORKERS                                                                            \
-        .role = "connect", .main_class = "org.apache.kafka.connect.cli.ConnectDistributed",        \
-        .set_template = "podSet", .container_template = "connectContainer", .api_suffix = "-api",  \
-        .is_private = true
+        .main_class = "org.apache.kafka.connect.cli.ConnectDistributed",                           \
+        .log_levels = connect_log_levels, .set_template = "podSet",                                \
+        .container_template = "connectContainer", .api_suffix = "-api", .is_private = true
 
 /* What differs between the kinds that run Connect. */
 typedef struct ConnectCluster {
@@ -58,6 +58,7 @@ extern const MrKind connect_kind;
 extern const MrField connector_plugin_fields[];
 
 /* connect-cluster.c */
+extern const MrPair connect_log_levels[];
 int connect_desire(const MrResource *resource, const MrFacts *facts, MrDesired *ret, MrError *err);
 /* Calls workers_begin() with the software and ports of Connect. */
 int connect_begin(Workers *workers, MrError *err) _must_check_;

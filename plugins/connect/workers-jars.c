@@ -6,7 +6,6 @@
 #define TRACING_JAR "opentelemetry-kafka-clients-2.6"
 #define TRACING_AGENT "-javaagent:@{jar:tracing-agent}=opentelemetry"
 #define REPORTER_JAR "client-metrics-reporter"
-#define REPORTER "prometheus.metrics.reporter."
 
 static bool has_jar(const Workers *workers, const char *jar) {
         return software_has_jar(workers->facts, workers->software, workers->version, jar);
@@ -64,23 +63,20 @@ void workers_trace(Workers *workers, const char *client, const char *key, MrPair
                 mr_strings_add(workers->arena, &workers->jvm_options, TRACING_AGENT);
 }
 
-bool workers_report(Workers *workers, bool listens, MrPairs *options) {
+void workers_report(Workers *workers, MrPairs *options) {
         const Metrics *metrics = workers->spec->metrics;
         MrArena *arena = workers->arena;
 
         if (!metrics || metrics->type != METRICS_STRIMZI_REPORTER ||
             !is_available(workers, REPORTER_JAR, "MetricsUnavailable", "spec.metricsConfig"))
-                return false;
+                return;
         options_append(arena, options, "metric.reporters", condition_of(workers, REPORTER_JAR),
-                       "io.strimzi.kafka.metrics.prometheus.ClientMetricsReporter");
-        mr_pairs_set(arena, options, REPORTER "listener.enable", listens ? "true" : "false");
-        if (listens)
-                mr_pairs_set(arena, options, REPORTER "listener",
-                             "http://:@{bind:" METRICS_ENDPOINT "}");
+                       REPORTER_CLASS);
+        mr_pairs_set(arena, options, REPORTER "listener.enable", "true");
+        mr_pairs_set(arena, options, REPORTER "listener", "http://:@{bind:" METRICS_ENDPOINT "}");
         for (size_t i = 0; metrics->values && i < metrics->values->allow_list.n; i++)
                 options_append(
                         arena, options, REPORTER "allowlist", "",
                         mr_parts_literal(workers->parts, metrics->values->allow_list.items[i]));
-        workers->has_reporter = listens;
-        return true;
+        workers->has_reporter = true;
 }

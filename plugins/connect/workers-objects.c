@@ -3,9 +3,11 @@
 #include "workers.h"
 
 #include <inttypes.h>
+#include <string.h>
 
 #include "tags.h"
 
+#define DISCOVERY "strimzi.io/discovery"
 #define NAME_LABEL "strimzi.io/name"
 #define POD_NAME_LABEL "strimzi.io/pod-name"
 
@@ -51,24 +53,43 @@ void workers_tag(const Workers *workers, MrWorkload *workload) {
         workload->init = workers_template(workers, "initContainer");
 }
 
-static void add_service(const Workers *workers, const char *suffix, MrReach reach,
-                        const char *template) {
-        MrServicePort *ports =
-                mr_arena_new_array(workers->arena, MrServicePort, workers->n_ports + 1);
-        size_t n = 0;
+static MrService service_of(const Workers *workers, const char *suffix, const char *template) {
+        return (MrService){.name = mr_arena_strf(workers->arena, "%s%s", workers->group, suffix),
+                           .reach = MR_REACH_NODES,
+                           .selector = selector_of(workers),
+                           .ports = workers->ports,
+                           .n_ports = workers->n_ports,
+                           .template = workers_template(workers, template),
+                           .tags = tags_of(workers, template)};
+}
 
-        for (; n < workers->n_ports; n++)
-                ports[n] = workers->ports[n];
-        if (reach == MR_REACH_INSIDE && jmx_is_reached(workers->spec->jmx))
-                ports[n++] = (MrServicePort){.name = JMX_ENDPOINT, .port = JMX_PORT};
-        MrService service = {.name = mr_arena_strf(workers->arena, "%s%s", workers->group, suffix),
-                             .reach = reach,
-                             .selector = selector_of(workers),
-                             .ports = ports,
-                             .n_ports = n,
-                             .template = workers_template(workers, template),
-                             .tags = tags_of(workers, template)};
-        mr_parts_add(workers->parts, (MrPart){.kind = MR_PART_SERVICE, .service = service});
+static MrService api_service(const Workers *workers) {
+        MrService service = service_of(workers, workers->kind->api_suffix, "apiService");
+        MrServicePort *ports =
+                mr_arena_new_array(workers->arena, MrServicePort, service.n_ports + 1);
+
+        service.reach = MR_REACH_INSIDE;
+        service.ports = memcpy(ports, service.ports, service.n_ports * sizeof(*ports));
+        if (jmx_is_reached(workers->spec->jmx))
+                ports[service.n_ports++] = (MrServicePort){.name = JMX_ENDPOINT, .port = JMX_PORT};
+        if (workers->kind->has_sessions) {
+                MrTree *options = mr_parts_own(workers->parts, mr_tree_new_map());
+                mr_tree_set_string(options, "sessionAffinity", "ClientIP");
+                service.options = options;
+        }
+        if (workers->discovery) {
+                tags_label(workers->arena, &service.tags, DISCOVERY, "true");
+                tags_annotate(workers->arena, &service.tags, DISCOVERY, workers->discovery);
+        }
+        return service;
+}
+
+static void add_services(const Workers *workers) {
+        mr_parts_add(workers->parts,
+                     (MrPart){.kind = MR_PART_SERVICE, .service = api_service(workers)});
+        mr_parts_add(workers->parts,
+                     (MrPart){.kind = MR_PART_SERVICE,
+                              .service = service_of(workers, "", "headlessService")});
 }
 
 static void add_account(const Workers *workers) {
@@ -144,8 +165,7 @@ void workers_end(const Workers *workers, MrTree *status) {
         if (workers->kind->is_private)
                 add_firewall(workers);
         if (workers->kind->api_suffix) {
-                add_service(workers, workers->kind->api_suffix, MR_REACH_INSIDE, "apiService");
-                add_service(workers, "", MR_REACH_NODES, "headlessService");
+                add_services(workers);
                 if (workers->spec->replicas > 0)
                         mr_tree_set_string(status, "url", url_of(workers));
         }

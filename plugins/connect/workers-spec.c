@@ -29,9 +29,23 @@ const MrField external_fields[] = {
         {},
 };
 
+static const MrField labels_fields[] = {
+        MR_MAP("labels", MrUnread, pairs, .flags = MR_STRICT, .doc = "Further labels."),
+        MR_MAP("annotations", MrUnread, pairs, .flags = MR_STRICT, .doc = "Further annotations."),
+        {},
+};
+
+#define METADATA DETAIL("metadata", labels_fields, 0, "Labels and annotations of the object.")
+
+const MrField set_fields[] = {
+        METADATA,
+        MR_STRING("deploymentStrategy", MrUnread, text, .flags = MR_OBSOLETE,
+                  .doc = "Has no effect: nodes restart one at a time."),
+        {},
+};
+
 static const MrField build_config_template[] = {
-        MR_TREE("metadata", MrUnread, tree, .flags = MR_ONLY_MAP,
-                .doc = "Labels and annotations of the object."),
+        METADATA,
         MR_STRING("pullSecret", MrUnread, text, .doc = "Secret for fetching the base image."),
         {},
 };

@@ -6,7 +6,7 @@
 #include "template-spec.h"
 #include "workers.h"
 
-extern const MrField tracing_fields[], external_fields[];
+extern const MrField tracing_fields[], set_fields[], external_fields[];
 extern const MrField connect_template_fields[], mirror_template_fields[];
 extern const char *const served_versions[];
 extern const MrColumn workers_columns[];
@@ -40,6 +40,10 @@ extern const MrColumn workers_columns[];
         MR_STRING("version", T, workers.version, .pattern = "^[0-9]+\\.[0-9]+\\.[0-9]+$",          \
                   .form = "three numbers such as 3.9.1", .doc = (d))
 
+#define TEMPLATE_ROW(T, fields)                                                                    \
+        MR_OBJECT("template", T, workers.unread.object, MrUnread, fields,                          \
+                  .doc = "Labels, annotations and details of the generated objects.")
+
 #define RACK_ROWS(T)                                                                               \
         MR_OBJECT("rack", T, workers.rack, Rack, rack_fields, .rule = rack_rule,                   \
                   .checks = rack_checks,                                                           \
@@ -56,8 +60,7 @@ extern const MrColumn workers_columns[];
                   .doc = "Opens the JMX port of each worker."),                                    \
         MR_OBJECT("externalConfiguration", T, workers.unread.object, MrUnread, external_fields,    \
                   .doc = "Secrets and ConfigMaps for connectors, as variables and files."),        \
-        MR_OBJECT("template", T, workers.unread.object, MrUnread, template_fields,                 \
-                  .doc = "Labels, annotations and details of the generated objects.")
+        TEMPLATE_ROW(T, template_fields)
 
 /* The fields of spec.template that all kinds have. */
 #define WORKERS_DETAILS                                                                            \
@@ -65,6 +68,9 @@ extern const MrColumn workers_columns[];
         DETAIL("podDisruptionBudget", budget_template, MR_BUDGET,                                  \
                "How many nodes others may evict at once."),                                        \
         DETAIL("serviceAccount", metadata_template, MR_POD, "The account the pods run under.")
+
+#define DEPLOYMENT_DETAIL                                                                          \
+        DETAIL("deployment", set_fields, MR_POD, "The object that runs each pod.")
 
 /* Those of kinds with a service and a rack. */
 #define SERVICE_DETAILS                                                                            \

@@ -41,9 +41,6 @@ int workers_choose_kafka(Workers *workers, bool is_before_4, MrError *err) {
         return 0;
 }
 
-/* Connect's search for plugins warns about every optional class that it cannot load. */
-static const MrPair levels[] = {{"org.reflections", "ERROR"}, {}};
-
 int workers_begin(Workers *workers, MrError *err) {
         const WorkersSpec *spec = workers->spec;
         /* The ConfigMaps of a deleted resource may be gone already. */
@@ -51,7 +48,7 @@ int workers_begin(Workers *workers, MrError *err) {
         LogRequest log = {.logging = is_deleted ? NULL : spec->logging,
                           .where = "spec.logging",
                           .library = workers->log_library,
-                          .levels = levels,
+                          .levels = workers->kind->log_levels,
                           .facts = workers->facts};
         MetricsRequest metrics = {.metrics = is_deleted ? NULL : spec->metrics,
                                   .where = "spec.metricsConfig",
@@ -61,7 +58,7 @@ int workers_begin(Workers *workers, MrError *err) {
         jmx_warn(workers->parts, spec->jmx, "spec.jmxOptions");
         rack_warn(workers->parts, spec->rack, workers->facts, "spec.rack");
         int r = log_file_make(workers->parts, &log, &workers->log, err);
-        if (r >= 0)
+        if (r >= 0 && !workers->kind->has_own_metrics)
                 r = metrics_agent_rules(workers->parts, &metrics, &workers->metrics_rules, err);
         return r < 0 ? r : workers_collect_inputs(workers, err);
 }
@@ -75,7 +72,7 @@ MrWorkload workers_workload(const Workers *workers, int64_t i) {
         MrWorkload workload = {
                 .node = workers_node(workers, i),
                 .node_id = i,
-                .role = workers->kind->role,
+                .role = "connect",
                 .group = workers->group,
                 .order = ORDER,
                 .software = workers->software,
@@ -127,7 +124,6 @@ static void add_endpoints(const Workers *workers, const char *node) {
                              (MrPart){.kind = MR_PART_ENDPOINT,
                                       .endpoint = {.node = node,
                                                    .name = workers->ports[i].name,
-                                                   .listener = workers->ports[i].name,
                                                    .group = workers->group,
                                                    .port = workers->ports[i].port,
                                                    .is_ready_check = i == 0,

@@ -13,8 +13,11 @@
 #include "str.h"
 #include "version.h"
 
+#define ONE_LINE "^[^[:cntrl:]]+$"
 #define REST_ENDPOINT "rest-api"
 #define SERVERS_OPTION "bootstrap.servers"
+#define REPORTER "prometheus.metrics.reporter."
+#define REPORTER_CLASS "io.strimzi.kafka.metrics.prometheus.ClientMetricsReporter"
 /* In a worker's working directory: the files of workers_share(). */
 #define SHARED_DIRECTORY "node"
 
@@ -44,11 +47,13 @@ typedef struct WorkersSpec {
 typedef struct WorkersKind {
         const char *component; /* in labels: "kafka-connect" */
         const char *suffix;    /* of names: "connect" */
-        const char *role;      /* class of unit */
         const char *main_class;
+        const MrPair *log_levels;                      /* the defaults, as in LogRequest */
         const char *set_template, *container_template; /* fields of spec.template */
         const char *api_suffix; /* of the service for clients; NULL: there is none */
         bool is_private;        /* only workers and the daemon may reach the ports */
+        bool has_own_metrics;   /* it needs no agent for spec.metricsConfig */
+        bool has_sessions;      /* a client must keep reaching the same worker */
 } WorkersKind;
 
 typedef struct Workers {
@@ -66,6 +71,7 @@ typedef struct Workers {
         const MrServicePort *ports; /* the first says that a worker has started */
         size_t n_ports;
         bool is_https;
+        const char *discovery; /* JSON for clients that find the service by a label; may be NULL */
         /* Set by workers_begin(): */
         MrTree *pod, *container; /* the templates, with externalConfiguration merged in */
         LogFile log;
@@ -108,8 +114,8 @@ int workers_need_jar(Workers *workers, const char *jar, const char *path,
 bool workers_are_traced(const Workers *workers);
 /* If the spec asks for tracing, adds the interceptor for a "Consumer" or "Producer" to `key`. */
 void workers_trace(Workers *workers, const char *client, const char *key, MrPairs *options);
-/* If the spec asks for Strimzi's reporter, adds its options. Returns whether it did. */
-bool workers_report(Workers *workers, bool listens, MrPairs *options);
+/* If the spec asks for Strimzi's reporter, adds its options. */
+void workers_report(Workers *workers, MrPairs *options);
 
 /* workers-files.c */
 

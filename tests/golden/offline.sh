@@ -6,7 +6,7 @@
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"; echo "1..$checks"; exit $((bad > 0))' EXIT
 mkdir "$scratch/plugins" && cp "$build/millctl" "$build/libmillrace.so" "$scratch/" &&
-        cp "$build"/{kafka,zookeeper,rhel-baremetal,kubernetes,openshift}.so "$scratch/plugins/" && cp etc/examples/*.yaml "$scratch/"
+        cp "$build"/{kafka,zookeeper,connect,rhel-baremetal,kubernetes,openshift}.so "$scratch/plugins/" && cp etc/examples/*.yaml "$scratch/"
 chmod -R a+rX,go-w "$scratch"
 
 # Whoever may not become nobody is not root either.

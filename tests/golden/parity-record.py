@@ -29,7 +29,8 @@ WHOLE = {"Service", "Ingress", "Route", "TLSRoute", "NetworkPolicy", "PodDisrupt
 # Made for what is not part of a cluster of nodes: that there is one is all that counts.
 ASIDE = re.compile(r"-(entity-(topic-|user-)?operator|cruise-control|kafka-exporter|jmx-trans|kafka-jmx-trans|"
                    r"network-policy-cruise-control)")
-OTHERS = re.compile(r"(mirrormaker2|mirror-maker|connect-|bridge)")
+WORKERS = {"KafkaConnect", "KafkaMirrorMaker2", "KafkaMirrorMaker", "KafkaBridge"}
+OPTIONS_FILES = ("server.config", "kafka-connect.properties", "application.properties")
 # Comma-separated, without an order.
 LISTS = ("listeners", "advertised.listeners", "listener.security.protocol.map")
 NODE_SERVICE = r"(?:kafka-brokers|zookeeper-nodes)"
@@ -163,8 +164,9 @@ def contents(kind, thing, cluster):
             result["log"] = levels(properties(text))
         elif kind == "ConfigMap" and key == "metadata.version" and text:
             result["metadata_version"] = str(text).strip()
-        elif kind == "ConfigMap" and key == "server.config" and isinstance(text, str):
-            result["server"] = meaning(properties(text), thing["metadata"]["name"], cluster)
+        elif kind == "ConfigMap" and key in OPTIONS_FILES and isinstance(text, str):
+            options = properties(text)
+            result["server"] = meaning(options, thing["metadata"]["name"], cluster) if key == "server.config" else options
         else:
             result.setdefault("data", {})[key] = True
         if kind == "Secret" and key.endswith(".crt") and isinstance(text, list) and text and key != "ca.crt" and \
@@ -269,6 +271,22 @@ def sets_of(pod_set):
                                         "spec": {"template": {"metadata": metadata, "spec": pod["spec"]}}}
 
 
+def workers_of(kind, thing, replicas):
+    """Here each worker has its own set and ConfigMap, and its container is called "connect"."""
+    name = thing["metadata"]["name"]
+    if kind == "ConfigMap" and name.endswith("-config"):
+        return kind, [(f"{name.removesuffix('-config')}-{i}", thing) for i in range(replicas)]
+    if kind == "Deployment":
+        pod = thing["spec"]["template"]
+        pods = [pod | {"metadata": pod["metadata"] | {"name": f"{name}-{i}"}} for i in range(replicas)]
+        kind, thing = "StrimziPodSet", thing | {"spec": {"pods": pods}}
+    if kind != "StrimziPodSet":
+        return kind, [(name, thing)]
+    for pod in thing["spec"]["pods"]:
+        pod["spec"]["containers"][0]["name"] = "connect"
+    return "StatefulSet", sets_of(thing)
+
+
 def namespace_of(paths):
     for path in paths:
         with open(path, encoding="utf-8") as file:
@@ -285,12 +303,16 @@ def objects_of(directory, spec):
         with open(path, encoding="utf-8") as file:
             thing = yaml.safe_load(as_default(file.read(), namespace))
         kind, name = thing["kind"], thing["metadata"]["name"]
-        if kind == "Pod" or (OTHERS.search(name) and "bootstrap" not in name):
+        if kind == "Pod":
             continue
         thing["metadata"].pop("namespace", None)
         cluster = thing["metadata"].get("labels", {}).get("strimzi.io/cluster", "")
-        found = sets_of(thing) if kind == "StrimziPodSet" else [(name, thing)]
-        kind = "StatefulSet" if kind == "StrimziPodSet" else kind
+        if thing["metadata"].get("labels", {}).get("strimzi.io/kind") in WORKERS:
+            kind, found = workers_of(kind, thing, next(yaml.safe_load_all(spec))["spec"]["replicas"])
+        elif kind == "StrimziPodSet":
+            kind, found = "StatefulSet", sets_of(thing)
+        else:
+            found = [(name, thing)]
         for name, one in found:
             result[f"{kind}/{name}"] = fields_of(kind, name, one, cluster, spec)
     return result
@@ -315,6 +337,9 @@ def status_of(directory):
                 fields[f"{path}.bootstrapServers{{{server}}}"] = "true"
             if "certificates" in listener:
                 fields[path + ".certificates"] = str(len(listener["certificates"]))
+        for key in ("url", "labelSelector") if resource["kind"] in WORKERS else ():
+            if key in resource["status"]:
+                fields[key] = json.dumps(resource["status"][key])
         if fields:
             result["Status/" + resource["name"]] = dict(sorted(fields.items()))
     return result

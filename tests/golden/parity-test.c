@@ -14,7 +14,7 @@
  * have to be. What it says holds for specs of any name. An explanation whose sign is followed by
  * "?" is of a difference that none of the specs here shows, and that Strimzi's sources tell.
  * Quantities are compared as what they amount to, directories of logs without their order.
- * "Status/NAME" is what the status of a Kafka says of its listeners.
+ * "Status/NAME" is what the status of a Kafka says of its listeners, and where workers are.
  * MILLRACE_SHOW=yes prints each difference with its explanation. */
 
 #include <dirent.h>
@@ -115,19 +115,33 @@ static int tear_down(void **state) {
         return 0;
 }
 
+static void add_workers_status(const MrTree *status, MrTree *ret) {
+        static const char *const keys[] = {"url", "labelSelector"};
+
+        for (size_t i = 0; i < MR_ELEMENTS(keys); i++) {
+                const char *value = mr_tree_get_string(status, keys[i]);
+                _cleanup_free_ char *text = value ? mr_strf("\"%s\"", value) : NULL;
+                mr_tree_set_string(ret, keys[i], text);
+        }
+}
+
 static int make_objects(const World *world, const MrPlatformOps *platform, const Document *document,
                         const MrFacts *facts, bool is_deleted, MrTree *ret, MrError *err) {
         _cleanup_(desire_freep) Desire *desire = NULL;
+        const MrKind *kind = document->resource.kind;
 
-        if (!mr_streq(document->resource.kind->name, "Kafka"))
+        if (kind->is_data || kind->owner_kind || kind->about_kind)
                 return 0;
         int r = desire_make(world->registry, platform, document, facts, NULL, &desire, err);
         if (r < 0)
                 return r;
         object_fields(desire->wanted, ret);
         _cleanup_free_ char *status = mr_strf("Status/%s", document->resource.name);
-        r = status_fields(world->registry, platform, document, facts, desire->wanted,
-                          mr_tree_need_map(ret, status), err);
+        if (mr_streq(kind->name, "Kafka"))
+                r = status_fields(world->registry, platform, document, facts, desire->wanted,
+                                  mr_tree_need_map(ret, status), err);
+        else
+                add_workers_status(desire->status, mr_tree_need_map(ret, status));
         if (r < 0)
                 return r;
         for (size_t i = 0; is_deleted && i < mr_manifests_size(desire->wanted); i++) {

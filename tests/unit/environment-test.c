@@ -76,9 +76,8 @@ static void what_has_no_effect_is_told(void **state _unused_) {
         assert_settings(VARIABLES(fips), "{}", "{}",
                         "[\"FIPS_MODE has no effect here: java follows the machine it runs on.\"]");
         assert_settings(VARIABLES(connect_images), "{}", "{}",
-                        "[\"STRIMZI_KAFKA_CONNECT_IMAGES has no effect here: Kafka Connect, "
-                        "MirrorMaker, the Bridge, Cruise Control and the exporter are not run by "
-                        "this version.\"]");
+                        "[\"STRIMZI_KAFKA_CONNECT_IMAGES has no effect here: workers run the "
+                        "images of STRIMZI_KAFKA_IMAGES, or that of spec.image.\"]");
 }
 
 /* Each that a deployment of the operator may have, of both generations. */

@@ -403,7 +403,7 @@ spec:
                 type: object
               groupId:
                 description: Group of the workers; group.id of config when absent.
-                pattern: ^[^[:cntrl:]]{1,255}$
+                pattern: ^[^[:cntrl:]]+$
                 type: string
               image:
                 description: Container image of the nodes.
@@ -719,8 +719,18 @@ spec:
                     properties:
                       metadata:
                         description: Labels and annotations of the object.
+                        properties:
+                          annotations:
+                            additionalProperties:
+                              type: string
+                            description: Further annotations.
+                            type: object
+                          labels:
+                            additionalProperties:
+                              type: string
+                            description: Further labels.
+                            type: object
                         type: object
-                        x-kubernetes-preserve-unknown-fields: true
                       pullSecret:
                         description: Secret for fetching the base image.
                         type: string
@@ -1859,7 +1869,7 @@ spec:
                 type: object
               groupId:
                 description: Group of the workers; group.id of config when absent.
-                pattern: ^[^[:cntrl:]]{1,255}$
+                pattern: ^[^[:cntrl:]]+$
                 type: string
               image:
                 description: Container image of the nodes.
@@ -2175,8 +2185,18 @@ spec:
                     properties:
                       metadata:
                         description: Labels and annotations of the object.
+                        properties:
+                          annotations:
+                            additionalProperties:
+                              type: string
+                            description: Further annotations.
+                            type: object
+                          labels:
+                            additionalProperties:
+                              type: string
+                            description: Further labels.
+                            type: object
                         type: object
-                        x-kubernetes-preserve-unknown-fields: true
                       pullSecret:
                         description: Secret for fetching the base image.
                         type: string

@@ -1420,7 +1420,7 @@ spec:
                     type: string
                   groupId:
                     description: Group of the workers; group.id of config when absent.
-                    pattern: ^[^[:cntrl:]]{1,255}$
+                    pattern: ^[^[:cntrl:]]+$
                     type: string
                   offsetStorageTopic:
                     description: Topic for offsets of connectors.
@@ -1499,8 +1499,18 @@ spec:
                     properties:
                       metadata:
                         description: Labels and annotations of the object.
+                        properties:
+                          annotations:
+                            additionalProperties:
+                              type: string
+                            description: Further annotations.
+                            type: object
+                          labels:
+                            additionalProperties:
+                              type: string
+                            description: Further labels.
+                            type: object
                         type: object
-                        x-kubernetes-preserve-unknown-fields: true
                       pullSecret:
                         description: Secret for fetching the base image.
                         type: string
@@ -3653,7 +3663,7 @@ spec:
                     type: string
                   groupId:
                     description: Group of the workers; group.id of config when absent.
-                    pattern: ^[^[:cntrl:]]{1,255}$
+                    pattern: ^[^[:cntrl:]]+$
                     type: string
                   offsetStorageTopic:
                     description: Topic for offsets of connectors.
@@ -3732,8 +3742,18 @@ spec:
                     properties:
                       metadata:
                         description: Labels and annotations of the object.
+                        properties:
+                          annotations:
+                            additionalProperties:
+                              type: string
+                            description: Further annotations.
+                            type: object
+                          labels:
+                            additionalProperties:
+                              type: string
+                            description: Further labels.
+                            type: object
                         type: object
-                        x-kubernetes-preserve-unknown-fields: true
                       pullSecret:
                         description: Secret for fetching the base image.
                         type: string

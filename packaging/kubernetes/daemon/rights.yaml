@@ -52,13 +52,13 @@ rules:
   verbs: [update]
 # The same rights for Connect and its relatives.
 - apiGroups: [kafka.strimzi.io]
-  resources: [kafkaconnectors, kafkaconnects, kafkamirrormaker2s]
+  resources: [kafkabridges, kafkaconnectors, kafkaconnects, kafkamirrormaker2s, kafkamirrormakers]
   verbs: [get, list, watch, patch]
 - apiGroups: [kafka.strimzi.io]
-  resources: [kafkaconnectors/status, kafkaconnects/status, kafkamirrormaker2s/status]
+  resources: [kafkabridges/status, kafkaconnectors/status, kafkaconnects/status, kafkamirrormaker2s/status, kafkamirrormakers/status]
   verbs: [patch]
 - apiGroups: [kafka.strimzi.io]
-  resources: [kafkaconnects/finalizers, kafkamirrormaker2s/finalizers]
+  resources: [kafkabridges/finalizers, kafkaconnects/finalizers, kafkamirrormaker2s/finalizers, kafkamirrormakers/finalizers]
   verbs: [update]
 # Optional. The daemon writes Events for its steps, and reads why a StatefulSet cannot create its pod.
 - apiGroups: [events.k8s.io]

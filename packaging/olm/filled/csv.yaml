@@ -127,7 +127,7 @@ spec:
   - mediatype: image/svg+xml
     base64data: PHN2ZyB4bWxucz0iaHR0cDovL3d3dy53My5vcmcvMjAwMC9zdmciIHZpZXdCb3g9IjAgMCA0OCA0OCI+PGcgZmlsbD0ibm9uZSIgc3Ryb2tlPSIjMWI0ZjcyIiBzdHJva2Utd2lkdGg9IjQiPjxjaXJjbGUgY3g9IjI0IiBjeT0iMjAiIHI9IjE1Ii8+PHBhdGggZD0iTTI0IDV2MzBNOSAyMGgzME0xMy40IDkuNGwyMS4yIDIxLjJNMzQuNjAwIDkuNEwxMy40IDMwLjYwMCIvPjwvZz48cGF0aCBkPSJNMiA0MnE1LjUwMC02IDExIDB0MTEgMCAxMSAwIDExIDAiIGZpbGw9Im5vbmUiIHN0cm9rZT0iIzJlODZjMSIgc3Ryb2tlLXdpZHRoPSI0Ii8+PC9zdmc+
   description: |
-    Apache Kafka, with ZooKeeper or without, from the resources that Strimzi knows: Kafka, KafkaNodePool, KafkaTopic and KafkaUser.
+    Apache Kafka, with ZooKeeper or without, from the resources that Strimzi knows: clusters, topics, users, Connect and mirrors.
 
     - A restart waits for its turn: one node at a time, only when its static configuration changed, and only when every partition
       it hosts can spare it.
@@ -182,6 +182,16 @@ spec:
       version: v1beta2
       displayName: Kafka MirrorMaker 2
       description: Copies topics and the offsets of groups between clusters.
+    - name: kafkamirrormakers.kafka.strimzi.io
+      kind: KafkaMirrorMaker
+      version: v1beta2
+      displayName: Kafka MirrorMaker
+      description: The first MirrorMaker, of Kafka 3.
+    - name: kafkabridges.kafka.strimzi.io
+      kind: KafkaBridge
+      version: v1beta2
+      displayName: Kafka bridge
+      description: Lets clients produce and consume over HTTP.
   install:
     strategy: deployment
     spec:

@@ -193,7 +193,7 @@ static void add_key(MrTree *map, const char *prefix, const char *suffix) {
 static void add_texts(const MrTree *data, const MrTree *set, MrTree *map) {
         for (size_t i = 0; i < mr_tree_size(data); i++) {
                 const char *key = mr_tree_key(data, i), *text = mr_tree_string(mr_tree_at(data, i));
-                if (mr_streq(key, "server.properties"))
+                if (mr_matches(key, "(server|connect|application)\\.properties"))
                         add_options(map, "server", set, text);
                 else if (mr_starts_with(key, "log4j"))
                         add_levels(map, text);

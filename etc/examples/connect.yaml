@@ -1,0 +1,23 @@
+# One Kafka Connect worker for the cluster my-cluster, over TLS.
+apiVersion: kafka.strimzi.io/v1
+kind: KafkaConnect
+metadata:
+  name: my-connect
+spec:
+  version: 4.3.1
+  replicas: 1
+  bootstrapServers: my-cluster-kafka-bootstrap:9093
+  tls:
+    trustedCertificates:
+    - secretName: my-cluster-cluster-ca-cert
+      pattern: "*.crt"
+  # Each Connect cluster needs its own group and topics.
+  groupId: my-connect
+  configStorageTopic: my-connect-configs
+  offsetStorageTopic: my-connect-offsets
+  statusStorageTopic: my-connect-status
+  config:
+    # -1 is the default of the brokers.
+    config.storage.replication.factor: -1
+    offset.storage.replication.factor: -1
+    status.storage.replication.factor: -1

@@ -1,0 +1,2549 @@
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  labels:
+    app: strimzi
+    strimzi.io/crd-install: "true"
+  name: kafkabridges.kafka.strimzi.io
+spec:
+  conversion:
+    strategy: None
+  group: kafka.strimzi.io
+  names:
+    categories:
+    - strimzi
+    kind: KafkaBridge
+    listKind: KafkaBridgeList
+    plural: kafkabridges
+    shortNames:
+    - kb
+    singular: kafkabridge
+  scope: Namespaced
+  versions:
+  - additionalPrinterColumns:
+    - jsonPath: .spec.replicas
+      name: DESIRED REPLICAS
+      type: integer
+    - jsonPath: .status.conditions[?(@.type=="NodesReady")].message
+      name: NODES
+      type: string
+    - jsonPath: .status.conditions[?(@.type=="Ready")].status
+      name: READY
+      type: string
+    - jsonPath: .metadata.annotations.strimzi\.io/pause-reconciliation
+      name: PAUSED
+      type: string
+    name: v1beta2
+    schema:
+      openAPIV3Schema:
+        description: An HTTP bridge, through which clients produce and consume without Kafka's protocol.
+        properties:
+          apiVersion:
+            type: string
+          kind:
+            type: string
+          metadata:
+            type: object
+          spec:
+            description: What is wanted.
+            properties:
+              adminClient:
+                description: The client that describes and creates topics.
+                properties:
+                  config:
+                    description: Options of this Kafka client.
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
+                type: object
+              authentication:
+                description: How the client proves who it is.
+                properties:
+                  accessToken:
+                    description: 'OAuth: a token that was obtained beforehand.'
+                    properties:
+                      key:
+                        description: Key in the Secret.
+                        pattern: ^[A-Za-z0-9._-]{1,253}$
+                        type: string
+                      secretName:
+                        description: Name of the Secret.
+                        pattern: ^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$
+                        type: string
+                    required:
+                    - secretName
+                    - key
+                    type: object
+                  accessTokenIsJwt:
+                    description: 'OAuth: whether access tokens are JSON Web Tokens. Default: true.'
+                    type: boolean
+                  accessTokenLocation:
+                    description: 'OAuth: file with an access token.'
+                    type: string
+                  audience:
+                    description: 'OAuth: audience that tokens are asked for.'
+                    type: string
+                  certificateAndKey:
+                    description: 'With type tls: the client''s certificate and key.'
+                    properties:
+                      certificate:
+                        description: Key in the Secret with the certificate, followed by those of its authorities, as PEM.
+                        pattern: ^[A-Za-z0-9._-]{1,253}$
+                        type: string
+                      key:
+                        description: Key in the Secret with the private key, as PEM in PKCS#8.
+                        pattern: ^[A-Za-z0-9._-]{1,253}$
+                        type: string
+                      secretName:
+                        description: Name of the Secret.
+                        pattern: ^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$
+                        type: string
+                    required:
+                    - secretName
+                    - certificate
+                    - key
+                    type: object
+                  clientAssertion:
+                    description: 'OAuth: an assertion that replaces the client''s secret.'
+                    properties:
+                      key:
+                        description: Key in the Secret.
+                        pattern: ^[A-Za-z0-9._-]{1,253}$
+                        type: string
+                      secretName:
+                        description: Name of the Secret.
+                        pattern: ^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$
+                        type: string
+                    required:
+                    - secretName
+                    - key
+                    type: object
+                  clientAssertionLocation:
+                    description: 'OAuth: file with that assertion.'
+                    type: string
+                  clientAssertionType:
+                    description: 'OAuth: type of that assertion.'
+                    type: string
+                  clientId:
+                    description: 'OAuth: name of the client at the authorization server.'
+                    type: string
+                  clientSecret:
+                    description: 'OAuth: secret of the client at the authorization server.'
+                    properties:
+                      key:
+                        description: Key in the Secret.
+                        pattern: ^[A-Za-z0-9._-]{1,253}$
+                        type: string
+                      secretName:
+                        description: Name of the Secret.
+                        pattern: ^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$
+                        type: string
+                    required:
+                    - secretName
+                    - key
+                    type: object
+                  config:
+                    description: 'With type custom: options that begin with sasl. or ssl.keystore.'
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
+                  connectTimeoutSeconds:
+                    description: 'OAuth: how long connecting to the authorization server may take. Unit: seconds.'
+                    format: int64
+                    maximum: 2147483647
+                    minimum: 0
+                    type: integer
+                  disableTlsHostnameVerification:
+                    description: 'OAuth: whether the authorization server''s name goes unchecked. Default: false.'
+                    type: boolean
+                  enableMetrics:
+                    description: 'OAuth: whether metrics are collected. Default: false.'
+                    type: boolean
+                  httpRetries:
+                    description: 'OAuth: how often a failed request is tried again.'
+                    format: int64
+                    maximum: 2147483647
+                    minimum: 0
+                    type: integer
+                  httpRetryPauseMs:
+                    description: 'OAuth: pause before a request is tried again. Unit: ms.'
+                    format: int64
+                    maximum: 2147483647
+                    minimum: 0
+                    type: integer
+                  includeAcceptHeader:
+                    description: 'OAuth: whether requests carry an Accept header. Default: true.'
+                    type: boolean
+                  maxTokenExpirySeconds:
+                    description: 'OAuth: longest time a token is used. Unit: seconds.'
+                    format: int64
+                    maximum: 2147483647
+                    minimum: 0
+                    type: integer
+                  passwordSecret:
+                    description: The user's password.
+                    properties:
+                      password:
+                        description: Key in the Secret with the password.
+                        pattern: ^[A-Za-z0-9._-]{1,253}$
+                        type: string
+                      secretName:
+                        description: Name of the Secret.
+                        pattern: ^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$
+                        type: string
+                    required:
+                    - secretName
+                    - password
+                    type: object
+                  readTimeoutSeconds:
+                    description: 'OAuth: how long an answer of the authorization server may take. Unit: seconds.'
+                    format: int64
+                    maximum: 2147483647
+                    minimum: 0
+                    type: integer
+                  refreshToken:
+                    description: 'OAuth: a token that is exchanged for access tokens.'
+                    properties:
+                      key:
+                        description: Key in the Secret.
+                        pattern: ^[A-Za-z0-9._-]{1,253}$
+                        type: string
+                      secretName:
+                        description: Name of the Secret.
+                        pattern: ^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$
+                        type: string
+                    required:
+                    - secretName
+                    - key
+                    type: object
+                  sasl:
+                    description: 'With type custom: whether the client uses SASL. Default: false.'
+                    type: boolean
+                  saslExtensions:
+                    description: 'OAuth: further values that are sent to the broker.'
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
+                  scope:
+                    description: 'OAuth: scope that tokens are asked for.'
+                    type: string
+                  tlsTrustedCertificates:
+                    description: 'OAuth: certificates trusted for the authorization server.'
+                    items:
+                      properties:
+                        certificate:
+                          description: Key in the Secret.
+                          pattern: ^[A-Za-z0-9._-]{1,253}$
+                          type: string
+                        pattern:
+                          description: Keys in the Secret, as a pattern with asterisks.
+                          pattern: ^[]A-Za-z0-9._*?!^[-]{1,253}$
+                          type: string
+                        secretName:
+                          description: Name of the Secret.
+                          pattern: ^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$
+                          type: string
+                      required:
+                      - secretName
+                      type: object
+                    maxItems: 100
+                    minItems: 0
+                    type: array
+                  tokenEndpointUri:
+                    description: 'OAuth: where tokens are given out.'
+                    type: string
+                  type:
+                    description: 'The kind of authentication. tls: A client certificate. scram-sha-256: A password, with SCRAM-SHA-256. scram-sha-512: A password, with SCRAM-SHA-512. plain: A password, sent as it is. oauth: A token of an authorization server. custom: The options in config.'
+                    enum:
+                    - tls
+                    - scram-sha-256
+                    - scram-sha-512
+                    - plain
+                    - oauth
+                    - custom
+                    type: string
+                  username:
+                    description: Name of the user.
+                    pattern: ^[^[:cntrl:]]+$
+                    type: string
+                required:
+                - type
+                type: object
+              bootstrapServers:
+                description: Addresses of the Kafka cluster. NAME-kafka-bootstrap:PORT means the listener with that port of the Kafka NAME, on hosts too.
+                pattern: ^ *[]A-Za-z0-9._:/%${}[-]+( *, *[]A-Za-z0-9._:/%${}[-]+)* *$
+                type: string
+              clientRackInitImage:
+                description: 'Has no effect: the launcher''s image finds out the rack. Obsolete: accepted, and without effect.'
+                type: string
+              config:
+                description: Options of the bridge itself, such as bridge.executor.pool.size.
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
+              consumer:
+                description: The consumers that HTTP clients create.
+                properties:
+                  config:
+                    description: Options of this Kafka client.
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
+                  enabled:
+                    description: 'Whether clients may consume. Default: true.'
+                    type: boolean
+                  timeoutSeconds:
+                    description: 'Time after which an unused consumer is deleted; -1 is never. Unit: seconds. Default: -1.'
+                    format: int64
+                    maximum: 2147483647
+                    minimum: -1
+                    type: integer
+                type: object
+              enableMetrics:
+                description: 'Serves the bridge''s default metrics, unless metricsConfig is set. Default: false.'
+                type: boolean
+              http:
+                description: The server for HTTP clients.
+                properties:
+                  cors:
+                    description: Web pages of other origins that may use the bridge.
+                    properties:
+                      allowedMethods:
+                        description: Methods of HTTP that they may use.
+                        items:
+                          type: string
+                        type: array
+                      allowedOrigins:
+                        description: Origins, or regular expressions for them.
+                        items:
+                          type: string
+                        type: array
+                    required:
+                    - allowedOrigins
+                    - allowedMethods
+                    type: object
+                  port:
+                    description: 'Port of the REST API. Default: 8080.'
+                    format: int64
+                    maximum: 65535
+                    minimum: 1023
+                    type: integer
+                  tls:
+                    description: Serves HTTPS.
+                    properties:
+                      certificateAndKey:
+                        description: The server's certificate and key.
+                        properties:
+                          certificate:
+                            description: Key in the Secret with the certificate, followed by those of its authorities, as PEM.
+                            pattern: ^[A-Za-z0-9._-]{1,253}$
+                            type: string
+                          key:
+                            description: Key in the Secret with the private key, as PEM in PKCS#8.
+                            pattern: ^[A-Za-z0-9._-]{1,253}$
+                            type: string
+                          secretName:
+                            description: Name of the Secret.
+                            pattern: ^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$
+                            type: string
+                        required:
+                        - secretName
+                        - certificate
+                        - key
+                        type: object
+                      config:
+                        description: The options ssl.enabled.protocols and ssl.enabled.cipher.suites.
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                    required:
+                    - certificateAndKey
+                    type: object
+                type: object
+              image:
+                description: Container image of the nodes.
+                type: string
+              jvmOptions:
+                description: Options of the Java virtual machine.
+                properties:
+                  -XX:
+                    description: 'Flags of the virtual machine by name: true and false switch, other values are assigned. Flags given here replace the default choice of collector, and MaxRAMPercentage and InitialRAMPercentage what is chosen for -Xmx and -Xms.'
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
+                  -Xms:
+                    description: Heap the process starts with, such as 512m; 128M when nothing is said.
+                    pattern: ^[0-9]+[mMgG]?$
+                    type: string
+                  -Xmx:
+                    description: 'Most heap the process may use. Without it a part of the memory limit is taken: half for Kafka, at most 5 GiB, three quarters for ZooKeeper, at most 2 GiB. Without a limit it is 1 GiB and 512 MiB on hosts, and in a container what java chooses.'
+                    pattern: ^[0-9]+[mMgG]?$
+                    type: string
+                  gcLoggingEnabled:
+                    description: 'Writes what the garbage collector does to the log of the node. Default: false.'
+                    type: boolean
+                  javaSystemProperties:
+                    description: More system properties of the process.
+                    items:
+                      properties:
+                        name:
+                          description: Name of the system property, as in -Dname=value.
+                          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
+                          type: string
+                        value:
+                          description: Value of the system property.
+                          type: string
+                      required:
+                      - name
+                      type: object
+                    type: array
+                type: object
+              livenessProbe:
+                description: When a node counts as dead.
+                properties:
+                  failureThreshold:
+                    description: 'Looks that must fail one after the other. Default: 3.'
+                    format: int64
+                    maximum: 86400
+                    minimum: 1
+                    type: integer
+                  initialDelaySeconds:
+                    description: 'Seconds after the start until the first look. Default: 15.'
+                    format: int64
+                    maximum: 86400
+                    minimum: 0
+                    type: integer
+                  periodSeconds:
+                    description: 'Seconds from one look to the next. Default: 10.'
+                    format: int64
+                    maximum: 86400
+                    minimum: 1
+                    type: integer
+                  successThreshold:
+                    description: 'Looks that must succeed one after the other. Default: 1.'
+                    format: int64
+                    maximum: 86400
+                    minimum: 1
+                    type: integer
+                  timeoutSeconds:
+                    description: 'Seconds one look may take. Default: 5.'
+                    format: int64
+                    maximum: 86400
+                    minimum: 1
+                    type: integer
+                type: object
+              logging:
+                description: Levels of the loggers. Before Kafka 4 a change restarts the nodes.
+                properties:
+                  loggers:
+                    description: 'With type inline: options of the logging library, laid over the defaults, such as log4j.logger.kafka.log: DEBUG before Kafka 4 and logger.log.name: kafka.log, logger.log.level: DEBUG from 4 on. Levels may be written in either way.'
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
+                  type:
+                    description: 'Where the configuration of logging is: inline or external. inline: Levels in the spec. external: A whole configuration in a ConfigMap.'
+                    enum:
+                    - inline
+                    - external
+                    type: string
+                  valueFrom:
+                    description: 'With type external: where the configuration is, in the format of Java properties.'
+                    properties:
+                      configMapKeyRef:
+                        description: A key of a ConfigMap of the same namespace.
+                        properties:
+                          key:
+                            description: Key of the ConfigMap whose value is taken.
+                            type: string
+                          name:
+                            description: Name of the ConfigMap.
+                            type: string
+                          optional:
+                            description: 'Whether the ConfigMap or its key may be missing. Default: false.'
+                            type: boolean
+                        required:
+                        - name
+                        - key
+                        type: object
+                    type: object
+                required:
+                - type
+                type: object
+              metricsConfig:
+                description: Metrics of each node for Prometheus.
+                properties:
+                  type:
+                    description: 'Who serves the metrics. jmxPrometheusExporter: The Java agent of Prometheus. strimziMetricsReporter: Strimzi''s reporter inside Kafka.'
+                    enum:
+                    - jmxPrometheusExporter
+                    - strimziMetricsReporter
+                    type: string
+                  valueFrom:
+                    description: Rules of the agent of Prometheus, in its format. A changed rule is read again with the next scrape.
+                    properties:
+                      configMapKeyRef:
+                        description: A key of a ConfigMap of the same namespace.
+                        properties:
+                          key:
+                            description: Key of the ConfigMap whose value is taken.
+                            type: string
+                          name:
+                            description: Name of the ConfigMap.
+                            type: string
+                          optional:
+                            description: 'Whether the ConfigMap or its key may be missing. Default: false.'
+                            type: boolean
+                        required:
+                        - name
+                        - key
+                        type: object
+                    type: object
+                  values:
+                    description: Settings of Strimzi's reporter.
+                    properties:
+                      allowList:
+                        description: Regular expressions for the names of metrics that are served; all metrics when absent.
+                        items:
+                          type: string
+                        type: array
+                    type: object
+                required:
+                - type
+                type: object
+                x-kubernetes-validations:
+                - message: valueFrom says which metrics the exporter shows; add it
+                  rule: self.type != 'jmxPrometheusExporter' || has(self.valueFrom)
+              producer:
+                description: The producer for all HTTP clients.
+                properties:
+                  config:
+                    description: Options of this Kafka client.
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
+                  enabled:
+                    description: 'Whether clients may produce. Default: true.'
+                    type: boolean
+                type: object
+              rack:
+                description: How a node learns its rack, to read from the nearest replica.
+                properties:
+                  envVarName:
+                    description: 'With type environment-variable: the name of the variable.'
+                    type: string
+                  topologyKey:
+                    description: The label that says the rack or zone. Labels of a host are in its hostd.yaml.
+                    type: string
+                  type:
+                    description: 'Where the rack is written down. A host has no environment for its nodes, so there both are a label of the host. topology-label: A label of the place where the node runs. environment-variable: A variable in the environment of the node. Default: topology-label.'
+                    enum:
+                    - topology-label
+                    - environment-variable
+                    type: string
+                type: object
+                x-kubernetes-validations:
+                - message: topologyKey is missing; name the label that says the rack or zone
+                  rule: (has(self.type) && self.type != 'topology-label') || (has(self.topologyKey) && self.topologyKey != '')
+                - message: envVarName is missing; name the variable that says the rack
+                  rule: '!has(self.type) || self.type != ''environment-variable'' || (has(self.envVarName) && self.envVarName != '''')'
+              readinessProbe:
+                description: When a node counts as ready.
+                properties:
+                  failureThreshold:
+                    description: 'Looks that must fail one after the other. Default: 3.'
+                    format: int64
+                    maximum: 86400
+                    minimum: 1
+                    type: integer
+                  initialDelaySeconds:
+                    description: 'Seconds after the start until the first look. Default: 15.'
+                    format: int64
+                    maximum: 86400
+                    minimum: 0
+                    type: integer
+                  periodSeconds:
+                    description: 'Seconds from one look to the next. Default: 10.'
+                    format: int64
+                    maximum: 86400
+                    minimum: 1
+                    type: integer
+                  successThreshold:
+                    description: 'Looks that must succeed one after the other. Default: 1.'
+                    format: int64
+                    maximum: 86400
+                    minimum: 1
+                    type: integer
+                  timeoutSeconds:
+                    description: 'Seconds one look may take. Default: 5.'
+                    format: int64
+                    maximum: 86400
+                    minimum: 1
+                    type: integer
+                type: object
+              replicas:
+                description: 'Number of nodes. Default: 1.'
+                format: int64
+                maximum: 1000
+                minimum: 0
+                type: integer
+              resources:
+                description: Memory and processor time of each node.
+                properties:
+                  claims:
+                    description: Claims of dynamically allocated devices. Accepted and kept, but without effect yet.
+                    x-kubernetes-preserve-unknown-fields: true
+                  limits:
+                    description: What one node may use at most. A change applies to the running process.
+                    properties:
+                      cpu:
+                        description: 'Processor time, for example 500m for half a core. Unit: cores.'
+                        x-kubernetes-int-or-string: true
+                      ephemeral-storage:
+                        description: Scratch space on the node's disk.
+                        x-kubernetes-preserve-unknown-fields: true
+                      memory:
+                        description: 'Memory, for example 2Gi. Unit: bytes.'
+                        x-kubernetes-int-or-string: true
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
+                  requests:
+                    description: What one node is meant to have even when others want it too.
+                    properties:
+                      cpu:
+                        description: 'Processor time, for example 500m for half a core. Unit: cores.'
+                        x-kubernetes-int-or-string: true
+                      ephemeral-storage:
+                        description: Scratch space on the node's disk.
+                        x-kubernetes-preserve-unknown-fields: true
+                      memory:
+                        description: 'Memory, for example 2Gi. Unit: bytes.'
+                        x-kubernetes-int-or-string: true
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
+                type: object
+              template:
+                description: Labels, annotations and details of the generated objects.
+                properties:
+                  apiService:
+                    description: The service of the REST API.
+                    properties:
+                      ipFamilies:
+                        description: Families of addresses, the preferred one first.
+                        items:
+                          pattern: ^(^(IPv4|IPv6)$)$
+                          type: string
+                        type: array
+                      ipFamilyPolicy:
+                        description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both where the network has both. RequireDualStack: Both, or none at all.'
+                        enum:
+                        - SingleStack
+                        - PreferDualStack
+                        - RequireDualStack
+                        type: string
+                      metadata:
+                        description: Labels and annotations of the object.
+                        properties:
+                          annotations:
+                            additionalProperties:
+                              type: string
+                            description: Annotations, beside those that millrace sets.
+                            type: object
+                          labels:
+                            additionalProperties:
+                              type: string
+                            description: Labels, beside those that millrace sets.
+                            type: object
+                        type: object
+                    type: object
+                  bridgeContainer:
+                    description: The container of a node.
+                    properties:
+                      env:
+                        description: Environment variables of the process.
+                        items:
+                          properties:
+                            name:
+                              description: Name of the environment variable.
+                              type: string
+                            value:
+                              description: Its value.
+                              type: string
+                            valueFrom:
+                              description: Where its value comes from instead.
+                              properties:
+                                configMapKeyRef:
+                                  description: A key of a ConfigMap.
+                                  properties:
+                                    key:
+                                      description: Key in that object.
+                                      type: string
+                                    name:
+                                      description: Name of the object in the same namespace.
+                                      type: string
+                                    optional:
+                                      description: Whether it may be missing.
+                                      type: boolean
+                                  type: object
+                                secretKeyRef:
+                                  description: A key of a Secret.
+                                  properties:
+                                    key:
+                                      description: Key in that object.
+                                      type: string
+                                    name:
+                                      description: Name of the object in the same namespace.
+                                      type: string
+                                    optional:
+                                      description: Whether it may be missing.
+                                      type: boolean
+                                  type: object
+                              type: object
+                          type: object
+                        type: array
+                      securityContext:
+                        description: User and privileges of the container.
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      volumeMounts:
+                        description: Where further volumes appear; on hosts below /mnt.
+                        items:
+                          properties:
+                            mountPath:
+                              description: Where in the container it appears.
+                              type: string
+                            mountPropagation:
+                              description: Whether later mounts are seen on both sides.
+                              type: string
+                            name:
+                              description: Name of the volume.
+                              type: string
+                            readOnly:
+                              description: Whether it is mounted for reading only.
+                              type: boolean
+                            recursiveReadOnly:
+                              description: Whether mounts below it are for reading only as well.
+                              type: string
+                            subPath:
+                              description: Directory within the volume to mount instead of all of it.
+                              type: string
+                            subPathExpr:
+                              description: The same, where environment variables are replaced.
+                              type: string
+                          type: object
+                        type: array
+                    type: object
+                  clusterRoleBinding:
+                    description: What lets the pods' account read the racks of machines.
+                    properties:
+                      metadata:
+                        description: Labels and annotations of the object.
+                        properties:
+                          annotations:
+                            additionalProperties:
+                              type: string
+                            description: Annotations, beside those that millrace sets.
+                            type: object
+                          labels:
+                            additionalProperties:
+                              type: string
+                            description: Labels, beside those that millrace sets.
+                            type: object
+                        type: object
+                    type: object
+                  deployment:
+                    description: The object that runs each pod.
+                    properties:
+                      deploymentStrategy:
+                        description: 'Has no effect: nodes restart one at a time. Obsolete: accepted, and without effect.'
+                        type: string
+                      metadata:
+                        description: Labels and annotations of the object.
+                        properties:
+                          annotations:
+                            additionalProperties:
+                              type: string
+                            description: Further annotations.
+                            type: object
+                          labels:
+                            additionalProperties:
+                              type: string
+                            description: Further labels.
+                            type: object
+                        type: object
+                    type: object
+                  initContainer:
+                    description: The container that finds out the rack first.
+                    properties:
+                      env:
+                        description: Environment variables of the container.
+                        items:
+                          properties:
+                            name:
+                              description: Name of the environment variable.
+                              type: string
+                            value:
+                              description: Its value.
+                              type: string
+                            valueFrom:
+                              description: Where its value comes from instead.
+                              properties:
+                                configMapKeyRef:
+                                  description: A key of a ConfigMap.
+                                  properties:
+                                    key:
+                                      description: Key in that object.
+                                      type: string
+                                    name:
+                                      description: Name of the object in the same namespace.
+                                      type: string
+                                    optional:
+                                      description: Whether it may be missing.
+                                      type: boolean
+                                  type: object
+                                secretKeyRef:
+                                  description: A key of a Secret.
+                                  properties:
+                                    key:
+                                      description: Key in that object.
+                                      type: string
+                                    name:
+                                      description: Name of the object in the same namespace.
+                                      type: string
+                                    optional:
+                                      description: Whether it may be missing.
+                                      type: boolean
+                                  type: object
+                              type: object
+                          type: object
+                        type: array
+                      securityContext:
+                        description: User and privileges of the container.
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      volumeMounts:
+                        description: Where further volumes appear.
+                        items:
+                          properties:
+                            mountPath:
+                              description: Where in the container it appears.
+                              type: string
+                            mountPropagation:
+                              description: Whether later mounts are seen on both sides.
+                              type: string
+                            name:
+                              description: Name of the volume.
+                              type: string
+                            readOnly:
+                              description: Whether it is mounted for reading only.
+                              type: boolean
+                            recursiveReadOnly:
+                              description: Whether mounts below it are for reading only as well.
+                              type: string
+                            subPath:
+                              description: Directory within the volume to mount instead of all of it.
+                              type: string
+                            subPathExpr:
+                              description: The same, where environment variables are replaced.
+                              type: string
+                          type: object
+                        type: array
+                    type: object
+                  pod:
+                    description: The pod of each node.
+                    properties:
+                      affinity:
+                        description: Near what, and far from what, the pod should run.
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      dnsConfig:
+                        description: Name servers and search domains of the pod.
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      dnsPolicy:
+                        description: 'How the pod resolves names. ClusterFirst: The cluster''s names first. ClusterFirstWithHostNet: The same for pods in the network of their machine. Default: As the machine resolves names. None: Only as dnsConfig says.'
+                        enum:
+                        - ClusterFirst
+                        - ClusterFirstWithHostNet
+                        - Default
+                        - None
+                        type: string
+                      enableServiceLinks:
+                        description: Whether services become environment variables.
+                        type: boolean
+                      hostAliases:
+                        description: Further lines of the pod's /etc/hosts.
+                        items:
+                          x-kubernetes-preserve-unknown-fields: true
+                        type: array
+                      hostUsers:
+                        description: Whether the pod shares the user ids of its machine.
+                        type: boolean
+                      imagePullSecrets:
+                        description: Secrets with credentials for fetching images.
+                        items:
+                          properties:
+                            name:
+                              description: Name of the object in the same namespace.
+                              type: string
+                          type: object
+                        type: array
+                      metadata:
+                        description: Labels and annotations of the object.
+                        properties:
+                          annotations:
+                            additionalProperties:
+                              type: string
+                            description: Annotations, beside those that millrace sets.
+                            type: object
+                          labels:
+                            additionalProperties:
+                              type: string
+                            description: Labels, beside those that millrace sets.
+                            type: object
+                        type: object
+                      priorityClassName:
+                        description: Which pods may make room for this one.
+                        type: string
+                      schedulerName:
+                        description: Who places the pod.
+                        type: string
+                      securityContext:
+                        description: Users, groups and privileges of the pod.
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      templatedVolumes:
+                        description: 'Further volumes whose names differ from node to node: {nodeId} and {nodePodName} are replaced.'
+                        items:
+                          properties:
+                            configMap:
+                              description: Keys of a ConfigMap as files.
+                              properties:
+                                defaultMode:
+                                  description: Permissions of files that name none.
+                                  format: int64
+                                  maximum: 511
+                                  minimum: 0
+                                  type: integer
+                                items:
+                                  description: Keys that become files; all of them when absent.
+                                  items:
+                                    properties:
+                                      key:
+                                        description: Key whose value becomes a file.
+                                        type: string
+                                      mode:
+                                        description: Permissions of the file.
+                                        format: int64
+                                        maximum: 511
+                                        minimum: 0
+                                        type: integer
+                                      path:
+                                        description: Path of the file within the volume.
+                                        type: string
+                                    type: object
+                                  type: array
+                                name:
+                                  description: Name of the ConfigMap.
+                                  type: string
+                                optional:
+                                  description: Whether the ConfigMap may be missing.
+                                  type: boolean
+                              type: object
+                            name:
+                              description: Name of the volume, to which mounts refer.
+                              type: string
+                            persistentVolumeClaim:
+                              description: A claim that exists.
+                              properties:
+                                claimName:
+                                  description: Name of the claim.
+                                  type: string
+                                readOnly:
+                                  description: Whether it is mounted for reading only.
+                                  type: boolean
+                              type: object
+                            secret:
+                              description: Keys of a Secret as files.
+                              properties:
+                                defaultMode:
+                                  description: Permissions of files that name none.
+                                  format: int64
+                                  maximum: 511
+                                  minimum: 0
+                                  type: integer
+                                items:
+                                  description: Keys that become files; all of them when absent.
+                                  items:
+                                    properties:
+                                      key:
+                                        description: Key whose value becomes a file.
+                                        type: string
+                                      mode:
+                                        description: Permissions of the file.
+                                        format: int64
+                                        maximum: 511
+                                        minimum: 0
+                                        type: integer
+                                      path:
+                                        description: Path of the file within the volume.
+                                        type: string
+                                    type: object
+                                  type: array
+                                optional:
+                                  description: Whether the Secret may be missing.
+                                  type: boolean
+                                secretName:
+                                  description: Name of the Secret.
+                                  type: string
+                              type: object
+                          type: object
+                        type: array
+                      terminationGracePeriodSeconds:
+                        description: 'How long an orderly end may take before the node is killed. Unit: seconds.'
+                        format: int64
+                        maximum: 2147483647
+                        minimum: 0
+                        type: integer
+                      tmpDirSizeLimit:
+                        description: 'Most the directory for temporary files may hold. Unit: bytes.'
+                        x-kubernetes-int-or-string: true
+                      tolerations:
+                        description: Taints of machines that the pod puts up with.
+                        items:
+                          x-kubernetes-preserve-unknown-fields: true
+                        type: array
+                      topologySpreadConstraints:
+                        description: How evenly pods spread over zones.
+                        items:
+                          x-kubernetes-preserve-unknown-fields: true
+                        type: array
+                      volumes:
+                        description: Further volumes. Those of Secrets and ConfigMaps work on hosts, too.
+                        items:
+                          properties:
+                            configMap:
+                              description: Keys of a ConfigMap as files.
+                              properties:
+                                defaultMode:
+                                  description: Permissions of files that name none.
+                                  format: int64
+                                  maximum: 511
+                                  minimum: 0
+                                  type: integer
+                                items:
+                                  description: Keys that become files; all of them when absent.
+                                  items:
+                                    properties:
+                                      key:
+                                        description: Key whose value becomes a file.
+                                        type: string
+                                      mode:
+                                        description: Permissions of the file.
+                                        format: int64
+                                        maximum: 511
+                                        minimum: 0
+                                        type: integer
+                                      path:
+                                        description: Path of the file within the volume.
+                                        type: string
+                                    type: object
+                                  type: array
+                                name:
+                                  description: Name of the ConfigMap.
+                                  type: string
+                                optional:
+                                  description: Whether the ConfigMap may be missing.
+                                  type: boolean
+                              type: object
+                            csi:
+                              description: What a storage driver gives to each pod.
+                              properties:
+                                driver:
+                                  description: Name of the storage driver.
+                                  type: string
+                                fsType:
+                                  description: File system to mount.
+                                  type: string
+                                nodePublishSecretRef:
+                                  description: Secret the driver is given.
+                                  properties:
+                                    name:
+                                      description: Name of the object in the same namespace.
+                                      type: string
+                                  type: object
+                                readOnly:
+                                  description: Whether it is mounted for reading only.
+                                  type: boolean
+                                volumeAttributes:
+                                  additionalProperties:
+                                    type: string
+                                  description: Attributes for the driver, by name.
+                                  type: object
+                              type: object
+                            emptyDir:
+                              description: Space that goes away with the pod.
+                              properties:
+                                medium:
+                                  description: 'Where the content is kept. Memory: In memory. "": On the disk of the machine.'
+                                  enum:
+                                  - Memory
+                                  - ""
+                                  type: string
+                                sizeLimit:
+                                  description: Most it may hold, such as 1Gi.
+                                  x-kubernetes-preserve-unknown-fields: true
+                              type: object
+                            image:
+                              description: Content of an image.
+                              properties:
+                                pullPolicy:
+                                  description: 'When the image is fetched. Always: With each start. IfNotPresent: When it is not there yet. Never: Never: it must be there.'
+                                  enum:
+                                  - Always
+                                  - IfNotPresent
+                                  - Never
+                                  type: string
+                                reference:
+                                  description: Name of the image.
+                                  type: string
+                              type: object
+                            name:
+                              description: Name of the volume, to which mounts refer.
+                              type: string
+                            persistentVolumeClaim:
+                              description: A claim that exists.
+                              properties:
+                                claimName:
+                                  description: Name of the claim.
+                                  type: string
+                                readOnly:
+                                  description: Whether it is mounted for reading only.
+                                  type: boolean
+                              type: object
+                            secret:
+                              description: Keys of a Secret as files.
+                              properties:
+                                defaultMode:
+                                  description: Permissions of files that name none.
+                                  format: int64
+                                  maximum: 511
+                                  minimum: 0
+                                  type: integer
+                                items:
+                                  description: Keys that become files; all of them when absent.
+                                  items:
+                                    properties:
+                                      key:
+                                        description: Key whose value becomes a file.
+                                        type: string
+                                      mode:
+                                        description: Permissions of the file.
+                                        format: int64
+                                        maximum: 511
+                                        minimum: 0
+                                        type: integer
+                                      path:
+                                        description: Path of the file within the volume.
+                                        type: string
+                                    type: object
+                                  type: array
+                                optional:
+                                  description: Whether the Secret may be missing.
+                                  type: boolean
+                                secretName:
+                                  description: Name of the Secret.
+                                  type: string
+                              type: object
+                          type: object
+                        type: array
+                    type: object
+                  podDisruptionBudget:
+                    description: How many nodes others may evict at once.
+                    properties:
+                      maxUnavailable:
+                        description: 'How many pods may be evicted at once. Default: 1.'
+                        format: int64
+                        maximum: 2147483647
+                        minimum: 0
+                        type: integer
+                      metadata:
+                        description: Labels and annotations of the object.
+                        properties:
+                          annotations:
+                            additionalProperties:
+                              type: string
+                            description: Annotations, beside those that millrace sets.
+                            type: object
+                          labels:
+                            additionalProperties:
+                              type: string
+                            description: Labels, beside those that millrace sets.
+                            type: object
+                        type: object
+                    type: object
+                  serviceAccount:
+                    description: The account the pods run under.
+                    properties:
+                      metadata:
+                        description: Labels and annotations of the object.
+                        properties:
+                          annotations:
+                            additionalProperties:
+                              type: string
+                            description: Annotations, beside those that millrace sets.
+                            type: object
+                          labels:
+                            additionalProperties:
+                              type: string
+                            description: Labels, beside those that millrace sets.
+                            type: object
+                        type: object
+                    type: object
+                type: object
+              tls:
+                description: Connects with TLS.
+                properties:
+                  trustedCertificates:
+                    description: Certificates of the authorities to trust; those of the JVM when absent.
+                    items:
+                      properties:
+                        certificate:
+                          description: Key in the Secret.
+                          pattern: ^[A-Za-z0-9._-]{1,253}$
+                          type: string
+                        pattern:
+                          description: Keys in the Secret, as a pattern with asterisks.
+                          pattern: ^[]A-Za-z0-9._*?!^[-]{1,253}$
+                          type: string
+                        secretName:
+                          description: Name of the Secret.
+                          pattern: ^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$
+                          type: string
+                      required:
+                      - secretName
+                      type: object
+                    maxItems: 100
+                    minItems: 0
+                    type: array
+                type: object
+              tracing:
+                description: Traces messages. It needs Strimzi's jars for tracing.
+                properties:
+                  type:
+                    description: 'The tracing system. opentelemetry: OpenTelemetry. jaeger: OpenTracing, which is gone. It has no effect.'
+                    enum:
+                    - opentelemetry
+                    - jaeger
+                    type: string
+                required:
+                - type
+                type: object
+            required:
+            - bootstrapServers
+            type: object
+          status:
+            description: What was found last. Written by millrace, never by hand.
+            properties:
+              conditions:
+                description: What is the case now.
+                items:
+                  properties:
+                    lastTransitionTime:
+                      description: When the condition came to be, in UTC.
+                      type: string
+                    message:
+                      description: Why, in sentences.
+                      type: string
+                    reason:
+                      description: Why, in one word.
+                      type: string
+                    status:
+                      description: True, False or Unknown.
+                      type: string
+                    type:
+                      description: What the condition is about.
+                      type: string
+                  type: object
+                type: array
+              labelSelector:
+                description: Selector of the nodes' pods.
+                type: string
+              observedGeneration:
+                description: The generation of the resource that this status is about.
+                format: int64
+                type: integer
+              replicas:
+                description: Number of nodes.
+                format: int64
+                type: integer
+              url:
+                description: Address of the REST API.
+                type: string
+            type: object
+            x-kubernetes-preserve-unknown-fields: true
+        required:
+        - spec
+        type: object
+    served: true
+    storage: true
+    subresources:
+      scale:
+        labelSelectorPath: .status.labelSelector
+        specReplicasPath: .spec.replicas
+        statusReplicasPath: .status.replicas
+      status: {}
+  - additionalPrinterColumns:
+    - jsonPath: .spec.replicas
+      name: DESIRED REPLICAS
+      type: integer
+    - jsonPath: .status.conditions[?(@.type=="NodesReady")].message
+      name: NODES
+      type: string
+    - jsonPath: .status.conditions[?(@.type=="Ready")].status
+      name: READY
+      type: string
+    - jsonPath: .metadata.annotations.strimzi\.io/pause-reconciliation
+      name: PAUSED
+      type: string
+    name: v1
+    schema:
+      openAPIV3Schema:
+        description: An HTTP bridge, through which clients produce and consume without Kafka's protocol.
+        properties:
+          apiVersion:
+            type: string
+          kind:
+            type: string
+          metadata:
+            type: object
+          spec:
+            description: What is wanted.
+            properties:
+              adminClient:
+                description: The client that describes and creates topics.
+                properties:
+                  config:
+                    description: Options of this Kafka client.
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
+                type: object
+              authentication:
+                description: How the client proves who it is.
+                properties:
+                  accessToken:
+                    description: 'OAuth: a token that was obtained beforehand.'
+                    properties:
+                      key:
+                        description: Key in the Secret.
+                        pattern: ^[A-Za-z0-9._-]{1,253}$
+                        type: string
+                      secretName:
+                        description: Name of the Secret.
+                        pattern: ^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$
+                        type: string
+                    required:
+                    - secretName
+                    - key
+                    type: object
+                  accessTokenIsJwt:
+                    description: 'OAuth: whether access tokens are JSON Web Tokens. Default: true.'
+                    type: boolean
+                  accessTokenLocation:
+                    description: 'OAuth: file with an access token.'
+                    type: string
+                  audience:
+                    description: 'OAuth: audience that tokens are asked for.'
+                    type: string
+                  certificateAndKey:
+                    description: 'With type tls: the client''s certificate and key.'
+                    properties:
+                      certificate:
+                        description: Key in the Secret with the certificate, followed by those of its authorities, as PEM.
+                        pattern: ^[A-Za-z0-9._-]{1,253}$
+                        type: string
+                      key:
+                        description: Key in the Secret with the private key, as PEM in PKCS#8.
+                        pattern: ^[A-Za-z0-9._-]{1,253}$
+                        type: string
+                      secretName:
+                        description: Name of the Secret.
+                        pattern: ^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$
+                        type: string
+                    required:
+                    - secretName
+                    - certificate
+                    - key
+                    type: object
+                  clientAssertion:
+                    description: 'OAuth: an assertion that replaces the client''s secret.'
+                    properties:
+                      key:
+                        description: Key in the Secret.
+                        pattern: ^[A-Za-z0-9._-]{1,253}$
+                        type: string
+                      secretName:
+                        description: Name of the Secret.
+                        pattern: ^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$
+                        type: string
+                    required:
+                    - secretName
+                    - key
+                    type: object
+                  clientAssertionLocation:
+                    description: 'OAuth: file with that assertion.'
+                    type: string
+                  clientAssertionType:
+                    description: 'OAuth: type of that assertion.'
+                    type: string
+                  clientId:
+                    description: 'OAuth: name of the client at the authorization server.'
+                    type: string
+                  clientSecret:
+                    description: 'OAuth: secret of the client at the authorization server.'
+                    properties:
+                      key:
+                        description: Key in the Secret.
+                        pattern: ^[A-Za-z0-9._-]{1,253}$
+                        type: string
+                      secretName:
+                        description: Name of the Secret.
+                        pattern: ^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$
+                        type: string
+                    required:
+                    - secretName
+                    - key
+                    type: object
+                  config:
+                    description: 'With type custom: options that begin with sasl. or ssl.keystore.'
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
+                  connectTimeoutSeconds:
+                    description: 'OAuth: how long connecting to the authorization server may take. Unit: seconds.'
+                    format: int64
+                    maximum: 2147483647
+                    minimum: 0
+                    type: integer
+                  disableTlsHostnameVerification:
+                    description: 'OAuth: whether the authorization server''s name goes unchecked. Default: false.'
+                    type: boolean
+                  enableMetrics:
+                    description: 'OAuth: whether metrics are collected. Default: false.'
+                    type: boolean
+                  httpRetries:
+                    description: 'OAuth: how often a failed request is tried again.'
+                    format: int64
+                    maximum: 2147483647
+                    minimum: 0
+                    type: integer
+                  httpRetryPauseMs:
+                    description: 'OAuth: pause before a request is tried again. Unit: ms.'
+                    format: int64
+                    maximum: 2147483647
+                    minimum: 0
+                    type: integer
+                  includeAcceptHeader:
+                    description: 'OAuth: whether requests carry an Accept header. Default: true.'
+                    type: boolean
+                  maxTokenExpirySeconds:
+                    description: 'OAuth: longest time a token is used. Unit: seconds.'
+                    format: int64
+                    maximum: 2147483647
+                    minimum: 0
+                    type: integer
+                  passwordSecret:
+                    description: The user's password.
+                    properties:
+                      password:
+                        description: Key in the Secret with the password.
+                        pattern: ^[A-Za-z0-9._-]{1,253}$
+                        type: string
+                      secretName:
+                        description: Name of the Secret.
+                        pattern: ^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$
+                        type: string
+                    required:
+                    - secretName
+                    - password
+                    type: object
+                  readTimeoutSeconds:
+                    description: 'OAuth: how long an answer of the authorization server may take. Unit: seconds.'
+                    format: int64
+                    maximum: 2147483647
+                    minimum: 0
+                    type: integer
+                  refreshToken:
+                    description: 'OAuth: a token that is exchanged for access tokens.'
+                    properties:
+                      key:
+                        description: Key in the Secret.
+                        pattern: ^[A-Za-z0-9._-]{1,253}$
+                        type: string
+                      secretName:
+                        description: Name of the Secret.
+                        pattern: ^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$
+                        type: string
+                    required:
+                    - secretName
+                    - key
+                    type: object
+                  sasl:
+                    description: 'With type custom: whether the client uses SASL. Default: false.'
+                    type: boolean
+                  saslExtensions:
+                    description: 'OAuth: further values that are sent to the broker.'
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
+                  scope:
+                    description: 'OAuth: scope that tokens are asked for.'
+                    type: string
+                  tlsTrustedCertificates:
+                    description: 'OAuth: certificates trusted for the authorization server.'
+                    items:
+                      properties:
+                        certificate:
+                          description: Key in the Secret.
+                          pattern: ^[A-Za-z0-9._-]{1,253}$
+                          type: string
+                        pattern:
+                          description: Keys in the Secret, as a pattern with asterisks.
+                          pattern: ^[]A-Za-z0-9._*?!^[-]{1,253}$
+                          type: string
+                        secretName:
+                          description: Name of the Secret.
+                          pattern: ^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$
+                          type: string
+                      required:
+                      - secretName
+                      type: object
+                    maxItems: 100
+                    minItems: 0
+                    type: array
+                  tokenEndpointUri:
+                    description: 'OAuth: where tokens are given out.'
+                    type: string
+                  type:
+                    description: 'The kind of authentication. tls: A client certificate. scram-sha-256: A password, with SCRAM-SHA-256. scram-sha-512: A password, with SCRAM-SHA-512. plain: A password, sent as it is. oauth: A token of an authorization server. custom: The options in config.'
+                    enum:
+                    - tls
+                    - scram-sha-256
+                    - scram-sha-512
+                    - plain
+                    - oauth
+                    - custom
+                    type: string
+                  username:
+                    description: Name of the user.
+                    pattern: ^[^[:cntrl:]]+$
+                    type: string
+                required:
+                - type
+                type: object
+              bootstrapServers:
+                description: Addresses of the Kafka cluster. NAME-kafka-bootstrap:PORT means the listener with that port of the Kafka NAME, on hosts too.
+                pattern: ^ *[]A-Za-z0-9._:/%${}[-]+( *, *[]A-Za-z0-9._:/%${}[-]+)* *$
+                type: string
+              clientRackInitImage:
+                description: 'Has no effect: the launcher''s image finds out the rack. Obsolete: accepted, and without effect.'
+                type: string
+              config:
+                description: Options of the bridge itself, such as bridge.executor.pool.size.
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
+              consumer:
+                description: The consumers that HTTP clients create.
+                properties:
+                  config:
+                    description: Options of this Kafka client.
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
+                  enabled:
+                    description: 'Whether clients may consume. Default: true.'
+                    type: boolean
+                  timeoutSeconds:
+                    description: 'Time after which an unused consumer is deleted; -1 is never. Unit: seconds. Default: -1.'
+                    format: int64
+                    maximum: 2147483647
+                    minimum: -1
+                    type: integer
+                type: object
+              enableMetrics:
+                description: 'Serves the bridge''s default metrics, unless metricsConfig is set. Default: false.'
+                type: boolean
+              http:
+                description: The server for HTTP clients.
+                properties:
+                  cors:
+                    description: Web pages of other origins that may use the bridge.
+                    properties:
+                      allowedMethods:
+                        description: Methods of HTTP that they may use.
+                        items:
+                          type: string
+                        type: array
+                      allowedOrigins:
+                        description: Origins, or regular expressions for them.
+                        items:
+                          type: string
+                        type: array
+                    required:
+                    - allowedOrigins
+                    - allowedMethods
+                    type: object
+                  port:
+                    description: 'Port of the REST API. Default: 8080.'
+                    format: int64
+                    maximum: 65535
+                    minimum: 1023
+                    type: integer
+                  tls:
+                    description: Serves HTTPS.
+                    properties:
+                      certificateAndKey:
+                        description: The server's certificate and key.
+                        properties:
+                          certificate:
+                            description: Key in the Secret with the certificate, followed by those of its authorities, as PEM.
+                            pattern: ^[A-Za-z0-9._-]{1,253}$
+                            type: string
+                          key:
+                            description: Key in the Secret with the private key, as PEM in PKCS#8.
+                            pattern: ^[A-Za-z0-9._-]{1,253}$
+                            type: string
+                          secretName:
+                            description: Name of the Secret.
+                            pattern: ^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$
+                            type: string
+                        required:
+                        - secretName
+                        - certificate
+                        - key
+                        type: object
+                      config:
+                        description: The options ssl.enabled.protocols and ssl.enabled.cipher.suites.
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                    required:
+                    - certificateAndKey
+                    type: object
+                type: object
+              image:
+                description: Container image of the nodes.
+                type: string
+              jvmOptions:
+                description: Options of the Java virtual machine.
+                properties:
+                  -XX:
+                    description: 'Flags of the virtual machine by name: true and false switch, other values are assigned. Flags given here replace the default choice of collector, and MaxRAMPercentage and InitialRAMPercentage what is chosen for -Xmx and -Xms.'
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
+                  -Xms:
+                    description: Heap the process starts with, such as 512m; 128M when nothing is said.
+                    pattern: ^[0-9]+[mMgG]?$
+                    type: string
+                  -Xmx:
+                    description: 'Most heap the process may use. Without it a part of the memory limit is taken: half for Kafka, at most 5 GiB, three quarters for ZooKeeper, at most 2 GiB. Without a limit it is 1 GiB and 512 MiB on hosts, and in a container what java chooses.'
+                    pattern: ^[0-9]+[mMgG]?$
+                    type: string
+                  gcLoggingEnabled:
+                    description: 'Writes what the garbage collector does to the log of the node. Default: false.'
+                    type: boolean
+                  javaSystemProperties:
+                    description: More system properties of the process.
+                    items:
+                      properties:
+                        name:
+                          description: Name of the system property, as in -Dname=value.
+                          pattern: ^[A-Za-z0-9][A-Za-z0-9._-]*$
+                          type: string
+                        value:
+                          description: Value of the system property.
+                          type: string
+                      required:
+                      - name
+                      type: object
+                    type: array
+                type: object
+              livenessProbe:
+                description: When a node counts as dead.
+                properties:
+                  failureThreshold:
+                    description: 'Looks that must fail one after the other. Default: 3.'
+                    format: int64
+                    maximum: 86400
+                    minimum: 1
+                    type: integer
+                  initialDelaySeconds:
+                    description: 'Seconds after the start until the first look. Default: 15.'
+                    format: int64
+                    maximum: 86400
+                    minimum: 0
+                    type: integer
+                  periodSeconds:
+                    description: 'Seconds from one look to the next. Default: 10.'
+                    format: int64
+                    maximum: 86400
+                    minimum: 1
+                    type: integer
+                  successThreshold:
+                    description: 'Looks that must succeed one after the other. Default: 1.'
+                    format: int64
+                    maximum: 86400
+                    minimum: 1
+                    type: integer
+                  timeoutSeconds:
+                    description: 'Seconds one look may take. Default: 5.'
+                    format: int64
+                    maximum: 86400
+                    minimum: 1
+                    type: integer
+                type: object
+              logging:
+                description: Levels of the loggers. Before Kafka 4 a change restarts the nodes.
+                properties:
+                  loggers:
+                    description: 'With type inline: options of the logging library, laid over the defaults, such as log4j.logger.kafka.log: DEBUG before Kafka 4 and logger.log.name: kafka.log, logger.log.level: DEBUG from 4 on. Levels may be written in either way.'
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
+                  type:
+                    description: 'Where the configuration of logging is: inline or external. inline: Levels in the spec. external: A whole configuration in a ConfigMap.'
+                    enum:
+                    - inline
+                    - external
+                    type: string
+                  valueFrom:
+                    description: 'With type external: where the configuration is, in the format of Java properties.'
+                    properties:
+                      configMapKeyRef:
+                        description: A key of a ConfigMap of the same namespace.
+                        properties:
+                          key:
+                            description: Key of the ConfigMap whose value is taken.
+                            type: string
+                          name:
+                            description: Name of the ConfigMap.
+                            type: string
+                          optional:
+                            description: 'Whether the ConfigMap or its key may be missing. Default: false.'
+                            type: boolean
+                        required:
+                        - name
+                        - key
+                        type: object
+                    type: object
+                required:
+                - type
+                type: object
+              metricsConfig:
+                description: Metrics of each node for Prometheus.
+                properties:
+                  type:
+                    description: 'Who serves the metrics. jmxPrometheusExporter: The Java agent of Prometheus. strimziMetricsReporter: Strimzi''s reporter inside Kafka.'
+                    enum:
+                    - jmxPrometheusExporter
+                    - strimziMetricsReporter
+                    type: string
+                  valueFrom:
+                    description: Rules of the agent of Prometheus, in its format. A changed rule is read again with the next scrape.
+                    properties:
+                      configMapKeyRef:
+                        description: A key of a ConfigMap of the same namespace.
+                        properties:
+                          key:
+                            description: Key of the ConfigMap whose value is taken.
+                            type: string
+                          name:
+                            description: Name of the ConfigMap.
+                            type: string
+                          optional:
+                            description: 'Whether the ConfigMap or its key may be missing. Default: false.'
+                            type: boolean
+                        required:
+                        - name
+                        - key
+                        type: object
+                    type: object
+                  values:
+                    description: Settings of Strimzi's reporter.
+                    properties:
+                      allowList:
+                        description: Regular expressions for the names of metrics that are served; all metrics when absent.
+                        items:
+                          type: string
+                        type: array
+                    type: object
+                required:
+                - type
+                type: object
+                x-kubernetes-validations:
+                - message: valueFrom says which metrics the exporter shows; add it
+                  rule: self.type != 'jmxPrometheusExporter' || has(self.valueFrom)
+              producer:
+                description: The producer for all HTTP clients.
+                properties:
+                  config:
+                    description: Options of this Kafka client.
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
+                  enabled:
+                    description: 'Whether clients may produce. Default: true.'
+                    type: boolean
+                type: object
+              rack:
+                description: How a node learns its rack, to read from the nearest replica.
+                properties:
+                  envVarName:
+                    description: 'With type environment-variable: the name of the variable.'
+                    type: string
+                  topologyKey:
+                    description: The label that says the rack or zone. Labels of a host are in its hostd.yaml.
+                    type: string
+                  type:
+                    description: 'Where the rack is written down. A host has no environment for its nodes, so there both are a label of the host. topology-label: A label of the place where the node runs. environment-variable: A variable in the environment of the node. Default: topology-label.'
+                    enum:
+                    - topology-label
+                    - environment-variable
+                    type: string
+                type: object
+                x-kubernetes-validations:
+                - message: topologyKey is missing; name the label that says the rack or zone
+                  rule: (has(self.type) && self.type != 'topology-label') || (has(self.topologyKey) && self.topologyKey != '')
+                - message: envVarName is missing; name the variable that says the rack
+                  rule: '!has(self.type) || self.type != ''environment-variable'' || (has(self.envVarName) && self.envVarName != '''')'
+              readinessProbe:
+                description: When a node counts as ready.
+                properties:
+                  failureThreshold:
+                    description: 'Looks that must fail one after the other. Default: 3.'
+                    format: int64
+                    maximum: 86400
+                    minimum: 1
+                    type: integer
+                  initialDelaySeconds:
+                    description: 'Seconds after the start until the first look. Default: 15.'
+                    format: int64
+                    maximum: 86400
+                    minimum: 0
+                    type: integer
+                  periodSeconds:
+                    description: 'Seconds from one look to the next. Default: 10.'
+                    format: int64
+                    maximum: 86400
+                    minimum: 1
+                    type: integer
+                  successThreshold:
+                    description: 'Looks that must succeed one after the other. Default: 1.'
+                    format: int64
+                    maximum: 86400
+                    minimum: 1
+                    type: integer
+                  timeoutSeconds:
+                    description: 'Seconds one look may take. Default: 5.'
+                    format: int64
+                    maximum: 86400
+                    minimum: 1
+                    type: integer
+                type: object
+              replicas:
+                description: 'Number of nodes. Default: 1.'
+                format: int64
+                maximum: 1000
+                minimum: 0
+                type: integer
+              resources:
+                description: Memory and processor time of each node.
+                properties:
+                  claims:
+                    description: Claims of dynamically allocated devices. Accepted and kept, but without effect yet.
+                    x-kubernetes-preserve-unknown-fields: true
+                  limits:
+                    description: What one node may use at most. A change applies to the running process.
+                    properties:
+                      cpu:
+                        description: 'Processor time, for example 500m for half a core. Unit: cores.'
+                        x-kubernetes-int-or-string: true
+                      ephemeral-storage:
+                        description: Scratch space on the node's disk.
+                        x-kubernetes-preserve-unknown-fields: true
+                      memory:
+                        description: 'Memory, for example 2Gi. Unit: bytes.'
+                        x-kubernetes-int-or-string: true
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
+                  requests:
+                    description: What one node is meant to have even when others want it too.
+                    properties:
+                      cpu:
+                        description: 'Processor time, for example 500m for half a core. Unit: cores.'
+                        x-kubernetes-int-or-string: true
+                      ephemeral-storage:
+                        description: Scratch space on the node's disk.
+                        x-kubernetes-preserve-unknown-fields: true
+                      memory:
+                        description: 'Memory, for example 2Gi. Unit: bytes.'
+                        x-kubernetes-int-or-string: true
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
+                type: object
+              template:
+                description: Labels, annotations and details of the generated objects.
+                properties:
+                  apiService:
+                    description: The service of the REST API.
+                    properties:
+                      ipFamilies:
+                        description: Families of addresses, the preferred one first.
+                        items:
+                          pattern: ^(^(IPv4|IPv6)$)$
+                          type: string
+                        type: array
+                      ipFamilyPolicy:
+                        description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both where the network has both. RequireDualStack: Both, or none at all.'
+                        enum:
+                        - SingleStack
+                        - PreferDualStack
+                        - RequireDualStack
+                        type: string
+                      metadata:
+                        description: Labels and annotations of the object.
+                        properties:
+                          annotations:
+                            additionalProperties:
+                              type: string
+                            description: Annotations, beside those that millrace sets.
+                            type: object
+                          labels:
+                            additionalProperties:
+                              type: string
+                            description: Labels, beside those that millrace sets.
+                            type: object
+                        type: object
+                    type: object
+                  bridgeContainer:
+                    description: The container of a node.
+                    properties:
+                      env:
+                        description: Environment variables of the process.
+                        items:
+                          properties:
+                            name:
+                              description: Name of the environment variable.
+                              type: string
+                            value:
+                              description: Its value.
+                              type: string
+                            valueFrom:
+                              description: Where its value comes from instead.
+                              properties:
+                                configMapKeyRef:
+                                  description: A key of a ConfigMap.
+                                  properties:
+                                    key:
+                                      description: Key in that object.
+                                      type: string
+                                    name:
+                                      description: Name of the object in the same namespace.
+                                      type: string
+                                    optional:
+                                      description: Whether it may be missing.
+                                      type: boolean
+                                  type: object
+                                secretKeyRef:
+                                  description: A key of a Secret.
+                                  properties:
+                                    key:
+                                      description: Key in that object.
+                                      type: string
+                                    name:
+                                      description: Name of the object in the same namespace.
+                                      type: string
+                                    optional:
+                                      description: Whether it may be missing.
+                                      type: boolean
+                                  type: object
+                              type: object
+                          type: object
+                        type: array
+                      securityContext:
+                        description: User and privileges of the container.
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      volumeMounts:
+                        description: Where further volumes appear; on hosts below /mnt.
+                        items:
+                          properties:
+                            mountPath:
+                              description: Where in the container it appears.
+                              type: string
+                            mountPropagation:
+                              description: Whether later mounts are seen on both sides.
+                              type: string
+                            name:
+                              description: Name of the volume.
+                              type: string
+                            readOnly:
+                              description: Whether it is mounted for reading only.
+                              type: boolean
+                            recursiveReadOnly:
+                              description: Whether mounts below it are for reading only as well.
+                              type: string
+                            subPath:
+                              description: Directory within the volume to mount instead of all of it.
+                              type: string
+                            subPathExpr:
+                              description: The same, where environment variables are replaced.
+                              type: string
+                          type: object
+                        type: array
+                    type: object
+                  clusterRoleBinding:
+                    description: What lets the pods' account read the racks of machines.
+                    properties:
+                      metadata:
+                        description: Labels and annotations of the object.
+                        properties:
+                          annotations:
+                            additionalProperties:
+                              type: string
+                            description: Annotations, beside those that millrace sets.
+                            type: object
+                          labels:
+                            additionalProperties:
+                              type: string
+                            description: Labels, beside those that millrace sets.
+                            type: object
+                        type: object
+                    type: object
+                  deployment:
+                    description: The object that runs each pod.
+                    properties:
+                      deploymentStrategy:
+                        description: 'Has no effect: nodes restart one at a time. Obsolete: accepted, and without effect.'
+                        type: string
+                      metadata:
+                        description: Labels and annotations of the object.
+                        properties:
+                          annotations:
+                            additionalProperties:
+                              type: string
+                            description: Further annotations.
+                            type: object
+                          labels:
+                            additionalProperties:
+                              type: string
+                            description: Further labels.
+                            type: object
+                        type: object
+                    type: object
+                  initContainer:
+                    description: The container that finds out the rack first.
+                    properties:
+                      env:
+                        description: Environment variables of the container.
+                        items:
+                          properties:
+                            name:
+                              description: Name of the environment variable.
+                              type: string
+                            value:
+                              description: Its value.
+                              type: string
+                            valueFrom:
+                              description: Where its value comes from instead.
+                              properties:
+                                configMapKeyRef:
+                                  description: A key of a ConfigMap.
+                                  properties:
+                                    key:
+                                      description: Key in that object.
+                                      type: string
+                                    name:
+                                      description: Name of the object in the same namespace.
+                                      type: string
+                                    optional:
+                                      description: Whether it may be missing.
+                                      type: boolean
+                                  type: object
+                                secretKeyRef:
+                                  description: A key of a Secret.
+                                  properties:
+                                    key:
+                                      description: Key in that object.
+                                      type: string
+                                    name:
+                                      description: Name of the object in the same namespace.
+                                      type: string
+                                    optional:
+                                      description: Whether it may be missing.
+                                      type: boolean
+                                  type: object
+                              type: object
+                          type: object
+                        type: array
+                      securityContext:
+                        description: User and privileges of the container.
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      volumeMounts:
+                        description: Where further volumes appear.
+                        items:
+                          properties:
+                            mountPath:
+                              description: Where in the container it appears.
+                              type: string
+                            mountPropagation:
+                              description: Whether later mounts are seen on both sides.
+                              type: string
+                            name:
+                              description: Name of the volume.
+                              type: string
+                            readOnly:
+                              description: Whether it is mounted for reading only.
+                              type: boolean
+                            recursiveReadOnly:
+                              description: Whether mounts below it are for reading only as well.
+                              type: string
+                            subPath:
+                              description: Directory within the volume to mount instead of all of it.
+                              type: string
+                            subPathExpr:
+                              description: The same, where environment variables are replaced.
+                              type: string
+                          type: object
+                        type: array
+                    type: object
+                  pod:
+                    description: The pod of each node.
+                    properties:
+                      affinity:
+                        description: Near what, and far from what, the pod should run.
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      dnsConfig:
+                        description: Name servers and search domains of the pod.
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      dnsPolicy:
+                        description: 'How the pod resolves names. ClusterFirst: The cluster''s names first. ClusterFirstWithHostNet: The same for pods in the network of their machine. Default: As the machine resolves names. None: Only as dnsConfig says.'
+                        enum:
+                        - ClusterFirst
+                        - ClusterFirstWithHostNet
+                        - Default
+                        - None
+                        type: string
+                      enableServiceLinks:
+                        description: Whether services become environment variables.
+                        type: boolean
+                      hostAliases:
+                        description: Further lines of the pod's /etc/hosts.
+                        items:
+                          x-kubernetes-preserve-unknown-fields: true
+                        type: array
+                      hostUsers:
+                        description: Whether the pod shares the user ids of its machine.
+                        type: boolean
+                      imagePullSecrets:
+                        description: Secrets with credentials for fetching images.
+                        items:
+                          properties:
+                            name:
+                              description: Name of the object in the same namespace.
+                              type: string
+                          type: object
+                        type: array
+                      metadata:
+                        description: Labels and annotations of the object.
+                        properties:
+                          annotations:
+                            additionalProperties:
+                              type: string
+                            description: Annotations, beside those that millrace sets.
+                            type: object
+                          labels:
+                            additionalProperties:
+                              type: string
+                            description: Labels, beside those that millrace sets.
+                            type: object
+                        type: object
+                      priorityClassName:
+                        description: Which pods may make room for this one.
+                        type: string
+                      schedulerName:
+                        description: Who places the pod.
+                        type: string
+                      securityContext:
+                        description: Users, groups and privileges of the pod.
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      templatedVolumes:
+                        description: 'Further volumes whose names differ from node to node: {nodeId} and {nodePodName} are replaced.'
+                        items:
+                          properties:
+                            configMap:
+                              description: Keys of a ConfigMap as files.
+                              properties:
+                                defaultMode:
+                                  description: Permissions of files that name none.
+                                  format: int64
+                                  maximum: 511
+                                  minimum: 0
+                                  type: integer
+                                items:
+                                  description: Keys that become files; all of them when absent.
+                                  items:
+                                    properties:
+                                      key:
+                                        description: Key whose value becomes a file.
+                                        type: string
+                                      mode:
+                                        description: Permissions of the file.
+                                        format: int64
+                                        maximum: 511
+                                        minimum: 0
+                                        type: integer
+                                      path:
+                                        description: Path of the file within the volume.
+                                        type: string
+                                    type: object
+                                  type: array
+                                name:
+                                  description: Name of the ConfigMap.
+                                  type: string
+                                optional:
+                                  description: Whether the ConfigMap may be missing.
+                                  type: boolean
+                              type: object
+                            name:
+                              description: Name of the volume, to which mounts refer.
+                              type: string
+                            persistentVolumeClaim:
+                              description: A claim that exists.
+                              properties:
+                                claimName:
+                                  description: Name of the claim.
+                                  type: string
+                                readOnly:
+                                  description: Whether it is mounted for reading only.
+                                  type: boolean
+                              type: object
+                            secret:
+                              description: Keys of a Secret as files.
+                              properties:
+                                defaultMode:
+                                  description: Permissions of files that name none.
+                                  format: int64
+                                  maximum: 511
+                                  minimum: 0
+                                  type: integer
+                                items:
+                                  description: Keys that become files; all of them when absent.
+                                  items:
+                                    properties:
+                                      key:
+                                        description: Key whose value becomes a file.
+                                        type: string
+                                      mode:
+                                        description: Permissions of the file.
+                                        format: int64
+                                        maximum: 511
+                                        minimum: 0
+                                        type: integer
+                                      path:
+                                        description: Path of the file within the volume.
+                                        type: string
+                                    type: object
+                                  type: array
+                                optional:
+                                  description: Whether the Secret may be missing.
+                                  type: boolean
+                                secretName:
+                                  description: Name of the Secret.
+                                  type: string
+                              type: object
+                          type: object
+                        type: array
+                      terminationGracePeriodSeconds:
+                        description: 'How long an orderly end may take before the node is killed. Unit: seconds.'
+                        format: int64
+                        maximum: 2147483647
+                        minimum: 0
+                        type: integer
+                      tmpDirSizeLimit:
+                        description: 'Most the directory for temporary files may hold. Unit: bytes.'
+                        x-kubernetes-int-or-string: true
+                      tolerations:
+                        description: Taints of machines that the pod puts up with.
+                        items:
+                          x-kubernetes-preserve-unknown-fields: true
+                        type: array
+                      topologySpreadConstraints:
+                        description: How evenly pods spread over zones.
+                        items:
+                          x-kubernetes-preserve-unknown-fields: true
+                        type: array
+                      volumes:
+                        description: Further volumes. Those of Secrets and ConfigMaps work on hosts, too.
+                        items:
+                          properties:
+                            configMap:
+                              description: Keys of a ConfigMap as files.
+                              properties:
+                                defaultMode:
+                                  description: Permissions of files that name none.
+                                  format: int64
+                                  maximum: 511
+                                  minimum: 0
+                                  type: integer
+                                items:
+                                  description: Keys that become files; all of them when absent.
+                                  items:
+                                    properties:
+                                      key:
+                                        description: Key whose value becomes a file.
+                                        type: string
+                                      mode:
+                                        description: Permissions of the file.
+                                        format: int64
+                                        maximum: 511
+                                        minimum: 0
+                                        type: integer
+                                      path:
+                                        description: Path of the file within the volume.
+                                        type: string
+                                    type: object
+                                  type: array
+                                name:
+                                  description: Name of the ConfigMap.
+                                  type: string
+                                optional:
+                                  description: Whether the ConfigMap may be missing.
+                                  type: boolean
+                              type: object
+                            csi:
+                              description: What a storage driver gives to each pod.
+                              properties:
+                                driver:
+                                  description: Name of the storage driver.
+                                  type: string
+                                fsType:
+                                  description: File system to mount.
+                                  type: string
+                                nodePublishSecretRef:
+                                  description: Secret the driver is given.
+                                  properties:
+                                    name:
+                                      description: Name of the object in the same namespace.
+                                      type: string
+                                  type: object
+                                readOnly:
+                                  description: Whether it is mounted for reading only.
+                                  type: boolean
+                                volumeAttributes:
+                                  additionalProperties:
+                                    type: string
+                                  description: Attributes for the driver, by name.
+                                  type: object
+                              type: object
+                            emptyDir:
+                              description: Space that goes away with the pod.
+                              properties:
+                                medium:
+                                  description: 'Where the content is kept. Memory: In memory. "": On the disk of the machine.'
+                                  enum:
+                                  - Memory
+                                  - ""
+                                  type: string
+                                sizeLimit:
+                                  description: Most it may hold, such as 1Gi.
+                                  x-kubernetes-preserve-unknown-fields: true
+                              type: object
+                            image:
+                              description: Content of an image.
+                              properties:
+                                pullPolicy:
+                                  description: 'When the image is fetched. Always: With each start. IfNotPresent: When it is not there yet. Never: Never: it must be there.'
+                                  enum:
+                                  - Always
+                                  - IfNotPresent
+                                  - Never
+                                  type: string
+                                reference:
+                                  description: Name of the image.
+                                  type: string
+                              type: object
+                            name:
+                              description: Name of the volume, to which mounts refer.
+                              type: string
+                            persistentVolumeClaim:
+                              description: A claim that exists.
+                              properties:
+                                claimName:
+                                  description: Name of the claim.
+                                  type: string
+                                readOnly:
+                                  description: Whether it is mounted for reading only.
+                                  type: boolean
+                              type: object
+                            secret:
+                              description: Keys of a Secret as files.
+                              properties:
+                                defaultMode:
+                                  description: Permissions of files that name none.
+                                  format: int64
+                                  maximum: 511
+                                  minimum: 0
+                                  type: integer
+                                items:
+                                  description: Keys that become files; all of them when absent.
+                                  items:
+                                    properties:
+                                      key:
+                                        description: Key whose value becomes a file.
+                                        type: string
+                                      mode:
+                                        description: Permissions of the file.
+                                        format: int64
+                                        maximum: 511
+                                        minimum: 0
+                                        type: integer
+                                      path:
+                                        description: Path of the file within the volume.
+                                        type: string
+                                    type: object
+                                  type: array
+                                optional:
+                                  description: Whether the Secret may be missing.
+                                  type: boolean
+                                secretName:
+                                  description: Name of the Secret.
+                                  type: string
+                              type: object
+                          type: object
+                        type: array
+                    type: object
+                  podDisruptionBudget:
+                    description: How many nodes others may evict at once.
+                    properties:
+                      maxUnavailable:
+                        description: 'How many pods may be evicted at once. Default: 1.'
+                        format: int64
+                        maximum: 2147483647
+                        minimum: 0
+                        type: integer
+                      metadata:
+                        description: Labels and annotations of the object.
+                        properties:
+                          annotations:
+                            additionalProperties:
+                              type: string
+                            description: Annotations, beside those that millrace sets.
+                            type: object
+                          labels:
+                            additionalProperties:
+                              type: string
+                            description: Labels, beside those that millrace sets.
+                            type: object
+                        type: object
+                    type: object
+                  serviceAccount:
+                    description: The account the pods run under.
+                    properties:
+                      metadata:
+                        description: Labels and annotations of the object.
+                        properties:
+                          annotations:
+                            additionalProperties:
+                              type: string
+                            description: Annotations, beside those that millrace sets.
+                            type: object
+                          labels:
+                            additionalProperties:
+                              type: string
+                            description: Labels, beside those that millrace sets.
+                            type: object
+                        type: object
+                    type: object
+                type: object
+              tls:
+                description: Connects with TLS.
+                properties:
+                  trustedCertificates:
+                    description: Certificates of the authorities to trust; those of the JVM when absent.
+                    items:
+                      properties:
+                        certificate:
+                          description: Key in the Secret.
+                          pattern: ^[A-Za-z0-9._-]{1,253}$
+                          type: string
+                        pattern:
+                          description: Keys in the Secret, as a pattern with asterisks.
+                          pattern: ^[]A-Za-z0-9._*?!^[-]{1,253}$
+                          type: string
+                        secretName:
+                          description: Name of the Secret.
+                          pattern: ^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$
+                          type: string
+                      required:
+                      - secretName
+                      type: object
+                    maxItems: 100
+                    minItems: 0
+                    type: array
+                type: object
+              tracing:
+                description: Traces messages. It needs Strimzi's jars for tracing.
+                properties:
+                  type:
+                    description: 'The tracing system. opentelemetry: OpenTelemetry. jaeger: OpenTracing, which is gone. It has no effect.'
+                    enum:
+                    - opentelemetry
+                    - jaeger
+                    type: string
+                required:
+                - type
+                type: object
+            required:
+            - bootstrapServers
+            type: object
+          status:
+            description: What was found last. Written by millrace, never by hand.
+            properties:
+              conditions:
+                description: What is the case now.
+                items:
+                  properties:
+                    lastTransitionTime:
+                      description: When the condition came to be, in UTC.
+                      type: string
+                    message:
+                      description: Why, in sentences.
+                      type: string
+                    reason:
+                      description: Why, in one word.
+                      type: string
+                    status:
+                      description: True, False or Unknown.
+                      type: string
+                    type:
+                      description: What the condition is about.
+                      type: string
+                  type: object
+                type: array
+              labelSelector:
+                description: Selector of the nodes' pods.
+                type: string
+              observedGeneration:
+                description: The generation of the resource that this status is about.
+                format: int64
+                type: integer
+              replicas:
+                description: Number of nodes.
+                format: int64
+                type: integer
+              url:
+                description: Address of the REST API.
+                type: string
+            type: object
+            x-kubernetes-preserve-unknown-fields: true
+        required:
+        - spec
+        type: object
+    served: true
+    storage: false
+    subresources:
+      scale:
+        labelSelectorPath: .status.labelSelector
+        specReplicasPath: .spec.replicas
+        statusReplicasPath: .status.replicas
+      status: {}

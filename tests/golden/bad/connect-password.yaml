@@ -1,0 +1,6 @@
+apiVersion: kafka.strimzi.io/v1
+kind: KafkaConnect
+metadata: {name: c}
+spec:
+  bootstrapServers: k:9092
+  authentication: {type: scram-sha-512, username: u}

@@ -1,0 +1,5 @@
+apiVersion: kafka.strimzi.io/v1
+kind: KafkaConnect
+metadata: {name: c}
+spec:
+  bootstrapServers: "k:9092\nplugin.path=/"

@@ -1,0 +1,7 @@
+apiVersion: kafka.strimzi.io/v1beta2
+kind: KafkaMirrorMaker2
+metadata: {name: c}
+spec:
+  connectCluster: b
+  clusters: [{alias: b, bootstrapServers: "b:9092"}]
+  mirrors: [{sourceCluster: a, targetCluster: b}]

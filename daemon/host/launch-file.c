@@ -287,6 +287,7 @@ void launch_done(Launch *launch) {
         words_done(&launch->jars);
         words_done(&launch->jars_below);
         words_done(&launch->environment);
+        words_done(&launch->assignments);
         words_done(&launch->options);
         words_done(&launch->arguments);
         words_done(&launch->ready);

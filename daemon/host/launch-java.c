@@ -218,6 +218,7 @@ static void java_exec(const Launch *launch, const Words *command) {
         _cleanup_(words_done) Words environment = {};
         _cleanup_(owned_done) Words owned = {};
 
+        words_add_all(&environment, &launch->assignments);
         words_add(&environment, "PATH=/usr/local/bin:/usr/bin:/bin");
         words_add(&environment, "LANG=C.UTF-8");
         environment_add("TZ", &environment, &owned);

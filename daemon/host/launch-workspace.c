@@ -35,17 +35,32 @@ static int add_link(const char *file, char *path, Failure *failure) {
         return 0;
 }
 
+/* These would load code or JVM options that millrace-hostd refuses on a command line. */
+static bool loads_code(const char *name) {
+        static const char *const names[] = {"JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS",
+                                            "_JAVA_OPTIONS", "GCONV_PATH"};
+
+        for (size_t i = 0; i < MR_ELEMENTS(names); i++)
+                if (strcmp(name, names[i]) == 0)
+                        return true;
+        return strncmp(name, "LD_", 3) == 0 || strchr(name, '=');
+}
+
+/* Only java gets the variable, so it cannot change what the launcher does. */
 static int add_variable(const char *file, const char *name, Launch *launch, Failure *failure) {
         _cleanup_(text_free) char *value = NULL;
         size_t size;
 
-        if (!file_read(file, &value, &size) || setenv(name, value, 1) < 0)
+        if (loads_code(name))
+                return failure_set(failure, LAUNCH_BAD_FILE,
+                                   "the variable %s is not allowed on a host; remove it", name);
+        if (!file_read(file, &value, &size))
                 return failure_set(failure, LAUNCH_NO_STORAGE,
                                    "cannot set the variable %s from %s: %s", name, file,
                                    strerror(errno));
-        char *copy = text_format("%s", name);
-        words_add(&launch->made, copy);
-        words_add(&launch->environment, copy);
+        char *text = text_format("%s=%s", name, value);
+        words_add(&launch->made, text);
+        words_add(&launch->assignments, text);
         return 0;
 }
 

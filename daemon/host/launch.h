@@ -86,6 +86,7 @@ typedef struct Launch {
         Words jars_below; /* their subdirectories are searched too */
         const char *place; /* a file of NAME=VALUE variables, or NULL */
         Words environment; /* names of variables that are passed on */
+        Words assignments; /* "NAME=VALUE" of further ones */
         Words options;
         Words arguments;
         Words ready; /* port numbers as text, checked */

@@ -80,12 +80,18 @@ static void files_appear_at_paths_and_as_variables(void **state) {
         assert_int_equal(enter(p, lines), 0);
         assert_int_equal(file_read("../work/a/b/c", &text, &size), 1);
         assert_string_equal(text, "two\nlines");
-        assert_string_equal(getenv("WORKSPACE_TEST"), "two\nlines");
-        assert_string_equal(p->launch.environment.items[0], "WORKSPACE_TEST");
+        assert_null(getenv("WORKSPACE_TEST"));
+        assert_string_equal(p->launch.assignments.items[0], "WORKSPACE_TEST=two\nlines");
 }
 
 static void wrong_lines_stop_the_node(void **state) {
-        static const char *const lines[] = {"link", "link /a", "link /a ", "copy /a b", " "};
+        static const char *const lines[] = {"link",
+                                            "link /a",
+                                            "link /a ",
+                                            "copy /a b",
+                                            " ",
+                                            "variable ../f LD_PRELOAD",
+                                            "variable ../f JAVA_TOOL_OPTIONS"};
 
         for (size_t i = 0; i < MR_ELEMENTS(lines); i++)
                 assert_int_equal(enter(*state, lines[i]), LAUNCH_BAD_FILE);

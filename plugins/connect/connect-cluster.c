@@ -2,10 +2,13 @@
 
 #include "connect.h"
 
+#include <string.h>
+
 #include "pools.h"
 #include "strays.h"
 
 #define OPTIONS_FILE "connect.properties"
+#define PLUGIN_DIRECTORY "/opt/kafka/plugins"
 #define JSON "org.apache.kafka.connect.json.JsonConverter"
 
 /* The search for plugins warns about every optional class that it cannot load. */
@@ -53,7 +56,7 @@ static int make_options(const ConnectCluster *cluster, MrPairs *ret, MrError *er
                 mr_pairs_set(arena, ret, pair->key, pair->value);
         /* Kafka's default leaves the tasks of a restarted worker idle for five minutes. */
         mr_pairs_set(arena, ret, "scheduled.rebalance.max.delay.ms", "0");
-        mr_pairs_set(arena, ret, "plugin.path", "/opt/kafka/plugins");
+        mr_pairs_set(arena, ret, "plugin.path", PLUGIN_DIRECTORY);
         if (rack)
                 mr_pairs_set(arena, ret, "consumer.client.rack", rack);
         client_add_config(workers, &cluster->home->client.config, cluster->where, ours, ret);
@@ -109,6 +112,32 @@ static const MrTree *connectors_of(const Workers *workers) {
         return list;
 }
 
+/* A volume's name is too short for that of the plugin, so it is a digest. */
+static void mount_artifact(Workers *workers, const Plugin *plugin, const PluginArtifact *artifact) {
+        const char *text =
+                mr_arena_strf(workers->arena, "%s %s", plugin->name, artifact->reference);
+        char digest[MR_DIGEST_MAX];
+
+        mr_digest(text, strlen(text), digest);
+        const char *name = mr_arena_strf(workers->arena, "plugin-%.8s", digest);
+        if (mr_tree_element(mr_tree_get(workers->pod, "volumes"), "name", name))
+                return;
+        MrTree *volume = workers_mount(
+                workers, mr_tree_new_map(), name,
+                mr_arena_strf(workers->arena, PLUGIN_DIRECTORY "/%s/%.8s", plugin->name, digest));
+        mr_tree_set_string(mr_tree_need_map(volume, "image"), "reference", artifact->reference);
+        mr_tree_set_string(mr_tree_get(volume, "image"), "pullPolicy", artifact->pull_policy);
+}
+
+static void mount_plugins(Workers *workers, const MrList *list) {
+        const Plugin *plugins = list->items;
+
+        for (size_t i = 0; i < list->n; i++)
+                for (size_t k = 0; k < plugins[i].artifacts.n; k++)
+                        mount_artifact(workers, &plugins[i],
+                                       (const PluginArtifact *) plugins[i].artifacts.items + k);
+}
+
 int connect_desire(const MrResource *resource, const MrFacts *facts, MrDesired *ret, MrError *err) {
         static const WorkersKind kind = {
                 .component = "kafka-connect",
@@ -125,5 +154,8 @@ int connect_desire(const MrResource *resource, const MrFacts *facts, MrDesired *
                                   .connectors = connectors_of(&workers)};
 
         int r = connect_begin(&workers, err);
-        return r < 0 ? r : connect_end(&cluster, ret, err);
+        if (r < 0)
+                return r;
+        mount_plugins(&workers, &spec->plugins);
+        return connect_end(&cluster, ret, err);
 }

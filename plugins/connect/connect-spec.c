@@ -3,13 +3,35 @@
 #include "connect.h"
 #include "workers-spec.h"
 
+static const MrEnum artifact_types[] = {{"image", 0, "The files of a container image."}, {}};
+
+static const MrField artifact_fields[] = {
+        MR_ENUM("type", PluginArtifact, type, artifact_types, .flags = MR_REQUIRED,
+                .doc = "The kind of artifact."),
+        MR_STRING("reference", PluginArtifact, reference, .flags = MR_REQUIRED,
+                  .doc = "Name of the image."),
+        MR_STRING("pullPolicy", PluginArtifact, pull_policy,
+                  .pattern = "^(Always|IfNotPresent|Never)$",
+                  .form = "Always, IfNotPresent or Never", .doc = "When the image is fetched."),
+        {},
+};
+
+static const MrField plugin_fields[] = {
+        MR_STRING("name", Plugin, name, .pattern = "^[a-z0-9][-_a-z0-9]*[a-z0-9]$",
+                  .form = "lower-case letters, digits, '-' and '_'", .flags = MR_REQUIRED,
+                  .doc = "Name of the plugin's directory."),
+        MR_LIST("artifacts", Plugin, artifacts, PluginArtifact, artifact_fields, .max = 100,
+                .flags = MR_REQUIRED, .doc = "The images with its jars."),
+        {},
+};
+
 static const MrField connect_fields[] = {
         CONNECT_ROWS(ConnectSpec, connect_template_fields),
         HOME_ROWS(ConnectSpec),
         MR_TREE("build", ConnectSpec, workers.unread.tree, .flags = MR_ONLY_MAP | MR_NOT_YET,
                 .doc = "Connector plugins to download, and the image to build with them."),
-        MR_TREE("plugins", ConnectSpec, workers.unread.tree, .flags = MR_ONLY_LIST | MR_NOT_YET,
-                .doc = "Connector plugins in container images."),
+        MR_LIST("plugins", ConnectSpec, plugins, Plugin, plugin_fields, .max = 100, .flags = MR_POD,
+                .doc = "Connector plugins in container images, which are mounted as volumes."),
         {},
 };
 

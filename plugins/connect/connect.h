@@ -33,9 +33,20 @@ typedef struct ConnectHome {
                       "millrace; options that touch them are left out with a warning.")
 /* clang-format on */
 
+typedef struct PluginArtifact {
+        int type;
+        const char *reference, *pull_policy;
+} PluginArtifact;
+
+typedef struct Plugin {
+        const char *name;
+        MrList artifacts; /* of PluginArtifact */
+} Plugin;
+
 typedef struct ConnectSpec {
         WorkersSpec workers;
         ConnectHome home;
+        MrList plugins; /* of Plugin */
 } ConnectSpec;
 
 /* The members of a WorkersKind for Connect. */

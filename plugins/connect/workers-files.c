@@ -7,6 +7,8 @@
 #include <string.h>
 
 #define EXTERNAL_DIRECTORY "/opt/kafka/external-configuration/"
+/* Variables that the launcher refuses. */
+#define LOADS_CODE "JAVA_TOOL_OPTIONS|JDK_JAVA_OPTIONS|_JAVA_OPTIONS|GCONV_PATH|LD_.*"
 #define FILE_NAME_MAX 200
 #define PATH_PATTERN "(/[A-Za-z0-9_+=,~-][A-Za-z0-9._+=,~-]*|/\\.[A-Za-z0-9_-][A-Za-z0-9._-]*)+"
 
@@ -70,6 +72,17 @@ static MrTree *copy_template(const Workers *workers, const char *name) {
                                                                               : mr_tree_new_map());
 }
 
+MrTree *workers_mount(Workers *workers, MrTree *take_volume, const char *name, const char *path) {
+        MrTree *volume = mr_tree_append(mr_tree_need_list(workers->pod, "volumes"), take_volume),
+               *mount = mr_tree_append(mr_tree_need_list(workers->container, "volumeMounts"),
+                                       mr_tree_new_map());
+
+        mr_tree_set_string(volume, "name", name);
+        mr_tree_set_string(mount, "name", name);
+        mr_tree_set_string(mount, "mountPath", path);
+        return volume;
+}
+
 static void merge_external(Workers *workers) {
         const MrTree *external =
                 mr_tree_find(workers->resource->tree, "spec.externalConfiguration", false);
@@ -81,18 +94,10 @@ static void merge_external(Workers *workers) {
                                mr_tree_copy(mr_tree_at(variables, i)));
         for (size_t i = 0; i < mr_tree_size(volumes); i++) {
                 const char *name = mr_tree_get_string(mr_tree_at(volumes, i), "name");
-                if (!name)
-                        continue;
-                MrTree *volume = mr_tree_append(mr_tree_need_list(workers->pod, "volumes"),
-                                                mr_tree_copy(mr_tree_at(volumes, i))),
-                       *mount =
-                               mr_tree_append(mr_tree_need_list(workers->container, "volumeMounts"),
-                                              mr_tree_new_map());
-                const char *own = mr_arena_strf(workers->arena, "ext-conf-%s", name);
-                mr_tree_set_string(volume, "name", own);
-                mr_tree_set_string(mount, "name", own);
-                mr_tree_set_string(mount, "mountPath",
-                                   mr_arena_strf(workers->arena, EXTERNAL_DIRECTORY "%s", name));
+                if (name)
+                        workers_mount(workers, mr_tree_copy(mr_tree_at(volumes, i)),
+                                      mr_arena_strf(workers->arena, "ext-conf-%s", name),
+                                      mr_arena_strf(workers->arena, EXTERNAL_DIRECTORY "%s", name));
         }
 }
 
@@ -109,6 +114,13 @@ static int add_variable(Workers *workers, const MrTree *variable, MrError *err) 
                 return mr_fail(err, MR_INVALID, "spec",
                                "an environment variable has no valid name; use letters, digits "
                                "and '_'");
+        if (mr_matches(name, LOADS_CODE)) {
+                workers_warn(workers, "IgnoredOption",
+                             "the variable %s has no effect on a host, because it can load code; "
+                             "use jvmOptions",
+                             name);
+                return 0;
+        }
         const char *content = source ? content_of(workers, secret, object, key)
                                      : mr_parts_literal(workers->parts, value ? value : "");
         if (!content &&

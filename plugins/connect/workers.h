@@ -130,6 +130,8 @@ const char *workers_value(const Workers *workers, const char *name);
  * if there is no such text. */
 bool workers_link(Workers *workers, const char *path, bool is_secret, const char *name,
                   const char *key);
+/* Adds a volume and its mount to the templates. Returns the stored volume. */
+MrTree *workers_mount(Workers *workers, MrTree *take_volume, const char *name, const char *path);
 /* Merges the templates and, without containers, turns their variables and mounts into files. */
 int workers_collect_inputs(Workers *workers, MrError *err) _must_check_;
 void workers_add_files(const Workers *workers, const char *node);

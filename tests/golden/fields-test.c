@@ -171,7 +171,6 @@ static const struct {
         {"Kafka\tspec.cruiseControl", "moving partitions"},
         {"Kafka\tstatus.autoRebalance", "moving partitions"},
         {"KafkaConnect\tspec.build", "builds"},
-        {"KafkaConnect\tspec.plugins", "builds"},
         {"KafkaConnect\tspec.template.build", "builds"},
 };
 

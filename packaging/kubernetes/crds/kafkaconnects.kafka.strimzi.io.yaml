@@ -576,9 +576,42 @@ spec:
                 pattern: ^[A-Za-z0-9._-]{1,249}$
                 type: string
               plugins:
-                description: Connector plugins in container images. Accepted and kept, but without effect yet.
+                description: Connector plugins in container images, which are mounted as volumes.
                 items:
-                  x-kubernetes-preserve-unknown-fields: true
+                  properties:
+                    artifacts:
+                      description: The images with its jars.
+                      items:
+                        properties:
+                          pullPolicy:
+                            description: When the image is fetched.
+                            pattern: ^(^(Always|IfNotPresent|Never)$)$
+                            type: string
+                          reference:
+                            description: Name of the image.
+                            type: string
+                          type:
+                            description: 'The kind of artifact. image: The files of a container image.'
+                            enum:
+                            - image
+                            type: string
+                        required:
+                        - type
+                        - reference
+                        type: object
+                      maxItems: 100
+                      minItems: 0
+                      type: array
+                    name:
+                      description: Name of the plugin's directory.
+                      pattern: ^[a-z0-9][-_a-z0-9]*[a-z0-9]$
+                      type: string
+                  required:
+                  - name
+                  - artifacts
+                  type: object
+                maxItems: 100
+                minItems: 0
                 type: array
               rack:
                 description: How a node learns its rack, to read from the nearest replica.
@@ -2042,9 +2075,42 @@ spec:
                 pattern: ^[A-Za-z0-9._-]{1,249}$
                 type: string
               plugins:
-                description: Connector plugins in container images. Accepted and kept, but without effect yet.
+                description: Connector plugins in container images, which are mounted as volumes.
                 items:
-                  x-kubernetes-preserve-unknown-fields: true
+                  properties:
+                    artifacts:
+                      description: The images with its jars.
+                      items:
+                        properties:
+                          pullPolicy:
+                            description: When the image is fetched.
+                            pattern: ^(^(Always|IfNotPresent|Never)$)$
+                            type: string
+                          reference:
+                            description: Name of the image.
+                            type: string
+                          type:
+                            description: 'The kind of artifact. image: The files of a container image.'
+                            enum:
+                            - image
+                            type: string
+                        required:
+                        - type
+                        - reference
+                        type: object
+                      maxItems: 100
+                      minItems: 0
+                      type: array
+                    name:
+                      description: Name of the plugin's directory.
+                      pattern: ^[a-z0-9][-_a-z0-9]*[a-z0-9]$
+                      type: string
+                  required:
+                  - name
+                  - artifacts
+                  type: object
+                maxItems: 100
+                minItems: 0
                 type: array
               rack:
                 description: How a node learns its rack, to read from the nearest replica.

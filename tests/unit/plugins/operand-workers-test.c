@@ -195,6 +195,38 @@ static void mounts_stay_in_their_directories(void **state _unused_) {
         assert_int_equal(missing.r, -EAGAIN);
 }
 
+static void variables_load_no_code_on_a_host(void **state _unused_) {
+        _cleanup_run_ run = run_of(
+                HOST, "{}",
+                CONNECT("c", FOREIGN
+                        "template: {connectContainer: {env: [{name: A, value: b},"
+                        " {name: JAVA_TOOL_OPTIONS, value: x}, {name: LD_PRELOAD, value: x}]}}"));
+
+        assert_string_equal(file_of(&run, "workspace")->content,
+                            "variable @{file:variable_env_A} A\n");
+        assert_int_equal(warnings_of(&run, "IgnoredOption"), 2);
+}
+
+static void images_of_a_plugin_share_its_directory(void **state _unused_) {
+        _cleanup_run_ run =
+                run_of(PODS, "{}",
+                       CONNECT("c", FOREIGN
+                               "plugins: [{name: my_db, artifacts: [{type: image, reference: a},"
+                               " {type: image, reference: b}, {type: image, reference: a}]}]"));
+        const MrTree *volumes = mr_tree_get(worker_of(&run)->pod, "volumes"),
+                     *mounts = mr_tree_get(worker_of(&run)->container, "volumeMounts");
+
+        assert_int_equal(mr_tree_size(volumes), 2);
+        for (size_t i = 0; i < 2; i++) {
+                const MrTree *volume = mr_tree_at(volumes, i),
+                             *mount = mr_tree_element(mounts, "name",
+                                                      mr_tree_get_string(volume, "name"));
+                assert_string_equal(mr_tree_string(mr_tree_find(volume, "image.reference", false)),
+                                    i == 0 ? "a" : "b");
+                assert_has(mr_tree_get_string(mount, "mountPath"), "/opt/kafka/plugins/my_db/");
+        }
+}
+
 /* The options are those that Strimzi 1.2 sends for this spec, except the placeholders. */
 static void a_mirror_has_the_options_of_strimzi(void **state _unused_) {
         static const char expected[] =
@@ -245,6 +277,8 @@ int main(void) {
                 cmocka_unit_test(text_of_users_stays_text),
                 cmocka_unit_test(placeholders_become_files_on_a_host),
                 cmocka_unit_test(mounts_stay_in_their_directories),
+                cmocka_unit_test(variables_load_no_code_on_a_host),
+                cmocka_unit_test(images_of_a_plugin_share_its_directory),
                 cmocka_unit_test(a_mirror_has_the_options_of_strimzi),
         };
 

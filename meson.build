@@ -771,17 +771,28 @@ if cmocka.found() and get_option('buildtype') != 'release'
   'tests/sim/sim-batch.c',
   'tests/sim/sim-disk.c',
   'tests/sim/sim-fault.c',
+  'tests/sim/sim-fleet.c',
   'tests/sim/sim-host.c',
   'tests/sim/sim-link.c',
   'tests/sim/sim-look.c',
+  'tests/sim/sim-machine.c',
   'tests/sim/sim-node.c',
   'tests/sim/sim-observation.c',
   'tests/sim/sim-quorum.c',
+  'tests/sim/sim-rules.c',
+  'tests/sim/sim-steps.c',
   'tests/sim/sim-tls.c',
+  'tests/sim/sim-wire.c',
   'tests/sim/sim-worker.c',
   'tests/sim/sim-world.c',
   'tests/sim/sim.c',
 ), include_directories: include, dependencies: test_dependencies)
+  test_libraries += static_library('sim-fleet', files(
+  'platforms/rhel-baremetal/fleet-apply.c',
+  'platforms/rhel-baremetal/fleet-observe.c',
+  'platforms/rhel-baremetal/fleet.c',
+  'platforms/rhel-baremetal/machines.c',
+), c_args: ['-include', meson.current_source_dir() / 'tests/sim/sim-fleet.h'], include_directories: include, dependencies: test_dependencies)
   foreach path : [
       'tests/unit/base/alloc-test.c',
       'tests/unit/base/buf-test.c',
@@ -993,7 +1004,7 @@ if cmocka.found() and get_option('buildtype') != 'release'
       suite: 'golden', env: test_environment, timeout: 120, workdir: meson.current_source_dir())
   endforeach
   # Where time is short they run in the optimized build: sanitized, these alone take as long as all other tests of this file.
-  simulates_weeks = ['authorities', 'renewals', 'rotation', 'shapes', 'votes']
+  simulates_weeks = ['authorities', 'fleet', 'machines', 'renewals', 'rotation', 'shapes', 'votes']
   foreach path : [
       'tests/sim/authorities-test.c',
       'tests/sim/changes-test.c',
@@ -1003,7 +1014,9 @@ if cmocka.found() and get_option('buildtype') != 'release'
       'tests/sim/engine-asks-test.c',
       'tests/sim/engine-status-test.c',
       'tests/sim/engine-test.c',
+      'tests/sim/fleet-test.c',
       'tests/sim/leftovers-test.c',
+      'tests/sim/machines-test.c',
       'tests/sim/members-test.c',
       'tests/sim/merge-test.c',
       'tests/sim/owners-test.c',

@@ -46,7 +46,8 @@ static const char *state_name(const SimNode *node, bool has_unit) {
         return node->is_masked ? "held" : has_unit ? "stopped" : "absent";
 }
 
-static void observe_instance(Sim *sim, const char *name, const MrTree *stored, MrTree *instances) {
+void sim_host_observe_instance(Sim *sim, const char *name, MrTree *instances) {
+        const MrTree *stored = mr_tree_get(sim->instances, name);
         MrTree *tree = mr_tree_set(instances, name, mr_tree_copy(stored));
         SimNode *node = sim_need_node(sim, name, mr_tree_get_string(stored, "class"));
 
@@ -60,23 +61,29 @@ static void observe_instance(Sim *sim, const char *name, const MrTree *stored, M
         mr_tree_set(tree, "running", node->running ? mr_tree_copy(node->running) : NULL);
 }
 
-MrTree *sim_host_observe(Sim *sim) {
-        MrTree *answer = mr_tree_new_map(), *host = mr_tree_need_map(answer, "host");
-        MrTree *instances = mr_tree_need_map(answer, "instances");
+MrTree *sim_host_describe(MrTree *answer, const char *name, const MrTree *distributions) {
+        _cleanup_free_ char *address = mr_strf("%s.example.com", name);
+        MrTree *host = mr_tree_need_map(answer, "host");
 
         mr_tree_set_int(answer, "version", HOST_PROTOCOL);
-        mr_tree_set_string(host, "hostname", "h1");
-        mr_tree_set_string(host, "fqdn", "h1.example.com");
-        mr_tree_set_string(host, "address", "h1.example.com");
+        mr_tree_set_string(host, "hostname", name);
+        mr_tree_set_string(host, "fqdn", address);
+        mr_tree_set_string(host, "address", address);
         mr_tree_set_string(mr_tree_need_map(host, "storage_classes"), "directory",
                            "/var/lib/millrace-data");
         mr_tree_set_string(mr_tree_need_map(host, "storage_classes"), "disks",
                            "/var/lib/millrace-disks");
         mr_tree_set_string(mr_tree_need_map(host, "labels"), "zone", "west");
-        mr_tree_set(host, "distributions", mr_tree_copy(sim->distributions));
+        mr_tree_set(host, "distributions", mr_tree_copy(distributions));
+        return host;
+}
+
+MrTree *sim_host_observe(Sim *sim) {
+        MrTree *answer = mr_tree_new_map(), *instances = mr_tree_need_map(answer, "instances");
+
+        sim_host_describe(answer, "h1", sim->distributions);
         for (size_t i = 0; i < mr_tree_size(sim->instances); i++)
-                observe_instance(sim, mr_tree_key(sim->instances, i), mr_tree_at(sim->instances, i),
-                                 instances);
+                sim_host_observe_instance(sim, mr_tree_key(sim->instances, i), instances);
         mr_tree_set(answer, "claims", mr_tree_copy(sim->claims));
         sim_disk_add_facts(sim, answer);
         return answer;
@@ -344,11 +351,13 @@ static void (*const operations[_HOST_OP_MAX])(Sim *sim, const MrTree *step) = {
         [HOST_RESTART] = restart_node,      [HOST_DISTRIBUTION_ENSURE] = ensure_distribution,
 };
 
-static void carry_out(Sim *sim, const MrTree *step) {
+void sim_host_carry_out(Sim *sim, const MrTree *step) {
         const char *op = text(step, "op");
         const char *on = text(step, "instance") ? text(step, "instance") : text(step, "claim");
 
-        sim_note(sim, "%s %s %s", op, on ? on : "", text(step, "name") ? text(step, "name") : "");
+        if (sim->n_machines == 0)
+                sim_note(sim, "%s %s %s", op, on ? on : "",
+                         text(step, "name") ? text(step, "name") : "");
         for (HostOp i = 0; i < _HOST_OP_MAX; i++)
                 if (operations[i] && mr_streq(host_op_name(i), op)) {
                         sim->operations |= 1U << i;
@@ -395,7 +404,7 @@ static void apply_next(Sim *sim, void *data) {
                 call->why = why;
                 call->fails_at = call->at;
         } else
-                carry_out(sim, mr_tree_at(steps, call->at++));
+                sim_host_carry_out(sim, mr_tree_at(steps, call->at++));
         sim_at(sim, SIM_MSEC, apply_next, call);
 }
 
@@ -405,6 +414,12 @@ static uint64_t seen_by(const Sim *sim) {
         uint64_t since = tracked ? views_since(tracked->views) : 0;
 
         return since ? since - (now_usec() - sim->now) : 0;
+}
+
+uint64_t sim_knowledge_usec(const Sim *sim) {
+        const uint64_t seen = seen_by(sim), stale = 10 * SIM_SEC;
+
+        return sim->now > seen + stale ? sim->now - stale : seen;
 }
 
 static bool is_hanging(const Sim *sim, const MrAction *actions, size_t n) {
@@ -474,6 +489,8 @@ static void tell_changed(Sim *sim, void *data _unused_) {
 }
 
 void sim_host_changed(Sim *sim) {
+        for (size_t i = 0; i < sim->n_machines; i++)
+                sim_wire_signal(sim, sim->machines[i]);
         sim_at(sim, SIM_MSEC * (1 + sim_random(sim, 10)), tell_changed, NULL);
 }
 

@@ -68,6 +68,10 @@ bool sim_node_is_up(const SimNode *node) {
         return node->state == SIM_RUNNING || node->state == SIM_STARTING;
 }
 
+bool sim_node_answers(const SimNode *node) {
+        return node->state == SIM_RUNNING && !node->is_isolated;
+}
+
 static bool is_zookeeper(const SimNode *node) {
         return mr_streq(node->role, "zookeeper");
 }
@@ -108,13 +112,16 @@ static void set_state(Sim *sim, SimNode *node, SimState state) {
         if (node->unwell_since == 0)
                 node->unwell_since = sim->now;
         node->has_caught_up = false;
-        sim_host_changed(sim);
+        if (node->machine)
+                sim_wire_signal(sim, node->machine);
+        else if (sim->n_machines == 0)
+                sim_host_changed(sim);
 }
 
 /* Whom others follow, as far as it can be told apart here. */
-static const SimNode *leader_of(const Sim *sim, const char *role) {
+static const SimNode *first_leader(const Sim *sim) {
         for (size_t i = 0; i < sim->n_nodes; i++)
-                if (mr_streq(sim->nodes[i]->role, role) && sim->nodes[i]->has_caught_up)
+                if (sim->nodes[i]->has_caught_up && sim_node_has_role(sim, sim->nodes[i], "broker"))
                         return sim->nodes[i];
         return NULL;
 }
@@ -129,13 +136,13 @@ static bool has_quorum(Sim *sim, const SimNode *node) {
         const SimNode *leader = NULL;
         size_t n = 0;
 
-        if (has_zookeeper && !is_zookeeper(node))
-                return true;
+        if (node->is_isolated || (has_zookeeper && !is_zookeeper(node)))
+                return !node->is_isolated;
         for (size_t i = 0; i < sim->n_nodes && !leader; i++)
                 if (votes(sim, sim->nodes[i]) && sim->nodes[i]->has_caught_up)
                         leader = sim->nodes[i];
         for (size_t i = 0; i < sim->n_nodes; i++)
-                n += votes(sim, sim->nodes[i]) && sim->nodes[i]->state == SIM_RUNNING &&
+                n += votes(sim, sim->nodes[i]) && sim_node_answers(sim->nodes[i]) &&
                      (leader || !sim_tls_is_shut(sim, sim->nodes[i]));
         if (leader ? sim_tls_is_shut(sim, leader) : !votes(sim, node))
                 return false;
@@ -154,8 +161,22 @@ static void caught_up(Sim *sim, void *data) {
         }
         node->has_caught_up = true;
         node->unwell_since = 0;
-        node->by_us = false;
+        node->by_us = node->is_down_by_us = false;
+        node->was_well = true;
         sim_note(sim, "%s is well", node->instance);
+}
+
+void sim_nodes_review(Sim *sim) {
+        for (size_t i = 0; i < sim->n_nodes; i++) {
+                SimNode *node = sim->nodes[i];
+                if (!node->has_caught_up || (!node->is_isolated && !votes(sim, node)) ||
+                    has_quorum(sim, node))
+                        continue;
+                sim_note(sim, "%s has lost the quorum", node->instance);
+                node->has_caught_up = false;
+                node->unwell_since = sim->now;
+                after(sim, node, sim->catch_up_usec, caught_up);
+        }
 }
 
 /* The dynamic settings of a broker that starts: what its file says, then what was altered before.
@@ -347,11 +368,17 @@ bool sim_others_have_all(const Sim *sim, const SimNode *node) {
 
 /* --- what can be seen */
 
-static size_t in_sync(const Sim *sim) {
-        return count(sim, "kafka", true);
+static size_t count_brokers(const Sim *sim, bool well_only) {
+        size_t n = 0;
+
+        for (size_t i = 0; i < sim->n_nodes; i++)
+                n += (!well_only || sim->nodes[i]->unwell_since == 0) &&
+                     sim_node_has_role(sim, sim->nodes[i], "broker");
+        return n;
 }
 
-static void see_broker(const Sim *sim, const SimNode *node, MrTree *partitions, size_t min) {
+static void see_broker(const Sim *sim, const SimNode *node, MrTree *partitions, size_t in_sync,
+                       size_t min) {
         _cleanup_free_ char *id = mr_strf("%d", node->id);
         bool is_in_sync = node->unwell_since == 0;
 
@@ -363,11 +390,11 @@ static void see_broker(const Sim *sim, const SimNode *node, MrTree *partitions, 
                         PARTITIONS);
         if (!is_in_sync)
                 mr_tree_set_int(mr_tree_need_map(partitions, "not_in_sync"), id, PARTITIONS);
-        if (is_in_sync && in_sync(sim) == 1)
+        if (is_in_sync && in_sync == 1)
                 mr_tree_set_int(mr_tree_need_map(partitions, "only_here"), id, PARTITIONS);
-        if (!is_in_sync || in_sync(sim) - 1 >= min)
+        if (!is_in_sync || in_sync - 1 >= min)
                 return;
-        _cleanup_free_ char *leader = mr_strf("%d", leader_of(sim, "kafka")->id);
+        _cleanup_free_ char *leader = mr_strf("%d", first_leader(sim)->id);
         mr_tree_set_int(mr_tree_need_map(partitions, "blocked_counts"), id, PARTITIONS);
         mr_tree_set_int(mr_tree_need_map(mr_tree_need_map(partitions, "blocked_led_by"), id),
                         leader, PARTITIONS);
@@ -390,7 +417,7 @@ static MrTree *see_log_dirs(const SimNode *node) {
 
 MrTree *sim_see_kafka(Sim *sim) {
         MrTree *view = mr_tree_new_map(), *partitions = mr_tree_need_map(view, "partitions");
-        size_t n = count(sim, "kafka", false), n_open = 0;
+        size_t n = count_brokers(sim, false), in_sync = count_brokers(sim, true), n_open = 0;
         int controller = -1;
 
         for (size_t i = 0; i < sim->n_nodes; i++) {
@@ -398,8 +425,8 @@ MrTree *sim_see_kafka(Sim *sim) {
                 _cleanup_free_ char *id = mr_strf("%d", node->id);
                 if (!sim_node_has_role(sim, node, "broker"))
                         continue;
-                see_broker(sim, node, partitions, n > 2 ? 2 : 1);
-                if (node->state != SIM_RUNNING)
+                see_broker(sim, node, partitions, in_sync, n > 2 ? 2 : 1);
+                if (!sim_node_answers(node))
                         continue;
                 n_open += !sim_tls_is_shut(sim, node);
                 controller = controller < 0 ? node->id : controller;
@@ -427,7 +454,7 @@ MrTree *sim_see_zookeeper(Sim *sim) {
                 if (!is_zookeeper(node))
                         continue;
                 MrTree *member = mr_tree_need_map(members, node->instance);
-                if (node->state != SIM_RUNNING) {
+                if (!sim_node_answers(node)) {
                         mr_tree_set_string(member, "error", "connection refused");
                         continue;
                 }

@@ -109,7 +109,7 @@ static size_t voters_that(const Sim *sim, const SimNode *except, bool are_well) 
         for (size_t i = 0; i < sim->n_nodes; i++) {
                 const SimNode *node = sim->nodes[i];
                 n += node != except && sim_quorum_has(sim, node) &&
-                     (are_well ? node->has_caught_up : node->state == SIM_RUNNING);
+                     (are_well ? node->has_caught_up : sim_node_answers(node));
         }
         return n;
 }
@@ -172,7 +172,7 @@ void sim_quorum_see(const Sim *sim, MrTree *view) {
                 if (sim_quorum_has(sim, node))
                         see_voter(node, mr_tree_need_map(voters, id));
                 /* Whoever followed before it had a vote stays on that list for minutes. */
-                if (leader >= 0 && is_controller(sim, node) && node->state == SIM_RUNNING &&
+                if (leader >= 0 && is_controller(sim, node) && sim_node_answers(node) &&
                     (has_joined || !sim_quorum_has(sim, node)))
                         see_observer(sim, node, view);
         }

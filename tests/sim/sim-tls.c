@@ -75,7 +75,7 @@ static MrTree *see_endpoint(Sim *sim, const SimNode *node, const char *endpoint)
         CertificateBriefs briefs = certificate_memo_briefs(sim->memo, own_certificate(node), arena);
         MrTree *shown = mr_tree_new_map();
 
-        if (node->state != SIM_RUNNING || briefs.n == 0) {
+        if (!sim_node_answers(node) || briefs.n == 0) {
                 mr_tree_set_string(shown, "error", "connection refused");
                 return shown;
         }

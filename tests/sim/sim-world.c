@@ -92,14 +92,14 @@ void sim_start(Sim *sim) {
         sim->life++;
 }
 
-static void stop(Sim *sim) {
+void sim_stop(Sim *sim) {
         sim->engine = engine_free(sim->engine);
         sim->worker = worker_free(sim->worker);
 }
 
 void sim_crash(Sim *sim) {
         sim_note(sim, "the daemon ends and starts again");
-        stop(sim);
+        sim_stop(sim);
         sim_start(sim);
 }
 
@@ -383,7 +383,7 @@ MrTree *sim_preview(Sim *sim, const char *yaml) {
         return previews;
 }
 
-static void check_fingerprints(Sim *sim) {
+void sim_check_fingerprints(Sim *sim) {
         for (size_t i = 0; i < sim->n_nodes; i++) {
                 const SimNode *node = sim->nodes[i];
                 const MrTree *unit =
@@ -413,7 +413,7 @@ static void check_idle(Sim *sim, const char *who) {
 }
 
 void sim_check_settled(Sim *sim) {
-        check_fingerprints(sim);
+        sim_check_fingerprints(sim);
         check_idle(sim, "a second pass");
         sim_crash(sim);
         check_idle(sim, "a fresh daemon");
@@ -424,12 +424,13 @@ Sim *sim_free(Sim *sim) {
                 return NULL;
         sim_now = sim;
         sim->is_ending = true;
-        stop(sim);
+        sim_stop(sim);
         store_unsubscribe(sim->subscription);
         while (sim->n_nodes > 0)
                 sim_node_remove(sim, sim->nodes[0]->instance);
         while (sim->n_queue > 0)
                 run_event(sim, first_event(sim));
+        sim_machines_free(sim);
         store_free(sim->store);
         sd_event_unref(sim->event);
         registry_free(sim->registry);

@@ -13,9 +13,10 @@
 
 #define SIM_MSEC UINT64_C(1000)
 #define SIM_SEC UINT64_C(1000000)
-#define SIM_NODES_MAX 16
+#define SIM_NODES_MAX 64
 
 typedef struct Sim Sim;
+typedef struct SimMachine SimMachine; /* see sim-machines.h */
 
 typedef enum SimState {
         SIM_DOWN, /* never started, or stopped; `since` tells */
@@ -44,6 +45,11 @@ typedef struct SimNode {
         MrTree *configs; /* dynamic settings in effect */
         MrTree *loaded;  /* certificates it has read, by file; NULL: no process */
         MrTree *altered; /* those that were set while running; they outlive the process */
+        /* With several machines: */
+        SimMachine *machine; /* that has its unit or files; may be NULL */
+        bool is_isolated;    /* its machine is off the network */
+        bool is_down_by_us;  /* it was well until we stopped or restarted it */
+        bool was_well;       /* ever, so others count on its data */
 } SimNode;
 
 typedef void (*SimFunction)(Sim *sim, void *data);
@@ -113,6 +119,11 @@ struct Sim {
         MrTree *entities;       /* KIND → NAME → body */
         const char *cluster_id; /* NULL: "first" */
         size_t n_topics, n_entity_changes, n_link_requests;
+        /* With several machines: */
+        SimMachine **machines;
+        size_t n_machines, allocated_machines;
+        MrTree *homes;             /* instance or claim → index of its machine */
+        bool has_cause_to_restart; /* a spec or a node's address has changed */
         /* Faults. */
         unsigned link_fails;            /* percent */
         const char *denied_kind;        /* of entities that may not be read */
@@ -156,6 +167,7 @@ Sim *sim_new(uint64_t seed);
 Sim *sim_free(Sim *sim);
 DEFINE_CLEANUP(Sim *, sim_free);
 void sim_start(Sim *sim); /* the daemon */
+void sim_stop(Sim *sim);
 void sim_crash(Sim *sim); /* everything it had in memory is gone, and it is started again */
 void sim_run(Sim *sim, uint64_t usec); /* lets time pass */
 /* Whether nothing is under way, and nobody's turn has come. */
@@ -168,6 +180,7 @@ void sim_delete(Sim *sim, const char *kind, const char *name);
 /* Checks that the world is as the spec says, that another pass plans nothing, and neither does a
  * fresh daemon. */
 void sim_check_settled(Sim *sim);
+void sim_check_fingerprints(Sim *sim); /* only that each node runs its current unit */
 MrTree *sim_plan(Sim *sim, const char *kind, const char *name);
 /* What would be planned if these documents were applied: engine_preview()'s list. */
 MrTree *sim_preview(Sim *sim, const char *yaml);
@@ -186,6 +199,9 @@ void sim_node_down(Sim *sim, SimNode *node, SimState state);
 void sim_node_restart(Sim *sim, SimNode *node, uint64_t down_usec);
 void sim_node_remove(Sim *sim, const char *instance);
 bool sim_node_is_up(const SimNode *node);
+bool sim_node_answers(const SimNode *node); /* it runs, and the network reaches it */
+/* Nodes that are isolated, and voters without a majority, stop being well until that ends. */
+void sim_nodes_review(Sim *sim);
 /* "broker" or "controller", by what its file says; where there is ZooKeeper, every node of Kafka is
  * a broker. */
 bool sim_node_has_role(const Sim *sim, const SimNode *node, const char *role);
@@ -229,6 +245,15 @@ MrTree *sim_see_tls(Sim *sim, const MrProbe *probe);
 void sim_host_init(Sim *sim);
 MrTree *sim_host_observe(Sim *sim);
 void sim_host_changed(Sim *sim);
+/* Starts an answer to Observe, and returns its facts of the host. */
+MrTree *sim_host_describe(MrTree *answer, const char *name, const MrTree *distributions);
+void sim_host_observe_instance(Sim *sim, const char *name, MrTree *instances);
+void sim_host_carry_out(Sim *sim, const MrTree *step);
+/* The daemon knows, or ought to know, of every fault up to this time. */
+uint64_t sim_knowledge_usec(const Sim *sim);
+/* sim-machine.c, sim-wire.c */
+void sim_machines_free(Sim *sim);
+void sim_wire_signal(Sim *sim, SimMachine *machine);
 /* sim-batch.c, sim-observation.c: the platform's own translations. */
 MrTree *batch_of_actions(const MrAction *actions, size_t n, int64_t protocol);
 int observation_of_host(MrTree *take_observed, MrObservation *ret, MrError *err) _must_check_;

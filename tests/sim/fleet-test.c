@@ -1,0 +1,195 @@
+/* Chosen cases with several machines, and the cost of fifty. Times are those of the simulation.
+ * The CPU time includes the simulated hosts, and excludes ssh and the parsing of answers. */
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <time.h>
+
+#include <cmocka.h>
+
+#include "several-hosts.h"
+
+#define MANY 50
+#define IDLE_MINUTES 10
+
+static void assert_safe(const Sim *sim) {
+        if (sim->violation)
+                fail_msg("%s", mr_buf_text(&sim->trace));
+}
+
+static void settle(Sim *sim) {
+        must_settle(sim, 1800);
+        sim_check_fingerprints(sim);
+        assert_safe(sim);
+}
+
+static Sim *cluster_on(size_t n_hosts, const Spec *spec) {
+        Sim *sim = sim_new(1);
+
+        start_hosts(sim, n_hosts, false);
+        apply_spec(sim, spec);
+        settle(sim);
+        return sim;
+}
+
+static size_t count_of(const Sim *sim, const char *step) {
+        for (size_t i = 0; i < sim->n_happened; i++)
+                if (mr_streq(sim->happened[i].what, step))
+                        return sim->happened[i].n;
+        return 0;
+}
+
+static double cpu_sec(void) {
+        return (double) clock() / CLOCKS_PER_SEC;
+}
+
+static void a_roll_waits_for_a_host_that_is_cut_off(void **state _unused_) {
+        for (Shape shape = 0; shape < N_SHAPES; shape++) {
+                Spec spec = {shape, .brokers = 3, .voters = 3};
+                _cleanup_(sim_freep) Sim *sim = cluster_on(3, &spec);
+
+                spec.heap = 64;
+                sim->has_cause_to_restart = true;
+                apply_spec(sim, &spec);
+                for (int i = 0; i < 1000 && count_of(sim, "restart") == 0; i++)
+                        sim_run(sim, 10 * SIM_MSEC);
+                SimMachine *machine = sim->machines[1];
+                for (size_t i = 0; i < sim->n_nodes; i++)
+                        if (sim->nodes[i]->by_us && sim->nodes[i]->machine == machine)
+                                machine = sim->machines[2];
+                sim_machine_connect(sim, machine, true, false);
+                assert_false(sim_settle(sim, 300));
+                assert_in_range(count_of(sim, "restart"), 1, sim->n_nodes - 1);
+                sim_machine_connect(sim, machine, false, false);
+                settle(sim);
+                assert_int_equal(count_of(sim, "restart"), sim->n_nodes);
+        }
+}
+
+static void a_drain_moves_nodes_to_a_new_host(void **state _unused_) {
+        for (Shape shape = 0; shape < N_SHAPES; shape++) {
+                const Spec spec = {shape, .brokers = 3, .voters = 3};
+                _cleanup_(sim_freep) Sim *sim = cluster_on(3, &spec);
+                const size_t steps = sim->n_actions;
+                SimMachine *spare = sim_machine_add(sim);
+
+                sim_machine_enrol(sim, spare);
+                sim_run(sim, 60 * SIM_SEC);
+                assert_int_equal(sim->n_actions, steps);
+                sim->has_cause_to_restart = true;
+                sim_machine_drain(sim, sim->machines[1], true);
+                sim_run(sim, 60 * SIM_SEC);
+                settle(sim);
+                assert_int_equal(sim_machine_count(sim, sim->machines[1]), 0);
+                assert_int_equal(sim_machine_count(sim, spare), sim->n_nodes / 3);
+        }
+}
+
+static void an_unknown_address_restarts_no_node(void **state _unused_) {
+        const Spec spec = {COMBINED, .voters = 3};
+        _cleanup_(sim_freep) Sim *sim = cluster_on(3, &spec);
+        const size_t steps = sim->n_actions;
+
+        sim->observe_fails = 100;
+        sim_run(sim, 60 * SIM_SEC);
+        sim->observe_fails = 0;
+        sim_run(sim, 60 * SIM_SEC);
+        settle(sim);
+        assert_int_equal(sim->n_actions, steps);
+}
+
+static void a_discarded_voter_waits_for_a_majority(void **state _unused_) {
+        const Spec spec = {ZOOKEEPER, .brokers = 3, .voters = 3};
+        _cleanup_(sim_freep) Sim *sim = cluster_on(3, &spec);
+        SimNode *node = sim_node(sim, "c-zookeeper-0");
+
+        sim_node_down(sim, node, SIM_FAILED);
+        sim_lose_disk(sim, sim_claim_of(sim, node), false);
+        sim_machine_power(sim, sim->machines[2], false);
+        sim_run(sim, 30 * SIM_SEC);
+        sim->discarded = node->instance;
+        assert_int_equal(sim_discard(sim, node->instance), 0);
+        sim_run(sim, 60 * SIM_SEC);
+        assert_false(sim_node_is_up(node));
+        sim_machine_power(sim, sim->machines[2], true);
+        settle(sim);
+}
+
+static void a_successor_may_be_drained_at_once(void **state _unused_) {
+        const Spec spec = {COMBINED, .voters = 3};
+        _cleanup_(sim_freep) Sim *sim = cluster_on(4, &spec);
+
+        sim->has_cause_to_restart = true;
+        sim_machine_power(sim, sim->machines[1], false);
+        sim_run(sim, 30 * SIM_SEC);
+        SimMachine *successor = sim_machine_replace(sim, sim->machines[1]);
+        sim_machine_drain(sim, successor, true);
+        settle(sim);
+        assert_int_equal(sim_machine_count(sim, sim->machines[3]), 1);
+}
+
+static void idle(Sim *sim) {
+        const size_t steps = sim->n_actions, observed = sim->machines[1]->n_observed;
+        const double cpu = cpu_sec();
+
+        sim_run(sim, SIM_SEC * 60 * IDLE_MINUTES);
+        const size_t calls = sim->machines[1]->n_observed - observed;
+        print_message("idle: %.1f calls a host and minute, %.2f %% of a CPU\n",
+                      (double) calls / IDLE_MINUTES, (cpu_sec() - cpu) * 100 / (60 * IDLE_MINUTES));
+        assert_int_equal(sim->n_actions, steps);
+        assert_in_range(calls, 1, 3 * IDLE_MINUTES);
+}
+
+static void change(Sim *sim, const Spec *spec, const char *what) {
+        const uint64_t start = sim->now;
+        const size_t observed = sim->machines[1]->n_observed;
+        const double cpu = cpu_sec();
+
+        apply_spec(sim, spec);
+        settle(sim);
+        print_message("%s: %.1f s, %zu calls a host, %.2f s of CPU\n", what,
+                      (double) (sim->now - start) / SIM_SEC,
+                      sim->machines[1]->n_observed - observed, cpu_sec() - cpu);
+}
+
+static void fifty_hosts(void **state _unused_) {
+        Spec spec = {SEPARATE, .brokers = MANY, .voters = 3};
+        _cleanup_(sim_freep) Sim *sim = cluster_on(MANY, &spec);
+
+        for (size_t i = 0; i < MANY; i++)
+                assert_in_range(sim_machine_count(sim, sim->machines[i]), 1, 2);
+        sim_run(sim, 60 * SIM_SEC);
+        idle(sim);
+
+        spec.retention = 1;
+        change(sim, &spec, "a dynamic option");
+        for (size_t i = 0; i < sim->n_nodes; i++)
+                if (sim_node_has_role(sim, sim->nodes[i], "broker"))
+                        assert_string_equal(
+                                mr_tree_get_string(sim->nodes[i]->configs, "log.retention.ms"),
+                                "600001");
+
+        if (!mr_is_empty(getenv("MILLRACE_QUICK")))
+                return;
+        spec.heap = 64;
+        sim->has_cause_to_restart = true;
+        sim->start_usec = sim->catch_up_usec = 100 * SIM_MSEC;
+        change(sim, &spec, "a roll");
+        assert_int_equal(count_of(sim, "restart"), sim->n_nodes);
+}
+
+int main(void) {
+        const struct CMUnitTest tests[] = {
+                cmocka_unit_test(a_roll_waits_for_a_host_that_is_cut_off),
+                cmocka_unit_test(a_drain_moves_nodes_to_a_new_host),
+                cmocka_unit_test(an_unknown_address_restarts_no_node),
+                cmocka_unit_test(a_discarded_voter_waits_for_a_majority),
+                cmocka_unit_test(a_successor_may_be_drained_at_once),
+                cmocka_unit_test(fifty_hosts),
+        };
+
+        return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -16,15 +16,19 @@ static const char *lookup_fact(const char *secret, const char *key, void *userda
         return mr_facts_secret(lowering->facts, secret, key);
 }
 
-/* An endpoint's host may repeat the node's address. Names of nodes without an address are omitted;
- * the certificate is reissued once they are known. */
-static int resolve_names(Lowering *lowering, const MrStrings *names, MrStrings *ret, MrError *err) {
+/* An endpoint's host may repeat the node's address. Hosts that are not assigned yet are omitted,
+ * and the certificate is reissued once they are known. A node's own address may be unknown while
+ * its machine is offline. The certificate waits for it, because a reissue restarts the node. */
+static int resolve_names(Lowering *lowering, const MrStrings *names, MrStrings *ret,
+                         const char **ret_waits, MrError *err) {
         for (size_t i = 0; i < names->n; i++) {
                 const char *name;
                 int r = reference_text(names->items[i], lowering->wanted, NULL, lowering->arena,
                                        &name, err);
                 if (r < 0)
                         return mr_error_within(err, r, "names[%zu]", i);
+                if (r > 0 && mr_starts_with(names->items[i], "@{addr:"))
+                        *ret_waits = "the address of its node";
                 bool is_assigned = mr_starts_with(names->items[i], "@{host:");
                 if (r == 0 && !(is_assigned && mr_strings_has(ret, name)))
                         mr_strings_add(lowering->arena, ret, name);
@@ -166,7 +170,7 @@ static int lower_leaf(Lowering *lowering, const MrCertificate *certificate, MrMa
                 reason = mr_strdup("asked for by the annotation " RENEW_ANNOTATION);
         terms.is_kept = reason && verdict.need == CERTIFICATE_COPY && !requested;
         terms.done = requested;
-        if (!terms.is_kept)
+        if (!terms.is_kept && !manifest.pending)
                 manifest.pending = signing_waits(lowering, &authority);
         return add_certificate(lowering, certificate, &terms, manifest, reason, err);
 }
@@ -323,7 +327,7 @@ int lower_certificate(Lowering *lowering, const MrCertificate *part, MrError *er
         };
 
         certificate.names = (MrStrings){};
-        int r = resolve_names(lowering, &part->names, &certificate.names, err);
+        int r = resolve_names(lowering, &part->names, &certificate.names, &manifest.pending, err);
         if (r < 0)
                 return mr_error_within(err, r, "%s", part->name);
         return part->authority ? lower_leaf(lowering, &certificate, manifest, err)

@@ -197,8 +197,12 @@ const char *gates_empty_start(const PlanInput *input, Plan *plan, const MrNodeWa
         const MrNodeHealth *health = gates_health(input, wanted->node);
         const char *renew =
                 mr_arena_strf(plan_arena(plan), "renew/%s/%s", wanted->ns, wanted->node);
+        /* On several machines the others may be offline, and not lost with it. */
+        bool is_discarded = wanted->machine && input->discards &&
+                            mr_pairs_get(input->discards, wanted->node) &&
+                            !gates_is_up(gates_state(input, wanted->node));
 
-        if (!wanted->replaces_lost || !health || !health->empty_waits ||
+        if ((!wanted->replaces_lost && !is_discarded) || !health || !health->empty_waits ||
             mr_facts_remembered(input->facts, renew))
                 return NULL;
         return mr_arena_strf(plan_arena(plan),

@@ -20,5 +20,5 @@ const char *gates_turn(const PlanInput *input, Plan *plan, const MrNodeWanted *w
  * holds. */
 void gates_keep_held(const PlanInput *input, Plan *plan);
 const char *gates_discard(const PlanInput *input, Plan *plan, const char *node);
-/* Why the successor of a lost node cannot be made yet. */
+/* Why a node cannot start empty yet, after a discard or in place of a lost node. */
 const char *gates_empty_start(const PlanInput *input, Plan *plan, const MrNodeWanted *wanted);

@@ -137,10 +137,12 @@ static void find(const Housing *housing, Home *home) {
         const char *last = stored_machine(housing, home);
 
         home->machine = observed_machine(housing, home);
-        if (!home->machine && last)
+        const bool is_observed = home->machine;
+        if (!is_observed && last)
                 find_absent(housing, home, last);
-        if (mr_streq(home->machine, last) && !is_up(housing, home))
-                home->replaces_lost = has_mark(housing, home, MARK_REPLACES);
+        /* The mark follows a node whose successor is drained before the node began there. */
+        if (!is_up(housing, home) && (!is_observed || mr_streq(home->machine, last)))
+                home->replaces_lost |= has_mark(housing, home, MARK_REPLACES);
 }
 
 /* --- placing and leaving */
@@ -235,7 +237,7 @@ static void describe(const Housing *housing, Home *home) {
                                       home->machine, home->machine);
         else if (mr_tree_get(home->facts, "offline"))
                 home->waits = mr_arena_strf(housing->arena, "host %s is offline", home->machine);
-        if (home->replaces_lost)
+        if (home->replaces_lost && home->machine)
                 home->placed = mr_arena_strf(housing->arena,
                                              "it starts empty on %s, which replaces its lost host",
                                              home->machine);

@@ -8,6 +8,7 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/message-ids.h"
+#include "engine/engine.h"
 #include "model/annotations.h"
 #include "refusal.h"
 #include "sdk/str.h"
@@ -395,8 +396,8 @@ static const MrKind **watched_kinds(const Registry *registry, bool is_standalone
                 n++;
         const MrKind **kinds = mr_new(const MrKind *, n + 1);
         for (n = 0; *all; all++)
-                if (!(*all)->is_machine &&
-                    (!is_standalone || (*all)->is_data || mr_streq((*all)->about_kind, "Kafka")))
+                if (!(*all)->is_machine && (!is_standalone || (*all)->is_data ||
+                                            mr_streq((*all)->about_kind, STANDALONE_KIND)))
                         kinds[n++] = *all;
         return kinds;
 }
@@ -479,8 +480,21 @@ bool resources_lack_member(const Resources *resources, const char *owner) {
         return false;
 }
 
-bool resources_are_complete(const Resources *resources) {
-        return mr_tree_size(resources->seen) + mr_tree_size(resources->refusals) +
-                       mr_tree_size(resources->waiting) ==
-               0;
+/* The keys of the map are kinds, or keys of resources. */
+static bool names_family(const Resources *resources, const MrTree *map, const char *cluster_kind) {
+        for (size_t i = 0; i < mr_tree_size(map); i++) {
+                const char *key = mr_tree_key(map, i);
+                _cleanup_free_ char *name = mr_strndup(key, strcspn(key, "/"));
+                const MrKind *kind = registry_find(resources->registry, name);
+                if (!kind || mr_streq(name, cluster_kind) ||
+                    mr_streq(kind->about_kind, cluster_kind))
+                        return true;
+        }
+        return false;
+}
+
+bool resources_are_complete(const Resources *resources, const char *cluster_kind) {
+        return !names_family(resources, resources->seen, cluster_kind) &&
+               !names_family(resources, resources->refusals, cluster_kind) &&
+               !names_family(resources, resources->waiting, cluster_kind);
 }

@@ -22,5 +22,6 @@ void resources_activate(Resources *resources);
 size_t resources_refused(const Resources *resources);
 /* Whether a member of the resource with this key has run, is refused, and is not in the store. */
 bool resources_lack_member(const Resources *resources, const char *owner);
-/* Whether every kind is listed, and every resource is in the store. */
-bool resources_are_complete(const Resources *resources);
+/* Whether this kind and those of its tenants are listed, and all their resources are in the store.
+ * Other kinds may not be installed. */
+bool resources_are_complete(const Resources *resources, const char *cluster_kind);

@@ -170,11 +170,11 @@ static bool lacks_member(void *userdata, const char *key) {
         return site->resources && resources_lack_member(site->resources, key);
 }
 
-static bool has_all(void *userdata) {
+static bool has_all(void *userdata, const char *cluster_kind) {
         const Site *site = userdata;
 
         return (!site->source || source_errors(site->source) == 0) &&
-               (!site->resources || resources_are_complete(site->resources));
+               (!site->resources || resources_are_complete(site->resources, cluster_kind));
 }
 
 static int find_platform(const SiteArgs *args, const MrPlugin **ret, MrError *err) {

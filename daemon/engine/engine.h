@@ -15,6 +15,9 @@
 
 typedef struct Engine Engine;
 
+/* The kind whose tenants a standalone daemon serves. */
+#define STANDALONE_KIND "Kafka"
+
 typedef struct EngineArgs {
         sd_event *event; /* all borrowed */
         Store *store;
@@ -28,9 +31,9 @@ typedef struct EngineArgs {
         /* The engine's decisions may be stale. Its owner must free it from the loop, and may create
          * a new one. */
         void (*ended)(void *userdata);
-        /* Whether the store has every resource: all are listed, and none is refused. May be NULL.
-         */
-        bool (*has_all)(void *userdata);
+        /* Whether the store has every cluster of this kind and all their tenants: all are listed,
+         * and none is refused. May be NULL. */
+        bool (*has_all)(void *userdata, const char *cluster_kind);
         /* Whether a refused member of this resource is missing from the store. May be NULL. */
         bool (*lacks_member)(void *userdata, const char *key);
         void *userdata;

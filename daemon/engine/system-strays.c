@@ -156,10 +156,13 @@ static void set_warning(System *system, const char *text) {
 }
 
 /* A resource that was refused or could not be read may be the owner of any entity. */
-static bool are_all_tenants_known(const Engine *engine) {
+static bool are_all_tenants_known(const System *system) {
+        const char *kind = system->cluster ? system_resource(system)->kind->name : STANDALONE_KIND;
+        const Engine *engine = system->engine;
+
         return engine->tenants->n_unreadable == 0 &&
                mr_tree_size(engine->observation.unseen) == 0 &&
-               (!engine->args.has_all || engine->args.has_all(engine->args.userdata));
+               (!engine->args.has_all || engine->args.has_all(engine->args.userdata, kind));
 }
 
 void system_judge_strays(System *system) {
@@ -175,7 +178,7 @@ void system_judge_strays(System *system) {
             0)
                 return;
         system->has_new_strays = false;
-        if (!are_all_tenants_known(system->engine) ||
+        if (!are_all_tenants_known(system) ||
             (system->cluster && resource_is_paused(system_resource(system))))
                 return;
         _cleanup_(pattern_freep) Pattern *ignored = ignored_pattern(system);

@@ -170,7 +170,7 @@ static bool has_lost_cluster(const Tenant *tenant) {
         return !tenant->system &&
                mr_tree_find(tenant->tracked.document->resource.tree, "status." MR_TENANT_CLUSTER,
                             false) &&
-               (!args->has_all || args->has_all(args->userdata));
+               (!args->has_all || args->has_all(args->userdata, tenant->kind->about_kind));
 }
 
 static bool declines_finalizers(const Tenant *tenant) {

@@ -34,14 +34,15 @@ static bool is_changing(const Followed *kind) {
         return enabled != SD_EVENT_OFF;
 }
 
-/* Whether plans of other kinds depend on this kind. */
+/* Whether plans of other kinds depend on this kind. An installation from an earlier release lacks
+ * the rights for newer kinds, and has no tenants of them. */
 static bool is_needed(const Followed *kind) {
         const Follow *follow = kind->follow;
         const char *name = kind->kind->name;
 
         for (size_t i = 0; i < follow->n_kinds; i++)
                 if (mr_streq(follow->kinds[i].kind->owner_kind, name) ||
-                    mr_streq(follow->kinds[i].kind->about_kind, name))
+                    (mr_streq(follow->kinds[i].kind->about_kind, name) && follow->kinds[i].n > 0))
                         return true;
         return kind->kind->owner_kind;
 }

@@ -348,6 +348,19 @@ static void restart(Fixture *fixture, const char *namespaces, bool is_seen) {
         following->listed(following->userdata, &fish_kind, list);
 }
 
+/* After an upgrade the definitions of newer kinds may be missing. */
+static void an_unlisted_kind_holds_back_only_its_own(void **state) {
+        Fixture *fixture = *state;
+        const MrFollowing *following = resources_following(fixture->resources);
+
+        assert_false(resources_are_complete(fixture->resources, "Fish"));
+        assert_true(resources_are_complete(fixture->resources, "Bird"));
+        following->listed(following->userdata, &fish_kind, NULL);
+        assert_true(resources_are_complete(fixture->resources, "Fish"));
+        see(fixture, "u", 1, "pink", "");
+        assert_false(resources_are_complete(fixture->resources, "Fish"));
+}
+
 static void what_went_meanwhile_is_deleted(void **state) {
         Fixture *fixture = *state;
         _cleanup_resource_ StoreResource stored = {}, gone = {};
@@ -488,6 +501,8 @@ int main(void) {
                                                 tear_down),
                 cmocka_unit_test_setup_teardown(what_a_file_holds_stays_its, set_up, tear_down),
                 cmocka_unit_test_setup_teardown(who_does_not_act_does_not_write, set_up, tear_down),
+                cmocka_unit_test_setup_teardown(an_unlisted_kind_holds_back_only_its_own, set_up,
+                                                tear_down),
                 cmocka_unit_test_setup_teardown(what_went_meanwhile_is_deleted, set_up, tear_down),
                 cmocka_unit_test_setup_teardown(what_is_not_followed_is_forgotten_untouched, set_up,
                                                 tear_down),

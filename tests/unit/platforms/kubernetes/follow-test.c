@@ -214,6 +214,21 @@ static void a_kind_that_cannot_be_read_stops_no_other(void **state) {
         assert_int_equal(follow_state(w->follow, NULL, NULL), 1);
 }
 
+/* The rights of an earlier installation do not cover newer kinds. */
+static void nor_does_one_that_has_no_tenants(void **state) {
+        static const MrKind *const kinds[] = {&fish_kind, &crab_kind, NULL};
+        World *w = *state;
+
+        mr_tree_remove(w->settings, "namespace_selector");
+        w->following.kinds = kinds;
+        for (size_t i = 0; i < 100; i++)
+                fake_api_answer(w->fake.api, (FakeAnswer){.request = "/fishes?",
+                                                          .status = "403 Forbidden",
+                                                          .body = "{}"});
+        begin(w);
+        assert_int_equal(wait_for_state(w, NULL), 1);
+}
+
 static void but_those_that_need_it(void **state) {
         World *w = *state;
         _cleanup_error_ MrError err = {};
@@ -562,6 +577,7 @@ int main(void) {
                 TEST(a_new_list_of_namespaces_replaces_the_former),
                 TEST(who_may_not_read_them_is_told),
                 TEST(a_kind_that_cannot_be_read_stops_no_other),
+                TEST(nor_does_one_that_has_no_tenants),
                 TEST(but_those_that_need_it),
                 TEST(part_of_a_list_is_not_acted_on),
                 TEST(parts_are_listed_after_their_owners),

@@ -50,6 +50,10 @@ bool connect_answer_is_missing(const ConnectAnswer *answer) {
         return says(answer, 404, "\"error_code\"");
 }
 
+bool connect_answer_is_starting(const ConnectAnswer *answer) {
+        return says(answer, 404, "") && !connect_answer_is_missing(answer);
+}
+
 /* The length of at most `most` bytes of the text, up to a whole character. */
 static size_t fitting(const char *text, size_t most) {
         size_t n = strnlen(text, most);
@@ -62,6 +66,8 @@ static size_t fitting(const char *text, size_t most) {
 char *connect_answer_why(const ConnectAnswer *answer, const MrTree *hidden) {
         if (answer->error)
                 return mr_strdup(answer->error);
+        if (connect_answer_is_starting(answer))
+                return mr_strdup("the worker is still starting");
         _cleanup_(mr_tree_freep) MrTree *body = parse(answer->text, answer->size, MR_TREE_MAP);
         const char *message = mr_tree_get_string(body, "message");
         if (!message)

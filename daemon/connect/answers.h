@@ -19,6 +19,8 @@ bool connect_answer_is_rebalance(const ConnectAnswer *answer);
 bool connect_answer_is_name_taken(const ConnectAnswer *answer);
 /* Whether Connect itself says that it has no such connector. */
 bool connect_answer_is_missing(const ConnectAnswer *answer);
+/* A worker listens some time before it serves its API. */
+bool connect_answer_is_starting(const ConnectAnswer *answer);
 /* Why an answer is of no use, on one line. It shows no text of the list `hidden`, which may be
  * NULL. */
 char *connect_answer_why(const ConnectAnswer *answer, const MrTree *hidden);

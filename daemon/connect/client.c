@@ -67,7 +67,7 @@ static bool tries_again(Call *call, const ConnectAnswer *answer) {
                 call->not_before_usec = now_usec() + (RETRY_FIRST_USEC << doublings);
                 return is_in_time(call);
         }
-        if (!answer->error || call->is_pinned ||
+        if (!(answer->error || connect_answer_is_starting(answer)) || call->is_pinned ||
             !(is_in_time(call) || mr_streq(call->method, "GET")))
                 return false;
         client->worker = call->worker = (call->worker + 1) % n;

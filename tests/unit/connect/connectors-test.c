@@ -187,6 +187,11 @@ static void an_absence_is_confirmed(void **state) {
             "{'error':'Worker is still starting'}");
 }
 
+static void a_worker_that_starts_has_removed_nothing(void **state) {
+        run(*state, "[{'name':'a','found':{}}]", SCRIPT({"DELETE /connectors/a", 404, "<html>"}),
+            "[{'error':'the worker is still starting'}]");
+}
+
 static void a_strange_list_is_not_an_empty_one(void **state) {
         static const char *const answers[] = {"", "[]", "{", "{'a':1}", "{'a':{},", "<html>"};
 
@@ -314,6 +319,7 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 TEST(one_request_lists_all),
                 TEST(an_absence_is_confirmed),
+                TEST(a_worker_that_starts_has_removed_nothing),
                 TEST(a_strange_list_is_not_an_empty_one),
                 TEST(more_connectors_than_a_document_holds),
                 TEST(a_rebalance_at_every_write),

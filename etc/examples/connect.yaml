@@ -3,6 +3,9 @@ apiVersion: kafka.strimzi.io/v1
 kind: KafkaConnect
 metadata:
   name: my-connect
+  annotations:
+    # KafkaConnector resources say which connectors run.
+    strimzi.io/use-connector-resources: "true"
 spec:
   version: 4.3.1
   replicas: 1
@@ -21,3 +24,20 @@ spec:
     config.storage.replication.factor: -1
     offset.storage.replication.factor: -1
     status.storage.replication.factor: -1
+---
+# Writes the topic my-topic to the log of the worker.
+apiVersion: kafka.strimzi.io/v1
+kind: KafkaConnector
+metadata:
+  name: my-sink
+  labels:
+    strimzi.io/cluster: my-connect
+spec:
+  class: org.apache.kafka.connect.file.FileStreamSinkConnector
+  tasksMax: 1
+  autoRestart:
+    enabled: true
+  config:
+    topics: my-topic
+    key.converter: org.apache.kafka.connect.storage.StringConverter
+    value.converter: org.apache.kafka.connect.storage.StringConverter

@@ -24,6 +24,7 @@ end() {
 
 : >/srv/empty
 kafka_spec $version | place my-cluster.yaml >/dev/null
+until_true 30 millctl get kafka my-cluster >/dev/null 2>&1 && millctl wait kafka/my-cluster --timeout=10m >/dev/null || die "Kafka does not come up"
 
 begin "raw$$" false
 start=$EPOCHREALTIME

@@ -98,6 +98,8 @@ def bare(document):
 
 
 def survives(server, version, other, document):
+    if document["kind"] == "KafkaMirrorMaker":
+        version = other = "v1beta2"  # its only one
     metadata = document["metadata"]
     space = metadata.setdefault("namespace", "default")
     here, there = (server.collection(f"{GROUP}/{each}", document["kind"], space) for each in (version, other))

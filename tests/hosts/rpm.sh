@@ -74,7 +74,7 @@ base_package() {
         local spec=$scratch/base.spec
         {
                 printf '%s\n' "Name: base" "Version: 1" "Release: 1" "Summary: what this host has" "License: none" \
-                        "Provides: /bin/sh" "Provides: dbus" "Provides: rtld(GNU_HASH)" \
+                        "Provides: /bin/sh" "Provides: /bin/bash" "Provides: dbus" "Provides: rtld(GNU_HASH)" \
                         "Provides: systemd = $(dpkg-query -W -f '${Version}' systemd | sed 's/[-~+].*//')"
                 library_provides | sed 's/^/Provides: /'
                 repository dependencies --list build run | grep -vx 'dbus\|systemd' | sed 's/^/Provides: /'
@@ -112,6 +112,15 @@ quickstart() {
         h1 env "PATH=/opt/rhel:$PATH" "MILLRACE_TEST_CACHE=$MILLRACE_TEST_CACHE" "$MILLRACE_REPOSITORY/packaging/quickstart" \
                 --inside /var/tmp/millrace.rpm 2>&1 | tee "$scratch/quickstart"
         return "${PIPESTATUS[0]}"
+}
+
+# What 'millctl host add' copies to another host.
+repack() { h1 env -C "$1" "PATH=/opt/rhel:$PATH" /usr/libexec/millrace/millrace-repack /root/copy.rpm; } # DIRECTORY
+repack_finds_original() { repack /var/tmp && h1 cmp /var/tmp/millrace.rpm /root/copy.rpm; }
+contents() { h1 rpm -qp --scripts --qf '[%{FILENAMES} %{FILEMODES} %{FILEDIGESTS}\n]' "$1"; }
+repack_rebuilds() {
+        repack / && ! h1 cmp -s /var/tmp/millrace.rpm /root/copy.rpm &&
+                diff <(contents /var/tmp/millrace.rpm) <(contents /root/copy.rpm) && rpm_there -U --force --test /root/copy.rpm
 }
 
 node_pids() { h1 systemctl show -P MainPID $nodes; }
@@ -160,6 +169,9 @@ check "what the host has" rpm_there -i --nodeps /var/tmp/base.rpm
 check "with it nothing is missing" same "" "$(repository dependencies build run 2>&1)"
 check "all dependencies are resolved" rpm_there -i /var/tmp/millrace.rpm
 check "its files are as they were packed" rpm_there -V millrace
+h1 rm /etc/debian_version
+check "another host gets the original file where it is at hand" repack_finds_original
+check "and otherwise a package with the same files and scriptlets" repack_rebuilds
 check "its users are there" h1 sh -c 'getent passwd millrace millrace-fetch kafka zookeeper'
 check "its directories are there" h1 sh -c 'stat -c "%a %U" /var/lib/millrace | grep -x "700 millrace" && test -d /etc/millrace/nodes'
 check "a first installation starts nothing" same inactive "$(h1 systemctl is-active millraced || true)"

@@ -82,7 +82,14 @@ check "a changed host key is refused, with what to do" wait_for 20 "the refusal"
 check "that command pins the new key" h1 millctl host add root@h2
 check "a host can revoke the daemon's key" h3 millctl host leave
 check "the daemon says so" wait_for 20 "the refusal" host_is_down h1 h3 "refuses the ssh key"
-check "a host is added again at another address" h1 millctl host add "h3=root@$(host address h3)"
+for n in 1 3; do
+        on "h$n" sh -c "ip address add fd77::$n/64 dev host0 nodad"
+done
+printf 'Port %s\n' 22 2200 >"$(root_of h3)/etc/ssh/sshd_config.d/10-ports.conf"
+h3 systemctl restart ssh.service
+check "a host is added again, over IPv6 and another port" h1 millctl host add "h3=root@[fd77::3]:2200"
+check "its Host has both" same "fd77::3 2200" "$(host_field h1 h3 '"\(.spec.address) \(.spec.port)"')"
+check "and it moves back" h1 millctl host add "h3=root@$(host address h3)"
 
 # --- a dead link
 
@@ -142,3 +149,11 @@ check "a host keeps the term through a power failure" host_refuses "the millrace
 h2 systemctl start millraced
 check "a host without nodes is removed" host_says "h3: removed" h2 millctl host remove h3
 check "and its link ends" wait_for 20 "one link" eval 'same 1 "$(h2 pgrep -c -u millrace -x ssh)"'
+
+# --- a new key, as the manual says
+
+h1 systemctl stop millraced
+h2 rm -r /var/lib/millrace/brain
+for name in h1 h2; do on "$name" millctl host leave >/dev/null; done
+check "the hosts take a new key" h2 millctl host add root@h1 root@h2
+check "the stolen one is worthless" host_refuses "Permission denied" h3 ssh millrace-remote@h1 </dev/null

@@ -32,7 +32,8 @@ static int brain_check(const MrTree *tree, MrError *err) {
         return host_table_decode(brain_fields, tree, arena, &brain, err);
 }
 
-int host_brain_read(const char *root, MrTree **ret, MrError *err) {
+/* `ret` is NULL if no brain has claimed this host. */
+static int brain_read(const char *root, MrTree **ret, MrError *err) {
         _cleanup_dir_ HostDir dir = HOST_DIR_INIT;
         _cleanup_(mr_tree_freep) MrTree *tree = NULL;
         _cleanup_buf_ MrBuf text = {};
@@ -51,6 +52,16 @@ int host_brain_read(const char *root, MrTree **ret, MrError *err) {
                                "manages this host, then remove the file");
         *ret = TAKE(tree);
         return 0;
+}
+
+/* An unreadable file is an empty map. It equals no brain, so the caller's Claim gets the reason. */
+void host_brain_observe(const char *root, MrTree *answer) {
+        MrTree *brain = NULL;
+
+        if (brain_read(root, &brain, NULL) < 0)
+                brain = mr_tree_new_map();
+        if (brain)
+                mr_tree_set(answer, "brain", brain);
 }
 
 static int brain_write(const char *root, const MrTree *brain, MrError *err) {
@@ -77,7 +88,7 @@ int host_brain_admit(const char *root, const MrTree *caller, MrError *err) {
         int r = mr_tree_type(caller) == MR_TREE_NULL ? 0 : brain_check(caller, err);
         if (r < 0)
                 return mr_error_within(err, r, "brain");
-        r = host_brain_read(root, &kept, err);
+        r = brain_read(root, &kept, err);
         if (r < 0)
                 return r;
         if (term_of(caller) > term_of(kept))

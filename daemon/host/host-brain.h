@@ -9,8 +9,8 @@
 #define HOST_BRAIN_DIRECTORY "/var/lib/millrace-host"
 #define HOST_BRAIN_FILE "brain.json"
 
-/* `ret` is NULL if no brain has claimed this host. */
-int host_brain_read(const char *root, MrTree **ret, MrError *err) _must_check_;
+/* Sets "brain" in the answer to Observe, if a brain has claimed this host. */
+void host_brain_observe(const char *root, MrTree *answer);
 /* Fails unless `caller` may change this host. It is NULL or a null node for a daemon without an
  * identity. Returns 1 after it has stored a new brain durably, otherwise 0. */
 int host_brain_admit(const char *root, const MrTree *caller, MrError *err) _must_check_;

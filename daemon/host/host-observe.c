@@ -177,16 +177,6 @@ static MrTree *masked_list(const Observation *o) {
         return list;
 }
 
-/* An unreadable file is an empty map. It equals no brain, so the caller's Claim gets the reason. */
-static void brain_add(MrTree *answer, const char *root) {
-        MrTree *brain = NULL;
-
-        if (host_brain_read(root, &brain, NULL) < 0)
-                brain = mr_tree_new_map();
-        if (brain)
-                mr_tree_set(answer, "brain", brain);
-}
-
 static void observation_complete(Observation *o) {
         const char *root = o->observer->root;
         _cleanup_(mr_tree_freep) MrTree *answer = mr_tree_new_map();
@@ -195,7 +185,7 @@ static void observation_complete(Observation *o) {
 
         mr_tree_set_int(answer, "version", HOST_PROTOCOL);
         mr_tree_set_int(answer, "accepts", HOST_PROTOCOL_OLDEST);
-        brain_add(answer, root);
+        host_brain_observe(root, answer);
         host_storage_observe(root, o->config, o->observer->usage,
                              mr_tree_need_map(answer, "claims"), problems);
         known_write(o, mr_tree_get(answer, "claims"), mr_tree_size(problems) == 0);

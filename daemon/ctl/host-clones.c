@@ -100,7 +100,7 @@ static int name_check(Newcomer *one, const MrTree *hosts, const char *replaces, 
                 return 0;
         return mr_fail(err, MR_INVALID, NULL,
                        "host %s exists, and %s is another machine; if the old one is lost, use "
-                       "'millctl host replace'; otherwise choose a name: NAME=%s@%s",
+                       "'millctl host replace'; otherwise rename it with NAME=%s@%s",
                        one->name, host, user, host);
 }
 

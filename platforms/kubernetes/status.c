@@ -21,12 +21,19 @@
 #define CREATING_EACH_USEC (SEC / 20)
 #define FINALIZER_EACH_USEC (SEC / 200)
 
-uint64_t status_digest(const MrTree *status) {
+static uint64_t digest_of(const MrBuf *json) {
         char hex[MR_DIGEST_MAX];
 
-        mr_tree_digest(status, hex);
+        mr_digest(mr_buf_text(json), json->size, hex);
         hex[2 * sizeof(uint64_t)] = '\0';
         return strtoull(hex, NULL, 16);
+}
+
+uint64_t status_digest(const MrTree *status) {
+        _cleanup_buf_ MrBuf json = {};
+
+        mr_json_write(status, 0, &json);
+        return digest_of(&json);
 }
 
 static uint64_t moment(const Watched *watched) {
@@ -107,15 +114,15 @@ static void pace_tenant(Watched *watched, const MrTree *status) {
 
 void watched_want_status(Watched *watched, const MrTree *status) {
         _cleanup_buf_ MrBuf json = {};
-        uint64_t digest = status_digest(status);
-        bool is_new = digest != watched->wanted_digest && !watched->failures;
 
+        mr_json_write(status, 0, &json);
+        uint64_t digest = digest_of(&json);
+        bool is_new = digest != watched->wanted_digest && !watched->failures;
         if (is_new && is_tenant(watched))
                 pace_tenant(watched, status);
         /* A new status does not wait out the long interval of an overwritten one. */
         else if (is_new)
                 write_within(watched, INTERVAL_USEC);
-        mr_json_write(status, 0, &json);
         free(watched->wanted);
         watched->wanted = mr_strdup(mr_buf_text(&json));
         watched->wanted_digest = digest;

@@ -24,6 +24,7 @@ openssl_tls = dependency('libssl', version: '>= 3.0')
 yaml = dependency('yaml-0.1')
 jansson = dependency('jansson')
 sqlite = dependency('sqlite3')
+zstd = dependency('libzstd')
 microhttpd = dependency('libmicrohttpd')
 archive = dependency('libarchive')
 curl = dependency('libcurl')
@@ -186,6 +187,7 @@ core = static_library('core', files(
   'daemon/store/store-backup.c',
   'daemon/store/store-commit.c',
   'daemon/store/store-feed.c',
+  'daemon/store/store-memory.c',
   'daemon/store/store-object.c',
   'daemon/store/store-platform.c',
   'daemon/store/store-resources.c',
@@ -281,9 +283,9 @@ core = static_library('core', files(
   'daemon/engine/views.c',
 ),
   include_directories: include,
-  dependencies: [openssl, openssl_tls, libsystemd, sqlite, microhttpd, jansson, threads, dl],
+  dependencies: [openssl, openssl_tls, libsystemd, sqlite, zstd, microhttpd, jansson, threads, dl],
   link_with: libmillrace)
-core_dependencies = [openssl, openssl_tls, libsystemd, sqlite, microhttpd, jansson, threads, dl]
+core_dependencies = [openssl, openssl_tls, libsystemd, sqlite, zstd, microhttpd, jansson, threads, dl]
 
 daemon = static_library('daemon', files(
   'daemon/app.c',
@@ -976,6 +978,7 @@ if cmocka.found() and get_option('buildtype') != 'release'
       'tests/unit/store/store-apply-test.c',
       'tests/unit/store/store-feed-test.c',
       'tests/unit/store/store-file-test.c',
+      'tests/unit/store/store-memory-test.c',
       'tests/unit/store/store-secrets-test.c',
       'tests/unit/store/store-sources-test.c',
       'tests/unit/store/store-test.c',

@@ -331,7 +331,7 @@ static void on_listed(void *userdata, const MrKind *kind, const MrTree *namespac
         _cleanup_resources_ StoreResources stored = {};
         const MrTree *seen = mr_tree_get(resources->seen, kind->name);
 
-        if (!seen || store_list(resources->store, kind->name, NULL, &stored, NULL) < 0)
+        if (!seen || store_list_names(resources->store, kind->name, &stored, NULL) < 0)
                 return;
         for (size_t i = 0; i < stored.n; i++) {
                 const StoreResource *resource = &stored.items[i];

@@ -117,6 +117,8 @@ int mr_yaml_read(const char *text, size_t size, const char *source, MrTree **ret
                  MrError *err) _must_check_;
 int mr_json_read(const char *text, size_t size, const char *source, MrTree **ret,
                  MrError *err) _must_check_;
+/* For JSON whose errors do not matter, such as an annotation. NULL: no text, or no valid JSON. */
+MrTree *mr_json_parse(const char *text);
 #define MR_JSON_PRETTY (1U << 0) /* two-space indent and a newline at the end */
 void mr_json_write(const MrTree *tree, unsigned flags, MrBuf *out);
 void mr_yaml_write(const MrTree *tree,

@@ -88,6 +88,9 @@ static void write_tell(Store *store, Write *write) {
                             .is_status_only = write->is_status_only,
                             .before = write->before.size > 0 ? write->before.data : NULL};
 
+        /* Other objects may come from YAML, with positions that the stored text lacks. */
+        if (write->is_status_only)
+                store_note_last(store, mr_buf_text(&write->json), write->object);
         store_emit(store, event, mr_buf_take(&write->json));
 }
 

@@ -10,12 +10,18 @@ typedef struct FeedItem FeedItem;
 
 struct Store {
         sqlite3 *db;
+        sqlite3_vfs *memory; /* NULL: it has a file */
         char *path;
         int64_t version;  /* highest resource version on disk */
         bool is_new;      /* this process created the file */
         bool is_verified; /* the file is an undamaged millrace database */
         bool is_rehearsal;
         bool is_lazy; /* store_begin_lazy() opened the current transaction */
+
+        /* The resource that was read or written last. One change reads it several times, and a copy
+         * is cheaper than parsing. */
+        char *last_json;
+        MrTree *last_tree;
 
         /* The change feed. `pending` holds undelivered events; `history` holds the events that
          * store_replay() can repeat. */
@@ -80,6 +86,9 @@ void store_transaction_done(Transaction *transaction);
 #define _cleanup_transaction_ _cleanup_(store_transaction_done)
 /* Allocates the next resource version. Needs a transaction. */
 int store_next_version(Store *store, int64_t *ret, MrError *err);
+
+/* Sets `last_json` and `last_tree` to copies. */
+void store_note_last(Store *store, const char *json, const MrTree *tree);
 
 /* Queues an event, and delivers it unless a delivery is under way. Takes json. */
 void store_emit(Store *store, StoreEvent event, char *take_json);

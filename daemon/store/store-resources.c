@@ -24,6 +24,13 @@ void store_resources_done(StoreResources *resources) {
         *resources = (StoreResources){};
 }
 
+void store_note_last(Store *store, const char *json, const MrTree *tree) {
+        free(store->last_json);
+        mr_tree_free(store->last_tree);
+        store->last_json = mr_strdup(json);
+        store->last_tree = mr_tree_copy(tree);
+}
+
 #define COLUMNS "SELECT kind, ns, name, uid, source, generation, version, json FROM "
 #define SAVED COLUMNS "resources "
 /* Includes the resources that are buffered in memory. */
@@ -34,11 +41,19 @@ void store_resources_done(StoreResources *resources) {
 #define THIS "WHERE kind = ? AND ns = ? AND name = ?"
 #define THESE "WHERE (?1 IS NULL OR kind = ?1) AND (?2 IS NULL OR ns = ?2) ORDER BY kind, ns, name"
 
-static int resource_from_row(Store *store, sqlite3_stmt *row, StoreResource *ret, MrError *err) {
-        const char *json = store_column(row, 7);
-        MrTree *tree = NULL;
+static MrTree *tree_of(Store *store, const char *json) {
+        if (mr_streq(json, store->last_json))
+                return mr_tree_copy(store->last_tree);
+        MrTree *tree = mr_json_parse(json);
+        if (tree)
+                store_note_last(store, json, tree);
+        return tree;
+}
 
-        if (mr_json_read(json, strlen(json), NULL, &tree, NULL) < 0)
+static int resource_from_row(Store *store, sqlite3_stmt *row, StoreResource *ret, MrError *err) {
+        MrTree *tree = tree_of(store, store_column(row, 7));
+
+        if (!tree)
                 return store_damaged(store, err, "a resource in it cannot be read");
         *ret = (StoreResource){
                 .kind = mr_strdup(store_column(row, 0)),
@@ -72,7 +87,8 @@ int store_get(Store *store, const char *kind, const char *ns, const char *name, 
         return resource_from_row(store, statement, ret, err);
 }
 
-int store_list(Store *store, const char *kind, const char *ns, StoreResources *ret, MrError *err) {
+static int list_rows(Store *store, const char *kind, const char *ns, bool with_trees,
+                     StoreResources *ret, MrError *err) {
         _cleanup_statement_ sqlite3_stmt *statement = NULL;
         _cleanup_resources_ StoreResources list = {};
         size_t allocated = 0;
@@ -82,12 +98,23 @@ int store_list(Store *store, const char *kind, const char *ns, StoreResources *r
         while (r >= 0 && (r = store_step(store, statement, err)) == 1) {
                 MR_GROW(list.items, list.n, allocated);
                 r = resource_from_row(store, statement, &list.items[list.n], err);
-                if (r == 0)
-                        list.n++;
+                if (r < 0)
+                        break;
+                if (!with_trees)
+                        list.items[list.n].tree = mr_tree_free(list.items[list.n].tree);
+                list.n++;
         }
         if (r < 0)
                 return r;
         *ret = list;
         list = (StoreResources){};
         return 0;
+}
+
+int store_list(Store *store, const char *kind, const char *ns, StoreResources *ret, MrError *err) {
+        return list_rows(store, kind, ns, true, ret, err);
+}
+
+int store_list_names(Store *store, const char *kind, StoreResources *ret, MrError *err) {
+        return list_rows(store, kind, NULL, false, ret, err);
 }

@@ -76,6 +76,8 @@ void store_resources_done(StoreResources *resources);
 int store_get(Store *store, const char *kind, const char *ns, const char *name, StoreResource *ret,
               MrError *err);
 int store_list(Store *store, const char *kind, const char *ns, StoreResources *ret, MrError *err);
+/* As store_list(), but without trees, which are large for thousands of resources. */
+int store_list_names(Store *store, const char *kind, StoreResources *ret, MrError *err);
 
 /* Writers. `object` is borrowed; kind, namespace ("default" when absent) and name are read from it,
  * its status and its server-side metadata (uid, generation, creationTimestamp …) are ignored. `ret`

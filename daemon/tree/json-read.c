@@ -135,3 +135,9 @@ int mr_json_read(const char *text, size_t size, const char *source, MrTree **ret
         *ret = TAKE(tree);
         return 0;
 }
+
+MrTree *mr_json_parse(const char *text) {
+        MrTree *tree = NULL;
+
+        return text && mr_json_read(text, strlen(text), NULL, &tree, NULL) >= 0 ? tree : NULL;
+}

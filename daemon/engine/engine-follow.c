@@ -45,12 +45,15 @@ int engine_follow(Engine *engine, Tracked *tracked, const MrFacts *facts, const 
         MrTree *names = needed(tracked, facts, desire, is_all);
 
         mr_tree_free(tracked->followed);
-        tracked->followed = names;
+        tracked->followed = mr_tree_size(names) > 0 ? names : mr_tree_free(names);
         return engine->args.platform->platform->follow ? send_followed(engine, tracked, err) : 1;
 }
 
 bool engine_follows(const Tracked *tracked, const MrResource *data) {
         const char *ns = tracked->document ? tracked->document->resource.ns : NULL;
+
+        if (!tracked->followed)
+                return false;
         _cleanup_free_ char *key = mr_resource_key(data->kind->name, ns ? ns : "", data->name);
 
         return (data->kind->is_global || mr_streq(data->ns, ns)) &&

@@ -38,7 +38,7 @@ static MrTree *tree_of_manifest(const MrManifest *manifest) {
         for (size_t i = 0; i < MR_ELEMENTS(flags); i++)
                 if (*(const bool *) ((const char *) manifest + flags[i].offset))
                         mr_tree_set_bool(tree, flags[i].name, true);
-        mr_tree_set(tree, "body", mr_tree_copy(manifest->body));
+        mr_tree_set(tree, "body", mr_body_unpack(manifest->body));
         return tree;
 }
 

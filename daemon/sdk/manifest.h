@@ -44,6 +44,11 @@ typedef struct MrManifest {
         const char *payload; /* applied; text; may be NULL */
 } MrManifest;
 
+/* The body of an observed manifest may be packed, which takes a third of the memory. Packed bodies
+ * can be compared and shared. mr_body_unpack() takes either form and returns a copy. */
+MrTree *mr_body_pack(MrTree *take_body);
+MrTree *mr_body_unpack(const MrTree *body);
+
 typedef struct MrManifests MrManifests;
 
 MrManifests *mr_manifests_new(void);

@@ -15,6 +15,11 @@ static Object *object_free(Object *object) {
         mr_tree_free(object->body);
         mr_tree_free(object->state);
         mr_tree_free(object->sent);
+        mr_tree_free(object->became);
+        free(object->instance);
+        free(object->component);
+        free(object->node);
+        free(object->resource);
         free(object);
         return NULL;
 }
@@ -157,16 +162,26 @@ static MrTree *body_of(const ApiKind *kind, const MrTree *tree) {
         return body;
 }
 
-static void index_fields(Object *object) {
-        const MrTree *metadata = mr_tree_get(object->body, "metadata"),
+static MrTree *as_kept(const ApiKind *kind, MrTree *take_body) {
+        return mr_streq(kind->manifest, SECRET_OBJECT) ? mr_body_pack(take_body) : take_body;
+}
+
+static void take_text(char **text, const MrTree *map, const char *key) {
+        if (mr_streq(*text, mr_tree_get_string(map, key)))
+                return;
+        free(*text);
+        *text = mr_strdup(mr_tree_get_string(map, key));
+}
+
+static void index_fields(Object *object, const MrTree *body) {
+        const MrTree *metadata = mr_tree_get(body, "metadata"),
                      *labels = mr_tree_get(metadata, "labels"),
                      *annotations = mr_tree_get(metadata, "annotations");
 
-        object->instance = mr_tree_get_string(labels, "app.kubernetes.io/instance");
-        object->component = mr_tree_get_string(labels, "app.kubernetes.io/name");
-        object->node = mr_tree_get_string(annotations, NODE_ANNOTATION);
-        object->resource = mr_tree_get_string(annotations, RESOURCE_ANNOTATION);
-        object->asks = mr_tree_get(object->state, "asks");
+        take_text(&object->instance, labels, "app.kubernetes.io/instance");
+        take_text(&object->component, labels, "app.kubernetes.io/name");
+        take_text(&object->node, annotations, NODE_ANNOTATION);
+        take_text(&object->resource, annotations, RESOURCE_ANNOTATION);
 }
 
 /* An equal tree stays, because the observation shares it. Returns whether it differed. */
@@ -183,10 +198,11 @@ static bool replace(MrTree **tree, MrTree *take_new) {
 static bool fill(Object *object, const MrTree *tree) {
         const MrTree *metadata = mr_tree_get(tree, "metadata");
         bool was_deleting = object->is_deleting;
-        bool is_changed = replace(&object->body, body_of(object->kind, tree));
+        MrTree *body = body_of(object->kind, tree);
 
+        index_fields(object, body);
+        bool is_changed = replace(&object->body, as_kept(object->kind, body));
         is_changed |= replace(&object->state, state_of(object->kind, tree));
-        index_fields(object);
         object->version = version_of(metadata);
         object->is_deleting = mr_tree_get_string(metadata, "deletionTimestamp") != NULL;
         object->is_seen = true;
@@ -246,11 +262,14 @@ void cache_list_ends(Cache *cache, const ApiKind *kind, const char *ns) {
 }
 
 void cache_sent(Cache *cache, Object *object, const MrTree *body) {
+        _cleanup_(mr_tree_freep) MrTree *sent = as_kept(object->kind, mr_tree_copy(body));
+        bool differs = !mr_tree_equal(object->body, sent);
+
         cache_touch(cache, object);
         mr_tree_free(object->sent);
-        object->sent = mr_tree_equal(object->body, body) ? NULL : mr_tree_copy(body);
-        if (object->sent)
-                mr_tree_digest(object->body, object->became);
+        mr_tree_free(object->became);
+        object->sent = differs ? TAKE(sent) : NULL;
+        object->became = differs ? mr_tree_share(object->body) : NULL;
         object->is_refused = false;
 }
 
@@ -269,18 +288,13 @@ void cache_written(Cache *cache, const ApiKind *kind, const MrTree *answer, cons
         if (!object || !sent)
                 return;
         if (object->version != version_of(metadata))
-                became = body_of(kind, answer);
+                became = as_kept(kind, body_of(kind, answer));
         if (!became || mr_tree_equal(became, object->body))
                 cache_sent(cache, object, sent);
 }
 
 MrTree *object_body(const Object *object) {
-        char digest[65];
+        bool is_as_sent = object->sent && mr_tree_equal(object->body, object->became);
 
-        if (object->sent) {
-                mr_tree_digest(object->body, digest);
-                if (mr_streq(digest, object->became))
-                        return mr_tree_share(object->sent);
-        }
-        return mr_tree_share(object->body);
+        return mr_tree_share(is_as_sent ? object->sent : object->body);
 }

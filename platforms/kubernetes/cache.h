@@ -11,16 +11,14 @@ typedef struct Object {
         uint64_t version;
         bool is_deleting; /* has a deletionTimestamp */
         bool is_seen;     /* in the current list */
-        MrTree *body;     /* the fields that we own */
+        MrTree *body;     /* the fields that we own; packed for Secrets, which may be thousands */
         MrTree *state;    /* map; see state.h */
-        /* Borrowed from `body` and `state`; may be NULL. Every observation reads these of every
-         * object, so they are looked up once per change. */
-        const char *instance, *component, *node, *resource;
-        const MrTree *asks;
-        /* The server may normalize values. These are the body that we sent last and a digest of the
-         * result. After a daemon restart the body is sent once more, without effect. */
-        MrTree *sent;
-        char became[65];
+        /* Labels and annotations of `body`; may be NULL. */
+        char *instance, *component, *node, *resource;
+        /* The server may normalize values. These are the body that we sent last and the result, or
+         * NULL if they are equal. After a daemon restart the body is sent once more, without
+         * effect. */
+        MrTree *sent, *became;
         bool is_refused; /* the server rejected the last change */
         /* The first and the last time that its eviction was refused. */
         uint64_t refused_usec, refused_last_usec;

@@ -222,6 +222,7 @@ static int watch_all(Followed *kind, MrError *err) {
 
         drop_watches(kind);
         free(kind->group);
+        mr_tree_free(kind->finalizers);
         kind->group =
                 mr_strf("/apis/%s/%s", kind->kind->group, kind->kind->versions[kind->version]);
         kind->api = (ApiKind){.kind = kind->kind->name,
@@ -340,6 +341,7 @@ static void followed_done(Followed *kind) {
         free(kind->items);
         free(kind->watches);
         free(kind->group);
+        mr_tree_free(kind->finalizers);
         free(kind->error);
         sd_event_source_disable_unref(kind->again);
 }

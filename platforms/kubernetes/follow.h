@@ -52,7 +52,8 @@ struct Followed {
         size_t n_watches;
         bool is_sure; /* the server has no more preferred version */
         bool is_listed;
-        char *error; /* the last one reported */
+        char *error;        /* the last one reported */
+        MrTree *finalizers; /* the last list that was seen; resources share an equal one */
         sd_event_source *again;
         Watched **items; /* sorted by namespace and name */
         size_t n, allocated;

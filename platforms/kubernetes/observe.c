@@ -126,7 +126,9 @@ static void add_service(Seen *seen, const Object *object, MrTree *all) {
 }
 
 static void add_asks(Seen *seen, const Object *object, const char *key) {
-        if (!object->asks || object->is_deleting)
+        const MrTree *asks = mr_tree_get(object->state, "asks");
+
+        if (!asks || object->is_deleting)
                 return;
         const char *set = mr_tree_get_string(object->state, "set");
         MrTree *entry = mr_tree_need_map(seen->index->asks, key);
@@ -135,7 +137,7 @@ static void add_asks(Seen *seen, const Object *object, const char *key) {
         mr_tree_set_string(entry, "name", object->name);
         mr_tree_set_string(entry, "uid", object->uid);
         mr_tree_set_string(entry, "node", object_is(object, "StatefulSet") ? object->name : set);
-        mr_tree_set(entry, "annotations", mr_tree_copy(object->asks));
+        mr_tree_set(entry, "annotations", mr_tree_copy(asks));
 }
 
 /* The host facts that list objects of this kind, or NULL. */

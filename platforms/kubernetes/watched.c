@@ -239,6 +239,17 @@ bool watched_has_finalizer(const Watched *watched, const char *name) {
         return false;
 }
 
+/* A tree has a limited number of owners, so the kind keeps the newest copy. */
+static MrTree *share_finalizers(Followed *kind, const MrTree *finalizers) {
+        if (mr_tree_size(finalizers) == 0)
+                return NULL;
+        MrTree *list = mr_tree_equal(kind->finalizers, finalizers) ? mr_tree_share(kind->finalizers)
+                                                                   : mr_tree_copy(finalizers);
+        mr_tree_free(kind->finalizers);
+        kind->finalizers = mr_tree_share(list);
+        return list;
+}
+
 static void fill(Watched *watched, const MrTree *metadata, const MrTree *status) {
         const MrKind *kind = watched->of->kind;
         const MrTree *labels = mr_tree_get(metadata, "labels");
@@ -256,7 +267,7 @@ static void fill(Watched *watched, const MrTree *metadata, const MrTree *status)
         watched->is_seen = true;
         watched->is_deleting = mr_tree_get_string(metadata, "deletionTimestamp") != NULL;
         mr_tree_free(watched->finalizers);
-        watched->finalizers = mr_tree_size(finalizers) > 0 ? mr_tree_copy(finalizers) : NULL;
+        watched->finalizers = share_finalizers(watched->of, finalizers);
         if (watched->is_deleting && !label && watched_has_finalizer(watched, ORPHAN))
                 watched->orphans_objects = true;
         watched->status = status_digest(status);

@@ -61,6 +61,7 @@ static int record(Engine *engine, Tracked *tracked, const char *ns, MrTree **ret
         _cleanup_(facts_freep) MrFacts *facts = r < 0 ? NULL : engine_facts(engine, tracked, err);
         if (!facts)
                 return r < 0 ? r : -EAGAIN;
+        engine_add_written_secrets(tracked, facts);
         RecordArgs args = {
                 .registry = engine->args.registry,
                 .platform = engine->args.platform->platform,

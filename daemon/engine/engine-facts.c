@@ -127,24 +127,57 @@ int engine_complete_facts(Engine *engine, Tracked *tracked, const Desire *desire
         return r < 0 ? r : any;
 }
 
-static void add_resource(Engine *engine, const char *ns, const MrResource *resource,
-                         MrFacts *facts) {
-        if ((mr_streq(resource->ns, ns) || resource->kind->is_global) &&
-            (!resource->is_deleted || engine_lasts_with_owner(engine, resource)))
-                facts_add_resource(facts, resource);
+static bool is_visible(const Tracked *whose, const MrResource *resource) {
+        return (mr_streq(resource->ns, whose->document->resource.ns) ||
+                resource->kind->is_global) &&
+               (!resource->is_deleted || engine_lasts_with_owner(whose->engine, resource));
 }
 
-static void add_resources(Engine *engine, const Tracked *whose, MrFacts *facts) {
-        const char *ns = whose->document->resource.ns;
+/* NULL if the pass must not see it, or a preview replaces it. */
+static const MrResource *resource_for(const Tracked *whose, const Tracked *other) {
+        const MrResource *resource = other && other->document ? &other->document->resource : NULL;
 
-        for (size_t i = 0; i < engine->tracked.n; i++) {
-                const Document *document = engine->tracked.items[i]->document;
-                if (document && !documents_find(whose->instead, &document->resource))
-                        add_resource(engine, ns, &document->resource, facts);
+        return resource && !documents_find(whose->instead, resource) && is_visible(whose, resource)
+                       ? resource
+                       : NULL;
+}
+
+static const MrResource *find_secret(const void *finder, const char *name) {
+        const Tracked *whose = finder;
+
+        return resource_for(
+                whose, engine_find(whose->engine, "Secret", whose->document->resource.ns, name));
+}
+
+static void add_range(const Tracked *whose, size_t from, size_t to, MrFacts *facts) {
+        for (size_t i = from; i < to; i++) {
+                const MrResource *resource = resource_for(whose, whose->engine->tracked.items[i]);
+                if (resource)
+                        facts_add_resource(facts, resource);
         }
+}
+
+/* The keys of Secrets lie between these, because '0' follows '/'. */
+#define SECRETS_BEGIN "Secret/"
+#define SECRETS_END "Secret0"
+
+void engine_add_written_secrets(const Tracked *whose, MrFacts *facts) {
+        const TrackedList *all = &whose->engine->tracked;
+
+        add_range(whose, tracked_list_place(all, SECRETS_BEGIN),
+                  tracked_list_place(all, SECRETS_END), facts);
+}
+
+static void add_resources(const Tracked *whose, MrFacts *facts) {
+        const TrackedList *all = &whose->engine->tracked;
+
+        add_range(whose, 0, tracked_list_place(all, SECRETS_BEGIN), facts);
+        add_range(whose, tracked_list_place(all, SECRETS_END), all->n, facts);
+        facts_set_secret_finder(facts, find_secret, whose);
         for (size_t i = 0; whose->instead && i < whose->instead->n; i++)
-                if (!whose->instead->items[i]->resource.kind->about_kind)
-                        add_resource(engine, ns, &whose->instead->items[i]->resource, facts);
+                if (!whose->instead->items[i]->resource.kind->about_kind &&
+                    is_visible(whose, &whose->instead->items[i]->resource))
+                        facts_add_resource(facts, &whose->instead->items[i]->resource, facts);
 }
 
 int engine_secret(Engine *engine, const char *ns, const char *name, const char *key, MrBuf *out) {
@@ -162,7 +195,7 @@ MrFacts *engine_facts(Engine *engine, Tracked *tracked, MrError *err) {
         const char *ns = tracked->document->resource.ns;
 
         facts_set_day(facts, engine->args.day_sec);
-        add_resources(engine, tracked, facts);
+        add_resources(tracked, facts);
         int r = engine->seen > 0 ? add_observation(engine, ns, facts, err) : 0;
         if (r >= 0)
                 r = add_secrets(engine, tracked, facts, err);

@@ -88,6 +88,8 @@ typedef struct TrackedList {
         size_t n, allocated;
 } TrackedList;
 
+/* The index of the first key that is not less than `key`. */
+size_t tracked_list_place(const TrackedList *list, const char *key);
 Tracked *tracked_list_find(const TrackedList *list, const char *key);
 void tracked_list_add(TrackedList *list, Tracked *tracked);
 void tracked_list_remove(TrackedList *list, const Tracked *tracked);
@@ -200,6 +202,8 @@ Tracked *tracked_free(Tracked *tracked);
 DEFINE_CLEANUP(Tracked *, tracked_free);
 /* engine-facts.c */
 MrFacts *engine_facts(Engine *engine, Tracked *tracked, MrError *err);
+/* The facts find users' Secrets by name. This lists them too, for a record. */
+void engine_add_written_secrets(const Tracked *whose, MrFacts *facts);
 /* Loads secrets that were looked up but are not in the facts yet, including those for the probes of
  * `desire`, if given. Returns 1 if any were added; the caller must then repeat its lookups. Later
  * passes preload them. Loading on demand keeps a pass's cost independent of other resources'

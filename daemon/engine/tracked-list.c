@@ -4,7 +4,7 @@
 
 #include "engine-private.h"
 
-static size_t lower_bound(const TrackedList *list, const char *key) {
+size_t tracked_list_place(const TrackedList *list, const char *key) {
         size_t low = 0, high = list->n;
 
         while (low < high) {
@@ -18,13 +18,13 @@ static size_t lower_bound(const TrackedList *list, const char *key) {
 }
 
 Tracked *tracked_list_find(const TrackedList *list, const char *key) {
-        size_t at = lower_bound(list, key);
+        size_t at = tracked_list_place(list, key);
 
         return at < list->n && strcmp(list->items[at]->key, key) == 0 ? list->items[at] : NULL;
 }
 
 void tracked_list_add(TrackedList *list, Tracked *tracked) {
-        size_t at = lower_bound(list, tracked->key);
+        size_t at = tracked_list_place(list, tracked->key);
 
         MR_GROW(list->items, list->n, list->allocated);
         memmove(list->items + at + 1, list->items + at, (list->n++ - at) * sizeof(Tracked *));
@@ -32,7 +32,7 @@ void tracked_list_add(TrackedList *list, Tracked *tracked) {
 }
 
 void tracked_list_remove(TrackedList *list, const Tracked *tracked) {
-        size_t at = lower_bound(list, tracked->key);
+        size_t at = tracked_list_place(list, tracked->key);
 
         memmove(list->items + at, list->items + at + 1, (--list->n - at) * sizeof(Tracked *));
 }

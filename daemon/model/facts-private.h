@@ -13,11 +13,13 @@ struct MrFacts {
         MrArena *arena;
         int64_t now, day_sec;
         const char *platform;
-        ResourceList resources; /* sorted by kind and name */
-        ResourceList members;   /* those with an owner, sorted by kind, owner and name */
-        ResourceList strangers; /* of other namespaces, sorted by kind and name */
-        MrPairs secrets;        /* "name/key" → value */
-        MrPairs annotations;    /* the same */
+        ResourceList resources;      /* sorted by kind and name */
+        ResourceList members;        /* those with an owner, sorted by kind, owner and name */
+        ResourceList strangers;      /* of other namespaces, sorted by kind and name */
+        FactsFindSecret find_secret; /* may be NULL */
+        const void *finder;
+        MrPairs secrets;     /* "name/key" → value */
+        MrPairs annotations; /* the same */
         MrPairs remembered;
         MrPairs *lookups; /* see facts_lookups() */
         MrNodeFact *nodes;

@@ -103,6 +103,11 @@ void facts_add_stranger(MrFacts *facts, const MrResource *resource) {
         insert_resource(&facts->strangers, NULL, resource);
 }
 
+void facts_set_secret_finder(MrFacts *facts, FactsFindSecret find, const void *finder) {
+        facts->find_secret = find;
+        facts->finder = finder;
+}
+
 void facts_add_secret(MrFacts *facts, const char *name, const char *key, const char *value) {
         mr_pairs_set(facts->arena, &facts->secrets, mr_arena_strf(facts->arena, "%s/%s", name, key),
                      mr_arena_strdup(facts->arena, value));
@@ -331,8 +336,11 @@ const MrResource *mr_facts_resource(const MrFacts *facts, const char *kind, cons
         const MrResource *found = at < list->n ? list->items[at] : NULL;
 
         note_asked(facts, kind, name);
-        return found && mr_streq(found->kind->name, kind) && mr_streq(found->name, name) ? found
-                                                                                         : NULL;
+        if (found && mr_streq(found->kind->name, kind) && mr_streq(found->name, name))
+                return found;
+        return facts->find_secret && mr_streq(kind, "Secret")
+                       ? facts->find_secret(facts->finder, name)
+                       : NULL;
 }
 
 const MrResource *mr_facts_next_resource(const MrFacts *facts, const char *kind, size_t *cursor) {

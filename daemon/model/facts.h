@@ -10,6 +10,9 @@ MrFacts *facts_free(MrFacts *facts);
 DEFINE_CLEANUP(MrFacts *, facts_free);
 
 void facts_add_resource(MrFacts *facts, const MrResource *resource);
+/* Supplies the users' Secrets that were not added. There may be thousands, and a pass reads few. */
+typedef const MrResource *(*FactsFindSecret)(const void *finder, const char *name);
+void facts_set_secret_finder(MrFacts *facts, FactsFindSecret find, const void *finder);
 void facts_add_secret(MrFacts *facts, const char *name, const char *key, const char *value);
 /* From the map of one observed node; see MrObservation.nodes. */
 void facts_add_node(MrFacts *facts, const char *node, const MrTree *observed);

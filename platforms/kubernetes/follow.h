@@ -73,7 +73,7 @@ typedef struct WriteQueue {
         sd_event_source *timer;
 } WriteQueue;
 
-typedef struct Reference Reference;
+typedef struct ReferenceGroup ReferenceGroup;
 
 struct Follow {
         sd_event *event;
@@ -90,9 +90,10 @@ struct Follow {
         Followed *kinds;
         size_t n_kinds;
         WriteQueue writes;
-        List edits;             /* see edit.c */
-        Reference **references; /* see references.c */
-        size_t n_references, allocated_references;
+        List edits;              /* see edit.c */
+        ReferenceGroup **groups; /* see reference.h */
+        size_t n_groups, allocated_groups;
+        MrTree *referrers; /* map: key of a resource → list of the keys that it refers to */
         sd_event_source *sweep;
 };
 

@@ -355,6 +355,8 @@ static Request *get(Watch *watch) {
 }
 
 static void begin(Watch *watch) {
+        if (watch->args.is_once && watch->is_synced)
+                return;
         watch->request = watch->version ? watch_on(watch) : list(watch);
 }
 

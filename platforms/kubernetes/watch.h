@@ -24,6 +24,7 @@ typedef struct WatchArgs {
         const char *selector;            /* query string; NULL: our label; copied */
         const char *ns;                  /* NULL: all; copied */
         const char *name;                /* of a single object; NULL: all; copied */
+        bool is_once;                    /* it stops when it is in sync */
         void (*changed)(void *userdata); /* watch_state() changed */
         void *userdata;
 } WatchArgs;

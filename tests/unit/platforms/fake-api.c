@@ -46,18 +46,21 @@ static void connection_close(FakeConnection *connection) {
         *connection = (FakeConnection){};
 }
 
-/* Each line of a script is used once. */
+/* Each line of a script is used once, unless it repeats. */
 static FakeAnswer next_answer(FakeApi *api, const char *request) {
         bool is_watch = strstr(request, "watch=true");
 
         for (size_t i = 0; i < api->n_answers; i++) {
                 FakeAnswer answer = api->answers[i];
-                if (!strstr(request, answer.request))
+                if (answer.repeats || !strstr(request, answer.request))
                         continue;
                 memmove(&api->answers[i], &api->answers[i + 1],
                         (--api->n_answers - i) * sizeof(FakeAnswer));
                 return answer;
         }
+        for (size_t i = 0; i < api->n_answers; i++)
+                if (strstr(request, api->answers[i].request))
+                        return api->answers[i];
         if (!mr_starts_with(request, "GET "))
                 return (FakeAnswer){.status = "404 Not Found"};
         return (FakeAnswer){.body = is_watch ? NULL : EMPTY, .stays = is_watch};

@@ -17,6 +17,7 @@ typedef struct FakeAnswer {
         const char
                 *status;  /* with further headers, "429 No\r\nRetry-After: 1"; NULL: all is well */
         const char *body; /* NULL: none */
+        bool repeats;     /* it answers every such request that has no other answer */
         bool stays;       /* a watch that does not end with that */
 } FakeAnswer;
 

@@ -128,11 +128,9 @@ int engine_follow_annotations(Engine *engine, const Tracked *tracked, MrError *e
         if (!tracked->snapshot)
                 return 0;
         int r = follow_all(&annotated, err);
-        for (size_t i = 0; r >= 0 && i < engine->tracked.n; i++) {
-                const Document *document = engine->tracked.items[i]->document;
-                if (!document || !engine_is_member(&document->resource, owner))
-                        continue;
-                annotated.resource = &document->resource;
+        const Tracked *member;
+        for (size_t i = 0; r >= 0 && (member = engine_next_member(engine, owner, &i));) {
+                annotated.resource = &member->document->resource;
                 r = follow_all(&annotated, err);
         }
         return r;

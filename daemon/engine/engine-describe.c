@@ -21,14 +21,12 @@ static int find(Engine *engine, const char *kind, const char *ns, const char *na
 
 /* A resource that waits for its first pass must not look as if there was nothing to do. */
 static const char *why_no_plan(const Engine *engine, const Tracked *tracked) {
-        bool is_unplanned = !tracked->steps && tracked->document &&
-                            mr_kind_is_planned(tracked->document->resource.kind);
-
         if (engine->platform_error)
                 return engine->platform_error;
         if (engine->seen == 0)
                 return "the platform was not observed yet";
-        return tracked->error || !is_unplanned ? tracked->error : "it was not planned yet";
+        return tracked->error || !tracked_is_unplanned(tracked) ? tracked->error
+                                                                : "it was not planned yet";
 }
 
 int engine_plan(Engine *engine, const char *kind, const char *ns, const char *name, MrTree **ret,
@@ -206,19 +204,6 @@ int engine_health(Engine *engine, bool ready, MrError *err) {
         return 0;
 }
 
-static size_t count_ready(const Engine *engine, size_t *ret_nodes) {
-        size_t n_ready = 0;
-
-        *ret_nodes = 0;
-        for (size_t i = 0; i < engine->tracked.n; i++) {
-                const MrTree *nodes = mr_tree_get(engine->tracked.items[i]->snapshot, "nodes");
-                *ret_nodes += mr_tree_size(nodes);
-                for (size_t k = 0; k < mr_tree_size(nodes); k++)
-                        n_ready += mr_tree_get_bool(mr_tree_at(nodes, k), "ready", false);
-        }
-        return n_ready;
-}
-
 static void metric(MrBuf *out, const char *name, const char *type, const char *help,
                    uint64_t value) {
         mr_buf_printf(out, "# HELP %s %s\n# TYPE %s %s\n%s %llu\n", name, help, name, type, name,
@@ -226,22 +211,19 @@ static void metric(MrBuf *out, const char *name, const char *type, const char *h
 }
 
 void engine_metrics(Engine *engine, MrBuf *out) {
-        size_t n_nodes, n_ready = count_ready(engine, &n_nodes);
-        size_t n_settled, n_tenants = tenants_count(engine, &n_settled);
+        EngineCounts counts = engine_count(engine);
 
-        for (size_t i = 0; i < engine->tracked.n; i++)
-                n_settled += engine->tracked.items[i]->is_settled;
         metric(out, "millrace_rounds_total", "counter", "Rounds of observing and planning.",
                engine->n_rounds);
         metric(out, "millrace_steps_total", "counter", "Steps carried out.", engine->n_steps);
         metric(out, "millrace_failures_total", "counter", "Steps and passes that failed.",
                engine->n_failures);
-        metric(out, "millrace_resources", "gauge", "Resources under care.",
-               engine->tracked.n + n_tenants);
+        metric(out, "millrace_resources", "gauge", "Resources under care.", counts.resources);
         metric(out, "millrace_resources_settled", "gauge",
-               "Resources for which nothing is left to do.", n_settled);
-        metric(out, "millrace_nodes", "gauge", "Nodes that should run.", n_nodes);
-        metric(out, "millrace_nodes_ready", "gauge", "Nodes that do their work.", n_ready);
+               "Resources for which nothing is left to do.", counts.settled);
+        metric(out, "millrace_nodes", "gauge", "Nodes that should run.", counts.nodes);
+        metric(out, "millrace_nodes_ready", "gauge", "Nodes that do their work.",
+               counts.ready_nodes);
         metric(out, "millrace_platform_reachable", "gauge", "1 while the platform can be observed.",
                !engine->platform_error);
         engine_export(engine, out);

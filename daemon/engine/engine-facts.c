@@ -177,7 +177,7 @@ static void add_resources(const Tracked *whose, MrFacts *facts) {
         for (size_t i = 0; whose->instead && i < whose->instead->n; i++)
                 if (!whose->instead->items[i]->resource.kind->about_kind &&
                     is_visible(whose, &whose->instead->items[i]->resource))
-                        facts_add_resource(facts, &whose->instead->items[i]->resource, facts);
+                        facts_add_resource(facts, &whose->instead->items[i]->resource);
 }
 
 int engine_secret(Engine *engine, const char *ns, const char *name, const char *key, MrBuf *out) {

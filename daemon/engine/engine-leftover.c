@@ -9,12 +9,10 @@
 #include "sdk/owner.h"
 #include "sdk/str.h"
 
-/* A cluster's nodes are unknown until it has been planned. */
-static bool is_unplanned(const Tracked *tracked, const char *ns) {
-        const MrResource *resource = tracked->document ? &tracked->document->resource : NULL;
-
-        return resource && mr_streq(resource->ns, ns) && mr_kind_is_planned(resource->kind) &&
-               !resource->is_deleted && !tracked->snapshot;
+/* A deleted cluster gets no new nodes. */
+static bool may_have_unknown_nodes(const Tracked *tracked, const char *ns) {
+        return tracked_is_unplanned(tracked) && mr_streq(tracked->document->resource.ns, ns) &&
+               !tracked->document->resource.is_deleted;
 }
 
 int engine_is_gone(const Engine *engine, const char *ns, const char *node, MrError *err) {
@@ -25,7 +23,7 @@ int engine_is_gone(const Engine *engine, const char *ns, const char *node, MrErr
                 return 0;
         for (size_t i = 0; i < engine->tracked.n; i++) {
                 const Tracked *tracked = engine->tracked.items[i];
-                if (is_unplanned(tracked, ns))
+                if (may_have_unknown_nodes(tracked, ns))
                         return mr_fail(err, MR_TRANSIENT, NULL,
                                        "%s was not planned yet, and %s may be part of it; try "
                                        "again when 'millctl describe' shows its nodes",
@@ -104,7 +102,7 @@ int engine_list_kept(Engine *engine, const char *ns, MrTree **ret, MrError *err)
                                "the storage of namespace %s has not been observed yet; try again",
                                ns);
         for (size_t i = 0; i < engine->tracked.n; i++)
-                if (is_unplanned(engine->tracked.items[i], ns))
+                if (may_have_unknown_nodes(engine->tracked.items[i], ns))
                         return mr_fail(err, MR_TRANSIENT, NULL,
                                        "%s was not planned yet, and may still use the storage; try "
                                        "again when 'millctl describe' shows its nodes",

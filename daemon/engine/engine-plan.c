@@ -5,12 +5,11 @@
 #include "reconcile/advice.h"
 
 static bool has_refused_member(const Engine *engine, const Tracked *owner) {
-        for (size_t i = 0; i < engine->tracked.n; i++) {
-                const Document *other = engine->tracked.items[i]->document;
-                if (other && engine_is_member(&other->resource, &owner->document->resource) &&
-                    resource_is_refused(&other->resource))
+        const Tracked *member;
+
+        for (size_t i = 0; (member = engine_next_member(engine, &owner->document->resource, &i));)
+                if (resource_is_refused(&member->document->resource))
                         return true;
-        }
         return engine->args.lacks_member &&
                engine->args.lacks_member(engine->args.userdata, owner->key);
 }

@@ -189,6 +189,8 @@ Tracked *engine_find(const Engine *engine, const char *kind, const char *ns, con
 /* Appends a value of the user's Secret, or else of the generated one, to `out`. Returns 1, or 0 if
  * there is none. */
 int engine_secret(Engine *engine, const char *ns, const char *name, const char *key, MrBuf *out);
+/* The next member of `owner`, or NULL. Begin with a cursor of 0. */
+Tracked *engine_next_member(const Engine *engine, const MrResource *owner, size_t *cursor);
 /* A member that is deleted with its owner stays until the owner is gone. The owner's parts cannot
  * be computed without it. */
 bool engine_lasts_with_owner(const Engine *engine, const MrResource *member);
@@ -197,6 +199,8 @@ Tracked *engine_find_key(const Engine *engine, const char *key);
  * condition. */
 bool engine_is_said_in_force(const MrResource *resource);
 const char *engine_last_reason(const MrResource *resource);
+/* Whether it waits for its first pass. Until then its steps and nodes are unknown. */
+bool tracked_is_unplanned(const Tracked *tracked);
 void tracked_done(Tracked *tracked);
 Tracked *tracked_free(Tracked *tracked);
 DEFINE_CLEANUP(Tracked *, tracked_free);
@@ -295,6 +299,10 @@ void engine_report_tenant(Engine *engine, Tracked *tracked, const Desire *desire
                           const MrFacts *facts, const char *reason);
 char *engine_error_text(int r, const MrError *err);
 /* engine-snapshot.c */
+typedef struct EngineCounts {
+        size_t resources, settled, nodes, ready_nodes;
+} EngineCounts;
+EngineCounts engine_count(const Engine *engine);
 void engine_snapshot(Engine *engine, Tracked *tracked, const Desire *desire, const MrFacts *facts);
 /* engine-progress.c: whether the plan follows a changed spec, as opposed to repairs. */
 bool engine_is_changing(const Plan *plan);
@@ -392,7 +400,7 @@ void engine_emit_warning(Engine *engine, const Tracked *tracked, const char *rea
 Tenants *tenants_new(void);
 void tenants_free(Tenants *tenants);
 Tracked *tenants_find(const Engine *engine, const char *key);
-size_t tenants_count(const Engine *engine, size_t *ret_settled);
+EngineCounts tenants_count(const Engine *engine);
 /* A resource was stored or removed. Returns false when its kind is no tenant. */
 bool tenants_stored(Engine *engine, const char *kind, const char *ns, const char *name,
                     bool is_gone);

@@ -109,3 +109,18 @@ void engine_snapshot(Engine *engine, Tracked *tracked, const Desire *desire, con
         mr_tree_free(tracked->snapshot);
         tracked->snapshot = tree;
 }
+
+EngineCounts engine_count(const Engine *engine) {
+        EngineCounts counts = tenants_count(engine);
+
+        counts.resources += engine->tracked.n;
+        for (size_t i = 0; i < engine->tracked.n; i++) {
+                const MrTree *nodes = mr_tree_get(engine->tracked.items[i]->snapshot, "nodes");
+                counts.settled += engine->tracked.items[i]->is_settled;
+                counts.nodes += mr_tree_size(nodes);
+                for (size_t k = 0; k < mr_tree_size(nodes); k++)
+                        counts.ready_nodes +=
+                                mr_tree_get_bool(mr_tree_at(nodes, k), "ready", false);
+        }
+        return counts;
+}

@@ -339,12 +339,10 @@ static void report_member(Engine *engine, const Tracked *member, const MrFacts *
 /* Members get their status together with their owner. */
 static void report_members(Engine *engine, const Tracked *owner, const MrFacts *facts,
                            const Verdict *verdict) {
-        for (size_t i = 0; i < engine->tracked.n; i++) {
-                const Tracked *member = engine->tracked.items[i];
-                if (member->document &&
-                    engine_is_member(&member->document->resource, &owner->document->resource))
-                        report_member(engine, member, facts, verdict);
-        }
+        const Tracked *member;
+
+        for (size_t i = 0; (member = engine_next_member(engine, &owner->document->resource, &i));)
+                report_member(engine, member, facts, verdict);
 }
 
 void engine_report_stray(Engine *engine, const Tracked *member) {

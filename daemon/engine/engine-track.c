@@ -40,6 +40,11 @@ Tracked *tracked_free(Tracked *tracked) {
         return NULL;
 }
 
+bool tracked_is_unplanned(const Tracked *tracked) {
+        return tracked->document && mr_kind_is_planned(tracked->document->resource.kind) &&
+               !tracked->steps;
+}
+
 Tracked *engine_find_key(const Engine *engine, const char *key) {
         Tracked *tracked = tracked_list_find(&engine->tracked, key);
 
@@ -49,6 +54,22 @@ Tracked *engine_find_key(const Engine *engine, const char *key) {
 Tracked *engine_find(const Engine *engine, const char *kind, const char *ns, const char *name) {
         _cleanup_free_ char *key = mr_resource_key(kind, ns, name);
         return engine_find_key(engine, key);
+}
+
+/* Other kinds are skipped as a whole: '0' follows the '/' of their keys. */
+Tracked *engine_next_member(const Engine *engine, const MrResource *owner, size_t *cursor) {
+        while (*cursor < engine->tracked.n) {
+                Tracked *tracked = engine->tracked.items[(*cursor)++];
+                const MrResource *resource =
+                        tracked->document ? &tracked->document->resource : NULL;
+                if (resource && engine_is_member(resource, owner))
+                        return tracked;
+                if (!resource || mr_streq(resource->kind->owner_kind, owner->kind->name))
+                        continue;
+                _cleanup_free_ char *end = mr_strf("%s0", resource->kind->name);
+                *cursor = tracked_list_place(&engine->tracked, end);
+        }
+        return NULL;
 }
 
 bool engine_lasts_with_owner(const Engine *engine, const MrResource *member) {

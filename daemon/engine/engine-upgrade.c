@@ -32,15 +32,12 @@ static bool is_of_another(const Engine *engine, const Tracked *tracked, const ch
 
 /* Includes its members, which may have been loaded before it. */
 static bool is_all_in_force(const Engine *engine, const Tracked *tracked) {
-        if (!tracked->is_in_force)
-                return false;
-        for (size_t i = 0; i < engine->tracked.n; i++) {
-                const Tracked *other = engine->tracked.items[i];
-                if (other->document && !other->is_in_force &&
-                    engine_is_member(&other->document->resource, &tracked->document->resource))
+        const Tracked *member;
+
+        for (size_t i = 0; (member = engine_next_member(engine, &tracked->document->resource, &i));)
+                if (!member->is_in_force)
                         return false;
-        }
-        return true;
+        return tracked->is_in_force;
 }
 
 void engine_begin_upgrade(Engine *engine) {

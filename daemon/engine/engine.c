@@ -153,20 +153,12 @@ static void take_turn(Engine *engine, Tracked *tracked) {
 }
 
 /* Sends the line for `systemctl status millraced` when it changes. */
-static void notify_state(Engine *engine) {
-        size_t n_nodes = 0, n_ready = 0, n_settled, n_tenants = tenants_count(engine, &n_settled);
-
-        for (size_t i = 0; i < engine->tracked.n; i++) {
-                const MrTree *nodes = mr_tree_get(engine->tracked.items[i]->snapshot, "nodes");
-                n_settled += engine->tracked.items[i]->is_settled;
-                n_nodes += mr_tree_size(nodes);
-                for (size_t k = 0; k < mr_tree_size(nodes); k++)
-                        n_ready += mr_tree_get_bool(mr_tree_at(nodes, k), "ready", false);
-        }
+static void notify_state(Engine *engine, EngineCounts counts) {
         char *text = engine->platform_error
                              ? mr_strf("STATUS=%s", engine->platform_error)
                              : mr_strf("STATUS=%zu resources, %zu settled; %zu of %zu nodes ready.",
-                                       engine->tracked.n + n_tenants, n_settled, n_ready, n_nodes);
+                                       counts.resources, counts.settled, counts.ready_nodes,
+                                       counts.nodes);
         if (!mr_streq(text, engine->state_line))
                 (void) sd_notify(false, text);
         free(engine->state_line);
@@ -174,16 +166,17 @@ static void notify_state(Engine *engine) {
 }
 
 static void end_round(Engine *engine) {
+        EngineCounts counts = engine_count(engine);
+
         engine->n_rounds += engine->had_turns;
         engine->had_turns = false;
-        notify_state(engine);
+        notify_state(engine, counts);
         if (engine->first_round_done || engine->seen == 0)
                 return;
-        size_t n_settled;
         engine->first_round_done = true;
         engine_end_upgrade(engine);
         log_notice(NULL, MSG_PASS_FINISHED, "The first pass over %zu resources is done.",
-                   engine->tracked.n + tenants_count(engine, &n_settled));
+                   counts.resources);
         resident_trim();
 }
 

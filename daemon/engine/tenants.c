@@ -34,9 +34,9 @@ void tenants_free(Tenants *tenants) {
         free(tenants);
 }
 
-size_t tenants_count(const Engine *engine, size_t *ret_settled) {
-        *ret_settled = engine->tenants->n_settled;
-        return engine->tenants->all.n;
+EngineCounts tenants_count(const Engine *engine) {
+        return (EngineCounts){.resources = engine->tenants->all.n,
+                              .settled = engine->tenants->n_settled};
 }
 
 Tracked *tenants_find(const Engine *engine, const char *key) {

@@ -181,9 +181,9 @@ bool sim_is_quiet(const Sim *sim) {
 }
 
 static bool is_settled(const Sim *sim) {
-        size_t n_settled, n_tenants = tenants_count(sim->engine, &n_settled);
+        EngineCounts tenants = tenants_count(sim->engine);
 
-        if (n_settled < n_tenants)
+        if (tenants.settled < tenants.resources)
                 return false;
         for (size_t i = 0; i < sim->engine->tracked.n; i++) {
                 const Tracked *tracked = sim->engine->tracked.items[i];

@@ -235,6 +235,31 @@ static void options_without_effect_are_reported(void **state _unused_) {
         assert_non_null(strstr(properties_of(parts, "c-kafka-0"), "A-9093:SSL"));
 }
 
+static bool warns_of_lockout(const char *yaml, const char *settings) {
+        _cleanup_(world_freep) World *world = world_of(yaml);
+        _cleanup_free_ char *nodes =
+                mr_strf("{\"c-kafka-0\": {\"state\": \"running\", \"settings\": {%s}}}", settings);
+
+        if (settings[0])
+                world_see_nodes(world, nodes);
+        _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
+        return !mr_is_empty(warning_of(parts, "AuthorizationBegins"));
+}
+
+#define AUTHORIZED(more)                                                                           \
+        CLUSTER("1", "authorization: {type: simple}, " more LISTENER("type: internal, tls: "       \
+                                                                     "false"))
+
+static void turning_authorization_on_is_warned_of(void **state _unused_) {
+        static const char open[] = "\"broker.id\": \"0\"";
+
+        assert_true(warns_of_lockout(AUTHORIZED(""), open));
+        assert_false(warns_of_lockout(AUTHORIZED(""), ""));
+        assert_false(warns_of_lockout(AUTHORIZED(""), "\"authorizer.class.name\": \"x\""));
+        assert_false(warns_of_lockout(
+                AUTHORIZED("config: {allow.everyone.if.no.acl.found: true}, "), open));
+}
+
 /* --- limits */
 
 #define LIMITED LISTENER("type: internal, tls: false, configuration: {maxConnections: 10}")
@@ -437,6 +462,7 @@ int main(void) {
                 cmocka_unit_test(secrets_that_do_not_fit_are_refused),
                 cmocka_unit_test(passwords_stay_out_of_what_everybody_reads),
                 cmocka_unit_test(options_without_effect_are_reported),
+                cmocka_unit_test(turning_authorization_on_is_warned_of),
                 cmocka_unit_test(a_limit_needs_no_restart),
                 cmocka_unit_test(the_options_of_brokers_say_more_than_a_listener),
                 cmocka_unit_test(values_of_a_listener_are_read_as_in_a_file),

@@ -30,6 +30,9 @@ const Change *diff_at(const Diff *diff, size_t i) {
 }
 
 const char *diff_subject(MrArena *arena, const MrManifest *manifest) {
+        /* The store's secret has the same name and its own step. */
+        if (mr_streq(manifest->kind, MR_SECRET_COPY))
+                return mr_arena_strf(arena, "copy of secret %s", manifest->name);
         char *subject = mr_arena_strf(arena, "%s %s", manifest->kind, manifest->name);
 
         /* A name that begins with an abbreviation keeps it: "TLSRoute". */
@@ -93,7 +96,9 @@ static void add_change(Diff *diff, MrArena *arena, MrVerb verb, const MrManifest
                 .found = found,
                 .node = manifest->node,
                 .subject = diff_subject(arena, manifest),
-                .reason = reason ? reason : "what millrace remembers there has changed",
+                .reason = reason ? reason
+                                 : "its configuration checksum or its list of known disks has "
+                                   "changed",
                 .is_memory = !reason,
                 .pending = wanted ? wanted->pending : NULL,
         };

@@ -18,12 +18,8 @@ static const char *annotation_of(const MrManifest *volume) {
 /* NULL: it has none. The caller frees it. */
 static MrTree *identity_of(const MrManifest *volume) {
         const MrTree *identity = mr_tree_get(volume->body, "identity");
-        const char *text = annotation_of(volume);
-        MrTree *read = NULL;
 
-        if (identity)
-                return mr_tree_copy(identity);
-        return text && mr_json_read(text, strlen(text), NULL, &read, NULL) >= 0 ? read : NULL;
+        return identity ? mr_tree_copy(identity) : mr_json_parse(annotation_of(volume));
 }
 
 bool identity_is_carried(const MrManifest *manifest) {
@@ -38,11 +34,9 @@ static bool is_same_kind(const char *a, const char *b) {
 }
 
 static bool is_ephemeral(const MrManifest *wanted) {
-        _cleanup_(mr_tree_freep) MrTree *making = NULL;
+        _cleanup_(mr_tree_freep) MrTree *making = mr_json_parse(wanted->payload);
 
-        return wanted->payload &&
-               mr_json_read(wanted->payload, strlen(wanted->payload), NULL, &making, NULL) >= 0 &&
-               mr_tree_get_bool(making, "ephemeral", false);
+        return mr_tree_get_bool(making, "ephemeral", false);
 }
 
 static int check_pair(const MrManifest *wanted, const MrTree *identity, const MrManifest *found,

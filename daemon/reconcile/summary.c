@@ -143,7 +143,7 @@ static void print_counts(const Line *line, MrBuf *out) {
         for (size_t i = 0; i < mr_tree_size(line->kinds); i++) {
                 const char *kind = mr_tree_key(line->kinds, i);
                 long long n = mr_tree_int(mr_tree_at(line->kinds, i), 0);
-                bool drops_y = n > 1 && mr_ends_with(kind, "cy");
+                bool drops_y = n > 1 && (mr_ends_with(kind, "cy") || mr_ends_with(kind, "py"));
                 const char *plural = drops_y ? "ies" : mr_ends_with(kind, "s") ? "es" : "s";
                 mr_buf_printf(out, "%s%lld %.*s%s", i > 0 ? ", " : "", n,
                               (int) strlen(kind) - drops_y, kind, n > 1 ? plural : "");

@@ -239,21 +239,20 @@ static void compare_values(Words *words, const char *label, const MrTree *a, con
 
 static void compare(Words *words, const char *label, const MrTree *a, const MrTree *b);
 
-/* NULL: the value is no JSON text. */
-static MrTree *read_json(const MrTree *value) {
-        const char *text = mr_tree_string(value);
-        MrTree *tree = NULL;
+/* Our annotations may hold a map as one JSON text. Users know its entries by their own names. */
+static MrTree *map_within(const char *key, const MrTree *value) {
+        MrTree *tree =
+                mr_starts_with(key, "millrace.io/") ? mr_json_parse(mr_tree_string(value)) : NULL;
 
-        return text && mr_json_read(text, strlen(text), NULL, &tree, NULL) >= 0 ? tree : NULL;
+        return mr_tree_type(tree) == MR_TREE_MAP ? tree : mr_tree_free(tree);
 }
 
 static void compare_key(Words *words, const char *label, const char *key, const MrTree *a,
                         const MrTree *b) {
         if (is_memory(key) || (is_derived(key) && !words->with_derived) || mr_tree_equal(a, b))
                 return;
-        /* An annotation holds a node's settings as one text. Users know them by their own names. */
-        if (mr_streq(key, "millrace.io/settings")) {
-                _cleanup_(mr_tree_freep) MrTree *from = read_json(a), *to = read_json(b);
+        _cleanup_(mr_tree_freep) MrTree *from = map_within(key, a), *to = map_within(key, b);
+        if (from || to) {
                 compare(words, "", from, to);
                 return;
         }

@@ -41,16 +41,25 @@ static const char *wanted_text(MrType type) {
         }
 }
 
+/* Whether a string is a number that only its quotes keep from counting as one. */
+static bool is_quoted_number(const MrTree *tree) {
+        return mr_tree_string(tree) && mr_matches(mr_tree_string(tree), "[-+]?[0-9]+(\\.[0-9]+)?");
+}
+
+static bool is_quoted_bool(const MrTree *tree) {
+        return mr_streq(mr_tree_string(tree), "true") || mr_streq(mr_tree_string(tree), "false");
+}
+
 static const char *advice_text(MrType type, const MrTree *tree) {
         switch (type) {
         case MR_TYPE_BOOL:
-                return "write true or false, without quotes";
+                return is_quoted_bool(tree) ? "write true or false, without quotes"
+                                            : "write true or false";
         case MR_TYPE_INT:
+        case MR_TYPE_NUMBER:
                 if (mr_tree_type(tree) == MR_TREE_REAL)
                         return "write a whole number of at most 18 digits";
-                return "write a number, without quotes";
-        case MR_TYPE_NUMBER:
-                return "write a number, without quotes";
+                return is_quoted_number(tree) ? "write a number, without quotes" : "write a number";
         case MR_TYPE_BYTES:
                 return "write a size such as 512Mi or 10Gi";
         case MR_TYPE_MILLI:
@@ -112,20 +121,26 @@ static const char *value_text(const MrField *field, const char *text, MrBuf *buf
         return mr_buf_text(buf);
 }
 
+/* "2 bytes per second", "1 byte per second", "1 ms". `unit` may be NULL. */
+static char *amount_text(long long number, const char *unit) {
+        if (!unit)
+                return mr_strf("%lld", number);
+        int n = (int) strcspn(unit, " /");
+        bool is_singular = number == 1 && n > 2 && unit[n - 1] == 's';
+        return mr_strf("%lld %.*s%s", number, n - is_singular, unit, unit + n);
+}
+
 static int fail_bounds(const MrField *field, const char *value, bool is_low, MrError *err) {
-        const char *unit = field->unit ? field->unit : "";
-        const char *space = *unit ? " " : "";
+        long long bound = is_low || !field_has_maximum(field) ? field->min : field->max;
+        _cleanup_free_ char *text = amount_text(bound, field->unit);
 
         if (field->flags & MR_SECRET)
                 value = "the value";
         if (!field_has_maximum(field))
                 return mr_fail(err, MR_INVALID, NULL,
-                               "%s is below the minimum %lld%s%s; use at least that", value,
-                               (long long) field->min, space, unit);
-        return mr_fail(err, MR_INVALID, NULL,
-                       "%s is %s the %s %lld%s%s; use a value from %lld to %lld", value,
-                       is_low ? "below" : "above", is_low ? "minimum" : "maximum",
-                       (long long) (is_low ? field->min : field->max), space, unit,
+                               "%s is below the minimum %s; use at least that", value, text);
+        return mr_fail(err, MR_INVALID, NULL, "%s is %s the %s %s; use a value from %lld to %lld",
+                       value, is_low ? "below" : "above", is_low ? "minimum" : "maximum", text,
                        (long long) field->min, (long long) field->max);
 }
 

@@ -16,6 +16,9 @@ typedef enum MrCarrier {
         MR_CARRIER_RESOURCE, /* the resource itself, in the store or on an API server */
 } MrCarrier;
 
+/* The kind of a platform's copy of a secret in the store. */
+#define MR_SECRET_COPY "SecretObject"
+
 typedef struct MrManifest {
         MrCarrier carrier;
         const char *kind; /* "Secret", "Volume", "File", "Unit" */

@@ -61,7 +61,7 @@ enum {
 #define BINDS_FACT "binds"
 
 /* The manifest kind of a Secret in the cluster. "Secret" means one in the core's store. */
-#define SECRET_OBJECT "SecretObject"
+#define SECRET_OBJECT MR_SECRET_COPY
 
 /* The differences between Kubernetes and OpenShift. */
 typedef struct Flavor {

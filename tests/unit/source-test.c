@@ -161,9 +161,9 @@ static void each_error_has_its_entry(void **state) {
         _cleanup_free_ char *said = said_of(w, FISH("a", "{fins: x, eyes: z}"));
 
         assert_non_null(strstr(said, "f.yaml:4:14: spec.fins: must be an integer, is a string "
-                                     "(\"x\"); write a number, without quotes.\n"));
+                                     "(\"x\"); write a number.\n"));
         assert_non_null(strstr(said, "f.yaml:4:23: spec.eyes: must be an integer, is a string "
-                                     "(\"z\"); write a number, without quotes. What the file held "
+                                     "(\"z\"); write a number. What the file held "
                                      "before stays in force.\n"));
         assert_int_equal(source_errors(w->source), 1);
 }

@@ -209,8 +209,7 @@ static void all_errors_of_a_text(void **state) {
                 "f.yaml:3:18: metadata.name: \"A\" is not a name; use at most 200 lower-case "
                 "letters, "
                 "digits, '-' and '.', a letter or digit at both ends\n"
-                "f.yaml:4:14: spec.fins: must be an integer, is a string (\"x\"); write a number, "
-                "without quotes\n"
+                "f.yaml:4:14: spec.fins: must be an integer, is a string (\"x\"); write a number\n"
                 "f.yaml:12:1: a value is missing; write one\n"
                 "f.yaml:13:1: Fish default/a is in f.yaml:6 already; remove one of the two");
 }

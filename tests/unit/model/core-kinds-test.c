@@ -142,7 +142,7 @@ static void bytes_of_a_config_are_checked(void **state _unused_) {
                        "f.yaml:5:17: binaryData.c: is in data, too; keep one of the two");
         assert_refused(CONFIG "immutable: 1\n",
                        "f.yaml:4:12: immutable: must be a boolean, is an integer (1); write true "
-                       "or false, without quotes");
+                       "or false");
 }
 
 static void what_is_odd_is_told(void **state _unused_) {

@@ -266,7 +266,7 @@ static void all_parts_tell_what_is_wrong(void **state) {
                 "f.yaml:3:70: metadata.annotations: must be a map of texts, is a list; write "
                 "key: \"value\" lines\n"
                 "f.yaml:5:9: spec.fins: must be an integer, is a string (\"x\"); write a "
-                "number, without quotes\n"
+                "number\n"
                 "f.yaml:6:16: spec.tank.size: is too small; take more");
         assert_refused(*state, HEAD "metadata: {name: $(NAME)}\nspec: {}\n",
                        "f.yaml:3:18: metadata.name: \"$(NAME)\" holds a placeholder of a template; "

@@ -192,7 +192,7 @@ static void many_differences_are_counted(void **state _unused_) {
 static void a_fingerprint_alone_is_no_reason_in_words(void **state _unused_) {
         assert_string_equal(reason_of("{\"properties\": {\"fingerprint\": \"a\"}}",
                                       "{\"properties\": {\"fingerprint\": \"b\"}}"),
-                            "what millrace remembers there has changed");
+                            "its configuration checksum or its list of known disks has changed");
         assert_string_equal(reason_of("{\"properties\": {\"fingerprint\": \"a\", \"x\": 1}}",
                                       "{\"properties\": {\"fingerprint\": \"b\", \"x\": 2}}"),
                             "x 1 → 2");

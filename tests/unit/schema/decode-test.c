@@ -141,20 +141,18 @@ static const struct {
         const char *yaml, *text;
 } wrong_values[] = {
         {"replicas: 3x", "1:11: replicas: must be an integer, is a string (\"3x\"); write "
-                         "a number, without quotes"},
+                         "a number"},
         {"replicas: '3'", "1:11: replicas: must be an integer, is a string (\"3\"); write "
                           "a number, without quotes"},
         {"replicas: 3.5", "1:11: replicas: must be an integer, is a number (3.5); write a "
                           "whole number of at most 18 digits"},
         {"replicas: 0", "1:11: replicas: 0 is below the minimum 1; use at least that"},
-        {"replicas: [1]",
-         "1:11: replicas: must be an integer, is a list; write a number, without quotes"},
+        {"replicas: [1]", "1:11: replicas: must be an integer, is a list; write a number"},
         {"ratio: 1.5", "1:8: ratio: 1.5 is above the maximum 1; use a value from 0 to 1"},
         {"ratio: -0.5", "1:8: ratio: -0.5 is below the minimum 0; use a value from 0 to 1"},
-        {"ratio: x", "1:8: ratio: must be a number, is a string (\"x\"); write a number, "
-                     "without quotes"},
+        {"ratio: x", "1:8: ratio: must be a number, is a string (\"x\"); write a number"},
         {"enabled: 1", "1:10: enabled: must be a boolean, is an integer (1); write true or "
-                       "false, without quotes"},
+                       "false"},
         {"version: 3.9", "1:10: version: must be a string, is a number (3.9); put it in quotes"},
         {"listeners: [{name: 1.2, port: 9092}]",
          "1:20: listeners[0].name: must be a string, is a number (1.2); write up to 11 "
@@ -217,7 +215,7 @@ static const struct {
                      "on a line of its own, after \"- \""},
         {"ids: [1, 100]", "1:10: ids[1]: 100 is above the maximum 99; use a value from 1 to 99"},
         {"ids: [1, x]", "1:10: ids[1]: must be an integer, is a string (\"x\"); write a "
-                        "number, without quotes"},
+                        "number"},
         {"config: {log.dirs: {a: 1}}",
          "1:20: config[\"log.dirs\"]: must be a string, is a map; write one value"},
         {"config: [1]", "1:9: config: must be a map, is a list; write \"key: value\" lines "
@@ -256,8 +254,7 @@ static void all_that_is_wrong_is_told(void **state) {
                  "65535\n"
                  "5:3: listeners[1].name: is required; add it"},
                 {"ids: [x, 5, 100]\nhosts: [A, b, 1]\nconfig: {a: [], b: 1, c: {}}\n",
-                 "1:7: ids[0]: must be an integer, is a string (\"x\"); write a number, without "
-                 "quotes\n"
+                 "1:7: ids[0]: must be an integer, is a string (\"x\"); write a number\n"
                  "1:13: ids[2]: 100 is above the maximum 99; use a value from 1 to 99\n"
                  "2:9: hosts[0]: \"A\" does not match the pattern ^[a-z]+$; use a value that does\n"
                  "2:15: hosts[2]: must be a string, is an integer (1); put it in quotes\n"
@@ -269,8 +266,7 @@ static void all_that_is_wrong_is_told(void **state) {
                  "- {name: a, port: 9092, type: route, tls: false}\n",
                  "2:43: listeners[0].tls: a route carries only TLS; set tls to true\n"
                  "3:43: listeners[1].tls: must be a boolean, is an integer (0); write true or "
-                 "false, "
-                 "without quotes\n"
+                 "false\n"
                  "4:43: listeners[2].tls: a route carries only TLS; set tls to true"},
                 {"listeners:\n- {name: a, prot: 9092}\n",
                  "2:13: listeners[0].port: is required, and there is a prot; correct its name"},

@@ -152,3 +152,25 @@ Board homes_board(const Housing *housing) {
         }
         return board;
 }
+
+static void check_rules(const Housing *housing, const MrWorkload *workload, MrManifests *out) {
+        const MrStrings problems = place_check(housing->arena, workload->pod);
+
+        if (!housing->machines && place_has_rules(workload->pod))
+                mr_manifests_warn(out, "Ignored",
+                                  "%s: the placement rules of template.pod have no effect until "
+                                  "'millctl host add' adds hosts",
+                                  workload->node);
+        for (size_t i = 0; housing->machines && i < problems.n; i++)
+                mr_manifests_warn(out, "Ignored", "%s: template.pod.%s", workload->node,
+                                  problems.items[i]);
+}
+
+/* The nodes of a pool are neighbors and share a template, so only the first is named. */
+void homes_check_rules(const Housing *housing, MrManifests *out) {
+        const Home *homes = housing->homes.items;
+
+        for (size_t i = 0; i < housing->homes.n; i++)
+                if (i == 0 || !mr_tree_equal(homes[i].workload->pod, homes[i - 1].workload->pod))
+                        check_rules(housing, homes[i].workload, out);
+}

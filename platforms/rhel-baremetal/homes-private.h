@@ -23,5 +23,7 @@ typedef struct Board {
 } Board;
 
 Board homes_board(const Housing *housing);
+/* Warns of the rules of template.pod that have no effect. */
+void homes_check_rules(const Housing *housing, MrManifests *out);
 /* Why the nodes of a machine should go elsewhere, as in "is drained". NULL: they may stay. */
 const char *homes_why_left(MrArena *arena, const MrTree *machine);

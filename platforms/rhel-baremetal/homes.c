@@ -147,7 +147,7 @@ static void find(const Housing *housing, Home *home) {
 
 /* --- placing and leaving */
 
-static void place_new(const Housing *housing, const Board *board) {
+static void place_new(const Housing *housing, const Board *board, MrManifests *out) {
         place_nodes(housing->arena, board->machines, board->n_machines, board->nodes,
                     board->n_nodes);
         for (size_t i = 0; i < housing->homes.n; i++) {
@@ -162,6 +162,8 @@ static void place_new(const Housing *housing, const Board *board) {
                 else
                         home->waits = mr_arena_strf(housing->arena, "%s fits on no host: %s",
                                                     node->name, node->reason);
+                if (!node->machine)
+                        mr_manifests_warn(out, "NoHostFits", "%s", home->waits);
         }
 }
 
@@ -308,12 +310,13 @@ Homes homes_make(const char *ns, const MrParts *parts, const MrFacts *facts, MrM
         Homes *homes = &housing.homes;
 
         *homes = homes_of_workloads(parts, mr_facts_host(facts), housing.arena);
+        homes_check_rules(&housing, out);
         if (!housing.machines || homes->n == 0)
                 return *homes;
         for (size_t i = 0; i < homes->n; i++)
                 find(&housing, &homes->items[i]);
         Board board = homes_board(&housing);
-        place_new(&housing, &board);
+        place_new(&housing, &board, out);
         advise(&housing, &board, out);
         for (size_t i = 0; i < homes->n; i++) {
                 describe(&housing, &homes->items[i]);

@@ -218,3 +218,10 @@ MrStrings place_check(MrArena *arena, const MrTree *pod) {
         check_members(&check, "", rules, pod);
         return check.found;
 }
+
+bool place_has_rules(const MrTree *pod) {
+        for (const Shape *rule = rules; rule->name; rule++)
+                if (mr_tree_size(mr_tree_get(pod, rule->name)) > 0)
+                        return true;
+        return false;
+}

@@ -68,3 +68,5 @@ MrStrings place_hints(MrArena *arena, const PlaceMachine *machines, size_t n_mac
 /* The rules of a template.pod that are malformed or have no meaning on hosts, as sentences that
  * begin with the path below template.pod. `pod` may be NULL. */
 MrStrings place_check(MrArena *arena, const MrTree *pod);
+/* Whether a template.pod has any rule of placement. */
+bool place_has_rules(const MrTree *pod);

@@ -131,6 +131,33 @@ static void a_successor_may_be_drained_at_once(void **state _unused_) {
         assert_int_equal(sim_machine_count(sim, sim->machines[3]), 1);
 }
 
+static void assert_status_has(Sim *sim, const char *text) {
+        _cleanup_(mr_tree_freep) MrTree *status = sim_status(sim, "Kafka", "c");
+        _cleanup_buf_ MrBuf json = {};
+
+        mr_json_write(status, 0, &json);
+        if (!strstr(mr_buf_text(&json), text))
+                fail_msg("%s", mr_buf_text(&json));
+}
+
+static void rules_of_the_template_place_new_nodes(void **state _unused_) {
+        const Spec spec = {SEPARATE, .brokers = 3, .voters = 3};
+        _cleanup_(sim_freep) Sim *sim = cluster_on(3, &spec);
+
+        sim_patch(sim, "KafkaNodePool", "b",
+                  "spec: {replicas: 4, template: {pod: {tolerations: [{key: a, tolerationSeconds: "
+                  "1}], affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution"
+                  ": [{topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: "
+                  "{strimzi.io/pool-name: b}}}]}}}}}");
+        sim_run(sim, 60 * SIM_SEC);
+        assert_null(sim_node(sim, "c-b-6"));
+        assert_status_has(sim, "h1 has c-b-3; h2 has c-b-4; h3 has c-b-5");
+        assert_status_has(sim, "tolerations[0].tolerationSeconds has no meaning on hosts");
+        sim_machine_enrol(sim, sim_machine_add(sim));
+        settle(sim);
+        assert_int_equal(sim_machine_count(sim, sim->machines[3]), 1);
+}
+
 static void idle(Sim *sim) {
         const size_t steps = sim->n_actions, observed = sim->machines[1]->n_observed;
         const double cpu = cpu_sec();
@@ -188,6 +215,7 @@ int main(void) {
                 cmocka_unit_test(an_unknown_address_restarts_no_node),
                 cmocka_unit_test(a_discarded_voter_waits_for_a_majority),
                 cmocka_unit_test(a_successor_may_be_drained_at_once),
+                cmocka_unit_test(rules_of_the_template_place_new_nodes),
                 cmocka_unit_test(fifty_hosts),
         };
 

@@ -222,6 +222,6 @@ int bridge_desire(const MrResource *resource, const MrFacts *facts, MrDesired *r
                                     &workload);
                 workers_add(workers, &workload);
         }
-        workers_end(workers, ret->status);
+        workers_end(workers, ret);
         return 0;
 }

@@ -92,8 +92,8 @@ int connect_end(const ConnectCluster *cluster, MrDesired *ret, MrError *err) {
                 return r;
         for (int64_t i = 0; i < cluster->workers->spec->replicas; i++)
                 add_worker(cluster, i, &options);
-        workers_end(cluster->workers, ret->status);
         connect_look(cluster->workers, ret);
+        workers_end(cluster->workers, ret);
         return 0;
 }
 

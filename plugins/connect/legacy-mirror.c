@@ -170,6 +170,6 @@ int legacy_mirror_desire(const MrResource *resource, const MrFacts *facts, MrDes
                                     spec->producer->client.servers, &workload);
                 workers_add(&workers, &workload);
         }
-        workers_end(&workers, ret->status);
+        workers_end(&workers, ret);
         return 0;
 }

@@ -156,9 +156,11 @@ static const char *url_of(const Workers *workers) {
                              node, node);
 }
 
-void workers_end(const Workers *workers, MrTree *status) {
+void workers_end(const Workers *workers, MrDesired *ret) {
         const MrResource *resource = workers->resource;
+        MrTree *status = ret->status;
 
+        workers_release_surplus(workers, &ret->health);
         add_account(workers);
         add_guard(workers);
         add_jmx_secret(workers);

@@ -142,6 +142,32 @@ void workers_add(const Workers *workers, MrWorkload *workload) {
         mr_parts_add(workers->parts, (MrPart){.kind = MR_PART_WORKLOAD, .workload = *workload});
 }
 
+static bool is_surplus(const Workers *workers, const char *node) {
+        const char *prefix = mr_arena_strf(workers->arena, "%s-", workers->group);
+        int64_t i;
+
+        return mr_starts_with(node, prefix) && mr_parse_int(node + strlen(prefix), &i) == 0 &&
+               i >= workers->spec->replicas;
+}
+
+void workers_release_surplus(const Workers *workers, MrHealth *health) {
+        const MrNodeFact *fact;
+        size_t n = 0;
+
+        while (mr_facts_node_at(workers->facts, n))
+                n++;
+        MrNodeHealth *items = mr_arena_new_array(workers->arena, MrNodeHealth, health->n + n);
+        for (size_t i = 0; i < health->n; i++)
+                items[i] = health->items[i];
+        health->items = items;
+        for (size_t i = 0; (fact = mr_facts_node_at(workers->facts, i)); i++)
+                if (is_surplus(workers, fact->node))
+                        items[health->n++] = (MrNodeHealth){.node = fact->node,
+                                                            .is_ready = true,
+                                                            .may_stop = true,
+                                                            .may_lose_data = true};
+}
+
 bool workers_are_observed(const Workers *workers) {
         return mr_tree_get(mr_facts_host(workers->facts), "distributions") &&
                !workers->resource->is_deleted;

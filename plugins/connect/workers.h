@@ -100,6 +100,9 @@ void workers_add_options(const Workers *workers, const char *file, const MrPairs
                          const char *servers, MrWorkload *workload);
 /* Adds the worker with its endpoints and all collected files. */
 void workers_add(const Workers *workers, MrWorkload *workload);
+/* Lets the workers beyond spec.replicas go. The core would keep them, for the sake of their data.
+ */
+void workers_release_surplus(const Workers *workers, MrHealth *health);
 /* Whether the facts are those of a real platform, and the resource is to run. */
 bool workers_are_observed(const Workers *workers);
 /* Warns once, even if called again with the same text. */
@@ -147,5 +150,5 @@ void workers_provide(Workers *workers, MrPairs *options, const MrTree *others);
 const MrTree *workers_template(const Workers *workers, const char *name);
 const char *workers_jmx_secret(const Workers *workers);
 void workers_tag(const Workers *workers, MrWorkload *workload);
-/* Adds what the workers share, and sets the common fields of the status. */
-void workers_end(const Workers *workers, MrTree *status);
+/* Adds what the workers share, and the common health and status. */
+void workers_end(const Workers *workers, MrDesired *ret);

@@ -11,7 +11,7 @@ res() { ctl "$@"; }
 create() { # FROM TO NAME CONFIG
         wait_for 60 "the connector $3" on "$1" curl -s --fail-with-body -X PUT -H 'Content-Type: application/json' -d "$4" "http://$2:8083/connectors/$3/config"
 }
-tasks_on() { same "$1" "$(h1 curl -sf 'http://h1:8083/connectors?expand=status' | jq -r '[.[].status.tasks[] | "\(.state) \(.worker_id)"] | sort | join(",")')"; }
+tasks_on() { same "$1" "$(h1 curl -sf 'http://h1:8083/connectors?expand=status' | jq -r '[.[].status.tasks[] | "\(.state) \(.worker_id | sub("[.].*:"; ":"))"] | sort | join(",")')"; }
 has_last() { same "$1" "$(h1 sh -c 'tail -n 1 /run/connect/*/work/out')"; }
 
 hosts_fresh h1 h2

@@ -69,6 +69,9 @@ test_changes() {
         } | ctl apply -f - >/dev/null
         check "a new password restarts one worker at a time" rolls
         check "and the tasks go on with it" flows 103
+        check "one worker less" ctl scale kafkaconnect c --replicas 1
+        check "its unit and files go" wait_for 60 "the worker to go" fails h1 ls -d /etc/millrace/nodes/c-connect-1
+        check "the other has all tasks" flows 104
         check "the cluster is deleted" ctl delete kafkaconnect c
         check "its workers are gone" wait_for 30 "the workers to go" fails h1 ls -d /etc/millrace/nodes/c-connect-0
 }

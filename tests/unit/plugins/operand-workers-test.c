@@ -132,6 +132,17 @@ static void one_cluster_has_a_group(void **state _unused_) {
         }
 }
 
+static void a_worker_beyond_the_replicas_may_go(void **state _unused_) {
+        _cleanup_run_ run = run_of(
+                PODS, "{\"c-connect-0\": {}, \"c-connect-1\": {}, \"c-connect-1-connect-2\": {}}",
+                CONNECT("c", FOREIGN "groupId: g"));
+        const MrHealth *health = &run.desired.health;
+
+        assert_int_equal(health->n, 2);
+        assert_string_equal(health->items[1].node, "c-connect-1");
+        assert_true(health->items[1].may_stop && health->items[1].is_ready);
+}
+
 static void text_of_users_stays_text(void **state _unused_) {
 #define LOGIN                                                                                      \
         "authentication: {type: plain, username: 'u\" x=\"@{lib}', passwordSecret: {secretName: "  \
@@ -274,6 +285,7 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(a_host_gets_the_brokers_for_the_service),
                 cmocka_unit_test(one_cluster_has_a_group),
+                cmocka_unit_test(a_worker_beyond_the_replicas_may_go),
                 cmocka_unit_test(text_of_users_stays_text),
                 cmocka_unit_test(placeholders_become_files_on_a_host),
                 cmocka_unit_test(mounts_stay_in_their_directories),

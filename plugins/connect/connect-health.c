@@ -4,6 +4,9 @@
 
 #include <string.h>
 
+/* A failed task is noticed only by a look, which is one request. */
+#define SWEEP_MS 10000
+
 /* A restart moves a worker's tasks to the others, so it breaks no promise. */
 static MrNodeHealth health_of(const Workers *workers, const MrTree *view, const char *node) {
         const MrTree *worker = mr_tree_get(mr_tree_get(view, "workers"), node);
@@ -47,4 +50,5 @@ void connect_look(const Workers *workers, MrDesired *ret) {
                 ret->health.items[ret->health.n++] =
                         health_of(workers, view, probe->nodes.items[i]);
         report_plugins(workers, view, ret->status);
+        ret->sweep_ms = SWEEP_MS;
 }

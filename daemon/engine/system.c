@@ -48,8 +48,10 @@ void system_free(System *system) {
                         tenant_move(tenant, &tenants->ready);
         }
         link_free(system->link);
-        while (system->writes)
-                write_free(system->writes);
+        for (Write *write = system->writes, *next; write; write = next) {
+                next = write->next;
+                write_free(write);
+        }
         inventory_done(&system->inventory);
         mr_tree_free(system->access);
         mr_tree_free(system->query);
@@ -183,7 +185,8 @@ static void turn_back(System *system) {
 static void close_link(System *system) {
         system->link = link_free(system->link);
         system->is_link_outdated = false;
-        for (Write *write; (write = system->writes); write_free(write)) {
+        for (Write *write = system->writes, *next; write; write = next) {
+                next = write->next;
                 for (size_t i = 0; i < mr_tree_size(write->changes); i++) {
                         const MrTree *change = mr_tree_at(write->changes, i);
                         entry_forget(system_entry(system, change));
@@ -193,6 +196,7 @@ static void close_link(System *system) {
                         write->tenants.first->is_stale = true;
                         tenant_move(write->tenants.first, &system->engine->tenants->ready);
                 }
+                write_free(write);
         }
 }
 

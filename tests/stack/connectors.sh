@@ -113,7 +113,8 @@ try_failures() { # VERSION
         write_connector wrong "class: org.example.None" >/dev/null
         check "Connect's refusal is in the status" unready kafkaconnector/wrong "Failed to find any class"
         write_connector wrong "class: $sink_class, version: '[99,)', config: {topics: lines}" >/dev/null
-        [[ $1 == 3.* || $1 == 4.0.* ]] || check "also that of a version" unready kafkaconnector/wrong "[99,)"
+        # Connect 4.3 names the range, or fails with a NullPointerException when it lists the available versions.
+        [[ $1 == 3.* || $1 == 4.0.* ]] || check "also that of a version" unready kafkaconnector/wrong "ersion"
         check "they are deleted" eval 'res delete kafkaconnector wrong failing && gets_listed "sink source"'
         check "a connector that is deleted by hand comes back" eval 'rest /connectors/sink -X DELETE && gets_listed "sink source"'
 }

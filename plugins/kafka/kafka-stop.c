@@ -151,6 +151,16 @@ static const char *stop_of_ended_controller(const KafkaCluster *cluster, const K
                              n, total / 2 + 1);
 }
 
+static bool other_controllers_run(const KafkaCluster *cluster, const KafkaNode *node) {
+        for (size_t i = 0; i < cluster->n_nodes; i++) {
+                const KafkaNode *other = &cluster->nodes[i];
+                if (other->id != node->id && other->is_controller &&
+                    !look_node_runs(cluster, other))
+                        return false;
+        }
+        return true;
+}
+
 static const char *stop_of_controller(const KafkaLook *look, const KafkaNode *node) {
         MrArena *arena = look->cluster->arena;
         const MrTree *voters = look_voters(look);
@@ -166,8 +176,10 @@ static const char *stop_of_controller(const KafkaLook *look, const KafkaNode *no
         if (!mr_tree_get(voters, kafka_id_text(look->cluster, node->id)))
                 return NULL;
         int64_t n = look_others_caught_up(look, node);
-        /* Two controllers always lose the majority, so a healthy peer is enough. */
-        if (n >= total / 2 + 1 || (total == 2 && n == 1))
+        /* Two controllers always lose the majority, so a healthy peer is enough. That does not
+         * hold while a third is down and has lost its vote. */
+        if (n >= total / 2 + 1 ||
+            (total == 2 && n == 1 && other_controllers_run(look->cluster, node)))
                 return NULL;
         return mr_arena_strf(arena,
                              "only %" PRId64

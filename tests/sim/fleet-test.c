@@ -131,6 +131,22 @@ static void a_successor_may_be_drained_at_once(void **state _unused_) {
         assert_int_equal(sim_machine_count(sim, sim->machines[3]), 1);
 }
 
+static void a_drain_spares_the_last_two_voters(void **state _unused_) {
+        const Spec spec = {SEPARATE, .brokers = 3, .voters = 3};
+        _cleanup_(sim_freep) Sim *sim = cluster_on(3, &spec);
+        SimNode *node = sim_node(sim, "c-a-0");
+
+        sim_node_down(sim, node, SIM_FAILED);
+        sim_lose_disk(sim, sim_claim_of(sim, node), false);
+        sim_run(sim, SIM_SEC);
+        assert_int_equal(sim_quorum_size(sim), 2);
+        sim_machine_drain(sim, sim->machines[0], true);
+        sim_machine_drain(sim, sim->machines[1], true);
+        sim_run(sim, 5 * SIM_SEC);
+        assert_safe(sim);
+        assert_true(sim_node_is_up(sim_node(sim, "c-a-1")));
+}
+
 static void assert_status_has(Sim *sim, const char *text) {
         _cleanup_(mr_tree_freep) MrTree *status = sim_status(sim, "Kafka", "c");
         _cleanup_buf_ MrBuf json = {};
@@ -215,6 +231,7 @@ int main(void) {
                 cmocka_unit_test(an_unknown_address_restarts_no_node),
                 cmocka_unit_test(a_discarded_voter_waits_for_a_majority),
                 cmocka_unit_test(a_successor_may_be_drained_at_once),
+                cmocka_unit_test(a_drain_spares_the_last_two_voters),
                 cmocka_unit_test(rules_of_the_template_place_new_nodes),
                 cmocka_unit_test(fifty_hosts),
         };

@@ -378,6 +378,7 @@ millctl = executable('millctl', files(
 
 host = static_library('host', files(
   'daemon/host/disk.c',
+  'daemon/host/host-artifacts.c',
   'daemon/host/host-batch.c',
   'daemon/host/host-brain.c',
   'daemon/host/host-cause.c',
@@ -402,6 +403,7 @@ host = static_library('host', files(
   'daemon/host/host-units.c',
   'daemon/host/host-usage.c',
   'daemon/host/hostd-call.c',
+  'daemon/host/hostd-job-claims.c',
   'daemon/host/hostd-job.c',
   'daemon/host/hostd-watch.c',
   'daemon/host/hostd.c',
@@ -461,7 +463,9 @@ launcher = executable('millrace-launch', files(
   install: true, install_dir: libexecdir)
 
 fetch = static_library('fetch', files(
+  'daemon/host/fetch-artifacts.c',
   'daemon/host/fetch-classes.c',
+  'daemon/host/fetch-maven.c',
   'daemon/host/fetch-source.c',
   'daemon/host/fetch-trial.c',
   'daemon/host/fetch-unpack.c',
@@ -586,6 +590,8 @@ zookeeper_plugin = shared_module('zookeeper', files(
 connect_plugin = shared_module('connect', files(
   'plugins/connect/bridge-spec.c',
   'plugins/connect/bridge.c',
+  'plugins/connect/build-spec.c',
+  'plugins/connect/build.c',
   'plugins/connect/client-servers.c',
   'plugins/connect/client-spec.c',
   'plugins/connect/client.c',
@@ -727,6 +733,7 @@ rhel_baremetal_plugin = shared_module('rhel-baremetal', files(
   'platforms/rhel-baremetal/link-logs.c',
   'platforms/rhel-baremetal/link-reply.c',
   'platforms/rhel-baremetal/link.c',
+  'platforms/rhel-baremetal/lower-artifacts.c',
   'platforms/rhel-baremetal/lower-guard.c',
   'platforms/rhel-baremetal/lower-host.c',
   'platforms/rhel-baremetal/lower-networks.c',
@@ -826,6 +833,7 @@ if cmocka.found() and get_option('buildtype') != 'release'
       'tests/unit/engine/events-test.c',
       'tests/unit/environment-test.c',
       'tests/unit/host/disk-test.c',
+      'tests/unit/host/fetch-artifacts-test.c',
       'tests/unit/host/fetch-source-test.c',
       'tests/unit/host/fetch-unpack-test.c',
       'tests/unit/host/host-batch-test.c',
@@ -919,6 +927,7 @@ if cmocka.found() and get_option('buildtype') != 'release'
       'tests/unit/platforms/openshift/hosts-test.c',
       'tests/unit/platforms/rhel-baremetal/batch-test.c',
       'tests/unit/platforms/rhel-baremetal/homes-test.c',
+      'tests/unit/platforms/rhel-baremetal/lower-artifacts-test.c',
       'tests/unit/platforms/rhel-baremetal/lower-files-test.c',
       'tests/unit/platforms/rhel-baremetal/lower-guard-test.c',
       'tests/unit/platforms/rhel-baremetal/lower-host-test.c',

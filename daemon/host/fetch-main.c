@@ -14,6 +14,15 @@ static int fail(const MrError *err) {
         return EXIT_FAILURE;
 }
 
+static int artifacts_main(const char *id) {
+        _cleanup_error_ MrError err = {};
+        int r = mr_streq(id, HOST_ARTIFACTS_PRUNE)
+                        ? fetch_prune(HOST_REQUESTS_DIRECTORY, HOST_DIST_DIRECTORY, &err)
+                        : fetch_artifacts(id, HOST_REQUESTS_DIRECTORY, HOST_DIST_DIRECTORY, &err);
+
+        return r < 0 ? fail(&err) : EXIT_SUCCESS;
+}
+
 int main(int argc, char **argv) {
         _cleanup_(host_config_freep) HostConfig *config = NULL;
         _cleanup_error_ MrError err = {};
@@ -31,6 +40,9 @@ int main(int argc, char **argv) {
 
         (void) umask(0022);
         setvbuf(stdout, NULL, _IOLBF, 0);
+        if (argc == 2 && mr_matches(argv[1], "^" HOST_ARTIFACTS_PREFIX "(" HOST_ARTIFACTS_ID
+                                             "|" HOST_ARTIFACTS_PRUNE ")$"))
+                return artifacts_main(argv[1] + strlen(HOST_ARTIFACTS_PREFIX));
         if (host_config_read(config_path, &config, &err) < 0)
                 return fail(&err);
         const HostDistribution *distribution = host_config_distribution_by_id(config, argv[1]);

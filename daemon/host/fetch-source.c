@@ -26,9 +26,21 @@ static void fd_close(int *fd) {
                 (void) close(*fd);
 }
 
+/* Where the bytes come from. */
+typedef struct Source {
+        const char *location; /* a path or a URL */
+        const char *sha512;   /* may be NULL */
+        const char *shown;    /* its name in messages */
+        const char *field;    /* where a user corrects the location */
+        const char *sum_from; /* where a user corrects the sum */
+        bool is_artifact;     /* from a resource, so it must not be a file of this host */
+        bool is_insecure;
+} Source;
+
 /* Where the bytes go. */
 typedef struct Sink {
         const Fetch *fetch;
+        const Source *source;
         EVP_MD_CTX *digest;
         int fd;
         int64_t size, expected; /* expected: 0 while unknown */
@@ -59,9 +71,8 @@ static void progress_tell(Sink *sink) {
 static int sink_write(Sink *sink, const char *data, size_t size) {
         sink->size += (int64_t) size;
         if (sink->size > FETCH_SIZE_MAX)
-                return mr_fail(
-                        sink->err, MR_INVALID, NULL,
-                        "the archive is larger than 1 GiB; name the binary release of one version");
+                return mr_fail(sink->err, MR_INVALID, NULL,
+                               "%s is larger than 1 GiB; name a smaller file", sink->source->shown);
         if (EVP_DigestUpdate(sink->digest, data, size) != 1)
                 return mr_fail(sink->err, MR_BUG, NULL, "cannot compute SHA-512");
 
@@ -140,22 +151,28 @@ static int size_take(void *userdata, curl_off_t total, curl_off_t now _unused_,
 
 /* An encrypted transfer stays encrypted when it is redirected. RHEL 9's libcurl knows only the
  * older options. */
-static void url_restrict(CURL *curl, const char *url) {
-        bool is_plain = mr_starts_with(url, "http:");
+static void url_restrict(CURL *curl, const Source *source) {
+        bool is_plain = mr_starts_with(source->location, "http:");
 #if LIBCURL_VERSION_NUM >= 0x075500
-        curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR, "https,http,file");
+        curl_easy_setopt(curl, CURLOPT_PROTOCOLS_STR,
+                         source->is_artifact ? "https,http,ftp" : "https,http,file");
         curl_easy_setopt(curl, CURLOPT_REDIR_PROTOCOLS_STR, is_plain ? "http,https" : "https");
 #else
         curl_easy_setopt(curl, CURLOPT_PROTOCOLS,
-                         CURLPROTO_HTTPS | CURLPROTO_HTTP | CURLPROTO_FILE);
+                         CURLPROTO_HTTPS | CURLPROTO_HTTP |
+                                 (source->is_artifact ? CURLPROTO_FTP : CURLPROTO_FILE));
         curl_easy_setopt(curl, CURLOPT_REDIR_PROTOCOLS,
                          is_plain ? CURLPROTO_HTTPS | CURLPROTO_HTTP : CURLPROTO_HTTPS);
 #endif
 }
 
-static void url_prepare(CURL *curl, const char *url, Sink *sink) {
-        url_restrict(curl, url);
-        curl_easy_setopt(curl, CURLOPT_URL, url);
+static void url_prepare(CURL *curl, Sink *sink) {
+        url_restrict(curl, sink->source);
+        curl_easy_setopt(curl, CURLOPT_URL, sink->source->location);
+        if (sink->source->is_insecure) {
+                curl_easy_setopt(curl, CURLOPT_SSL_VERIFYPEER, 0L);
+                curl_easy_setopt(curl, CURLOPT_SSL_VERIFYHOST, 0L);
+        }
         curl_easy_setopt(curl, CURLOPT_FOLLOWLOCATION, 1L);
         curl_easy_setopt(curl, CURLOPT_MAXREDIRS, 5L);
         curl_easy_setopt(curl, CURLOPT_FAILONERROR, 1L);
@@ -171,8 +188,8 @@ static void url_prepare(CURL *curl, const char *url, Sink *sink) {
         curl_easy_setopt(curl, CURLOPT_XFERINFODATA, sink);
 }
 
-static int url_outcome(CURL *curl, CURLcode code, const char *url, Sink *sink) {
-        _cleanup_free_ char *shown = url_shown(url);
+static int url_outcome(CURL *curl, CURLcode code, Sink *sink) {
+        const Source *source = sink->source;
         long status = 0;
 
         if (code == CURLE_OK)
@@ -181,20 +198,20 @@ static int url_outcome(CURL *curl, CURLcode code, const char *url, Sink *sink) {
                 return -EIO;
         curl_easy_getinfo(curl, CURLINFO_RESPONSE_CODE, &status);
         if (code == CURLE_HTTP_RETURNED_ERROR)
-                return mr_fail(sink->err, status >= 500 ? MR_TRANSIENT : MR_INVALID, NULL,
-                               "%s: HTTP %ld; check 'archive' in " HOST_CONFIG_PATH, shown, status);
-        return mr_fail(sink->err, MR_TRANSIENT, NULL,
-                       "%s: %s; check 'archive' in " HOST_CONFIG_PATH " and the way to its server",
-                       shown, curl_easy_strerror(code));
+                return mr_fail(
+                        sink->err, status >= 500 || source->is_artifact ? MR_TRANSIENT : MR_INVALID,
+                        NULL, "%s: HTTP %ld; check %s", source->shown, status, source->field);
+        return mr_fail(sink->err, MR_TRANSIENT, NULL, "%s: %s; check %s and the way to its server",
+                       source->shown, curl_easy_strerror(code), source->field);
 }
 
-static int url_download(Sink *sink, const char *url) {
+static int url_download(Sink *sink) {
         _cleanup_(curl_easy_cleanupp) CURL *curl = curl_easy_init();
 
         if (!curl)
                 return mr_fail(sink->err, MR_BUG, NULL, "cannot use libcurl");
-        url_prepare(curl, url, sink);
-        return url_outcome(curl, curl_easy_perform(curl), url, sink);
+        url_prepare(curl, sink);
+        return url_outcome(curl, curl_easy_perform(curl), sink);
 }
 
 static int sum_check(Sink *sink, const char *expected) {
@@ -208,40 +225,72 @@ static int sum_check(Sink *sink, const char *expected) {
                 snprintf(hex + 2 * i, 3, "%02x", sum[i]);
         if (!expected || strcasecmp(hex, expected) == 0)
                 return 0;
-
-        _cleanup_free_ char *shown = url_shown(sink->fetch->distribution->archive);
         return mr_fail(sink->err, MR_INVALID, NULL,
-                       "%s is not what was expected: its SHA-512 is %s, and " HOST_CONFIG_PATH
-                       " says %s; it was not used. Download the archive again, or correct the sum",
-                       shown, hex, expected);
+                       "%s is not what was expected: its SHA-512 is %s, and %s says %s; it was not "
+                       "used. Download the archive again, or correct the sum",
+                       sink->source->shown, hex, sink->source->sum_from, expected);
 }
 
-static int sink_fill(Sink *sink, const HostDistribution *distribution) {
-        int r = distribution->archive[0] == '/' ? file_copy(sink, distribution->archive)
-                                                : url_download(sink, distribution->archive);
+static int sink_fill(Sink *sink) {
+        const Source *source = sink->source;
+        int r = source->location[0] == '/' ? file_copy(sink, source->location) : url_download(sink);
 
         if (r < 0)
                 return r;
         if (sink->size == 0)
                 return mr_fail(sink->err, MR_INVALID, NULL,
                                "the archive is empty; download it again");
-        return sum_check(sink, distribution->sha512);
+        return sum_check(sink, source->sha512);
 }
 
-int fetch_source(const Fetch *fetch, const char *path, MrError *err) {
+static int source_copy(const Fetch *fetch, const Source *source, const char *path, MrError *err) {
         _cleanup_(fd_close) int fd =
                 open(path, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600);
         _cleanup_(EVP_MD_CTX_freep) EVP_MD_CTX *digest = EVP_MD_CTX_new();
         _cleanup_error_ MrError own = {};
-        Sink sink = {.fetch = fetch, .digest = digest, .fd = fd, .told = now_sec(), .err = &own};
+        Sink sink = {.fetch = fetch,
+                     .source = source,
+                     .digest = digest,
+                     .fd = fd,
+                     .told = now_sec(),
+                     .err = &own};
 
         if (fd < 0)
                 return mr_fail_errno(err, errno, NULL, "cannot write %s", path);
         if (!digest || EVP_DigestInit_ex(digest, EVP_sha512(), NULL) != 1)
                 return mr_fail(err, MR_BUG, NULL, "cannot compute SHA-512");
 
-        int r = sink_fill(&sink, fetch->distribution);
+        int r = sink_fill(&sink);
         if (r < 0 && err)
                 mr_error_move(err, &own);
         return r;
+}
+
+int fetch_source(const Fetch *fetch, const char *path, MrError *err) {
+        _cleanup_free_ char *shown = url_shown(fetch->distribution->archive);
+        Source source = {
+                .location = fetch->distribution->archive,
+                .sha512 = fetch->distribution->sha512,
+                .shown = shown,
+                .field = "'archive' in " HOST_CONFIG_PATH,
+                .sum_from = HOST_CONFIG_PATH,
+        };
+
+        return source_copy(fetch, &source, path, err);
+}
+
+/* A token can be in any part of the URL, so no part is shown. */
+int fetch_artifact_source(const Fetch *fetch, const HostArtifact *artifact, const char *path,
+                          MrError *err) {
+        Source source = {
+                .location = artifact->url,
+                .sha512 = artifact->sha512,
+                .shown = "the download",
+                .field = "its url",
+                .sum_from = "the resource",
+                .is_artifact = true,
+                .is_insecure = artifact->is_insecure,
+        };
+
+        return source_copy(fetch, &source, path, err);
 }

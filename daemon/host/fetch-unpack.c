@@ -1,4 +1,4 @@
-/* Unpacks an untrusted tarball. Only regular files and directories beneath the target are created.
+/* Unpacks an untrusted archive. Only regular files and directories beneath the target are created.
  * No link is created, so none can be followed. */
 
 #include <archive.h>
@@ -24,15 +24,18 @@ static void fd_close(int *fd) {
 typedef struct Unpack {
         struct archive *archive;
         const char *directory;
+        FetchFormat format;
         size_t entries;
-        int64_t size;
+        int64_t size;    /* as the headers claim */
+        int64_t written; /* a zip entry can be larger than it claims */
 } Unpack;
 
 static int corrupt(const Unpack *unpack, MrError *err) {
         const char *reason = archive_error_string(unpack->archive);
 
         return mr_fail(err, MR_INVALID, NULL,
-                       "the archive is damaged or not a tarball: %s; download it again",
+                       "the archive is damaged or not a %s: %s; download it again",
+                       unpack->format == FETCH_ZIP ? "zip file" : "tarball",
                        reason ? reason : "unknown reason");
 }
 
@@ -76,7 +79,7 @@ static int parents_make(const Unpack *unpack, const char *name, MrError *err) {
         return 0;
 }
 
-static int data_write(const Unpack *unpack, int fd, MrError *err) {
+static int data_write(Unpack *unpack, int fd, MrError *err) {
         const void *block;
         size_t size;
         la_int64_t offset;
@@ -88,7 +91,9 @@ static int data_write(const Unpack *unpack, int fd, MrError *err) {
                         return 0;
                 if (r != ARCHIVE_OK)
                         return corrupt(unpack, err);
-                if (offset < 0 || offset > FETCH_UNPACKED_MAX)
+                unpack->written += (int64_t) size;
+                if (offset < 0 || offset > FETCH_UNPACKED_MAX ||
+                    unpack->written > FETCH_UNPACKED_MAX)
                         return mr_fail(err, MR_INVALID, NULL,
                                        "the archive unpacks to more than 4 GiB; name another one");
                 if (pwrite(fd, block, size, offset) != (ssize_t) size)
@@ -98,7 +103,7 @@ static int data_write(const Unpack *unpack, int fd, MrError *err) {
         }
 }
 
-static int file_unpack(const Unpack *unpack, struct archive_entry *entry, const char *name,
+static int file_unpack(Unpack *unpack, struct archive_entry *entry, const char *name,
                        MrError *err) {
         mode_t mode = archive_entry_perm(entry) & 0111 ? 0755 : 0644;
         _cleanup_free_ char *path = mr_strf("%s/%s", unpack->directory, name);
@@ -147,7 +152,8 @@ static int entry_unpack(Unpack *unpack, struct archive_entry *entry, MrError *er
         int r = entry_check(unpack, entry, name, err);
         if (r < 0)
                 return r;
-        name = name_strip(name);
+        if (unpack->format == FETCH_RELEASE)
+                name = name_strip(name);
         if (mr_is_empty(name))
                 return 0;
         if (archive_entry_filetype(entry) == AE_IFDIR)
@@ -171,17 +177,29 @@ static int entries_unpack(Unpack *unpack, MrError *err) {
         }
 }
 
-int fetch_unpack(const char *path, const char *directory, MrError *err) {
-        _cleanup_(archive_read_freep) struct archive *archive = archive_read_new();
-        Unpack unpack = {.archive = archive, .directory = directory};
-
-        if (mkdir(directory, 0755) < 0)
-                return mr_fail_errno(err, errno, NULL, "cannot make %s", directory);
+static void formats_allow(struct archive *archive, FetchFormat format) {
+        if (format == FETCH_ZIP) {
+                archive_read_support_format_zip_seekable(archive);
+                return;
+        }
         archive_read_support_format_tar(archive);
         archive_read_support_filter_gzip(archive);
         archive_read_support_filter_xz(archive);
         archive_read_support_filter_bzip2(archive);
         archive_read_support_filter_zstd(archive);
+}
+
+int fetch_unpack(const char *path, const char *directory, MrError *err) {
+        return fetch_unpack_as(FETCH_RELEASE, path, directory, err);
+}
+
+int fetch_unpack_as(FetchFormat format, const char *path, const char *directory, MrError *err) {
+        _cleanup_(archive_read_freep) struct archive *archive = archive_read_new();
+        Unpack unpack = {.archive = archive, .directory = directory, .format = format};
+
+        if (mkdir(directory, 0755) < 0)
+                return mr_fail_errno(err, errno, NULL, "cannot make %s", directory);
+        formats_allow(archive, format);
         if (archive_read_open_filename(archive, path, 65536) != ARCHIVE_OK)
                 return corrupt(&unpack, err);
 

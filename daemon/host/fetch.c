@@ -39,7 +39,7 @@ void fetch_done(Fetch *fetch) {
 
 void fetch_tell(const Fetch *fetch, const char *state, const char *format, ...) {
         _cleanup_(mr_tree_freep) MrTree *tree = mr_tree_new_map();
-        _cleanup_free_ char *java = fetch_java_identity(fetch->java);
+        _cleanup_free_ char *java = fetch->java ? fetch_java_identity(fetch->java) : NULL;
         _cleanup_error_ MrError err = {};
         _cleanup_buf_ MrBuf text = {};
         va_list args;

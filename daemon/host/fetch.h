@@ -4,17 +4,17 @@
  * It copies or downloads the archive and checks its SHA-512. It unpacks into a temporary directory
  * and renames that, so a partial distribution is never visible. Then it builds the class-data
  * archive, which speeds up node starts. Progress and errors go to a state file for
- * millrace-hostd. */
+ * millrace-hostd. millrace-fetch artifacts-ID does the same for a set of artifacts. */
 
-#include "host/host-config.h"
+#include "host/host-artifacts.h"
 
 #define FETCH_SIZE_MAX (1024LL * 1024 * 1024)         /* of an archive */
 #define FETCH_UNPACKED_MAX (4LL * 1024 * 1024 * 1024) /* of everything in it */
 #define FETCH_ENTRIES_MAX 20000U
 
 typedef struct Fetch {
-        const HostDistribution *distribution; /* borrowed */
-        const char *java;                     /* borrowed */
+        const HostDistribution *distribution; /* borrowed; NULL for a set of artifacts */
+        const char *java;                     /* likewise */
         const char *base; /* HOST_DIST_DIRECTORY, elsewhere in tests; borrowed */
         char *id;         /* "kafka-3.9.1" */
         char *directory;  /* holds libs/ */
@@ -36,10 +36,33 @@ void fetch_remove(const char *path);
 
 /* fetch-source.c: copies or downloads the archive to `path` and verifies it. */
 int fetch_source(const Fetch *fetch, const char *path, MrError *err) _must_check_;
+/* The same for an artifact. Only a wrong content is MR_INVALID. */
+int fetch_artifact_source(const Fetch *fetch, const HostArtifact *artifact, const char *path,
+                          MrError *err) _must_check_;
 
 /* fetch-unpack.c: unpacks a tarball into the new directory `directory`, without its leading
  * directory. Only regular files and directories beneath it are ever made. */
 int fetch_unpack(const char *archive, const char *directory, MrError *err) _must_check_;
+
+typedef enum FetchFormat {
+        FETCH_RELEASE, /* a tarball whose leading directory is dropped */
+        FETCH_TAR,
+        FETCH_ZIP,
+} FetchFormat;
+
+int fetch_unpack_as(FetchFormat format, const char *archive, const char *directory,
+                    MrError *err) _must_check_;
+
+/* fetch-artifacts.c: makes the set `id` in `base` from its request. `err` must not be NULL. */
+int fetch_artifacts(const char *id, const char *requests, const char *base,
+                    MrError *err) _must_check_;
+/* Removes the sets in `base` that have no request. */
+int fetch_prune(const char *requests, const char *base, MrError *err) _must_check_;
+
+/* fetch-maven.c: copies the jars into `target`. It works in the new directory `scratch`, which the
+ * caller removes. Both paths are absolute. */
+int fetch_maven(const HostArtifact *artifact, const char *scratch, const char *target,
+                MrError *err) _must_check_;
 
 /* fetch-classes.c: builds the class-data archive. Returns 1, or 0 if it is up to date. */
 int fetch_classes(const Fetch *fetch, MrError *err) _must_check_;

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "host-artifacts.h"
 #include "sdk/str.h"
 
 /* Each operation has a table of its own, so a member that belongs to another operation is refused,
@@ -103,6 +104,14 @@ static const MrField distribution_fields[] = {
         {},
 };
 
+static const MrField artifacts_fields[] = {
+        MR_STRING("id", HostStep, artifacts, .pattern = "^" HOST_ARTIFACTS_ID "$",
+                  .flags = MR_REQUIRED, .doc = "Name of the set."),
+        MR_STRING("content", HostStep, content, .flags = MR_REQUIRED | MR_SECRET,
+                  .doc = "The list of artifacts, as JSON."),
+        {},
+};
+
 static const struct {
         const char *name;
         const MrField *fields;
@@ -117,6 +126,7 @@ static const struct {
         [HOST_STOP] = {"stop", unit_fields},
         [HOST_RESTART] = {"restart", unit_fields},
         [HOST_DISTRIBUTION_ENSURE] = {"distribution.ensure", distribution_fields},
+        [HOST_ARTIFACTS_ENSURE] = {"artifacts.ensure", artifacts_fields},
 };
 
 typedef struct Document {
@@ -249,6 +259,8 @@ static int step_decode(MrTree *step_tree, const HostConfig *config, MrArena *are
                 return r;
         step->op = op;
         r = names_check(step, err);
+        if (r >= 0 && op == HOST_ARTIFACTS_ENSURE)
+                r = host_artifacts_parse(step->content, arena, &(MrList){}, err);
         return r < 0 ? r : step_resolve(step, config, err);
 }
 

@@ -29,6 +29,7 @@ typedef enum HostOp {
         HOST_STOP,
         HOST_RESTART,
         HOST_DISTRIBUTION_ENSURE,
+        HOST_ARTIFACTS_ENSURE,
         _HOST_OP_MAX,
 } HostOp;
 
@@ -86,6 +87,7 @@ typedef struct HostProperties {
         MrStrings networks; /* none: any */
         const char *fingerprint;
         const char *owner;
+        const char *artifacts;                /* id of the set that the node uses; may be NULL */
         const MrTree *settings;               /* a map, kept for the observer; may be NULL */
         const MrTree *tree;                   /* the original tree, borrowed from the document */
         const HostDistribution *distribution; /* computed */
@@ -103,6 +105,7 @@ typedef struct HostStep {
         const char *storage_class;
         const char *software;
         const char *version;
+        const char *artifacts; /* id of a set */
         int is_ephemeral;
         int64_t size; /* of a claim, bytes, 0 unlimited */
         int is_deleted_with_node;

@@ -61,9 +61,7 @@ static bool has_classes(const char *root, const HostDistribution *distribution) 
         return access(path, F_OK) == 0;
 }
 
-/* NULL when the fetcher never ran, or left something that cannot be read. */
-static MrTree *state_read(const char *root, const HostDistribution *distribution) {
-        _cleanup_free_ char *id = host_distribution_id(distribution);
+MrTree *host_fetch_state(const char *root, const char *id) {
         _cleanup_free_ char *name = mr_strf("%s.state.json", id);
         _cleanup_free_ char *path = mr_strf("%s" HOST_DIST_DIRECTORY, root);
         _cleanup_buf_ MrBuf text = {};
@@ -75,6 +73,12 @@ static MrTree *state_read(const char *root, const HostDistribution *distribution
             mr_json_read(mr_buf_text(&text), text.size, NULL, &tree, NULL) < 0)
                 return NULL;
         return tree;
+}
+
+static MrTree *state_read(const char *root, const HostDistribution *distribution) {
+        _cleanup_free_ char *id = host_distribution_id(distribution);
+
+        return host_fetch_state(root, id);
 }
 
 typedef struct State {

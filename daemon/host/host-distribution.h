@@ -13,3 +13,6 @@ bool host_distribution_is_complete(const char *root, const HostDistribution *dis
  * runs. */
 MrTree *host_distribution_observe(const char *root, const HostDistribution *distribution,
                                   bool is_fetching);
+/* The state file of the fetcher's instance `id`, or NULL if it is missing or unreadable. The caller
+ * frees it. */
+MrTree *host_fetch_state(const char *root, const char *id);

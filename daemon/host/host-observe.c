@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/log.h"
+#include "host-artifacts.h"
 #include "host-brain.h"
 #include "host-causes.h"
 #include "host-claims.h"
@@ -35,8 +36,7 @@ struct Observation {
         const HostConfig *config; /* borrowed */
         Instance **instances;
         size_t n, allocated;
-        char **fetching; /* units of fetchers that run */
-        size_t n_fetching, fetching_allocated;
+        MrTree *fetching; /* list of the units of fetchers that run */
         sd_bus_slot **slots;
         size_t n_slots, slots_allocated;
         size_t n_waiting;
@@ -70,11 +70,9 @@ static Observation *observation_free(Observation *o) {
                 sd_bus_slot_unref(o->slots[i]);
         for (size_t i = 0; i < o->n; i++)
                 instance_free(o->instances[i]);
-        for (size_t i = 0; i < o->n_fetching; i++)
-                free(o->fetching[i]);
         free(o->slots);
         free(o->instances);
-        free(o->fetching);
+        mr_tree_free(o->fetching);
         free(o);
         return NULL;
 }
@@ -161,10 +159,7 @@ static bool is_fetching(const HostDistribution *distribution, void *userdata) {
         const Observation *o = userdata;
         _cleanup_free_ char *unit = host_distribution_unit(distribution);
 
-        for (size_t i = 0; i < o->n_fetching; i++)
-                if (mr_streq(o->fetching[i], unit))
-                        return true;
-        return false;
+        return mr_tree_has_string(o->fetching, unit);
 }
 
 /* Includes masked units that still run, because they must not be changed either. */
@@ -193,6 +188,7 @@ static void observation_complete(Observation *o) {
         for (size_t i = 0; i < o->n; i++)
                 set_instance(o->observer, instances, o->instances[i]);
         MrTree *host = mr_tree_set(answer, "host", host_facts(root, o->config, is_fetching, o));
+        mr_tree_set(host, "artifacts", host_artifacts_observe(root, o->fetching));
         mr_tree_set(host, "problems", problems);
         mr_tree_set(host, "masked", masked_list(o));
         mr_tree_set(host, "filling",
@@ -341,8 +337,7 @@ static int unit_listed(Observation *o, const char *unit, const char *load, const
         if (mr_starts_with(unit, "millrace-fetch@")) {
                 if (mr_streq(active, "inactive") || mr_streq(active, "failed"))
                         return 0;
-                MR_GROW(o->fetching, o->n_fetching, o->fetching_allocated);
-                o->fetching[o->n_fetching++] = mr_strdup(unit);
+                mr_tree_append(o->fetching, mr_tree_new_string(unit));
                 return 0;
         }
         Instance *instance = instance_find(o, unit);
@@ -448,6 +443,7 @@ int host_observer_run(HostObserver *observer, const HostConfig *config, HostObse
 
         o->observer = observer;
         o->config = config;
+        o->fetching = mr_tree_new_list();
         o->done = done;
         o->userdata = userdata;
         int r = instances_read(o, err);

@@ -1,5 +1,6 @@
 #include <string.h>
 
+#include "host-artifacts.h"
 #include "host-batch.h"
 #include "peers.h"
 #include "sdk/str.h"
@@ -117,6 +118,8 @@ static const MrField properties_fields[] = {
                   .doc = "Digest of everything that needs a restart."),
         MR_STRING("owner", HostProperties, owner, .pattern = HOST_OWNER_PATTERN,
                   .doc = "KIND/NAMESPACE/NAME of the resource; default: that of the first claim."),
+        MR_STRING("artifacts", HostProperties, artifacts, .pattern = "^" HOST_ARTIFACTS_ID "$",
+                  .doc = "The set of artifacts that the node uses."),
         MR_TREE("settings", HostProperties, settings,
                 .doc = "Static settings, kept to tell why a node restarts."),
         {},

@@ -1,41 +1,14 @@
-#include "hostd-job.h"
+#include "hostd-job-private.h"
 
-#include <errno.h>
-#include <signal.h>
+#include <grp.h>
 #include <string.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
 #include "base/log.h"
-#include "disk.h"
-#include "host-claims.h"
+#include "host-artifacts.h"
 #include "host-distribution.h"
 #include "host-node.h"
 #include "peers.h"
 #include "sdk/str.h"
-
-struct HostJob {
-        HostJobArgs args;
-        HostBatch *batch;
-        size_t at;      /* index of the current step */
-        unsigned phase; /* completed asynchronous parts of the step */
-        char *unit;     /* the step's unit */
-        char *mounted;  /* the mount point that the step releases */
-        bool is_there;  /* the step's disk was already mounted */
-        int64_t disk;   /* its size then; further growth is handled later */
-        /* Units whose drop-in was written. If systemd has loaded any of them, one reload covers
-         * all. */
-        char **stale;
-        size_t n_stale, stale_allocated, stale_asked;
-        size_t n_told; /* steps before this index have had their early stop */
-        bool needs_reload;
-        bool has_new_ports; /* a ports file was written or removed */
-        bool has_new_peers; /* a peers file was written or removed */
-        bool is_ending;     /* all steps are over, or one failed: only the reload is left */
-        MrError error;
-        sd_event_source *turn;
-        sd_event_source *child;
-};
 
 static void job_continue(HostJob *job);
 
@@ -53,7 +26,7 @@ static void stale_clear(HostJob *job) {
         job->needs_reload = false;
 }
 
-static void stale_add(HostJob *job, const char *unit) {
+void job_stale_add(HostJob *job, const char *unit) {
         MR_GROW(job->stale, job->n_stale, job->stale_allocated);
         job->stale[job->n_stale++] = mr_strdup(unit);
 }
@@ -94,7 +67,7 @@ static int ports_flush(HostJob *job, MrError *err) {
 }
 
 /* Called when an asynchronous part succeeds or fails. */
-static void part_done(void *userdata, int r, const MrError *err) {
+void job_part_done(void *userdata, int r, const MrError *err) {
         HostJob *job = userdata;
         _cleanup_error_ MrError own = MR_ERROR_INIT;
 
@@ -122,7 +95,7 @@ static void stale_reloaded(void *userdata, int r, const MrError *err) {
 
         stale_clear(job);
         if (r < 0 && !job->is_ending) {
-                part_done(job, r, err);
+                job_part_done(job, r, err);
                 return;
         }
         if (r < 0)
@@ -131,7 +104,7 @@ static void stale_reloaded(void *userdata, int r, const MrError *err) {
 }
 
 /* Makes systemd read changed drop-ins. Returns 1 if the job must wait, or 0 when done. */
-static int stale_flush(HostJob *job, MrError *err) {
+int job_stale_flush(HostJob *job, MrError *err) {
         int r;
 
         if (job->n_stale == 0)
@@ -148,157 +121,21 @@ static int stale_flush(HostJob *job, MrError *err) {
         return r < 0 ? r : 1;
 }
 
-static int child_ended(sd_event_source *source, const siginfo_t *info, void *userdata) {
-        HostJob *job = userdata;
-        _cleanup_error_ MrError err = MR_ERROR_INIT;
-        int r = 0;
-
-        (void) source;
-        job->child = sd_event_source_disable_unref(job->child);
-        if (info->si_code != CLD_EXITED || info->si_status != 0)
-                r = mr_fail(&err, MR_TRANSIENT, NULL,
-                            "the data of claim %s is out of the way, but not all of it could be "
-                            "deleted; see the journal of "
-                            "millrace-hostd",
-                            job->batch->steps[job->at].claim);
-        part_done(job, r, &err);
-        return 0;
-}
-
-/* Deleting a broker's data is slow, so a child process does it. */
-static int sweep_start(HostJob *job, const HostDir *base, MrError *err) {
-        pid_t pid = fork();
-
-        if (pid < 0)
-                return mr_fail_errno(err, errno, NULL, "cannot start the deletion");
-        if (pid == 0) {
-                _cleanup_error_ MrError own = MR_ERROR_INIT;
-                int r = host_claims_sweep(base, &own);
-
-                if (r < 0)
-                        log_error(NULL, NULL, "%s", own.message);
-                _exit(r < 0 ? 1 : 0);
-        }
-        int r = sd_event_add_child(job->args.event, &job->child, pid, WEXITED, child_ended, job);
-        return r < 0 ? mr_fail_errno(err, -r, NULL, "cannot wait for the deletion") : 1;
-}
-
 /* Each of these returns 1 when it waits for an asynchronous part, 0 when the step is over. */
-
-/* Fails with the message that millrace-disk left, if any. */
-static int disk_check(const HostJob *job, const char *claim, MrError *err) {
-        _cleanup_dir_ HostDir messages = HOST_DIR_INIT;
-        _cleanup_buf_ MrBuf text = {};
-
-        int r = host_dir_open(job->args.root, DISK_MESSAGES_DIRECTORY, false, &messages, err);
-        if (r >= 0 && messages.fd >= 0)
-                r = host_file_read(&messages, claim, 65536, &text, err);
-        return r <= 0 ? r : mr_fail(err, MR_TRANSIENT, "claim", "%s", mr_buf_text(&text));
-}
-
-/* Runs millrace-disk, mounts the disk, then creates the claim on it. */
-static int disk_turn(HostJob *job, const HostStep *step, MrError *err) {
-        _cleanup_free_ char *where = disk_mount_point(step->storage, step->claim),
-                            *mount = disk_unit_name(where), *disk = NULL;
-        int r = 0;
-
-        switch (job->phase) {
-        case 0:
-                disk = mr_strf("millrace-disk@%s:%s.service", step->storage_class, step->claim);
-                r = host_units_bring_up(job->args.units, disk, part_done, job, err);
-                break;
-        case 1:
-                r = disk_check(job, step->claim, err);
-                if (r >= 0)
-                        r = host_units_reload(job->args.units, part_done, job, err);
-                break;
-        case 2:
-                r = host_units_enable(job->args.units, mount, part_done, job, err);
-                break;
-        case 3:
-                r = host_units_bring_up(job->args.units, mount, part_done, job, err);
-                break;
-        default:
-                return 0;
-        }
-        return r < 0 ? r : 1;
-}
-
-/* Grows the file system of a mounted disk. */
-static int grow_turn(HostJob *job, const HostStep *step, MrError *err) {
-        _cleanup_free_ char *disk = NULL;
-
-        if (job->phase > 0)
-                return disk_check(job, step->claim, err);
-        disk = mr_strf("millrace-disk@%s:%s.service", step->storage_class, step->claim);
-        int r = host_units_bring_up(job->args.units, disk, part_done, job, err);
-        return r < 0 ? r : 1;
-}
-
-static int run_claim_create(HostJob *job, const HostStep *step, MrError *err) {
-        const char *root = job->args.root;
-
-        if (step->storage->devices.n > 0) {
-                if (job->phase == 0) {
-                        job->is_there = host_claim_find_mounted(root, step);
-                        job->disk = job->is_there ? host_claim_disk_size(root, step) : 0;
-                }
-                int r = (job->is_there ? grow_turn : disk_turn)(job, step, err);
-                if (r != 0)
-                        return r;
-        }
-        HostStep with_disk = *step;
-        with_disk.disk = job->disk;
-        int r = host_claim_create(root, job->args.config, &with_disk, err);
-        return r < 0 ? r : 0;
-}
-
-/* Releases the emptied disk. millrace reuses it only after its signature has been wiped. */
-static int disk_give_back(HostJob *job, MrError *err) {
-        _cleanup_dir_ HostDir units = HOST_DIR_INIT;
-
-        (void) rmdir(job->mounted);
-        int r = host_dir_open(job->args.root, DISK_UNITS_DIRECTORY, false, &units, err);
-        if (r >= 0 && units.fd >= 0)
-                r = host_file_remove(&units, job->unit, err);
-        job->needs_reload = true;
-        stale_add(job, job->unit);
-        free(TAKE(job->mounted));
-        return r < 0 ? r : 0;
-}
-
-static int run_claim_remove(HostJob *job, const HostStep *step, MrError *err) {
-        _cleanup_dir_ HostDir base = HOST_DIR_INIT;
-        int r;
-
-        if (job->phase == 0) {
-                r = host_claim_remove(job->args.root, job->args.config, step, &base, err);
-                if (r == 2) {
-                        job->mounted = mr_strdup(base.path);
-                        job->unit = disk_unit_name(base.path + strlen(job->args.root));
-                }
-                return r <= 0 ? r : sweep_start(job, &base, err);
-        }
-        if (!job->mounted)
-                return 0;
-        if (job->phase == 1)
-                r = host_units_stop(job->args.units, job->unit, part_done, job, err);
-        else if (job->phase == 2)
-                r = host_units_disable(job->args.units, job->unit, part_done, job, err);
-        else
-                return disk_give_back(job, err);
-        return r < 0 ? r : 1;
-}
 
 static int run_unit_write(HostJob *job, const HostStep *step, MrError *err) {
         if (job->phase > 0)
                 return 0;
+        const char *set = step->properties->artifacts;
+        if (set && !host_artifacts_are_ready(job->args.root, set))
+                return mr_fail(err, MR_CONFLICT, "properties.artifacts",
+                               "this host does not have the set; fetch it first");
         int r = host_node_unit_write(job->args.root, job->args.config, step, err);
         /* An earlier job may have written the drop-in, and died before systemd could read it. */
-        stale_add(job, job->unit);
+        job_stale_add(job, job->unit);
         if (r < 0)
                 return r;
-        r = host_units_enable(job->args.units, job->unit, part_done, job, err);
+        r = host_units_enable(job->args.units, job->unit, job_part_done, job, err);
         return r < 0 ? r : 1;
 }
 
@@ -329,16 +166,16 @@ static int run_unit_remove(HostJob *job, const HostStep *step, MrError *err) {
         int r;
 
         if (job->phase == 0) {
-                r = host_units_stop(job->args.units, job->unit, part_done, job, err);
+                r = host_units_stop(job->args.units, job->unit, job_part_done, job, err);
                 tell_next(job);
         } else if (job->phase == 1)
-                r = host_units_disable(job->args.units, job->unit, part_done, job, err);
+                r = host_units_disable(job->args.units, job->unit, job_part_done, job, err);
         else if (job->phase == 2)
-                r = host_units_forget(job->args.units, job->unit, part_done, job, err);
+                r = host_units_forget(job->args.units, job->unit, job_part_done, job, err);
         else {
                 r = host_node_unit_remove(job->args.root, step, &dropin, err);
                 if (dropin)
-                        stale_add(job, job->unit);
+                        job_stale_add(job, job->unit);
                 return r < 0 ? r : 0;
         }
         return r < 0 ? r : 1;
@@ -351,16 +188,16 @@ static int run_unit_verb(HostJob *job, const HostStep *step, MrError *err) {
         if (job->phase > 0)
                 return 0;
         if (step->op != HOST_STOP) {
-                r = stale_flush(job, err);
+                r = job_stale_flush(job, err);
                 if (r != 0)
                         return r;
         }
         if (step->op == HOST_START)
-                r = host_units_start(job->args.units, job->unit, part_done, job, err);
+                r = host_units_start(job->args.units, job->unit, job_part_done, job, err);
         else if (step->op == HOST_RESTART)
-                r = host_units_restart(job->args.units, job->unit, part_done, job, err);
+                r = host_units_restart(job->args.units, job->unit, job_part_done, job, err);
         else
-                r = host_units_stop(job->args.units, job->unit, part_done, job, err);
+                r = host_units_stop(job->args.units, job->unit, job_part_done, job, err);
         return r < 0 ? r : 1;
 }
 
@@ -368,7 +205,39 @@ static int run_distribution(HostJob *job, const HostStep *step, MrError *err) {
         if (job->phase > 0 || host_distribution_is_complete(job->args.root, step->distribution))
                 return 0;
         _cleanup_free_ char *unit = host_distribution_unit(step->distribution);
-        int r = host_units_start(job->args.units, unit, part_done, job, err);
+        int r = host_units_start(job->args.units, unit, job_part_done, job, err);
+        return r < 0 ? r : 1;
+}
+
+static int run_artifacts(HostJob *job, const HostStep *step, MrError *err) {
+        if (job->phase > 0)
+                return 0;
+        const struct group *group = getgrnam(HOST_ARTIFACTS_GROUP);
+        if (!group)
+                return mr_fail(err, MR_TRANSIENT, NULL,
+                               "the group " HOST_ARTIFACTS_GROUP
+                               " is missing; run systemd-sysusers");
+        _cleanup_free_ char *unit = host_artifacts_unit(step->artifacts);
+        int r = host_artifacts_request(job->args.root, step->artifacts, step->content,
+                                       group->gr_gid, err);
+        if (r >= 0)
+                r = host_units_start(job->args.units, unit, job_part_done, job, err);
+        return r < 0 ? r : 1;
+}
+
+static void prune_told(void *userdata, int r, const MrError *err) {
+        if (r < 0)
+                log_warning(NULL, NULL, "Unused artifacts are not removed: %s", err->message);
+        job_continue(userdata);
+}
+
+/* Has the fetcher remove unused sets of artifacts. Returns as peers_flush() does. */
+static int artifacts_flush(HostJob *job, MrError *err) {
+        if (job->has_released || !host_artifacts_release(job->args.root, job->args.config))
+                return 0;
+        job->has_released = true;
+        _cleanup_free_ char *unit = host_artifacts_unit(HOST_ARTIFACTS_PRUNE);
+        int r = host_units_restart(job->args.units, unit, prune_told, job, err);
         return r < 0 ? r : 1;
 }
 
@@ -387,9 +256,9 @@ static int step_run(HostJob *job, MrError *err) {
 
         switch (step->op) {
         case HOST_CLAIM_CREATE:
-                return run_claim_create(job, step, err);
+                return job_run_claim_create(job, step, err);
         case HOST_CLAIM_REMOVE:
-                return run_claim_remove(job, step, err);
+                return job_run_claim_remove(job, step, err);
         case HOST_FILE_WRITE:
         case HOST_FILE_REMOVE:
                 return run_file(job, step, err);
@@ -403,6 +272,8 @@ static int step_run(HostJob *job, MrError *err) {
                 return run_unit_verb(job, step, err);
         case HOST_DISTRIBUTION_ENSURE:
                 return run_distribution(job, step, err);
+        case HOST_ARTIFACTS_ENSURE:
+                return run_artifacts(job, step, err);
         default:
                 return 0;
         }
@@ -410,9 +281,10 @@ static int step_run(HostJob *job, MrError *err) {
 
 static void step_log(const HostJob *job) {
         const HostStep *step = &job->batch->steps[job->at];
-        const char *what = step->instance ? step->instance
-                           : step->claim  ? step->claim
-                                          : step->software;
+        const char *what = step->instance    ? step->instance
+                           : step->claim     ? step->claim
+                           : step->artifacts ? step->artifacts
+                                             : step->software;
 
         log_info(&(LogScope){.node = step->instance}, NULL, "%s %s%s%s", host_op_name(step->op),
                  what, step->name ? "/" : "", step->name ? step->name : "");
@@ -437,7 +309,7 @@ static int job_turn(sd_event_source *source, void *userdata) {
                 job->is_ending = true;
         if (job->is_ending) {
                 if (peers_flush(job, &err) <= 0 && ports_flush(job, &err) <= 0 &&
-                    stale_flush(job, &err) <= 0)
+                    job_stale_flush(job, &err) <= 0 && artifacts_flush(job, &err) <= 0)
                         job_end(job);
                 return 0;
         }

@@ -7,6 +7,7 @@
 const MrExcept kubernetes_except[] = {
         {"networkPolicyPeers", true},
         {"selector", true},
+        {"build", false},
         {"volumeAttributesClass", true},
         {"livenessProbe", false,
          "a container ends when its process ends, and a probe could only end one that is busy"},

@@ -26,6 +26,13 @@ static void add_distribution(Batch *batch, const MrManifest *manifest) {
         mr_tree_set_string(step, "version", mr_tree_get_string(manifest->body, "version"));
 }
 
+static void add_artifacts(Batch *batch, const MrManifest *manifest) {
+        MrTree *step = add_step(batch, "artifacts.ensure");
+
+        mr_tree_set_string(step, "id", mr_tree_get_string(manifest->body, "id"));
+        mr_tree_set_string(step, "content", manifest->payload);
+}
+
 static void add_volume(Batch *batch, MrVerb verb, const MrManifest *manifest) {
         MrTree *step = add_step(batch, verb == MR_VERB_REMOVE ? "claim.remove" : "claim.create");
         const MrTree *identity = mr_tree_get(manifest->body, "identity");
@@ -84,6 +91,8 @@ static void add_action(Batch *batch, const MrAction *action) {
                 add_node_verb(batch, action);
         else if (mr_streq(manifest->kind, "Distribution"))
                 add_distribution(batch, manifest);
+        else if (mr_streq(manifest->kind, "Artifacts"))
+                add_artifacts(batch, manifest);
         else if (mr_streq(manifest->kind, "Volume"))
                 add_volume(batch, action->verb, manifest);
         else if (mr_streq(manifest->kind, "File"))

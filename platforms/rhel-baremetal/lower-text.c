@@ -104,6 +104,19 @@ static int resolve_jar(Scope *scope, const char *name, MrBuf *out) {
         return r;
 }
 
+/* The text is pending until the set is complete, so the node keeps its old files and set. */
+static int resolve_artifacts(Scope *scope, MrBuf *out, MrError *err) {
+        const char *id = lower_artifacts_id(scope->lowering, scope->node);
+
+        if (!id)
+                return mr_fail(err, MR_BUG, NULL, "%s has no artifacts", scope->node);
+        mr_buf_printf(out, DISTRIBUTION_BASE "/artifacts-%s", id);
+        const char *pending = lower_artifacts_pending(scope->lowering, scope->node, id);
+        if (pending)
+                scope->pending = pending;
+        return pending != NULL;
+}
+
 static int resolve_secret(Scope *scope, const char *argument, MrBuf *out) {
         _cleanup_free_ char *name = mr_strdup(argument);
         char *key = name;
@@ -145,7 +158,8 @@ static int resolve_address(Scope *scope, const char *argument, MrBuf *out) {
         const char *address = lower_address(scope->lowering, node);
         if (!address)
                 return wait_for_address(scope, node, out);
-        mr_buf_printf(out, lower_host_fact(scope->lowering, node, "brackets") ? "[%s]" : "%s", address);
+        mr_buf_printf(out, lower_host_fact(scope->lowering, node, "brackets") ? "[%s]" : "%s",
+                      address);
         return 0;
 }
 
@@ -186,6 +200,8 @@ static int resolve(const char *what, const char *argument, MrBuf *out, void *use
         }
         if (mr_streq(what, "secret"))
                 return resolve_secret(scope, argument, out);
+        if (mr_streq(what, "artifacts"))
+                return resolve_artifacts(scope, out, err);
         if (mr_streq(what, "lib"))
                 return resolve_library(scope, out);
         if (mr_streq(what, "jar"))

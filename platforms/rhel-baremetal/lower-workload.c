@@ -219,6 +219,7 @@ static int set_running(Lowering *lowering, const MrWorkload *workload, MrTree *p
         mr_tree_set_string(properties, "software", workload->software);
         mr_tree_set_string(properties, "version", workload->version);
         mr_tree_set_string(properties, "main_class", workload->main_class);
+        mr_tree_set_string(properties, "artifacts", lower_artifacts_id(lowering, workload->node));
         set_volumes(lowering, workload->node, properties);
         set_ready_ports(lowering, workload->node, properties);
         int r = set_texts(lowering, workload->node, properties, "arguments", &workload->arguments,

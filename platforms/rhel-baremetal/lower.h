@@ -4,6 +4,7 @@
  *
  * kind          name                 rank  payload
  * Distribution  SOFTWARE-VERSION     0     —
+ * Artifacts     ID                   0     the list of artifacts
  * Volume        CLAIM                1     —
  * File          NODE/FILE            2     the file's text
  * Unit          NODE                 3     —   (body.properties is what millrace-hostd applies)
@@ -75,6 +76,14 @@ const char *lower_mask(const Lowering *lowering, const char *node);
 /* Warns about file systems that will be full soon. */
 void lower_warn_of_growth(Lowering *lowering);
 int lower_file(Lowering *lowering, const MrFile *file, MrError *err) _must_check_;
+/* Lowers a file part that holds a set of artifacts. */
+int lower_artifacts(Lowering *lowering, const MrFile *file, MrError *err) _must_check_;
+/* The id of the node's set of artifacts, or NULL if it has none. */
+const char *lower_artifacts_id(const Lowering *lowering, const char *node);
+/* Why the set is not usable on the node's host yet, or NULL. An offline plan assumes that it is. */
+const char *lower_artifacts_pending(const Lowering *lowering, const char *node, const char *id);
+/* What a wanted and a found set have in common. The caller owns the body. */
+MrManifest artifacts_manifest(const char *id);
 void lower_volume(Lowering *lowering, const MrVolume *volume);
 /* Why the node of this volume must not start: the disk is a foreign one, or has lost its data.
  * NULL: it may. */

@@ -258,7 +258,8 @@ static void add_manifest(const Merge *merge, MrManifest manifest) {
         if (is_of_twin(merge, &manifest)) {
                 if (!retire(merge, &manifest))
                         return;
-        } else if (mr_streq(manifest.kind, "Distribution")) {
+        } else if (mr_streq(manifest.kind, "Distribution") ||
+                   mr_streq(manifest.kind, "Artifacts")) {
                 manifest.name = name_on_machine(merge->arena, manifest.name, manifest.machine);
         } else if (mr_streq(manifest.kind, "Volume") && !take_claim(merge, &manifest)) {
                 return;

@@ -183,6 +183,37 @@ static void add_claim(Seen *seen, const char *name, const MrTree *claim) {
                     claim_facts(seen, name, claim));
 }
 
+/* Do not request a download that is running or has just failed. */
+static bool needs_no_fetch(const MrTree *entry) {
+        const char *state = mr_tree_get_string(entry, "state");
+
+        return mr_streq(state, "ready") || mr_streq(state, "fetching") ||
+               (mr_streq(state, "failed") && !mr_tree_get_bool(entry, "again", true));
+}
+
+MrManifest artifacts_manifest(const char *id) {
+        MrTree *body = mr_tree_new_map();
+
+        mr_tree_set_string(body, "id", id);
+        return (MrManifest){
+                .kind = "Artifacts",
+                .ns = "",
+                .name = id,
+                .rank = RANK_DISTRIBUTION,
+                .keep = true, /* millrace-hostd removes a set that no unit uses */
+                .body = body,
+        };
+}
+
+static void add_artifacts(Seen *seen) {
+        const MrTree *sets = mr_tree_get(seen->out->host, "artifacts");
+
+        for (size_t i = 0; mr_tree_type(sets) == MR_TREE_MAP && i < mr_tree_size(sets); i++)
+                if (needs_no_fetch(mr_tree_at(sets, i)))
+                        mr_manifests_add(seen->out->found,
+                                         artifacts_manifest(mr_tree_key(sets, i)));
+}
+
 static void add_distributions(Seen *seen) {
         const MrTree *list = mr_tree_get(seen->out->host, "distributions");
 
@@ -190,11 +221,7 @@ static void add_distributions(Seen *seen) {
                 const MrTree *entry = mr_tree_at(list, i);
                 const char *software = mr_tree_get_string(entry, "software");
                 const char *version = mr_tree_get_string(entry, "version");
-                const char *state = mr_tree_get_string(entry, "state");
-                bool rests = mr_streq(state, "failed") && !mr_tree_get_bool(entry, "again", true);
-                /* Do not request a download that is running or has just failed. */
-                if (!software || !version ||
-                    (!mr_streq(state, "ready") && !mr_streq(state, "fetching") && !rests))
+                if (!software || !version || !needs_no_fetch(entry))
                         continue;
                 MrTree *body = mr_tree_new_map();
                 mr_tree_set_string(body, "software", software);
@@ -257,5 +284,6 @@ int observation_of_host(MrTree *take_observed, MrObservation *ret, MrError *err)
         for (size_t i = 0; i < mr_tree_size(claims); i++)
                 add_claim(&seen, mr_tree_key(claims, i), mr_tree_at(claims, i));
         add_distributions(&seen);
+        add_artifacts(&seen);
         return 0;
 }

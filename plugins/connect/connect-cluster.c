@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "artifacts.h"
 #include "pools.h"
 #include "strays.h"
 
@@ -56,7 +57,9 @@ static int make_options(const ConnectCluster *cluster, MrPairs *ret, MrError *er
                 mr_pairs_set(arena, ret, pair->key, pair->value);
         /* Kafka's default leaves the tasks of a restarted worker idle for five minutes. */
         mr_pairs_set(arena, ret, "scheduled.rebalance.max.delay.ms", "0");
-        mr_pairs_set(arena, ret, "plugin.path", PLUGIN_DIRECTORY);
+        mr_pairs_set(arena, ret, "plugin.path",
+                     cluster->has_artifacts ? PLUGIN_DIRECTORY "," MR_ARTIFACTS_REFERENCE
+                                            : PLUGIN_DIRECTORY);
         if (rack)
                 mr_pairs_set(arena, ret, "consumer.client.rack", rack);
         client_add_config(workers, &cluster->home->client.config, cluster->where, ours, ret);
@@ -151,7 +154,8 @@ int connect_desire(const MrResource *resource, const MrFacts *facts, MrDesired *
                                   .home = &spec->home,
                                   .where = "spec",
                                   .defaults = defaults,
-                                  .connectors = connectors_of(&workers)};
+                                  .connectors = connectors_of(&workers),
+                                  .has_artifacts = build_add(&workers, spec->build)};
 
         int r = connect_begin(&workers, err);
         if (r < 0)

@@ -28,8 +28,8 @@ static const MrField plugin_fields[] = {
 static const MrField connect_fields[] = {
         CONNECT_ROWS(ConnectSpec, connect_template_fields),
         HOME_ROWS(ConnectSpec),
-        MR_TREE("build", ConnectSpec, workers.unread.tree, .flags = MR_ONLY_MAP | MR_NOT_YET,
-                .doc = "Connector plugins to download, and the image to build with them."),
+        MR_OBJECT("build", ConnectSpec, build, Build, build_fields, .rule = build_rule,
+                  .doc = "Connector plugins to download, and the image to build with them."),
         MR_LIST("plugins", ConnectSpec, plugins, Plugin, plugin_fields, .max = 100, .flags = MR_POD,
                 .doc = "Connector plugins in container images, which are mounted as volumes."),
         {},

@@ -2,6 +2,7 @@
 
 /* Clusters of Kafka Connect: KafkaConnect, and the workers of KafkaMirrorMaker2. */
 
+#include "build.h"
 #include "client.h"
 
 #define CONNECT_KIND "KafkaConnect"
@@ -47,6 +48,7 @@ typedef struct ConnectSpec {
         WorkersSpec workers;
         ConnectHome home;
         MrList plugins; /* of Plugin */
+        Build *build;
 } ConnectSpec;
 
 /* The members of a WorkersKind for Connect. */
@@ -62,6 +64,7 @@ typedef struct ConnectCluster {
         const char *where;        /* path of the home: "spec" */
         const MrPair *defaults;   /* options; a NULL key ends */
         const MrTree *connectors; /* list of the connectors' configurations, for placeholders */
+        bool has_artifacts;       /* the workers get plugins from spec.build */
 } ConnectCluster;
 
 /* connect-spec.c */

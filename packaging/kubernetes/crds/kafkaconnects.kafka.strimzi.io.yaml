@@ -264,9 +264,92 @@ spec:
                 pattern: ^ *[]A-Za-z0-9._:/%${}[-]+( *, *[]A-Za-z0-9._:/%${}[-]+)* *$
                 type: string
               build:
-                description: Connector plugins to download, and the image to build with them. Accepted and kept, but without effect yet.
+                description: Connector plugins to download, and the image to build with them.
+                properties:
+                  output:
+                    description: Where the image with the plugins is stored.
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
+                  plugins:
+                    description: The plugins. Each has its own class loader.
+                    items:
+                      properties:
+                        artifacts:
+                          description: The files of the plugin.
+                          items:
+                            properties:
+                              artifact:
+                                description: 'Maven: the artifact id.'
+                                pattern: ^[A-Za-z0-9_][A-Za-z0-9_.+-]{0,199}$
+                                type: string
+                              fileName:
+                                description: 'Other: the name that the file gets.'
+                                pattern: ^[A-Za-z0-9_][A-Za-z0-9_.+-]{0,199}$
+                                type: string
+                              group:
+                                description: 'Maven: the group id.'
+                                pattern: ^[A-Za-z0-9_][A-Za-z0-9_.+-]{0,199}$
+                                type: string
+                              includeScope:
+                                description: 'Maven: the scope of the dependencies to take, instead of runtime. Accepted and kept, but without effect yet.'
+                                type: string
+                              insecure:
+                                description: 'Accepts any certificate of the server. Default: false.'
+                                type: boolean
+                              mirrors:
+                                description: 'Maven: servers to ask instead of the repositories. Accepted and kept, but without effect yet.'
+                                items:
+                                  x-kubernetes-preserve-unknown-fields: true
+                                type: array
+                              repository:
+                                description: 'Maven: a repository to search before Maven Central.'
+                                pattern: ^(^(https?|ftp)://[!-~]+$)$
+                                type: string
+                              sha512sum:
+                                description: SHA-512 of the file at url. Without it, the file is not checked.
+                                pattern: ^[0-9A-Fa-f]+$
+                                type: string
+                              type:
+                                description: 'The kind of artifact. jar: One jar. tgz: A compressed tar archive, which is unpacked. zip: A zip archive, which is unpacked. maven: A jar of a Maven repository, with its runtime dependencies. other: Any other file.'
+                                enum:
+                                - jar
+                                - tgz
+                                - zip
+                                - maven
+                                - other
+                                type: string
+                              url:
+                                description: Address of the file. All types but maven need it.
+                                pattern: ^(^(https?|ftp)://[!-~]+$)$
+                                type: string
+                              version:
+                                description: 'Maven: the version.'
+                                pattern: ^[A-Za-z0-9_][A-Za-z0-9_.+-]{0,199}$
+                                type: string
+                            required:
+                            - type
+                            type: object
+                          maxItems: 1000
+                          minItems: 0
+                          type: array
+                        name:
+                          description: Name of the plugin's directory.
+                          pattern: ^[a-z0-9][-_a-z0-9]{0,198}[a-z0-9]$
+                          type: string
+                      required:
+                      - name
+                      - artifacts
+                      type: object
+                    maxItems: 1000
+                    minItems: 0
+                    type: array
+                  resources:
+                    description: Memory and processor time of the pod that builds the image.
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
+                required:
+                - plugins
                 type: object
-                x-kubernetes-preserve-unknown-fields: true
               clientRackInitImage:
                 description: 'Has no effect: the launcher''s image finds out the rack. Obsolete: accepted, and without effect.'
                 type: string
@@ -1763,9 +1846,92 @@ spec:
                 pattern: ^ *[]A-Za-z0-9._:/%${}[-]+( *, *[]A-Za-z0-9._:/%${}[-]+)* *$
                 type: string
               build:
-                description: Connector plugins to download, and the image to build with them. Accepted and kept, but without effect yet.
+                description: Connector plugins to download, and the image to build with them.
+                properties:
+                  output:
+                    description: Where the image with the plugins is stored.
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
+                  plugins:
+                    description: The plugins. Each has its own class loader.
+                    items:
+                      properties:
+                        artifacts:
+                          description: The files of the plugin.
+                          items:
+                            properties:
+                              artifact:
+                                description: 'Maven: the artifact id.'
+                                pattern: ^[A-Za-z0-9_][A-Za-z0-9_.+-]{0,199}$
+                                type: string
+                              fileName:
+                                description: 'Other: the name that the file gets.'
+                                pattern: ^[A-Za-z0-9_][A-Za-z0-9_.+-]{0,199}$
+                                type: string
+                              group:
+                                description: 'Maven: the group id.'
+                                pattern: ^[A-Za-z0-9_][A-Za-z0-9_.+-]{0,199}$
+                                type: string
+                              includeScope:
+                                description: 'Maven: the scope of the dependencies to take, instead of runtime. Accepted and kept, but without effect yet.'
+                                type: string
+                              insecure:
+                                description: 'Accepts any certificate of the server. Default: false.'
+                                type: boolean
+                              mirrors:
+                                description: 'Maven: servers to ask instead of the repositories. Accepted and kept, but without effect yet.'
+                                items:
+                                  x-kubernetes-preserve-unknown-fields: true
+                                type: array
+                              repository:
+                                description: 'Maven: a repository to search before Maven Central.'
+                                pattern: ^(^(https?|ftp)://[!-~]+$)$
+                                type: string
+                              sha512sum:
+                                description: SHA-512 of the file at url. Without it, the file is not checked.
+                                pattern: ^[0-9A-Fa-f]+$
+                                type: string
+                              type:
+                                description: 'The kind of artifact. jar: One jar. tgz: A compressed tar archive, which is unpacked. zip: A zip archive, which is unpacked. maven: A jar of a Maven repository, with its runtime dependencies. other: Any other file.'
+                                enum:
+                                - jar
+                                - tgz
+                                - zip
+                                - maven
+                                - other
+                                type: string
+                              url:
+                                description: Address of the file. All types but maven need it.
+                                pattern: ^(^(https?|ftp)://[!-~]+$)$
+                                type: string
+                              version:
+                                description: 'Maven: the version.'
+                                pattern: ^[A-Za-z0-9_][A-Za-z0-9_.+-]{0,199}$
+                                type: string
+                            required:
+                            - type
+                            type: object
+                          maxItems: 1000
+                          minItems: 0
+                          type: array
+                        name:
+                          description: Name of the plugin's directory.
+                          pattern: ^[a-z0-9][-_a-z0-9]{0,198}[a-z0-9]$
+                          type: string
+                      required:
+                      - name
+                      - artifacts
+                      type: object
+                    maxItems: 1000
+                    minItems: 0
+                    type: array
+                  resources:
+                    description: Memory and processor time of the pod that builds the image.
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
+                required:
+                - plugins
                 type: object
-                x-kubernetes-preserve-unknown-fields: true
               clientRackInitImage:
                 description: 'Has no effect: the launcher''s image finds out the rack. Obsolete: accepted, and without effect.'
                 type: string

@@ -15,6 +15,11 @@ static int parse(void *config, const char *json, HostBatch **ret, MrError *err) 
         return host_batch_parse(json, strlen(json), config, ret, err);
 }
 
+#define ARTIFACTS                                                                                  \
+        "{\"op\":\"artifacts.ensure\",\"id\":\"0123456789abcdef0123456789abcdef\",\"content\":"    \
+        "\"{\\\"artifacts\\\":[{\\\"directory\\\":\\\"p\\\",\\\"type\\\":\\\"zip\\\","             \
+        "\\\"url\\\":\\\"http://h\\\"}]}\"}"
+
 static void every_operation_is_understood(void **state) {
         static const char json[] =
                 "{\"version\":1,\"steps\":["
@@ -37,7 +42,7 @@ static void every_operation_is_understood(void **state) {
                                                         "\"class\":\"kafka\"},"
                                                         "{\"op\":\"distribution.ensure\","
                                                         "\"software\":\"kafka\",\"version\":\"3.9."
-                                                        "1\"}]}";
+                                                        "1\"}," ARTIFACTS "]}";
         _cleanup_(host_batch_freep) HostBatch *batch = NULL;
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 

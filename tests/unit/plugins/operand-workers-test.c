@@ -238,6 +238,39 @@ static void images_of_a_plugin_share_its_directory(void **state _unused_) {
         }
 }
 
+#define BUILD(artifact) "build: {plugins: [{name: db, artifacts: [" artifact "]}]}"
+
+static void a_build_becomes_artifacts_on_a_host(void **state _unused_) {
+        static const char yaml[] =
+                CONNECT("c", FOREIGN BUILD("{type: tgz, url: 'https://h/@{lib}', sha512sum: ab}"));
+        _cleanup_run_ host = run_of(HOST, "{}", yaml);
+        _cleanup_run_ pods = run_of(PODS, "{}", yaml);
+
+        assert_option(&host, "plugin.path=/opt/kafka/plugins,@{artifacts}");
+        assert_has(file_of(&host, "artifacts.json")->content, "\"sha512\":\"ab\"");
+        assert_null(strstr(file_of(&host, "artifacts.json")->content, "/@{lib}"));
+        assert_int_equal(warnings_of(&host, "NotYet"), 0);
+        assert_option(&pods, "plugin.path=/opt/kafka/plugins");
+        assert_null(file_of(&pods, "artifacts.json"));
+        assert_int_equal(warnings_of(&pods, "NotYet"), 1);
+}
+
+static void a_wrong_artifact_is_refused(void **state _unused_) {
+        static const char *const cases[] = {
+                CONNECT("c", FOREIGN BUILD("{type: jar}")),
+                CONNECT("c", FOREIGN BUILD("{type: jar, url: 'file:///secret'}")),
+                CONNECT("c", FOREIGN BUILD("{type: other, url: 'http://h', fileName: ../a}")),
+                CONNECT("c", FOREIGN BUILD("{type: maven, group: a, artifact: b}")),
+        };
+
+        for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
+                _cleanup_run_ run = {.world = world_new()};
+                assert_true(world_read(run.world, cases[i], &run.err) < 0);
+                assert_has(run.err.path, "spec.build.plugins[0].artifacts[0]");
+                assert_null(strstr(run.err.message, "secret"));
+        }
+}
+
 /* The options are those that Strimzi 1.2 sends for this spec, except the placeholders. */
 static void a_mirror_has_the_options_of_strimzi(void **state _unused_) {
         static const char expected[] =
@@ -291,6 +324,8 @@ int main(void) {
                 cmocka_unit_test(mounts_stay_in_their_directories),
                 cmocka_unit_test(variables_load_no_code_on_a_host),
                 cmocka_unit_test(images_of_a_plugin_share_its_directory),
+                cmocka_unit_test(a_build_becomes_artifacts_on_a_host),
+                cmocka_unit_test(a_wrong_artifact_is_refused),
                 cmocka_unit_test(a_mirror_has_the_options_of_strimzi),
         };
 

@@ -14,7 +14,8 @@ case $? in
 *) bail "the earlier package does not build" ;;
 esac
 package=${MILLRACE_PACKAGE:-$("$MILLRACE_REPOSITORY/packaging/build")} || bail "the package does not build"
-cp "$MILLRACE_REPOSITORY/tests/specs/zookeeper.yaml" "$spec"
+# A test host has a disk of 4 GiB.
+sed s/10Gi/1Gi/ "$MILLRACE_REPOSITORY/tests/specs/zookeeper.yaml" >"$spec"
 
 MILLRACE_PACKAGE=$(echo "$earlier"/build/packages/*.deb) hosts_fresh h1 h2 h3
 check "the last release makes a cluster" ctl apply -f - <"$spec"

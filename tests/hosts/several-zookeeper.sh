@@ -7,5 +7,6 @@
 . "$(dirname "$0")/../stack/several.sh"
 . "$(dirname "$0")/../stack/several-cluster.sh"
 
-cp "$MILLRACE_REPOSITORY/tests/specs/zookeeper.yaml" "$spec"
+# A test host has a disk of 4 GiB.
+sed s/10Gi/1Gi/ "$MILLRACE_REPOSITORY/tests/specs/zookeeper.yaml" >"$spec"
 scenario_all

@@ -132,6 +132,20 @@ static int fitness_show(Ctl *ctl, Newcomer *one, MrError *err) {
         return r < 0 ? r : 0;
 }
 
+/* A lost host that was removed may have had this name. Its successor must not take the new host's
+ * nodes. */
+static int successors_release(const Adding *adding, const Newcomer *one, MrError *err) {
+        _cleanup_(mr_tree_freep) MrTree *patch = mr_tree_new_map();
+        int r = 0;
+
+        mr_tree_set(mr_tree_need_map(patch, "spec"), "replaces", mr_tree_new_null());
+        for (size_t i = 0; r >= 0 && !one->is_known && i < mr_tree_size(adding->hosts); i++)
+                if (mr_streq(host_text(mr_tree_at(adding->hosts, i), "spec.replaces"), one->name))
+                        r = host_send(adding->ctl, "PATCH", mr_tree_key(adding->hosts, i), patch,
+                                      false, err);
+        return r;
+}
+
 static int newcomer_enrol(Adding *adding, Newcomer *one, MrError *err) {
         Ctl *ctl = adding->ctl;
         int r = 0;
@@ -146,6 +160,8 @@ static int newcomer_enrol(Adding *adding, Newcomer *one, MrError *err) {
                 r = login_enrol(&one->login, "authorize", adding->key, -1, NULL, err);
         if (r >= 0)
                 r = fitness_show(ctl, one, err);
+        if (r >= 0)
+                r = successors_release(adding, one, err);
         return r < 0 ? r : newcomer_send(adding, one, false, err);
 }
 

@@ -11,7 +11,9 @@
 
 typedef struct Loss {
         Ctl *ctl;
+        const MrTree *hosts;
         const MrTree *nodes; /* of the lost host, as NAMESPACE/NODE */
+        char *behind;        /* a node of an earlier replacement that is not ready yet */
         Table table;         /* partitions without another copy */
         size_t n_partitions;
         size_t n_unasked; /* clusters that did not answer */
@@ -78,6 +80,16 @@ static int metadata_read(Ctl *ctl, const char *ns, const char *name, MrTree **re
                                   ret, err);
 }
 
+static void behind_note(Loss *loss, const MrTree *described) {
+        TREE_EACH_IN (node, described, "nodes") {
+                const char *name = mr_tree_get_string(node, "host");
+                const MrTree *host = name ? mr_tree_get(loss->hosts, name) : NULL;
+                if (!loss->behind && host_text(host, "spec.replaces") && host_answers(host) &&
+                    !mr_tree_get_bool(node, "ready", false))
+                        loss->behind = mr_strf("%s on %s", mr_tree_get_string(node, "name"), name);
+        }
+}
+
 static void cluster_ask(Loss *loss, const char *ns, const char *name) {
         _cleanup_free_ char *target = api_own_target(ns, "kafkas", name, "describe"),
                             *cluster = mr_strf("%s/%s", ns, name);
@@ -86,6 +98,8 @@ static void cluster_ask(Loss *loss, const char *ns, const char *name) {
 
         int r = api_get(loss->ctl, target, &described, &err);
         _cleanup_(mr_tree_freep) MrTree *ids = lost_ids(loss, ns, described);
+        if (mr_tree_size(ids) > 0)
+                behind_note(loss, described);
         /* Without its nodes, the cluster cannot be cleared. */
         if (r >= 0 && tree_count(described, "nodes") == 0)
                 r = mr_fail(&err, MR_TRANSIENT, NULL, "millraced does not know its nodes yet");
@@ -119,10 +133,17 @@ static int clusters_ask(Loss *loss, MrError *err) {
         return r;
 }
 
-static int loss_check(Ctl *ctl, const char *name, const MrTree *host, MrError *err) {
-        Loss loss = {.ctl = ctl, .nodes = mr_tree_find(host, "status.nodes", false)};
+static int loss_check(Ctl *ctl, const MrTree *hosts, const char *name, MrError *err) {
+        Loss loss = {.ctl = ctl,
+                     .hosts = hosts,
+                     .nodes = mr_tree_find(mr_tree_get(hosts, name), "status.nodes", false)};
 
         int r = clusters_ask(&loss, err);
+        _cleanup_free_ char *behind = loss.behind;
+        if (r >= 0 && behind && !ctl->options.lose_data)
+                r = mr_fail(err, MR_INVALID, NULL,
+                            "%s is not ready yet; replace one host at a time, or add --lose-data",
+                            behind);
         if (loss.n_partitions > 0)
                 table_print(&loss.table, ctl->out);
         table_done(&loss.table);
@@ -138,21 +159,12 @@ static int loss_check(Ctl *ctl, const char *name, const MrTree *host, MrError *e
         return r;
 }
 
-/* Two empty members at once could outvote the one that has the data. */
-static int turn_check(const MrTree *hosts, const char *name, MrError *err) {
-        TREE_EACH (host, hosts) {
-                const char *lost = host_text(host, "spec.replaces"),
-                           *by = mr_tree_key(hosts, host_at);
-                const MrTree *old = lost ? mr_tree_get(hosts, lost) : NULL;
-                if (old && mr_streq(lost, name))
+static int successor_check(const MrTree *hosts, const char *name, MrError *err) {
+        TREE_EACH (host, hosts)
+                if (mr_streq(host_text(host, "spec.replaces"), name))
                         return mr_fail(err, MR_INVALID, NULL,
-                                       "%s replaces %s already; see 'millctl get hosts'", by, name);
-                if (mr_tree_size(mr_tree_find(old, "status.nodes", false)) > 0 &&
-                    !host_answers(old))
-                        return mr_fail(err, MR_INVALID, NULL,
-                                       "%s is still replacing %s; replace one host at a time", by,
-                                       lost);
-        }
+                                       "%s replaces %s already; see 'millctl get hosts'",
+                                       mr_tree_key(hosts, host_at), name);
         return 0;
 }
 
@@ -173,10 +185,10 @@ int host_replace(Ctl *ctl, char **words, size_t n _unused_, MrError *err) {
                                "host drain %s'",
                                words[0], words[0]);
         if (r >= 0)
-                r = turn_check(hosts, words[0], err);
+                r = successor_check(hosts, words[0], err);
         (void) signal(SIGPIPE, SIG_IGN);
         if (r >= 0)
-                r = loss_check(ctl, words[0], lost, err);
+                r = loss_check(ctl, hosts, words[0], err);
         (void) signal(SIGPIPE, SIG_DFL);
         return r < 0 ? r : hosts_add(ctl, words + 1, 1, words[0], err);
 }

@@ -12,6 +12,10 @@ hosts_fresh h1 h2 h3
 scenario_first_commands
 check "a producer begins" load_begin h1 h2 h3
 scenario_drain_without_room h3
-scenario_replace h2 h4
+scenario_replace h2 h4 h3
 scenario_lost_host_returns h2
+host down h2
+host_fresh h2
+check "a new machine gets the name of the lost host" ctl host add root@h2
+check "it does not count as replaced" host_is h2 Online
 load_end

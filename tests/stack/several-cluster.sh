@@ -181,15 +181,25 @@ scenario_drain_to() { # HOST NEW
         check "$1 is removed" ctl host remove "$1"
 }
 
-scenario_replace() { # LOST NEW
+second_replacement_waits() { # HOST
+        link_cut "$1"
+        check "the brain is cut off from $1" becomes "$1" Offline
+        check "a second replacement is refused" host_refuses "one host at a time" "$brain" millctl host replace "$1" root@client
+        link_filter "$1" delete
+}
+
+scenario_replace() { # LOST NEW OTHER
         local nodes
         nodes=$(nodes_on "$1")
         mark
         host crash "$1"
         check "$1 is lost" becomes "$1" Offline
         host_fresh "$2"
+        ctl hold "${nodes%% *}" >/dev/null
         check "$2 replaces it" wait_for 30 "the brokers to notice" ctl host replace "$1" "root@$2"
         check "the same nodes are on $2" wait_for 60 "the nodes" eval "same '$nodes' \"\$(nodes_on $2)\""
+        second_replacement_waits "$3"
+        ctl release "${nodes%% *}" >/dev/null
         check "they have the data again" settles 400
         check "describe says that it survives the loss of a host" survives
         note_gap "the replacement of $1"
@@ -259,7 +269,7 @@ scenario_all() {
         scenario_cold_start h3 h2 h1
         scenario_drain_without_room h2
         scenario_new_brain h2 h1 h2 h3
-        scenario_replace h1 h4
+        scenario_replace h1 h4 h3
         scenario_lost_host_returns h1
         scenario_drain_to h3 h5
         check "each remaining host has one node of each role" is_spread h2 h4 h5

@@ -38,8 +38,8 @@ static MrTree *yaml(const char *text) {
 
 /* NULL `content`: the host has not answered since the daemon started. */
 static void answer(World *w, size_t i, const char *content) {
-        _cleanup_free_ char *text = mr_strf("{version: 2, host: {address: h%zu.example}, %s}", i + 1,
-                                            content ? content : "");
+        _cleanup_free_ char *text = mr_strf("{version: 2, host: {address: h%zu.example}, %s}",
+                                            i + 1, content ? content : "");
 
         mr_tree_free(w->machines[i].answer);
         w->machines[i].answer = content ? yaml(text) : NULL;
@@ -98,7 +98,8 @@ static void pass(World *w) {
                 facts_add_node(facts, mr_below(mr_tree_key(w->seen.nodes, i), "default"),
                                mr_tree_at(w->seen.nodes, i));
         for (size_t i = 0; i < mr_tree_size(w->stored); i++)
-                facts_remember(facts, mr_tree_key(w->stored, i), mr_tree_string(mr_tree_at(w->stored, i)));
+                facts_remember(facts, mr_tree_key(w->stored, i),
+                               mr_tree_string(mr_tree_at(w->stored, i)));
         bare_lower_well(&w->bare);
         const MrPairs *values = mr_manifests_remembered(w->bare.out);
         for (size_t i = 0; i < values->n; i++) {
@@ -133,7 +134,9 @@ static void new_nodes_get_their_own_hosts_and_the_standard_port(void **state) {
         assert_string_equal(file_of_a(w), "h1.example:7000,h2.example:7000");
         assert_string_equal(bare_unit(&w->bare, "b")->machine, "h2");
         assert_has(wanted(w, "b")->placed, "it goes to h2");
-        assert_string_equal(mr_manifests_find(w->bare.out, "Distribution", "", "fish-1.0 on h2")->machine, "h2");
+        assert_string_equal(
+                mr_manifests_find(w->bare.out, "Distribution", "", "fish-1.0 on h2")->machine,
+                "h2");
 }
 
 static void a_node_stays_where_its_claim_is(void **state) {
@@ -155,7 +158,8 @@ static void an_offline_host_changes_nothing_for_the_others(void **state) {
         for (int is_restarted = 0; is_restarted < 2; is_restarted++) {
                 pass(w);
                 assert_int_equal(mr_facts_node(w->bare.facts, "b")->state, MR_NODE_UNKNOWN);
-                assert_has(mr_facts_node(w->bare.facts, "b")->message, "host h2 is offline: no route");
+                assert_has(mr_facts_node(w->bare.facts, "b")->message,
+                           "host h2 is offline: no route");
                 assert_string_equal(wanted(w, "b")->machine, "h2");
                 assert_string_equal(wanted(w, "a")->fingerprint, before);
                 answer(w, 1, NULL);
@@ -181,8 +185,9 @@ static void a_node_that_fits_nowhere_names_each_host(void **state) {
         document(w, 1, "{spec: {drain: true}}");
         w->machines[2].document = NULL;
         pass(w);
-        assert_string_equal(wanted(w, "a")->pending,
-                            "a fits on no host: h1 is offline for 4 min; h2 is drained; h3 is not a Host");
+        assert_string_equal(
+                wanted(w, "a")->pending,
+                "a fits on no host: h1 is offline for 4 min; h2 is drained; h3 is not a Host");
         assert_null(mr_manifests_find_address(w->bare.out, "a", NULL));
         assert_int_equal(mr_tree_size(w->stored), 0);
 }
@@ -194,7 +199,8 @@ static void a_drained_node_moves_to_a_free_host(void **state) {
         document(w, 1, "{spec: {drain: true}}");
         pass(w);
         assert_string_equal(wanted(w, "b")->machine, "h2");
-        assert_string_equal(wanted(w, "b")->leaves, "it moves from h2 to h3, because host h2 is drained");
+        assert_string_equal(wanted(w, "b")->leaves,
+                            "it moves from h2 to h3, because host h2 is drained");
         answer(w, 1, EMPTY);
         pass(w);
         assert_string_equal(file_of_a(w), "h1.example:7000,h3.example:7000");
@@ -252,8 +258,10 @@ static void a_replaced_host_that_returns_loses_only_its_units(void **state) {
         pass(w);
         assert_string_equal(mr_facts_node(w->bare.facts, "b")->host, "h3");
         assert_int_equal(mr_facts_node(w->bare.facts, "b")->state, MR_NODE_RUNNING);
-        assert_string_equal(mr_manifests_find(w->seen.found, "Volume", "default", "data-b")->machine, "h3");
-        assert_string_equal(mr_manifests_find(w->seen.found, "Unit", "default", "b on h2")->machine, "h2");
+        assert_string_equal(
+                mr_manifests_find(w->seen.found, "Volume", "default", "data-b")->machine, "h3");
+        assert_string_equal(mr_manifests_find(w->seen.found, "Unit", "default", "b on h2")->machine,
+                            "h2");
 }
 
 static void a_node_on_two_hosts_is_left_alone(void **state) {

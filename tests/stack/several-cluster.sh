@@ -31,7 +31,7 @@ is_spread() { # HOST...
 # --- load
 
 load_begin() { # HOST...
-        host up client && REPLICATION=3 DELIVERY_TIMEOUT=900000 producer start client "$(printf '%s:9092\n' "$@" | paste -sd,)" load "${RATE:-50}"
+        host up client && REBOOTSTRAP=yes REPLICATION=3 DELIVERY_TIMEOUT=900000 producer start client "$(printf '%s:9092\n' "$@" | paste -sd,)" load "${RATE:-50}"
 }
 acked_more() {
         local n

@@ -175,7 +175,7 @@ static void print_head(Ctl *ctl, const MrKind *kind, const MrTree *answer) {
         const char *error = mr_tree_get_string(answer, "error"),
                    *source = mr_tree_get_string(answer, "source");
 
-        fprintf(ctl->out, "%s %s%s%s  ", kind->name,
+        fprintf(ctl->out, "%s %s%s%s  ", mr_tree_get_string(answer, "kind"),
                 kind->is_global ? "" : mr_tree_get_string(answer, "namespace"),
                 kind->is_global ? "" : "/", mr_tree_get_string(answer, "name"));
         print_state(ctl, mr_tree_get(answer, "status"));

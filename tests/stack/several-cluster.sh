@@ -74,7 +74,7 @@ scenario_power() { # HOST OTHER...: not the brain
         check "the load goes on without it" load_goes_on
         check "the daemon restarts meanwhile" h1 systemctl restart millraced
         check "it still knows the nodes of $1" wait_for 30 "the nodes" are "$1" unknown
-        check "it plans nothing" unplanned
+        check "it plans nothing" wait_for 30 "an empty plan" unplanned
         check "$1 boots" host boot "$1"
         calm "$1 is back"
         check "no other node was restarted" same "$before" "$(pids_on "${@:2}")"

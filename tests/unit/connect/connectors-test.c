@@ -259,7 +259,8 @@ static void actions_have_answers(void **state) {
             SCRIPT({"GET /connectors/a/offsets", 200, "{'offsets':[]}"}),
             "[{'answer':{'offsets':{'offsets':[]}},'found':{'config':{'k':'v'},'status':{}}}]");
         run(*state, CHANGE("'config':{'k':'v'},'action':'restart-task','task':7"),
-            SCRIPT({"POST /connectors/a/tasks/7/restart", 404, "{'message':'Unknown task: a-7'}"}),
+            SCRIPT({"POST /connectors/a/tasks/7/restart", 404,
+                    "{'error_code':404,'message':'Unknown task: a-7'}"}),
             "[{'answer':{'refused':'Unknown task: "
             "a-7'},'found':{'config':{'k':'v'},'status':{}}}]");
         run(*state, CHANGE("'config':{'k':'v'},'action':'restart-failed'"),

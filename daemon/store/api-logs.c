@@ -24,9 +24,7 @@ void api_handle_logs(Call *call) {
         _cleanup_(mr_tree_freep) MrTree *body = NULL;
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 
-        if (!call_is(call, "POST"))
-                return call_refuse_method(call);
-        if (call_body(call, &body) < 0)
+        if (call_posted_body(call, &body) < 0)
                 return;
         const char *host = mr_tree_get_string(body, "host"),
                    *node = mr_tree_get_string(body, "node");

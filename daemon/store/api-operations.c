@@ -94,9 +94,7 @@ void api_handle_restarts(Call *call) {
         _cleanup_error_ MrError err = MR_ERROR_INIT;
         const Api *api = call->api;
 
-        if (!call_is(call, "POST"))
-                return call_refuse_method(call);
-        if (call_body(call, &body) < 0)
+        if (call_posted_body(call, &body) < 0)
                 return;
         const char *node = mr_tree_get_string(body, "node"),
                    *cluster = mr_tree_get_string(body, "cluster");
@@ -118,9 +116,7 @@ static void begin_anew(Call *call, Asking ask, const char *answer) {
         _cleanup_(mr_tree_freep) MrTree *body = NULL;
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 
-        if (!call_is(call, "POST"))
-                return call_refuse_method(call);
-        if (call_body(call, &body) < 0)
+        if (call_posted_body(call, &body) < 0)
                 return;
         const char *node = mr_tree_get_string(body, "node");
         if (!node)
@@ -146,9 +142,7 @@ void api_handle_moves(Call *call) {
         _cleanup_(mr_tree_freep) MrTree *body = NULL;
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 
-        if (!call_is(call, "POST"))
-                return call_refuse_method(call);
-        if (call_body(call, &body) < 0)
+        if (call_posted_body(call, &body) < 0)
                 return;
         const char *node = mr_tree_get_string(body, "node"),
                    *host = mr_tree_get_string(body, "host");

@@ -50,6 +50,8 @@ void call_fail_error(Call *call, int r, const MrError *err);
 void call_refuse_method(Call *call);
 /* Parses the body as a map. On failure, sends the response and returns a negative errno. */
 int call_body(Call *call, MrTree **ret);
+/* The same for a route that takes only POST. */
+int call_posted_body(Call *call, MrTree **ret);
 
 /* Validates the object and adds its warnings to the response. If the object is refused, sends the
  * response and returns a negative errno. */

@@ -114,6 +114,13 @@ int call_body(Call *call, MrTree **ret) {
         return 0;
 }
 
+int call_posted_body(Call *call, MrTree **ret) {
+        if (call_is(call, "POST"))
+                return call_body(call, ret);
+        call_refuse_method(call);
+        return -EOPNOTSUPP;
+}
+
 const MrKind *api_kind(const Api *api, const char *group, const char *plural) {
         for (size_t i = 0; api->kinds[i]; i++)
                 if ((!group || mr_streq(api->kinds[i]->group, group)) &&

@@ -8,6 +8,7 @@
 #include "base/log.h"
 #include "base/message-ids.h"
 #include "engine-private.h"
+#include "reconcile/gates.h"
 #include "sdk/str.h"
 
 #define ZONE_LABEL "topology.kubernetes.io/zone"
@@ -105,9 +106,7 @@ static const char *first_running(const Engine *engine, const MrTree *machine) {
 
         for (size_t i = 0; i < mr_tree_size(nodes); i++) {
                 const MrTree *node = mr_tree_get(engine->observation.nodes, mr_tree_key(nodes, i));
-                int state = mr_node_state_from_name(mr_tree_get_string(node, "state"));
-                if (state == MR_NODE_STARTING || state == MR_NODE_RUNNING ||
-                    state == MR_NODE_STOPPING)
+                if (gates_is_up(mr_node_state_from_name(mr_tree_get_string(node, "state"))))
                         return mr_tree_key(nodes, i);
         }
         return NULL;

@@ -304,7 +304,9 @@ typedef struct EngineCounts {
 } EngineCounts;
 EngineCounts engine_count(const Engine *engine);
 void engine_snapshot(Engine *engine, Tracked *tracked, const Desire *desire, const MrFacts *facts);
-/* engine-progress.c: whether the plan follows a changed spec, as opposed to repairs. */
+/* engine-progress.c: whether the node runs, and its operand has no objection. */
+bool engine_node_is_ready(const Desire *desire, const MrFacts *facts, const char *node);
+/* Whether the plan follows a changed spec, as opposed to repairs. */
 bool engine_is_changing(const Plan *plan);
 /* "Creating" before it has been ready once, "Updating" while it follows a changed spec, otherwise
  * "Repairing". `old` is its last status. */

@@ -9,7 +9,7 @@
 /* Nodes that show no change for this long are stuck, and no longer restarting. */
 #define RESTART_PATIENCE_USEC UINT64_C(300000000)
 
-static bool is_ready(const Desire *desire, const MrFacts *facts, const char *node) {
+bool engine_node_is_ready(const Desire *desire, const MrFacts *facts, const char *node) {
         const MrNodeHealth *health = engine_health_of(desire, node);
         const MrNodeFact *fact = mr_facts_node(facts, node);
 
@@ -27,7 +27,8 @@ static bool is_broken(const MrFacts *facts, const char *node) {
 static bool has_ready_node(const Desire *desire, const MrFacts *facts, const char *group) {
         for (size_t i = 0; i < mr_manifests_nodes(desire->wanted); i++) {
                 const MrNodeWanted *wanted = mr_manifests_node_at(desire->wanted, i);
-                if (mr_streq(wanted->group, group) && is_ready(desire, facts, wanted->node))
+                if (mr_streq(wanted->group, group) &&
+                    engine_node_is_ready(desire, facts, wanted->node))
                         return true;
         }
         return false;
@@ -37,7 +38,7 @@ static bool has_ready_node(const Desire *desire, const MrFacts *facts, const cha
 static bool are_nodes_serving(const Desire *desire, const MrFacts *facts) {
         for (size_t i = 0; i < mr_manifests_nodes(desire->wanted); i++) {
                 const MrNodeWanted *wanted = mr_manifests_node_at(desire->wanted, i);
-                if (!is_ready(desire, facts, wanted->node) &&
+                if (!engine_node_is_ready(desire, facts, wanted->node) &&
                     (is_broken(facts, wanted->node) ||
                      !has_ready_node(desire, facts, wanted->group)))
                         return false;
@@ -61,7 +62,8 @@ static bool is_stuck(const Desire *desire, const Plan *plan, const MrFacts *fact
                 if (!plan_at(plan, i)->waits || plan_at(plan, i)->verb == MR_VERB_RESTART)
                         return false;
         for (size_t i = 0; i < mr_manifests_nodes(desire->wanted); i++)
-                if (!is_ready(desire, facts, mr_manifests_node_at(desire->wanted, i)->node))
+                if (!engine_node_is_ready(desire, facts,
+                                          mr_manifests_node_at(desire->wanted, i)->node))
                         return false;
         return plan_size(plan) > 0;
 }
@@ -104,7 +106,7 @@ char *engine_progress(const Desire *desire, const Plan *plan, const MrFacts *fac
 
         for (size_t i = 0; i < n; i++) {
                 const char *node = mr_manifests_node_at(desire->wanted, i)->node;
-                n_done += is_ready(desire, facts, node) && !has_step(plan, node);
+                n_done += engine_node_is_ready(desire, facts, node) && !has_step(plan, node);
         }
         return n > 0 ? mr_strf("%zu of %zu nodes done", n_done, n) : NULL;
 }

@@ -42,8 +42,7 @@ static void add_node(MrTree *list, const Desire *desire, const MrNodeWanted *wan
         mr_tree_set_string(node, "role", wanted->role);
         mr_tree_set_string(node, "host", wanted->machine);
         mr_tree_set_string(node, "state", mr_node_state_name(fact ? fact->state : MR_NODE_ABSENT));
-        mr_tree_set_bool(node, "ready",
-                         fact && fact->state == MR_NODE_RUNNING && (!health || health->is_ready));
+        mr_tree_set_bool(node, "ready", engine_node_is_ready(desire, facts, wanted->node));
         mr_tree_set_string(node, "waits", health && !health->is_ready ? health->waits : NULL);
         if (fact) {
                 mr_tree_set_string(node, "unit", fact->where);
@@ -70,9 +69,7 @@ static char *risk_of(const Desire *desire, const MrFacts *facts) {
         }
         for (size_t i = 0; i < mr_manifests_nodes(desire->wanted); i++) {
                 const char *node = mr_manifests_node_at(desire->wanted, i)->node;
-                const MrNodeHealth *health = engine_health_of(desire, node);
-                const MrNodeFact *fact = mr_facts_node(facts, node);
-                if (!fact || fact->state != MR_NODE_RUNNING || (health && !health->is_ready))
+                if (!engine_node_is_ready(desire, facts, node))
                         return mr_strf(AT_RISK "%s is not ready", node);
         }
         for (size_t i = 0; i < desire->health.n; i++) {

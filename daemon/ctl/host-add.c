@@ -5,9 +5,8 @@
 #include "ctl/brain-files.h"
 #include "ctl/hosts.h"
 #include "sdk/alloc.h"
+#include "sdk/facts.h"
 #include "sdk/str.h"
-
-#define ZONE_LABEL "topology.kubernetes.io/zone"
 
 typedef struct Adding {
         Ctl *ctl;
@@ -71,7 +70,7 @@ static void replacement_fill(const Adding *adding, MrTree *host) {
         if (labels)
                 mr_tree_remove(
                         mr_tree_set(mr_tree_get(host, "metadata"), "labels", mr_tree_copy(labels)),
-                        "kubernetes.io/hostname");
+                        MR_HOSTNAME_LABEL);
         if (taints)
                 mr_tree_set(mr_tree_get(host, "spec"), "taints", mr_tree_copy(taints));
 }
@@ -85,7 +84,7 @@ static MrTree *newcomer_document(const Adding *adding, size_t i) {
                 replacement_fill(adding, host);
         if (zone)
                 mr_tree_set_string(mr_tree_need_map(mr_tree_get(host, "metadata"), "labels"),
-                                   ZONE_LABEL, zone);
+                                   MR_ZONE_LABEL, zone);
         return host;
 }
 

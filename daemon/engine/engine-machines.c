@@ -11,7 +11,6 @@
 #include "reconcile/gates.h"
 #include "sdk/str.h"
 
-#define ZONE_LABEL "topology.kubernetes.io/zone"
 #define OFFLINE "Offline"
 
 static bool is_machine(const Tracked *tracked) {
@@ -94,7 +93,7 @@ static MrTree *status_of(const MrTree *machine) {
         mr_tree_set_int(status, "nodeCount", (int64_t) mr_tree_size(nodes));
         mr_tree_set_string(status, "address", mr_tree_get_string(machine, "address"));
         mr_tree_set_string(status, "zone",
-                           mr_tree_get_string(mr_tree_get(machine, "labels"), ZONE_LABEL));
+                           mr_tree_get_string(mr_tree_get(machine, "labels"), MR_ZONE_LABEL));
         mr_tree_set_string(status, "clock", clock);
         mr_tree_set_string(status, "version", mr_tree_get_string(machine, "package"));
         return status;

@@ -57,8 +57,6 @@ static void add_node(MrTree *list, const Desire *desire, const MrNodeWanted *wan
         add_storage(node, desire, wanted->node);
 }
 
-#define AT_RISK "the loss of one host can stop it: "
-
 /* What the loss of one machine would break, or NULL. The caller frees it. */
 static char *risk_of(const Desire *desire, const MrFacts *facts) {
         for (size_t i = 0; i < mr_manifests_warnings(desire->wanted); i++) {
@@ -70,13 +68,13 @@ static char *risk_of(const Desire *desire, const MrFacts *facts) {
         for (size_t i = 0; i < mr_manifests_nodes(desire->wanted); i++) {
                 const char *node = mr_manifests_node_at(desire->wanted, i)->node;
                 if (!engine_node_is_ready(desire, facts, node))
-                        return mr_strf(AT_RISK "%s is not ready", node);
+                        return mr_strf(MR_HOST_RISK "%s is not ready", node);
         }
         for (size_t i = 0; i < desire->health.n; i++) {
                 const MrNodeHealth *health = &desire->health.items[i];
                 const char *why = health->only_here ? health->only_here : health->in_the_way;
                 if (why && mr_manifests_find_node(desire->wanted, health->node))
-                        return mr_strf(AT_RISK "without %s, %s", health->node, why);
+                        return mr_strf(MR_HOST_RISK "without %s, %s", health->node, why);
         }
         return NULL;
 }

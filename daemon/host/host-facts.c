@@ -16,6 +16,7 @@
 #include "host-distribution.h"
 #include "host-files.h"
 #include "peers.h"
+#include "sdk/facts.h"
 #include "sdk/str.h"
 
 #define SMALL_FILE_MAX (256U * 1024)
@@ -185,7 +186,7 @@ static void machine_add(MrTree *facts, const char *root) {
 static void labels_add(MrTree *facts, const HostConfig *config) {
         MrTree *labels = mr_tree_need_map(facts, "labels");
 
-        mr_tree_set_string(labels, "kubernetes.io/hostname", mr_tree_get_string(facts, "hostname"));
+        mr_tree_set_string(labels, MR_HOSTNAME_LABEL, mr_tree_get_string(facts, "hostname"));
         for (size_t i = 0; i < config->labels.n; i++)
                 mr_tree_set_string(labels, config->labels.items[i].key,
                                    config->labels.items[i].value);

@@ -5,6 +5,10 @@
 
 #include "resource.h"
 
+/* Labels of a machine that have the same meaning on every platform. */
+#define MR_HOSTNAME_LABEL "kubernetes.io/hostname"
+#define MR_ZONE_LABEL "topology.kubernetes.io/zone"
+
 typedef struct MrFacts MrFacts;
 
 /* What a platform saw of one node. */

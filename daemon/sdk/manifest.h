@@ -120,8 +120,10 @@ const MrPairs *mr_manifests_remembered(const MrManifests *manifests);
 /* Advice that `describe` shows. It is no warning. */
 void mr_manifests_hint(MrManifests *manifests, const char *text);
 const MrStrings *mr_manifests_hints(const MrManifests *manifests);
-/* The reason of the warning that the loss of one machine stops the resource. */
+/* The reason of the warning that the loss of one machine stops the resource, and how its
+ * message begins. */
 #define MR_SHARED_HOST "SharedHost"
+#define MR_HOST_RISK "the loss of one host can stop it: "
 void mr_manifests_warn(MrManifests *manifests, const char *reason, const char *format, ...)
         _printf_(3, 4);
 size_t mr_manifests_warnings(const MrManifests *manifests);

@@ -23,11 +23,10 @@ static Learned with_api_fallback(const Lowering *lowering, Learned learned) {
 
 Learned place_label(const Lowering *lowering, const char *key) {
         static const Learned downward[] = {
-                {"MILLRACE_ZONE", POD_LABELS "'topology.kubernetes.io/zone']", NULL,
-                 "topology.kubernetes.io/zone"},
+                {"MILLRACE_ZONE", POD_LABELS "'" MR_ZONE_LABEL "']", NULL, MR_ZONE_LABEL},
                 {"MILLRACE_REGION", POD_LABELS "'topology.kubernetes.io/region']", NULL,
                  "topology.kubernetes.io/region"},
-                {"MILLRACE_MACHINE", "spec.nodeName", NULL, "kubernetes.io/hostname"},
+                {"MILLRACE_MACHINE", "spec.nodeName", NULL, MR_HOSTNAME_LABEL},
         };
 
         for (size_t i = 0; i < MR_ELEMENTS(downward); i++)

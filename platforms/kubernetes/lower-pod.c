@@ -4,8 +4,6 @@
 
 #include "lower.h"
 
-#define MACHINE_LABEL "kubernetes.io/hostname"
-
 /* Keys of a user's template that go into the pod as they are. */
 static const char *const passed[] = {
         "affinity",           "automountServiceAccountToken",
@@ -232,9 +230,9 @@ static void spread(Lowering *lowering, const MrWorkload *workload, MrTree *spec)
         if (!guard)
                 return;
         MrTree *constraints = mr_tree_need_list(spec, "topologySpreadConstraints");
-        spread_over(guard, MACHINE_LABEL, constraints);
+        spread_over(guard, MR_HOSTNAME_LABEL, constraints);
         for (size_t i = 0; i < labels.n; i++)
-                if (!mr_streq(labels.items[i], MACHINE_LABEL))
+                if (!mr_streq(labels.items[i], MR_HOSTNAME_LABEL))
                         spread_over(guard, labels.items[i], constraints);
 }
 

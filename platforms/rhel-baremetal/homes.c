@@ -274,8 +274,7 @@ static void advise(const Housing *housing, const Board *board, MrManifests *out)
                                       board->n_nodes);
 
         if (risk)
-                mr_manifests_warn(out, MR_SHARED_HOST, "the loss of one host can stop it: %s",
-                                  risk);
+                mr_manifests_warn(out, MR_SHARED_HOST, MR_HOST_RISK "%s", risk);
         else if (zone_risk)
                 mr_manifests_warn(out, "SharedZone", "the loss of one zone can stop it: %s",
                                   zone_risk);

@@ -45,8 +45,8 @@ static void add_labels(const Machine *machine, MrTree *facts) {
         const MrTree *written = mr_tree_find(machine->document, "metadata.labels", false);
         MrTree *labels = mr_tree_need_map(facts, "labels");
 
-        if (!mr_tree_get(labels, HOSTNAME_LABEL))
-                mr_tree_set_string(labels, HOSTNAME_LABEL, machine->name);
+        if (!mr_tree_get(labels, MR_HOSTNAME_LABEL))
+                mr_tree_set_string(labels, MR_HOSTNAME_LABEL, machine->name);
         for (size_t i = 0; i < mr_tree_size(written); i++)
                 mr_tree_set(labels, mr_tree_key(written, i), mr_tree_copy(mr_tree_at(written, i)));
 }

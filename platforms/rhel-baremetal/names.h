@@ -8,7 +8,6 @@
 #define DATA_BASE "/var/lib/millrace-data"
 #define DISTRIBUTION_BASE "/var/lib/millrace-dist"
 #define DEFAULT_STORAGE_CLASS "directory"
-#define HOSTNAME_LABEL "kubernetes.io/hostname"
 
 /* NODE in the namespace default, NS_NODE elsewhere. */
 const char *instance_name(MrArena *arena, const char *ns, const char *node);

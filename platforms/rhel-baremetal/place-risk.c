@@ -111,5 +111,5 @@ const char *place_machine_risk(MrArena *arena, const PlaceMachine *machines, siz
 
 const char *place_zone_risk(MrArena *arena, const PlaceMachine *machines, size_t n_machines,
                             const PlaceNode *nodes, size_t n_nodes) {
-        return risk_by(PLACE_ZONE_LABEL, arena, machines, n_machines, nodes, n_nodes);
+        return risk_by(MR_ZONE_LABEL, arena, machines, n_machines, nodes, n_nodes);
 }

@@ -58,7 +58,7 @@ static Search search_begin(Board *board, const Piece *piece) {
                     piece,
                     arena,
                     board_fits(board, piece->node),
-                    .zones = board_topology(board, PLACE_ZONE_LABEL),
+                    .zones = board_topology(board, MR_ZONE_LABEL),
                     .racks = rack_key ? board_topology(board, rack_key) : NULL,
                     .load = mr_arena_new_array(arena, int64_t, board->n_machines + 1),
                     .voters = mr_arena_new_array(arena, int64_t, board->n_machines + 1),

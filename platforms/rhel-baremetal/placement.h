@@ -5,10 +5,10 @@
  * result depends on the order of the input. Results live in the arena. */
 
 #include "alloc.h"
+#include "facts.h"
 #include "field.h"
 #include "tree.h"
 
-#define PLACE_ZONE_LABEL "topology.kubernetes.io/zone"
 /* Nodes with this duty hold copies of each other's data. */
 #define PLACE_DUTY_DATA "data"
 

@@ -7,7 +7,7 @@
 #include "rhel-baremetal/placement.h"
 #include "str.h"
 
-#define ZONE PLACE_ZONE_LABEL
+#define ZONE MR_ZONE_LABEL
 #define HOSTNAME "kubernetes.io/hostname"
 #define GIB (UINT64_C(1) << 30)
 #define HARD "requiredDuringSchedulingIgnoredDuringExecution"

@@ -195,15 +195,16 @@ const char *gates_turn(const PlanInput *input, Plan *plan, const MrNodeWanted *w
 
 const char *gates_empty_start(const PlanInput *input, Plan *plan, const MrNodeWanted *wanted) {
         const MrNodeHealth *health = gates_health(input, wanted->node);
-        const char *renew =
-                mr_arena_strf(plan_arena(plan), "renew/%s/%s", wanted->ns, wanted->node);
         /* On several machines the others may be offline, and not lost with it. */
         bool is_discarded = wanted->machine && input->discards &&
                             mr_pairs_get(input->discards, wanted->node) &&
                             !gates_is_up(gates_state(input, wanted->node));
 
-        if ((!wanted->replaces_lost && !is_discarded) || !health || !health->empty_waits ||
-            mr_facts_remembered(input->facts, renew))
+        if ((!wanted->replaces_lost && !is_discarded) || !health || !health->empty_waits)
+                return NULL;
+        const char *renew =
+                mr_arena_strf(plan_arena(plan), "renew/%s/%s", wanted->ns, wanted->node);
+        if (mr_facts_remembered(input->facts, renew))
                 return NULL;
         return mr_arena_strf(plan_arena(plan),
                              "%s; if they are lost too, 'millctl renew %s' starts it anyway",

@@ -268,8 +268,9 @@ static void advise(const Housing *housing, const Board *board, MrManifests *out)
         MrArena *arena = housing->arena;
         const char *risk = place_machine_risk(arena, board->machines, board->n_machines,
                                               board->nodes, board->n_nodes),
-                   *zone_risk = place_zone_risk(arena, board->machines, board->n_machines,
-                                                board->nodes, board->n_nodes);
+                   *zone_risk = risk ? NULL
+                                     : place_zone_risk(arena, board->machines, board->n_machines,
+                                                       board->nodes, board->n_nodes);
         MrStrings hints = place_hints(arena, board->machines, board->n_machines, board->nodes,
                                       board->n_nodes);
 

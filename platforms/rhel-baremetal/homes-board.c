@@ -115,7 +115,7 @@ static PlaceNode node_of(const Housing *housing, const Home *home) {
         return node;
 }
 
-static void add_others(const Housing *housing, size_t at, Board *board) {
+static void add_others(const Housing *housing, size_t at, PlaceInput *board) {
         const MrTree *residents = mr_tree_get(mr_tree_at(housing->machines, at), "nodes");
 
         for (size_t i = 0; i < mr_tree_size(residents); i++) {
@@ -136,8 +136,8 @@ static void add_others(const Housing *housing, size_t at, Board *board) {
         }
 }
 
-Board homes_board(const Housing *housing) {
-        Board board = {.n_machines = mr_tree_size(housing->machines)};
+PlaceInput homes_board(const Housing *housing) {
+        PlaceInput board = {.n_machines = mr_tree_size(housing->machines)};
         size_t most = housing->homes.n;
 
         for (size_t i = 0; i < board.n_machines; i++)

@@ -15,14 +15,14 @@ typedef struct Housing {
 } Housing;
 
 /* The input of placement. The first nodes are the homes, in their order. */
-typedef struct Board {
+typedef struct PlaceInput {
         PlaceMachine *machines;
         size_t n_machines;
         PlaceNode *nodes;
         size_t n_nodes;
-} Board;
+} PlaceInput;
 
-Board homes_board(const Housing *housing);
+PlaceInput homes_board(const Housing *housing);
 /* Warns of the rules of template.pod that have no effect. */
 void homes_check_rules(const Housing *housing, MrManifests *out);
 /* Why the nodes of a machine should go elsewhere, as in "is drained". NULL: they may stay. */

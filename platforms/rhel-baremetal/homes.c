@@ -147,7 +147,7 @@ static void find(const Housing *housing, Home *home) {
 
 /* --- placing and leaving */
 
-static void place_new(const Housing *housing, const Board *board, MrManifests *out) {
+static void place_new(const Housing *housing, const PlaceInput *board, MrManifests *out) {
         place_nodes(housing->arena, board->machines, board->n_machines, board->nodes,
                     board->n_nodes);
         for (size_t i = 0; i < housing->homes.n; i++) {
@@ -175,7 +175,8 @@ static bool share_duty(const PlaceNode *a, const PlaceNode *b) {
 }
 
 /* Where the node would go, of all machines or of `only`. Nodes that fit nowhere are left out. */
-static PlaceNode try_move(const Housing *housing, const Board *board, size_t at, const char *only) {
+static PlaceNode try_move(const Housing *housing, const PlaceInput *board, size_t at,
+                          const char *only) {
         _cleanup_free_ PlaceNode *nodes = mr_new(PlaceNode, board->n_nodes);
         size_t n = 1, first = only ? mr_tree_place(housing->machines, only) : 0;
 
@@ -190,7 +191,7 @@ static PlaceNode try_move(const Housing *housing, const Board *board, size_t at,
 }
 
 /* Copying data to a machine that has a copy already gains nothing. */
-static bool is_worth_it(const Housing *housing, const Board *board, const PlaceNode *moved) {
+static bool is_worth_it(const Housing *housing, const PlaceInput *board, const PlaceNode *moved) {
         for (size_t i = 0; moved->n_disks > 0 && i < housing->homes.n; i++)
                 if (mr_streq(board->nodes[i].machine, moved->machine) &&
                     share_duty(moved, &board->nodes[i]))
@@ -199,7 +200,7 @@ static bool is_worth_it(const Housing *housing, const Board *board, const PlaceN
 }
 
 /* Decides whether an existing node moves, or stops because its machine is drained. */
-static void decide_leaving(const Housing *housing, const Board *board, size_t at,
+static void decide_leaving(const Housing *housing, const PlaceInput *board, size_t at,
                            MrManifests *out) {
         Home *home = &housing->homes.items[at];
         const char *target = destination(housing, home, home->machine),
@@ -264,7 +265,7 @@ static void remember(const Housing *housing, Home *home, MrManifests *out) {
                 mr_manifests_remember(out, key_of(housing, MR_MOVE_KEY, home), NULL);
 }
 
-static void advise(const Housing *housing, const Board *board, MrManifests *out) {
+static void advise(const Housing *housing, const PlaceInput *board, MrManifests *out) {
         MrArena *arena = housing->arena;
         const char *risk = place_machine_risk(arena, board->machines, board->n_machines,
                                               board->nodes, board->n_nodes),
@@ -315,7 +316,7 @@ Homes homes_make(const char *ns, const MrParts *parts, const MrFacts *facts, MrM
                 return *homes;
         for (size_t i = 0; i < homes->n; i++)
                 find(&housing, &homes->items[i]);
-        Board board = homes_board(&housing);
+        PlaceInput board = homes_board(&housing);
         place_new(&housing, &board, out);
         advise(&housing, &board, out);
         for (size_t i = 0; i < homes->n; i++) {

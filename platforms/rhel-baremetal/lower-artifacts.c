@@ -32,10 +32,10 @@ static void drop_login(MrTree *artifact) {
 /* The id leaves logins out. So it reveals no password, and a new password restarts nothing. */
 const char *lower_artifacts_id(const Lowering *lowering, const char *node) {
         const MrFile *file = set_of(lowering, node);
-        _cleanup_(mr_tree_freep) MrTree *set = NULL;
+        _cleanup_(mr_tree_freep) MrTree *set = file ? mr_json_parse(file->content) : NULL;
         char digest[MR_DIGEST_MAX];
 
-        if (!file || mr_json_read(file->content, strlen(file->content), NULL, &set, NULL) < 0)
+        if (!set)
                 return NULL;
         const MrTree *list = mr_tree_get(set, "artifacts");
         for (size_t i = 0; i < mr_tree_size(list); i++)

@@ -84,12 +84,11 @@ static const char *begin_altering(const Acting *acting, const char *what) {
         const char *name = config_map_at(connector, "alterOffsets.fromConfigMap.name"),
                    *text = name ? mr_facts_config(connector->facts, name, connector->offsets_key)
                                 : NULL;
-        _cleanup_(mr_tree_freep) MrTree *offsets = NULL;
+        _cleanup_(mr_tree_freep) MrTree *offsets = mr_json_parse(text);
 
         if (!name)
                 return "name a ConfigMap in alterOffsets.fromConfigMap";
-        if (!text || mr_json_read(text, strlen(text), NULL, &offsets, NULL) < 0 ||
-            mr_tree_type(mr_tree_get(offsets, "offsets")) != MR_TREE_LIST)
+        if (mr_tree_type(mr_tree_get(offsets, "offsets")) != MR_TREE_LIST)
                 return mr_arena_strf(
                         connector->arena,
                         "the ConfigMap %s needs the key %s, with JSON as a listing writes it", name,

@@ -122,18 +122,18 @@ static int add_mirror(Workers *workers, const MirrorSpec *spec, size_t i, Mirror
                                               roles[role].class),
                         .class = mr_arena_strf(arena, "org.apache.kafka.connect.mirror.%s",
                                                roles[role].class),
-                        .spec = mirror->connectors[role],
                         .tree = mr_tree_get(tree, roles[role].field),
                 };
                 options_add(arena, "", &shared, &connector->config);
-                options_add(arena, "", &connector->spec->config, &connector->config);
+                options_add(arena, "", &mirror->connectors[role]->config, &connector->config);
                 set_patterns(arena, mirror, &connector->config);
         }
         return r;
 }
 
-int mirror_connectors(Workers *workers, const MirrorSpec *spec, MirrorConnectors *ret,
-                      MrError *err) {
+/* The connectors of all mirrors. Gives the workers the files that they refer to. */
+static int mirror_connectors(Workers *workers, const MirrorSpec *spec, MirrorConnectors *ret,
+                             MrError *err) {
         int r = 0;
 
         *ret = (MirrorConnectors){.items = mr_arena_new_array(workers->arena, MirrorConnector,

@@ -35,11 +35,10 @@ typedef struct MirrorSpec {
 } MirrorSpec;
 
 typedef struct MirrorConnector {
-        const char *name;  /* "a->b.MirrorSourceConnector" */
-        const char *class; /* with its package */
-        MrPairs config;    /* plain text, without name, connector.class and tasks.max */
-        const ConnectorSpec *spec;
-        const MrTree *tree; /* the same in the document: tasksMax, state, autoRestart … */
+        const char *name;   /* "a->b.MirrorSourceConnector" */
+        const char *class;  /* with its package */
+        MrPairs config;     /* plain text, without name, connector.class and tasks.max */
+        const MrTree *tree; /* its fields in the document: tasksMax, state, autoRestart … */
 } MirrorConnector;
 
 typedef struct MirrorConnectors {
@@ -55,7 +54,4 @@ const MirrorCluster *mirror_source(const MirrorSpec *spec, const Mirror *mirror)
 const MirrorCluster *mirror_target(const MirrorSpec *spec, const Mirror *mirror);
 
 /* mirror.c */
-/* The connectors of all mirrors. Gives the workers the files that they refer to. */
-int mirror_connectors(Workers *workers, const MirrorSpec *spec, MirrorConnectors *ret,
-                      MrError *err) _must_check_;
 int mirror_desire(const MrResource *resource, const MrFacts *facts, MrDesired *ret, MrError *err);

@@ -258,7 +258,7 @@ typedef struct MrKind {
          * are never decoded. May be NULL. */
         const MrField *status;
         /* Where `kubectl scale` finds replicas wanted and found, and the pods' selector, as dotted
-         * paths into the resource; all three or none. */
+         * paths into the resource; the selector is optional. */
         struct MrScale {
                 const char *wanted, *found, *selector;
         } scale;

@@ -225,7 +225,7 @@ typedef struct MrWorkload {
         int64_t stop_timeout_sec; /* for a graceful stop */
         MrPairs labels;
         /* For platforms that place nodes on machines themselves: */
-        MrStrings duties;     /* nodes that share a duty are kept apart; empty: the group is one */
+        MrStrings duties;     /* nodes that share a duty are kept apart; empty: its role is one */
         bool votes;           /* it is a member of the resource's quorum */
         const char *rack_key; /* a label that its machine must have; may be NULL */
         /* Where a node is a container: */

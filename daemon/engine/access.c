@@ -38,6 +38,7 @@ MrTree *access_of_probe(const MrProbe *probe, const MrManifests *wanted, const M
         _cleanup_(mr_tree_freep) MrTree *access = mr_tree_new_map();
 
         mr_tree_set_string(access, "protocol", probe->protocol);
+        mr_tree_set_string(access, "probe", probe->name);
         if (probe->secret && add_credentials(probe, facts, access, err) < 0)
                 return NULL;
         for (size_t i = 0; i < probe->nodes.n; i++) {
@@ -66,7 +67,7 @@ int access_open_tls(const LookMeans *means, const MrTree *access, TlsClient **re
         return args.trust ? tls_memo_client(means->memo, &args, ret, err) : 0;
 }
 
-int access_open_kafka(const LookMeans *means, const MrTree *access, KafkaClient **ret,
+static int open_kafka(const LookMeans *means, const MrTree *access, KafkaClient **ret,
                       MrError *err) {
         const MrTree *list = mr_tree_get(access, "addresses");
         _cleanup_free_ KafkaAddress *addresses = mr_new(KafkaAddress, mr_tree_size(list));
@@ -91,4 +92,17 @@ int access_open_kafka(const LookMeans *means, const MrTree *access, KafkaClient 
                              .password = mr_tree_get_string(access, "password")},
         };
         return kafka_client_new(means->event, &args, ret, err);
+}
+
+int access_open_kafka(const LookMeans *means, const MrTree *access, KafkaClient **ret,
+                      MrError *err) {
+        const char *probe = mr_tree_get_string(access, "probe");
+
+        *ret = clients_find(means->clients, probe, access);
+        if (*ret)
+                return 0;
+        int r = open_kafka(means, access, ret, err);
+        if (r >= 0 && means->clients)
+                clients_put(means->clients, probe, access, *ret);
+        return r;
 }

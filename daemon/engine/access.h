@@ -1,7 +1,8 @@
 #pragma once
 
-/* How to reach a running system, as data. It is a map: protocol, addresses (a list of {node, host,
- * port, server_name}), and where they apply trust, certificate, key (all PEM), user, password. */
+/* How to reach a running system, as data. It is a map: protocol, probe, addresses (a list of {node,
+ * host, port, server_name}), and where they apply trust, certificate, key (all PEM), user,
+ * password. */
 
 #include "kafka/client.h"
 #include "look.h"
@@ -15,5 +16,6 @@ MrTree *access_of_probe(const MrProbe *probe, const MrManifests *wanted, const M
                         MrError *err);
 /* `*ret` stays NULL for a system without TLS. */
 int access_open_tls(const LookMeans *means, const MrTree *access, TlsClient **ret, MrError *err);
+/* Returns a reference to the cluster's client, which is opened if the access is new. */
 int access_open_kafka(const LookMeans *means, const MrTree *access, KafkaClient **ret,
                       MrError *err);

@@ -1,9 +1,10 @@
-/* Remembers how a cluster is reached, for `millctl kafka` and the exporter. */
+/* Remembers how a cluster is reached, for `millctl kafka`, and keeps its exporter. */
 
 #include "access.h"
 #include "engine-private.h"
-#include "kafka/contact.h"
 #include "kafka/trees.h"
+
+#define PROBE "kafka"
 
 static void add_place(MrTree *contact, const char *name, const char *secret, const char *key,
                       const char *suffix) {
@@ -32,25 +33,15 @@ static MrTree *contact_of(const MrProbe *probe, const MrManifests *wanted) {
         return contact;
 }
 
-static int read_secret(void *userdata, const char *secret, const char *key, MrBuf *out,
-                       MrError *err) {
+static int connect_exporter(void *userdata, KafkaClient **ret, MrError *err) {
         const Tracked *tracked = userdata;
 
-        if (tracked->document &&
-            engine_secret(tracked->engine, tracked->document->resource.ns, secret, key, out))
-                return 0;
-        return mr_fail(err, MR_TRANSIENT, NULL, "secret %s has no %s yet", secret, key);
-}
-
-static int connect_exporter(void *userdata, KafkaClient **ret, MrError *err) {
-        Tracked *tracked = userdata;
-
-        return kafka_contact_open(tracked->engine->args.event, tracked->contact, read_secret,
-                                  tracked, ret, err);
+        *ret = clients_find(views_means(tracked->views)->clients, PROBE, NULL);
+        return *ret ? 0 : mr_fail(err, MR_TRANSIENT, NULL, "no broker runs");
 }
 
 void engine_note_contact(Tracked *tracked, const Desire *desire) {
-        const MrProbe *probe = desire_probe(desire, "kafka");
+        const MrProbe *probe = desire_probe(desire, PROBE);
         ExporterArgs args = {
                 .event = tracked->engine->args.event,
                 .ns = tracked->document->resource.ns,

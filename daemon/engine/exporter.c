@@ -60,7 +60,7 @@ static void keep(Exporter *exporter, MrTree *take_reading, const char *problem) 
         (void) sd_event_source_set_enabled(exporter->timer, SD_EVENT_ONESHOT);
 }
 
-/* Each reading has its own client, so it follows new addresses and certificates. */
+/* Each reading asks for the client again, so it follows new addresses and certificates. */
 static void on_read(void *userdata, MrTree *take_result) {
         Exporter *exporter = userdata;
 

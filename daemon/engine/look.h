@@ -4,6 +4,7 @@
 
 #include <systemd/sd-event.h>
 
+#include "clients.h"
 #include "io/tls-memo.h"
 #include "sdk/facts.h"
 #include "sdk/manifest.h"
@@ -11,7 +12,8 @@
 
 typedef struct LookMeans {
         sd_event *event;
-        TlsMemo *memo; /* NULL: none */
+        TlsMemo *memo;    /* NULL: none */
+        Clients *clients; /* those of the cluster; NULL: each user opens its own */
 } LookMeans;
 
 typedef struct Look Look;

@@ -7,7 +7,7 @@
 #include "kafka/view.h"
 #include "protocol.h"
 
-/* A client and the one operation that runs on it. */
+/* A reference to the cluster's client, and one operation that runs on it. */
 typedef struct Session {
         KafkaClient *client;
         Worker *worker;
@@ -46,7 +46,6 @@ static unsigned questions_of(const MrProbe *probe) {
         return result;
 }
 
-/* Each look has its own connections, so it also shows whether a new client can connect. */
 static int look(const LookArgs *args, void **ret, MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *access =
                 access_of_probe(args->probe, args->wanted, args->facts, err);

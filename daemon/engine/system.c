@@ -108,10 +108,12 @@ void system_request(System *system, const Entry *entry) {
 /* A link that cannot be opened counts as a failed read. */
 static bool open_link(System *system) {
         const Engine *engine = system->engine;
+        const LookMeans alone = {.event = engine->args.event, .memo = engine->tls};
+        const LookMeans *means = system->cluster ? views_means(system->cluster->views) : &alone;
         _cleanup_error_ MrError err = {};
 
-        if (system->link || link_new(&(LookMeans){.event = engine->args.event, .memo = engine->tls},
-                                     engine->args.worker, system->access, &system->link, &err) >= 0)
+        if (system->link ||
+            link_new(means, engine->args.worker, system->access, &system->link, &err) >= 0)
                 return true;
         MrTree *result = mr_tree_new_map();
         mr_tree_set_string(result, "error", err.message);

@@ -40,6 +40,7 @@ Views *views_new(const LookMeans *means, void (*changed)(void *userdata), void *
         Views *views = mr_new(Views, 1);
 
         views->means = *means;
+        views->means.clients = clients_new();
         views->changed = changed;
         views->userdata = userdata;
         return views;
@@ -58,10 +59,15 @@ Views *views_free(Views *views) {
         for (size_t i = 0; i < views->n; i++)
                 view_free(views->items[i]);
         alteration_free(views->alteration);
+        clients_free(views->means.clients);
         mr_tree_free(views->accepted);
         free(views->accepted_by);
         free(views);
         return NULL;
+}
+
+const LookMeans *views_means(const Views *views) {
+        return &views->means;
 }
 
 bool views_are_looking(const Views *views) {
@@ -93,6 +99,7 @@ bool views_lack_any(const Views *views, const MrProbes *probes) {
 void views_clear(Views *views) {
         for (size_t i = 0; i < views->n; i++)
                 view_free(views->items[i]);
+        clients_keep_only(views->means.clients, &(MrProbes){});
         views->n = 0;
         views->n_looking = 0;
         views->since = 0;
@@ -151,6 +158,7 @@ static void forget_others(Views *views, const MrProbes *probes) {
                         view_free(view);
         }
         views->n = n;
+        clients_keep_only(views->means.clients, probes);
 }
 
 static bool is_known_still(const View *view, const MrProbe *probe) {

@@ -15,6 +15,8 @@ typedef struct Views Views;
 Views *views_new(const LookMeans *means, void (*changed)(void *userdata), void *userdata);
 Views *views_free(Views *views);
 DEFINE_CLEANUP(Views *, views_free);
+/* The means with the clients of this system, for all others that talk to it. */
+const LookMeans *views_means(const Views *views);
 
 /* Starts probing unless that is under way. Addresses are copied from `wanted`, credentials from
  * `facts`. A probe that lacks either sees nothing. With `is_at_rest`, TLS endpoint results are
@@ -28,7 +30,7 @@ uint64_t views_since(const Views *views);
 bool views_are_outdated(const Views *views);
 /* Whether a probe was added since the last look began. */
 bool views_lack_any(const Views *views, const MrProbes *probes);
-/* Drops all views, for when no node runs. */
+/* Drops all views and clients, for when no node runs. */
 void views_clear(Views *views);
 void views_add_facts(const Views *views, MrFacts *facts);
 

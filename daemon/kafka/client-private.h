@@ -4,6 +4,11 @@
 
 #include "kafka/client.h"
 
+typedef struct Line {
+        KafkaConnection *connection;
+        uint64_t opened_usec;
+} Line;
+
 /* A broker, or a bootstrap address whose node id is not known yet. */
 typedef struct Peer {
         KafkaClient *client;
@@ -12,7 +17,8 @@ typedef struct Peer {
         char *server_name;
         int32_t node_id; /* -1: unknown */
         bool is_given;   /* from args: its address does not change */
-        KafkaConnection *connection;
+        Line *lines;
+        size_t n_lines, n_lines_allocated;
 } Peer;
 
 typedef enum CallState {
@@ -27,8 +33,9 @@ struct KafkaCall {
         KafkaRequest request;
         MrTree *body;
         CallState state;
-        Peer *peer;         /* while CALL_ASKED */
-        size_t n_tried;     /* peers asked, for KAFKA_ANY */
+        Peer *peer;                  /* while CALL_ASKED */
+        KafkaConnection *connection; /* the same */
+        size_t n_tried;              /* peers asked, for KAFKA_ANY */
         bool has_connected; /* a connection was opened for it, so the next failure counts */
         bool has_refreshed; /* the map was asked for on its behalf */
         bool was_cut_off;   /* a working connection broke under it */
@@ -50,6 +57,16 @@ struct KafkaClient {
         KafkaCall **calls;
         size_t n_calls, n_calls_allocated;
         MrTree *unseen;
+        unsigned n_shares; /* references beyond the first */
         unsigned n_entered;
         bool is_freed;
 };
+
+/* client-connections.c: the connection that the conversation uses now, else an idle or a new one.
+ */
+int peer_connection(Peer *peer, const void *conversation, KafkaConnection **ret,
+                    MrError *err) _must_check_;
+/* NULL closes all. Their requests get no reply. */
+void peer_close(Peer *peer, const KafkaConnection *connection);
+/* Closes unused connections that were opened long ago. */
+void peer_close_old(Peer *peer);

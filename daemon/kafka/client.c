@@ -15,7 +15,8 @@
 #define PEERS_MAX 1000U
 
 static Peer *peer_free(Peer *peer) {
-        kafka_connection_free(peer->connection);
+        peer_close(peer, NULL);
+        free(peer->lines);
         free(peer->host);
         free(peer->server_name);
         free(peer);
@@ -61,8 +62,8 @@ static void call_release(KafkaCall *call) {
 static void call_detach(KafkaCall *call) {
         KafkaClient *client = call->client;
 
-        if (call->peer && call->peer->connection)
-                kafka_connection_forget(call->peer->connection, call);
+        if (call->connection)
+                kafka_connection_forget(call->connection, call);
         if (client->map_call == call)
                 client->map_call = NULL;
         for (size_t i = 0; i < client->n_calls; i++)
@@ -88,9 +89,18 @@ static void call_complete(KafkaCall *call, const MrError *err, const MrTree *res
         call_release(call);
 }
 
+KafkaClient *kafka_client_ref(KafkaClient *client) {
+        client->n_shares++;
+        return client;
+}
+
 KafkaClient *kafka_client_free(KafkaClient *client) {
         if (!client || client->is_freed)
                 return NULL;
+        if (client->n_shares > 0) {
+                client->n_shares--;
+                return NULL;
+        }
         client->is_freed = true;
         client_enter(client);
         while (client->n_calls > 0) {
@@ -100,7 +110,7 @@ KafkaClient *kafka_client_free(KafkaClient *client) {
                 call_complete(client->calls[0], &err, NULL);
         }
         for (size_t i = 0; i < client->n_peers; i++)
-                client->peers[i]->connection = kafka_connection_free(client->peers[i]->connection);
+                peer_close(client->peers[i], NULL);
         client_leave(client);
         return NULL;
 }
@@ -138,49 +148,25 @@ static Peer *client_find_nameless(const KafkaClient *client, const char *host, u
         return NULL;
 }
 
-static void on_connection_closed(KafkaConnection *connection, const MrError *err _unused_,
-                                 void *userdata) {
-        Peer *peer = userdata;
-
-        if (peer->connection == connection)
-                peer->connection = NULL;
-        kafka_connection_free(connection);
-}
-
-static int peer_connect(Peer *peer, MrError *err) {
-        const KafkaClient *client = peer->client;
-        KafkaConnectionArgs args = {
-                .host = peer->host,
-                .port = peer->port,
-                .server_name = peer->server_name,
-                .client_id = client->client_id,
-                .security = {client->tls, client->user, client->password},
-                .connect_timeout_usec = client->connect_timeout_usec,
-                .closed = on_connection_closed,
-                .userdata = peer,
-        };
-
-        if (peer->connection)
-                return 0;
-        return kafka_connection_new(client->event, &args, &peer->connection, err);
-}
-
 static void call_retry(KafkaCall *call, const MrError *err) {
         mr_error_done(&call->last);
         (void) mr_fail(&call->last, err->kind, err->path, "%s", err->message);
         call->state = CALL_NEW;
         call->peer = NULL;
+        call->connection = NULL;
         client_wake(call->client);
 }
 
-/* Closes the connection and retries its requests. */
-static void peer_disconnect(Peer *peer, const MrError *err) {
+/* Closes a connection, or with NULL all of them, and retries their requests. */
+static void peer_disconnect(Peer *peer, const KafkaConnection *connection, const MrError *err) {
         const KafkaClient *client = peer->client;
 
-        for (size_t i = 0; i < client->n_calls; i++)
-                if (client->calls[i]->peer == peer)
-                        call_retry(client->calls[i], err);
-        peer->connection = kafka_connection_free(peer->connection);
+        for (size_t i = 0; i < client->n_calls; i++) {
+                KafkaCall *call = client->calls[i];
+                if (call->peer == peer && (!connection || call->connection == connection))
+                        call_retry(call, err);
+        }
+        peer_close(peer, connection);
 }
 
 static void peer_move(Peer *peer, const char *host, uint16_t port) {
@@ -190,7 +176,7 @@ static void peer_move(Peer *peer, const char *host, uint16_t port) {
                 return;
         (void) mr_fail(&err, MR_TRANSIENT, NULL, "the broker has moved to %s:%u", host,
                        (unsigned) port);
-        peer_disconnect(peer, &err);
+        peer_disconnect(peer, NULL, &err);
         free(peer->host);
         peer->host = mr_strdup(host);
         peer->port = port;
@@ -243,6 +229,7 @@ static void call_answered(KafkaCall *call, const MrTree *response) {
                 if (client->peers[i] == call->peer)
                         client->preferred = i;
         call->peer = NULL;
+        call->connection = NULL;
         int r = response ? call->request.check(response, &err) : 0;
         if (r < 0 && call_lost_controller(call, &err))
                 return;
@@ -253,7 +240,7 @@ static void call_answered(KafkaCall *call, const MrTree *response) {
 
 /* A broker that accepted the connection is up, so a request for it gets one more try. */
 static void call_broken(KafkaCall *call, const MrError *err) {
-        if (!call->was_cut_off && kafka_connection_was_ready(call->peer->connection)) {
+        if (!call->was_cut_off && kafka_connection_was_ready(call->connection)) {
                 call->was_cut_off = true;
                 call->has_connected = false;
         }
@@ -278,12 +265,13 @@ static void call_ask(KafkaCall *call, Peer *peer) {
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 
         call->n_tried++;
-        call->has_connected |= !peer->connection || !kafka_connection_is_ready(peer->connection);
-        if (peer_connect(peer, &err) < 0)
+        int r = peer_connection(peer, call->request.conversation, &call->connection, &err);
+        call->has_connected |= r < 0 || !kafka_connection_is_ready(call->connection);
+        if (r < 0)
                 return call_retry(call, &err);
         call->peer = peer;
         call->state = CALL_ASKED;
-        kafka_connection_ask(peer->connection,
+        kafka_connection_ask(call->connection,
                              &(KafkaQuestion){.api = call->request.api,
                                               .body = call->body,
                                               .is_optional = call->request.is_optional,
@@ -321,6 +309,8 @@ static void on_map(const MrError *err, const MrTree *response, void *userdata) {
                         call_retry(call, err);
                 call->state = CALL_NEW;
         }
+        if (err)
+                client->controller_id = -1;
         client_wake(client);
 }
 
@@ -333,6 +323,7 @@ static void call_wait_for_map(KafkaCall *call) {
                 return;
         client->map_call = kafka_client_call(client, &(KafkaRequest){.api = KAFKA_DESCRIBE_CLUSTER,
                                                                      .target = KAFKA_ANY,
+                                                                     .conversation = client,
                                                                      .reply = on_map,
                                                                      .userdata = client});
 }
@@ -355,6 +346,11 @@ static void call_ask_node(KafkaCall *call, int32_t node_id) {
 static void call_ask_controller(KafkaCall *call) {
         KafkaClient *client = call->client;
 
+        if (call->request.starts_afresh && !call->has_refreshed) {
+                for (size_t i = 0; i < client->n_peers; i++)
+                        peer_close_old(client->peers[i]);
+                return call_wait_for_map(call);
+        }
         if (call->has_connected && !call->has_refreshed) {
                 call->has_connected = false;
                 client->controller_id = -1;
@@ -415,10 +411,11 @@ static int on_call_timeout(sd_event_source *source, uint64_t usec, void *userdat
                 (void) mr_fail_errno(&err, ETIMEDOUT, peer ? peer->host : NULL, "no answer to %s",
                                      kafka_message(call->request.api)->name);
         call_detach(call);
-        if (peer && peer == client->peers[client->preferred])
+        /* A view gives each broker little time. That must not move the reads of others. */
+        if (peer && peer == client->peers[client->preferred] && call->request.target < 0)
                 client->preferred = (client->preferred + 1) % client->n_peers;
-        if (peer && peer->connection)
-                peer_disconnect(peer, &err);
+        if (peer)
+                peer_disconnect(peer, call->connection, &err);
         call_complete(call, &err, NULL);
         client_leave(client);
         return 0;

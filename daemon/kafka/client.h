@@ -29,7 +29,9 @@ typedef struct KafkaClientArgs {
 /* Connects on the first call. Copies args, and takes a reference to security.tls. */
 int kafka_client_new(sd_event *event, const KafkaClientArgs *args, KafkaClient **ret,
                      MrError *err) _must_check_;
-/* Pending calls get an error reply before this returns. Cancel them first to avoid that. */
+KafkaClient *kafka_client_ref(KafkaClient *client);
+/* Drops a reference. With the last one, pending calls get an error reply before this returns.
+ * Cancel them first to avoid that. */
 KafkaClient *kafka_client_free(KafkaClient *client);
 DEFINE_CLEANUP(KafkaClient *, kafka_client_free);
 sd_event *kafka_client_event(const KafkaClient *client);
@@ -45,6 +47,11 @@ typedef struct KafkaRequest {
         /* Finds the errors inside a response; NULL: the field error_code and error_message */
         int (*check)(const MrTree *response, MrError *err);
         const CodecFilter *filter; /* static; may be NULL */
+        /* Requests of different conversations never wait for each other. NULL is one as well. */
+        const void *conversation;
+        /* For KAFKA_CONTROLLER: looks it up again, and replaces old connections, so that the answer
+         * is one that a new client would get. */
+        bool starts_afresh;
         KafkaReply reply;
         void *userdata;
 } KafkaRequest;

@@ -101,6 +101,10 @@ bool kafka_connection_is_ready(const KafkaConnection *connection) {
         return connection->is_ready;
 }
 
+bool kafka_connection_is_idle(const KafkaConnection *connection) {
+        return connection->is_ready && connection->n_pending == 0;
+}
+
 /* Takes one question out and answers it. */
 static void pending_finish(KafkaConnection *connection, size_t i, const MrError *err,
                            const MrTree *response) {

@@ -54,4 +54,5 @@ void kafka_connection_ask(KafkaConnection *connection, const KafkaQuestion *ques
 /* Drops the replies for this userdata. A request that was sent still delays later ones. */
 void kafka_connection_forget(KafkaConnection *connection, const void *userdata);
 bool kafka_connection_is_ready(const KafkaConnection *connection);
+bool kafka_connection_is_idle(const KafkaConnection *connection); /* ready, and owes no answer */
 bool kafka_connection_was_ready(const KafkaConnection *connection);

@@ -103,6 +103,7 @@ void kafka_job_ask_with(KafkaJob *job, KafkaRequest request, KafkaAnswered answe
                         const void *context) {
         KafkaJobCall *call = mr_new(KafkaJobCall, 1);
 
+        request.conversation = job;
         request.reply = on_reply;
         request.userdata = call;
         *call = (KafkaJobCall){

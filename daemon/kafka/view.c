@@ -180,7 +180,7 @@ static void on_metadata(KafkaJob *job, const KafkaAnswer *answer) {
 static void ask_metadata(KafkaJob *job) {
         kafka_job_ask(job,
                       (KafkaRequest){KAFKA_METADATA, KAFKA_CONTROLLER, .check = check_metadata,
-                                     .filter = &kafka_layout_filter},
+                                     .filter = &kafka_layout_filter, .starts_afresh = true},
                       on_metadata);
 }
 

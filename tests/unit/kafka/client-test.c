@@ -304,7 +304,7 @@ static void many_calls_share_one_connection(void **state) {
         assert_int_equal(fake_broker_accepted(world->nodes[0].broker) +
                                  fake_broker_accepted(world->nodes[1].broker) +
                                  fake_broker_accepted(world->nodes[2].broker),
-                         3);
+                         3 + 1); /* the lookup of brokers is a conversation of its own */
 }
 
 static void bad_bytes_end_the_connection(void **state) {

@@ -1,0 +1,188 @@
+/* Views, settings, entities and the exporter of a cluster use one client. */
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "../kafka/kafka-fixture.h"
+#include "engine/access.h"
+#include "engine/link.h"
+#include "engine/views.h"
+#include "kafka/survey.h"
+
+/* The fixture's three brokers share one socket, so it counts the connections to all. */
+#define BROKERS 3
+
+typedef struct Cluster {
+        KafkaWorld *world;
+        Views *views;
+        MrManifests *wanted;
+        MrFacts *facts;
+        MrProbe probe;
+} Cluster;
+
+static void on_seen(void *userdata) {
+        ((KafkaWorld *) userdata)->is_done = true;
+}
+
+static void on_result(void *userdata, MrTree *take_result) {
+        mr_tree_free(take_result);
+        on_seen(userdata);
+}
+
+static void on_altered(void *userdata, int r, const MrError *err _unused_) {
+        assert_int_equal(r, 0);
+        on_seen(userdata);
+}
+
+static void set_host(Cluster *cluster, const char *host) {
+        mr_manifests_free(cluster->wanted);
+        cluster->wanted = mr_manifests_new();
+        mr_manifests_add_address(cluster->wanted,
+                                 (MrAddress){"n", "e", host, 1, "127.0.0.1",
+                                             fake_broker_port(cluster->world->broker)});
+}
+
+static int begin(void **state) {
+        static const char *nodes[] = {"n"};
+        Cluster *cluster = mr_new(Cluster, 1);
+
+        kafka_fixture_begin(state);
+        KafkaWorld *world = cluster->world = *state;
+        cluster->views = views_new(&(LookMeans){.event = world->event}, on_seen, world);
+        cluster->facts = facts_new(0, "test");
+        cluster->probe = (MrProbe){"kafka", "kafka", {.items = nodes, .n = 1}, "e"};
+        set_host(cluster, "first");
+        *state = cluster;
+        return 0;
+}
+
+static int end(void **state) {
+        Cluster *cluster = *state;
+
+        *state = cluster->world;
+        views_free(cluster->views);
+        mr_manifests_free(cluster->wanted);
+        facts_free(cluster->facts);
+        free(cluster);
+        return kafka_fixture_end(state);
+}
+
+static void look(Cluster *cluster) {
+        _cleanup_(facts_freep) MrFacts *seen = facts_new(0, "test");
+
+        views_look(cluster->views, &(MrProbes){&cluster->probe, 1}, cluster->wanted, cluster->facts,
+                   false);
+        run(cluster->world);
+        views_add_facts(cluster->views, seen);
+        assert_int_equal(mr_tree_size(mr_tree_get(mr_facts_view(seen, "kafka"), "configs")),
+                         BROKERS);
+}
+
+static Link *open_link(const Cluster *cluster) {
+        _cleanup_(mr_tree_freep) MrTree *access =
+                access_of_probe(&cluster->probe, cluster->wanted, cluster->facts, NULL);
+        Link *link = NULL;
+
+        assert_int_equal(link_new(views_means(cluster->views), NULL, access, &link, NULL), 0);
+        return link;
+}
+
+static void describe(const Cluster *cluster, Link *link) {
+        _cleanup_(mr_tree_freep) MrTree *query = flow("{Quota: true}");
+
+        link_describe(link, query, on_result, cluster->world);
+        run(cluster->world);
+}
+
+static void alter(Cluster *cluster) {
+        MrSetting setting = {.protocol = "kafka", .scope = "broker/1", .key = "a", .value = "b"};
+
+        assert_int_equal(views_alter(cluster->views, &cluster->probe, cluster->wanted,
+                                     cluster->facts, &setting, 1, on_altered, cluster->world, NULL),
+                         0);
+        run(cluster->world);
+}
+
+static unsigned accepted(const Cluster *cluster) {
+        return fake_broker_accepted(cluster->world->broker);
+}
+
+static void all_users_share_the_connections(void **state) {
+        Cluster *cluster = *state;
+        Link *link = open_link(cluster);
+
+        look(cluster);
+        unsigned first = accepted(cluster);
+        assert_int_equal(first, BROKERS);
+        for (int i = 0; i < 5; i++) {
+                describe(cluster, link);
+                alter(cluster);
+                look(cluster);
+        }
+        KafkaClient *client = clients_find(views_means(cluster->views)->clients, "kafka", NULL);
+        KafkaSurvey *survey = kafka_survey_new(
+                client, &(KafkaSurveyArgs){.done = on_result, .userdata = cluster->world});
+        run(cluster->world);
+        assert_int_equal(accepted(cluster), first);
+        kafka_survey_free(survey);
+        kafka_client_free(client);
+        link_free(link);
+}
+
+/* The broker never answers CreateTopics. */
+static void a_view_does_not_wait_for_a_batch(void **state) {
+        _cleanup_(mr_tree_freep) MrTree *changes = flow("[{kind: Topic, name: a, wanted: {}}]");
+        Cluster *cluster = *state;
+        Link *link = open_link(cluster);
+
+        look(cluster);
+        unsigned first = accepted(cluster);
+        link_change(link, changes, on_result, cluster->world);
+        while (fake_broker_asked(cluster->world->broker, KAFKA_CREATE_TOPICS) == 0)
+                assert_true(sd_event_run(cluster->world->event, UINT64_MAX) > 0);
+        for (int i = 0; i < 5; i++)
+                look(cluster);
+        assert_int_equal(accepted(cluster), first + 1);
+        assert_int_equal(fake_broker_asked(cluster->world->broker, KAFKA_CREATE_TOPICS), 1);
+        link_free(link);
+}
+
+/* With ZooKeeper only the controller has the newest in-sync sets. */
+static void each_view_looks_the_controller_up(void **state) {
+        Cluster *cluster = *state;
+
+        look(cluster);
+        look(cluster);
+        assert_int_equal(fake_broker_asked(cluster->world->broker, KAFKA_DESCRIBE_CLUSTER), 2);
+}
+
+static void a_new_access_leaves_the_old_client_to_its_users(void **state) {
+        Cluster *cluster = *state;
+        Link *link = open_link(cluster);
+
+        look(cluster);
+        unsigned first = accepted(cluster);
+        set_host(cluster, "second");
+        look(cluster);
+        views_clear(cluster->views);
+        assert_null(clients_find(views_means(cluster->views)->clients, "kafka", NULL));
+        describe(cluster, link);
+        assert_int_equal(accepted(cluster), 2 * first);
+        link_free(link);
+}
+
+int main(void) {
+        const struct CMUnitTest tests[] = {
+                cmocka_unit_test_setup_teardown(all_users_share_the_connections, begin, end),
+                cmocka_unit_test_setup_teardown(a_view_does_not_wait_for_a_batch, begin, end),
+                cmocka_unit_test_setup_teardown(each_view_looks_the_controller_up, begin, end),
+                cmocka_unit_test_setup_teardown(a_new_access_leaves_the_old_client_to_its_users,
+                                                begin, end),
+        };
+
+        return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -47,6 +47,7 @@ libmillrace = shared_library('millrace', files(
   'daemon/base/format.c',
   'daemon/base/log.c',
   'daemon/base/str.c',
+  'daemon/tree/json-quick.c',
   'daemon/tree/json-read.c',
   'daemon/tree/json-write.c',
   'daemon/tree/tree-diff.c',

@@ -1,5 +1,5 @@
-/* JSON through jansson. Size, depth and number of values are bounded before jansson allocates
- * for them. */
+/* Reads JSON. Jansson reads whatever json-quick.c gives up on. Size, depth and number of values are
+ * bounded before jansson allocates for them. */
 
 #include <ctype.h>
 #include <jansson.h>
@@ -110,7 +110,8 @@ static MrTree *convert(json_t *json) {
         return mr_tree_new_null();
 }
 
-int mr_json_read(const char *text, size_t size, const char *source, MrTree **ret, MrError *err) {
+static int read_by_jansson(const char *text, size_t size, const char *source, MrTree **ret,
+                           MrError *err) {
         int r = check_bounds(text, size, err);
         if (r < 0)
                 return mr_error_at(err, r, source, 0, 0);
@@ -133,6 +134,15 @@ int mr_json_read(const char *text, size_t size, const char *source, MrTree **ret
                 return mr_error_at(err, r, source, 0, 0);
         }
         *ret = TAKE(tree);
+        return 0;
+}
+
+int mr_json_read(const char *text, size_t size, const char *source, MrTree **ret, MrError *err) {
+        MrTree *tree = json_read_quickly(text, size);
+
+        if (!tree)
+                return read_by_jansson(text, size, source, ret, err);
+        *ret = tree;
         return 0;
 }
 

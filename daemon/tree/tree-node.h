@@ -57,6 +57,9 @@ void tree_trim(MrTree *list_or_map);
 /* Where key is (true), or where it belongs (false). */
 bool tree_search(const MrTree *map, const char *key, size_t *ret_i);
 
+/* Returns NULL if jansson must read this text. */
+MrTree *json_read_quickly(const char *text, size_t size);
+
 /* YAML's "<<": adds to a sorted map what one map, or each map of a list, has and it has not.
  * Returns what is wrong with `from`, or NULL. */
 const char *tree_merge_key(MrTree *map, const MrTree *from);

@@ -325,9 +325,17 @@ static int compare_entries(const void *a, const void *b) {
         return (first->column > second->column) - (first->column < second->column);
 }
 
+static bool is_ascending(const MrTree *map) {
+        for (size_t i = 1; i < map->n; i++)
+                if (strcmp(map->entries[i - 1].key->name, map->entries[i].key->name) >= 0)
+                        return false;
+        return true;
+}
+
 const TreeKey *tree_sort(MrTree *map) {
-        if (map->n > 1)
-                qsort(map->entries, map->n, sizeof(TreeEntry), compare_entries);
+        if (is_ascending(map))
+                return NULL;
+        qsort(map->entries, map->n, sizeof(TreeEntry), compare_entries);
         for (size_t i = 1; i < map->n; i++)
                 if (strcmp(map->entries[i - 1].key->name, map->entries[i].key->name) == 0)
                         return map->entries[i].key;

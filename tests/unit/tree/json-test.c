@@ -134,6 +134,33 @@ static void strings_hide_brackets_from_the_count(void **state) {
         mr_tree_free(tree);
 }
 
+/* The quick reader gives up at a leading tab, so jansson reads the second text. */
+static void assert_as_jansson(const char *text) {
+        _cleanup_free_ char *indented = mr_strf("\t%s", text);
+        _cleanup_(mr_tree_freep) MrTree *quick = mr_json_parse(text),
+                                        *slow = mr_json_parse(indented);
+
+        if (!quick != !slow || !mr_tree_equal(quick, slow))
+                fail_msg("the readers differ on %s", text);
+}
+
+static void both_readers_agree_on_every_change_of_one_byte(void **state) {
+        static const char text[] =
+                "{\"b\\\"\":[0,-10,true,false,null,[],{}],\"a\":\"\\u003c\\n\\\\\", "
+                "\"c\":999999999999999999}\n";
+
+        (void) state;
+        for (size_t at = 0; text[at]; at++)
+                for (int c = 0; c < 256; c++) {
+                        _cleanup_free_ char *changed = mr_strf("%.*s%c%s", (int) at, text, c,
+                                                               text + at + 1),
+                                            *longer = mr_strf("%.*s%c%s", (int) at, text, c,
+                                                              text + at);
+                        assert_as_jansson(changed);
+                        assert_as_jansson(longer);
+                }
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(values_are_written_in_one_way),
@@ -142,6 +169,7 @@ int main(void) {
                 cmocka_unit_test(absent_is_null),
                 cmocka_unit_test(errors_have_positions),
                 cmocka_unit_test(bombs_are_refused),
+                cmocka_unit_test(both_readers_agree_on_every_change_of_one_byte),
                 cmocka_unit_test(strings_hide_brackets_from_the_count),
         };
 

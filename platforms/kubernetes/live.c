@@ -33,7 +33,7 @@ static int check_watches(const MrPlatform *platform, MrTree *unseen, MrError *er
         if (known < 0)
                 return known;
         int r = watches_state(platform->watches, platform->n_watches, unseen, err);
-        return r < 0 ? r : r && known && release_is_known(platform->release);
+        return r < 0 ? r : r && known && discovery_is_done(platform->discovery);
 }
 
 /* A namespaced installation may have no cluster-wide permissions. */
@@ -239,6 +239,19 @@ static int open_lease(MrPlatform *platform, const MrTree *config, MrError *err) 
         return r;
 }
 
+static int open_discovery(MrPlatform *platform, const MrFollowing *following, MrError *err) {
+        DiscoveryArgs args = {
+                .event = platform->event,
+                .client = platform->client,
+                .host = platform->host,
+                .kinds = following ? following->kinds : NULL,
+                .answered = on_changed,
+                .userdata = platform,
+        };
+
+        return discovery_new(&args, &platform->discovery, err);
+}
+
 int kubernetes_open(const MrPlatformOps *ops, const MrPlatformArgs *args, MrPlatform **ret,
                     MrError *err) {
         MrPlatform *platform = mr_new(MrPlatform, 1);
@@ -265,8 +278,7 @@ int kubernetes_open(const MrPlatformOps *ops, const MrPlatformArgs *args, MrPlat
         if (r >= 0)
                 r = recorder_new(platform, &platform->recorder, err);
         if (r >= 0)
-                r = release_new(platform->event, platform->client, platform->host, on_changed,
-                                platform, &platform->release, err);
+                r = open_discovery(platform, args->following, err);
         if (r >= 0)
                 r = open_lease(platform, args->config, err);
         if (r >= 0)
@@ -286,7 +298,7 @@ void kubernetes_close(MrPlatform *platform) {
         annotation_patches_done(platform);
         recorder_free(platform->recorder);
         unseen_free(platform->unseen);
-        release_free(platform->release);
+        discovery_free(platform->discovery);
         lease_free(platform->lease);
         lease_settings_done(&platform->lease_settings);
         for (size_t i = 0; i < platform->n_watches; i++)

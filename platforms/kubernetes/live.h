@@ -4,10 +4,10 @@
 
 #include "cache.h"
 #include "client.h"
+#include "discovery.h"
 #include "follow.h"
 #include "lease.h"
 #include "lower.h"
-#include "release.h"
 #include "unseen.h"
 #include "watch.h"
 
@@ -26,7 +26,7 @@ struct MrPlatform {
         KubeConfig config;
         MrTree *host; /* facts about the cluster, from the settings */
         Client *client;
-        Release *release; /* of the API server */
+        Discovery *discovery;
         LeaseSettings lease_settings;
         Lease *lease; /* NULL: no leader election */
         bool is_over; /* the lease was lost: no more writes */

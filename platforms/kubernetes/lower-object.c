@@ -99,7 +99,9 @@ static void set_owner(const Lowering *lowering, MrTree *metadata, const MrTags *
                 return;
         MrTree *entry =
                 mr_tree_append(mr_tree_need_list(metadata, "ownerReferences"), mr_tree_new_map());
-        mr_tree_set_string(entry, "apiVersion", owner->api_version);
+        const char *preferred = mr_tree_get_string(
+                mr_tree_get(mr_facts_host(lowering->facts), PREFERRED_FACT), owner->kind->name);
+        mr_tree_set_string(entry, "apiVersion", preferred ? preferred : owner->api_version);
         mr_tree_set_string(entry, "kind", owner->kind->name);
         mr_tree_set_string(entry, "name", owner->name);
         mr_tree_set_string(entry, "uid", owner->uid);

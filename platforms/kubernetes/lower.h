@@ -59,6 +59,8 @@ enum {
 #define RESIZES_FACT "resizes"
 /* Host fact: whether we may create ClusterRoleBindings. */
 #define BINDS_FACT "binds"
+/* Host fact, a map: kind → the apiVersion for owner references. See discovery.h. */
+#define PREFERRED_FACT "preferred"
 
 /* The manifest kind of a Secret in the cluster. "Secret" means one in the core's store. */
 #define SECRET_OBJECT MR_SECRET_COPY

@@ -10,6 +10,9 @@
 
 #define TIMEOUT_SEC 30
 #define APPLY_TYPE "application/apply-patch+yaml"
+/* An apply always refuses unknown fields. Validation would only add a search for duplicate keys,
+ * for which the server parses the body a second time. */
+#define APPLY_QUERY "?fieldManager=" FIELD_MANAGER "&force=true&fieldValidation=Ignore"
 #define CONTAINERS_TYPE "application/strategic-merge-patch+json"
 
 static const MrAction *action_of(const Act *act) {
@@ -270,9 +273,7 @@ static int write_object(Act *act, MrError *err) {
                 return r;
         set_replicas(act, object);
         mr_tree_set_string(object, "apiVersion", api_version(served(act)));
-        send_request(act, "PATCH",
-                     "?fieldManager=" FIELD_MANAGER "&force=true&fieldValidation=Strict",
-                     APPLY_TYPE, object, on_written);
+        send_request(act, "PATCH", APPLY_QUERY, APPLY_TYPE, object, on_written);
         return 1;
 }
 

@@ -19,6 +19,7 @@
 /* Retries of throttled requests are spread over this many time slots. */
 #define SPREAD_USEC (SEC / 10)
 #define GROUPS 8
+#define BUSY_MIN 4
 
 /* The loop's cached time is too old to measure latency. */
 static uint64_t now_usec(void) {
@@ -328,6 +329,10 @@ void client_request_at_once(Client *client, const RequestArgs *args) {
         }
         transfer_wipe(client, request);
         request_free(request);
+}
+
+bool client_is_busy(const Client *client) {
+        return client->queue.quick.n + client->queue.ready[LANE_MAJOR].n >= BUSY_MIN;
 }
 
 void client_cancel(Client *client, Request *request) {

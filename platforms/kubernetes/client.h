@@ -50,4 +50,6 @@ void client_guard_writes(Client *client, bool (*may_write)(void *userdata), void
 Request *client_request(Client *client, const RequestArgs *args);
 /* A blocking request for use after the loop has ended. `done` is not called. */
 void client_request_at_once(Client *client, const RequestArgs *args);
+/* Whether so many requests are under way that another one would delay them. */
+bool client_is_busy(const Client *client);
 void client_cancel(Client *client, Request *request);

@@ -34,6 +34,9 @@ typedef struct Watched {
         uint64_t wanted_digest, sent, became; /* 0: none */
         bool needs_finalizer, is_released;
         bool is_awaited; /* the core acts once the status is stored */
+        /* A status that only reports progress waits for a busy client until then. 0: it does not.
+         */
+        uint64_t yields_usec;
         ListEntry write; /* entry in a list of Follow.writes */
         Request *request;
         unsigned failures;

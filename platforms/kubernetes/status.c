@@ -14,6 +14,8 @@
 /* The write interval while another controller keeps overwriting the status. */
 #define OVERWRITTEN_USEC (60 * SEC)
 #define BACKOFF_MAX_SEC 60
+/* How long the progress of new clusters may be delayed in favor of their objects. */
+#define YIELD_USEC (30 * SEC)
 /* Most tenants become ready within this time, and then need only one write. */
 #define UNREADY_USEC SEC
 /* While many tenants are being created, other writes leave the server to their final statuses. Each
@@ -112,6 +114,24 @@ static void pace_tenant(Watched *watched, const MrTree *status) {
                 write_within(watched, UNREADY_USEC);
 }
 
+/* The status of a pool that is not ready only repeats that of its cluster. */
+static bool is_progress(const Watched *watched, const MrTree *status) {
+        const MrTree *ready = mr_tree_find(status, "conditions[Ready]", false);
+
+        return watched->of->kind->owner_kind
+                       ? mr_streq(mr_tree_get_string(ready, "status"), "False")
+                       : mr_streq(mr_tree_get_string(ready, "reason"), "Creating");
+}
+
+static void pace_cluster(Watched *watched, const MrTree *status) {
+        /* A new status does not wait out the long interval of an overwritten one. */
+        write_within(watched, INTERVAL_USEC);
+        if (!is_progress(watched, status))
+                watched->yields_usec = 0;
+        else if (!wants_status(watched))
+                watched->yields_usec = moment(watched) + YIELD_USEC;
+}
+
 void watched_want_status(Watched *watched, const MrTree *status) {
         _cleanup_buf_ MrBuf json = {};
 
@@ -120,9 +140,8 @@ void watched_want_status(Watched *watched, const MrTree *status) {
         bool is_new = digest != watched->wanted_digest && !watched->failures;
         if (is_new && is_tenant(watched))
                 pace_tenant(watched, status);
-        /* A new status does not wait out the long interval of an overwritten one. */
         else if (is_new)
-                write_within(watched, INTERVAL_USEC);
+                pace_cluster(watched, status);
         free(watched->wanted);
         watched->wanted = mr_strdup(mr_buf_text(&json));
         watched->wanted_digest = digest;
@@ -131,6 +150,7 @@ void watched_want_status(Watched *watched, const MrTree *status) {
 
 /* A tenant does not wait for a status that cannot be written. */
 bool watched_await_status(Watched *watched) {
+        watched->yields_usec = 0;
         if (!is_tenant(watched))
                 return !watched->request && !wants_status(watched);
         watched->is_awaited = wants_status(watched) && !watched->failures;
@@ -331,7 +351,11 @@ bool watched_begin_write(Watched *watched) {
                 begin_release(watched);
         else if (holds_next(watched))
                 watched->request = watched_add_finalizer(watched, on_held, watched);
-        else if (wants_status(watched))
+        else if (moment(watched) < watched->yields_usec &&
+                 client_is_busy(watched->of->follow->client)) {
+                watched->not_before_usec = moment(watched) + INTERVAL_USEC;
+                watched_check(watched);
+        } else if (wants_status(watched))
                 begin_status(watched);
         return watched->request;
 }

@@ -492,6 +492,22 @@ static void tenants_wait_in_a_queue_that_others_bypass(void **state) {
         fake_api_wait(w->fake.api, "/c199/status?", 1);
 }
 
+static void the_progress_of_a_cluster_yields_to_other_writes(void **state) {
+        _cleanup_(mr_tree_freep) MrTree *creating = mr_json_parse(
+                "{\"conditions\": [{\"type\": \"Ready\", \"reason\": \"Creating\"}]}");
+        World *w = *state;
+
+        begin_with_crabs(w);
+        for (unsigned i = 0; i < CRABS; i++)
+                want_ready(crab(w, i), "True");
+        while (!client_is_busy(w->fake.client))
+                assert_true(sd_event_run(w->fake.event, SEC) >= 0);
+        watched_want_status(follow_find(w->follow, "Fish", "sea", "cod"), creating);
+        fake_api_wait(w->fake.api, "/c190/status?", 1);
+        assert_int_equal(fake_api_heard(w->fake.api, "/cod/status?"), 0);
+        fake_api_wait(w->fake.api, "/cod/status?", 1);
+}
+
 static void statuses_go_before_finalizers(void **state) {
         World *w = *state;
 
@@ -587,6 +603,7 @@ int main(void) {
                 TEST(it_is_held_whatever_its_status_becomes),
                 TEST(it_is_let_go_when_that_was_asked_for),
                 TEST(tenants_wait_in_a_queue_that_others_bypass),
+                TEST(the_progress_of_a_cluster_yields_to_other_writes),
                 TEST(statuses_go_before_finalizers),
                 TEST(an_awaited_status_is_written_at_once),
                 TEST(who_is_deleted_alone_takes_nothing_along),

@@ -140,7 +140,8 @@ static void add_found(Desire *desire, const MrManifest *observed) {
         const MrManifest *secret = secret_of_copy(desire, observed);
         MrManifest copy = *observed;
         copy.is_retired = secret && secret->is_retired;
-        copy.body = mr_body_unpack(observed->body);
+        copy.body = mr_tree_type(observed->body) == MR_TREE_MAP ? mr_tree_share(observed->body)
+                                                                : mr_body_unpack(observed->body);
         mr_manifests_add(desire->found, copy);
 }
 

@@ -87,7 +87,8 @@ libmillrace = shared_library('millrace', files(
   include_directories: include,
   dependencies: [openssl, yaml, jansson, libsystemd, math],
   gnu_symbol_visibility: 'default',
-  link_args: '-Wl,--version-script=' + meson.current_source_dir() / 'daemon/libmillrace.map',
+  # Calls within the library are direct: most of its functions are a few instructions long.
+  link_args: ['-Wl,-Bsymbolic-functions', '-Wl,--version-script=' + meson.current_source_dir() / 'daemon/libmillrace.map'],
   link_depends: 'daemon/libmillrace.map',
   install: true,
   install_dir: privatelibdir)

@@ -41,6 +41,8 @@ load() { "$bench/kubernetes-load" "$directory" "$@"; }
 are_gone() { [ -z "$(kubectl get "$1" -A --no-headers 2>/dev/null)" ]; } # KIND
 are_made() { [ "$(kubectl get "$1" -A --no-headers 2>/dev/null | wc -l)" -ge "$2" ]; } # KIND NUMBER
 until_made() { until_true 900 are_made "$1" "$2" || die "$2 $1 are not made"; }
+# Polling with kubectl would take a core from the server. The extra pod is that of until_managed.
+until_all_pods() { load pods $((6 * $1 + 1)) || die "not all pods are made"; } # CLUSTERS
 
 # What people are told of a start is written five times a second, and is not over with the last pod.
 is_quiet() { [ "$(load count "$(difference 5 "$EPOCHREALTIME")" "$EPOCHREALTIME" other)" = 0 ]; }
@@ -59,7 +61,7 @@ many_and_idle() { # CLUSTERS STRIMZI: seconds, requests, CPU seconds a minute, r
         sleep 1
         spent=$(cpu)
         first=$(load make "$n" bench)
-        until_made pods $((6 * n))
+        until_all_pods "$n"
         sleep 2
         took=$(difference "$first" "$(load last "$first" pods)")
         against "(k) apply to last pod, $n" "$took" s "$2"
@@ -85,17 +87,21 @@ many_and_idle() { # CLUSTERS STRIMZI: seconds, requests, CPU seconds a minute, r
         note "$(load copy "$scratch/plain") objects were made"
 }
 
-# The same objects on a server as fresh, by a client that makes them as fast as it can, several at a time.
+# The same resources and objects on a fresh server, without the daemon. Prints the seconds until the last pod.
+plain_seconds() { # CLUSTERS [apply]
+        local first applied
+        first=$(load make "$1" bench)
+        applied=$(difference "$first" "$EPOCHREALTIME")
+        first=$(load replay "$scratch/plain" "${@:2}") || die "not all could be made by plain requests"
+        until_all_pods "$1"
+        awk -v a="$applied" -v b="$(difference "$first" "$(load last "$first" pods)")" 'BEGIN {print a + b}'
+}
+
 by_plain_requests() { # CLUSTERS SECONDS: which the daemon took
-        local first
         begin
-        sed -i "s/@PORT@/$(kubectl config view -o 'jsonpath={.clusters[0].cluster.server}' | sed 's/.*://')/" "$scratch/plain/all"
-        first=$EPOCHREALTIME
-        curl --no-progress-meter --parallel --parallel-max 16 --config "$scratch/plain/all" || die "not all could be made by plain requests"
-        note "plain requests took $(difference "$first" "$EPOCHREALTIME") s"
-        until_made pods $((6 * $1))
-        sleep 2
-        figure_against "(k) the same by plain requests, $1" "$2" s "$(difference "$first" "$(load last "$first" pods)")" 1.3 0
+        figure_against "(k) the same by plain requests, $1" "$2" s "$(plain_seconds "$1")" 1.3 0
+        begin
+        told "(k) plain requests with server-side apply, $1" "$(plain_seconds "$1" apply)" s
 }
 
 by_default() { # CLUSTERS STRIMZI: seconds, requests
@@ -104,7 +110,7 @@ by_default() { # CLUSTERS STRIMZI: seconds, requests
         daemon_up || die "the daemon does not start"
         sleep 1
         first=$(load make "$1" bench)
-        until_made pods $((6 * $1))
+        until_all_pods "$1"
         sleep 2
         against "(k) the same by default, $1" "$(difference "$first" "$(load last "$first" pods)")" s "$2"
         last=$(load last "$first" statefulsets)

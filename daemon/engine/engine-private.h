@@ -308,6 +308,8 @@ void engine_snapshot(Engine *engine, Tracked *tracked, const Desire *desire, con
 bool engine_node_is_ready(const Desire *desire, const MrFacts *facts, const char *node);
 /* Whether the plan follows a changed spec, as opposed to repairs. */
 bool engine_is_changing(const Plan *plan);
+/* Whether the resource has been ready once. `old` is its last status. */
+bool engine_was_ready(const MrTree *old);
 /* "Creating" before it has been ready once, "Updating" while it follows a changed spec, otherwise
  * "Repairing". `old` is its last status. */
 const char *engine_activity(const MrTree *old, const Plan *plan);

@@ -5,6 +5,7 @@
 #include "model/conditions.h"
 #include "sdk/str.h"
 
+#define CREATING "Creating"
 #define UPDATING "Updating"
 /* Nodes that show no change for this long are stuck, and no longer restarting. */
 #define RESTART_PATIENCE_USEC UINT64_C(300000000)
@@ -68,12 +69,22 @@ static bool is_stuck(const Desire *desire, const Plan *plan, const MrFacts *fact
         return plan_size(plan) > 0;
 }
 
+/* Only a Kafka's status has LAST_VERSION. The condition Reconciling outlasts failed passes, so it
+ * remembers the same for other kinds. */
+bool engine_was_ready(const MrTree *old) {
+        const MrTree *last =
+                mr_tree_element(mr_tree_get(old, "conditions"), "type", CONDITION_RECONCILING);
+
+        return mr_tree_get(old, LAST_VERSION) ||
+               (last && !mr_streq(mr_tree_get_string(last, "reason"), CREATING));
+}
+
 const char *engine_activity(const MrTree *old, const Plan *plan) {
         const MrTree *last =
                 mr_tree_element(mr_tree_get(old, "conditions"), "type", CONDITION_RECONCILING);
 
-        if (!mr_tree_get(old, LAST_VERSION))
-                return "Creating";
+        if (!engine_was_ready(old))
+                return CREATING;
         /* The last node of a roll needs no further step, and is not back yet. */
         return engine_is_changing(plan) || mr_streq(mr_tree_get_string(last, "reason"), UPDATING)
                        ? UPDATING

@@ -270,7 +270,7 @@ static void add_reconciling(MrTree *status, const MrTree *old, const Verdict *ve
         if (verdict->progress)
                 add_condition(status, old, CONDITION_RECONCILING, "True", verdict->activity,
                               verdict->progress);
-        else if (verdict->has_nodes)
+        else if (verdict->has_nodes || (last && !verdict->missing))
                 add_condition(status, old, CONDITION_RECONCILING, "False", NULL, NULL);
         else if (last)
                 mr_tree_append(mr_tree_need_list(status, "conditions"), mr_tree_copy(last));
@@ -391,9 +391,9 @@ void engine_report(Engine *engine, Tracked *tracked, const Desire *desire, const
         if (missing || engine_is_changing(plan))
                 progress = engine_progress(desire, plan, facts);
         Verdict verdict = {.missing = missing,
-                           .reason = tracked->error                   ? "Error"
-                                     : mr_tree_get(old, LAST_VERSION) ? NOT_READY
-                                                                      : "Creating",
+                           .reason = tracked->error          ? "Error"
+                                     : engine_was_ready(old) ? NOT_READY
+                                                             : "Creating",
                            .activity = engine_activity(old, plan),
                            .progress = progress,
                            .is_served = engine_is_served(tracked, old, desire, plan, facts),

@@ -148,6 +148,48 @@ static void a_planned_change_leaves_it_ready(void **state) {
         assert_well(sim);
 }
 
+#define MIRROR(replicas, heap)                                                                     \
+        "{apiVersion: kafka.strimzi.io/v1beta2, kind: KafkaMirrorMaker, metadata: {name: m},\n"    \
+        " spec: {replicas: " replicas ", include: t, jvmOptions: {-Xmx: " heap "},\n"              \
+        "  consumer: {bootstrapServers: 'a:9092', groupId: g},\n"                                  \
+        "  producer: {bootstrapServers: 'b:9092'}}}\n"
+
+static bool mirror_says(Sim *sim, const char *path, const char *value) {
+        _cleanup_(mr_tree_freep) MrTree *status = sim_status(sim, "KafkaMirrorMaker", "m");
+
+        return mr_streq(mr_tree_string(mr_tree_find(status, path, false)), value);
+}
+
+/* The status of these kinds has no operatorLastSuccessfulVersion. */
+static void workers_stay_ready_during_a_roll(void **state) {
+        Sim *sim = *state;
+        size_t n_updating = 0;
+
+        sim_apply(sim, MIRROR("2", "512m"));
+        sim_run(sim, 100 * SIM_MSEC);
+        assert_true(mirror_says(sim, "conditions[Ready].reason", "Creating"));
+        sim_run(sim, 30 * SIM_SEC);
+        sim_apply(sim, MIRROR("2", "640m"));
+        for (int i = 0; i < 500; i++) {
+                sim_run(sim, 20 * SIM_MSEC);
+                assert_true(mirror_says(sim, "conditions[Ready].status", "True"));
+                n_updating += mirror_says(sim, "conditions[Reconciling].reason", "Updating");
+        }
+        assert_true(n_updating > 0);
+        assert_true(mirror_says(sim, "conditions[Reconciling].status", "False"));
+}
+
+static void a_change_ends_when_no_worker_is_left(void **state) {
+        Sim *sim = *state;
+
+        sim_apply(sim, MIRROR("2", "512m"));
+        sim_run(sim, 100 * SIM_MSEC);
+        assert_true(mirror_says(sim, "conditions[Reconciling].status", "True"));
+        sim_apply(sim, MIRROR("0", "512m"));
+        sim_run(sim, 30 * SIM_SEC);
+        assert_true(mirror_says(sim, "conditions[Reconciling].status", "False"));
+}
+
 /* A change whose first broker does not come up is a failure, and so is a broker that dies. */
 static void what_fails_during_a_change_is_not_ready(void **state) {
         Sim *sim = *state;
@@ -240,6 +282,8 @@ int main(void) {
                 TEST(what_is_known_stays_known),
                 TEST_EMPTY(a_first_pass_that_fails_says_why),
                 TEST(a_planned_change_leaves_it_ready),
+                TEST_EMPTY(workers_stay_ready_during_a_roll),
+                TEST_EMPTY(a_change_ends_when_no_worker_is_left),
                 TEST(what_fails_during_a_change_is_not_ready),
                 TEST(warnings_stay_while_something_fails),
                 TEST_EMPTY(nothing_is_ready_on_an_old_view),

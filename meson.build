@@ -1077,6 +1077,7 @@ if cmocka.found() and get_option('buildtype') != 'release'
       'http',
       'json',
       'kafka-wire',
+      'launch',
       'pattern',
       'observation',
       'placement',

@@ -11,7 +11,11 @@
 #include <string.h>
 #include <sys/stat.h>
 
-static int make_parents(char *path) {
+#define ADVICE "; the daemon writes this file, and puts it right when it runs"
+
+static int make_parents(const char *of) {
+        _cleanup_(text_free) char *path = text_format("%s", of);
+
         for (char *slash = strchr(path + 1, '/'); slash; slash = strchr(slash + 1, '/')) {
                 *slash = '\0';
                 int r = access(path, F_OK) == 0 ? 0 : mkdir(path, 0700);
@@ -23,7 +27,7 @@ static int make_parents(char *path) {
 }
 
 /* The run directory outlives a restart, so the link may exist already. */
-static int add_link(const char *file, char *path, Failure *failure) {
+static int add_link(const char *file, const char *path, Failure *failure) {
         struct stat status;
 
         if (lstat(path, &status) == 0 && S_ISLNK(status.st_mode))
@@ -51,9 +55,6 @@ static int add_variable(const char *file, const char *name, Launch *launch, Fail
         _cleanup_(text_free) char *value = NULL;
         size_t size;
 
-        if (loads_code(name))
-                return failure_set(failure, LAUNCH_BAD_FILE,
-                                   "the variable %s is not allowed on a host; remove it", name);
         if (!file_read(file, &value, &size))
                 return failure_set(failure, LAUNCH_NO_STORAGE,
                                    "cannot set the variable %s from %s: %s", name, file,
@@ -64,16 +65,45 @@ static int add_variable(const char *file, const char *name, Launch *launch, Fail
         return 0;
 }
 
-static int apply_line(char *line, Launch *launch, Failure *failure) {
+static int parse_line(char *line, Workspace *workspace, Failure *failure) {
         const char *verb = strsep(&line, " "), *file = strsep(&line, " ");
+        bool is_link = strcmp(verb, "link") == 0;
 
-        if (line && *line && strcmp(verb, "link") == 0)
-                return add_link(file, line, failure);
-        if (line && *line && strcmp(verb, "variable") == 0)
-                return add_variable(file, line, launch, failure);
-        return failure_set(failure, LAUNCH_BAD_FILE,
-                           "the file workspace has a wrong line; the daemon writes this file, and "
-                           "puts it right when it runs");
+        if (!line || !*line || !*file || (!is_link && strcmp(verb, "variable") != 0))
+                return failure_set(failure, LAUNCH_BAD_FILE,
+                                   "the file workspace has a wrong line" ADVICE);
+        if (!is_link && loads_code(line))
+                return failure_set(failure, LAUNCH_BAD_FILE,
+                                   "the variable %s is not allowed on a host; remove it", line);
+        words_add(is_link ? &workspace->links : &workspace->variables, file);
+        words_add(is_link ? &workspace->links : &workspace->variables, line);
+        return 0;
+}
+
+int workspace_parse(char *text, size_t size, Workspace *ret, Failure *failure) {
+        if (strlen(text) != size)
+                return failure_set(failure, LAUNCH_BAD_FILE, "the file workspace is binary" ADVICE);
+        for (char *line; (line = strsep(&text, "\n"));)
+                if (*line && parse_line(line, ret, failure) < 0)
+                        return -1;
+        return 0;
+}
+
+void workspace_done(Workspace *workspace) {
+        words_done(&workspace->links);
+        words_done(&workspace->variables);
+}
+
+static int apply(const Workspace *workspace, Launch *launch, Failure *failure) {
+        const Words *links = &workspace->links, *variables = &workspace->variables;
+
+        for (size_t i = 0; i < links->n; i += 2)
+                if (add_link(links->items[i], links->items[i + 1], failure) < 0)
+                        return -1;
+        for (size_t i = 0; i < variables->n; i += 2)
+                if (add_variable(variables->items[i], variables->items[i + 1], launch, failure) < 0)
+                        return -1;
+        return 0;
 }
 
 int workspace_enter(const char *node_directory, const char *run_directory, Launch *launch,
@@ -81,17 +111,17 @@ int workspace_enter(const char *node_directory, const char *run_directory, Launc
         _cleanup_(text_free) char *path = text_format("%s/workspace", node_directory);
         _cleanup_(text_free) char *work = text_format("%s/work", run_directory);
         _cleanup_(text_free) char *text = NULL;
+        _cleanup_(workspace_done) Workspace workspace = {};
         size_t size;
 
         if (!file_read(path, &text, &size))
                 return errno == ENOENT ? 0
                                        : failure_set(failure, LAUNCH_BAD_FILE, "cannot read %s: %s",
                                                      path, strerror(errno));
+        if (workspace_parse(text, size, &workspace, failure) < 0)
+                return -1;
         if ((mkdir(work, 0700) < 0 && errno != EEXIST) || chdir(work) < 0)
                 return failure_set(failure, LAUNCH_NO_STORAGE, "cannot enter %s: %s", work,
                                    strerror(errno));
-        for (char *rest = text, *line; (line = strsep(&rest, "\n"));)
-                if (*line && apply_line(line, launch, failure) < 0)
-                        return -1;
-        return 0;
+        return apply(&workspace, launch, failure);
 }

@@ -116,6 +116,14 @@ int files_fill(const char *node_directory, const char *run_directory, const Laun
                Failure *failure) _must_check_;
 
 /* launch-workspace.c: the working directory, links and variables of NODEDIR/workspace. */
+typedef struct Workspace {
+        Words links;     /* pairs of file and path */
+        Words variables; /* pairs of file and name */
+} Workspace;
+
+/* Splits `text`, which is NUL-terminated and has `size` bytes. *ret points into it. */
+int workspace_parse(char *text, size_t size, Workspace *ret, Failure *failure) _must_check_;
+void workspace_done(Workspace *workspace);
 int workspace_enter(const char *node_directory, const char *run_directory, Launch *launch,
                     Failure *failure) _must_check_;
 

@@ -95,6 +95,9 @@ static void wrong_lines_stop_the_node(void **state) {
 
         for (size_t i = 0; i < MR_ELEMENTS(lines); i++)
                 assert_int_equal(enter(*state, lines[i]), LAUNCH_BAD_FILE);
+        assert_int_equal(enter(*state, "link /a first\ncopy /a b"), LAUNCH_BAD_FILE);
+        _cleanup_(text_free) char *work = text_format("%s/work", ((Place *) *state)->directory);
+        assert_int_equal(access(work, F_OK), -1);
         assert_int_equal(enter(*state, "link /a ../f"), LAUNCH_NO_STORAGE);
         assert_int_equal(enter(*state, "variable absent V"), LAUNCH_NO_STORAGE);
 }

@@ -1,0 +1,56 @@
+/* The files that the launcher reads in a node's directory: `launch` and `workspace`. */
+
+#include <string.h>
+
+#include "host/launch.h"
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
+
+static void require(bool truth) {
+        if (!truth)
+                abort();
+}
+
+static char *text_of(const uint8_t *data, size_t size) {
+        char *text = calloc(1, size + 1);
+
+        require(text);
+        return size > 0 ? memcpy(text, data, size) : text;
+}
+
+static void check_pairs(const Words *pairs) {
+        require(pairs->n % 2 == 0);
+        for (size_t i = 0; i < pairs->n; i++)
+                require(*pairs->items[i] && !strpbrk(pairs->items[i], i % 2 ? "\n" : " \n"));
+}
+
+static void try_workspace(const uint8_t *data, size_t size) {
+        _cleanup_(text_free) char *text = text_of(data, size);
+        _cleanup_(workspace_done) Workspace workspace = {};
+        _cleanup_(failure_done) Failure failure = {};
+
+        if (workspace_parse(text, size, &workspace, &failure) < 0)
+                return require(failure.code == LAUNCH_BAD_FILE);
+        check_pairs(&workspace.links);
+        check_pairs(&workspace.variables);
+        for (size_t i = 1; i < workspace.variables.n; i += 2) {
+                const char *name = workspace.variables.items[i];
+                require(!strchr(name, '=') && strncmp(name, "LD_", 3) != 0 &&
+                        strcmp(name, "JAVA_TOOL_OPTIONS") != 0);
+        }
+}
+
+static void try_launch(const uint8_t *data, size_t size) {
+        _cleanup_(launch_done) Launch launch = {};
+        _cleanup_(failure_done) Failure failure = {};
+
+        if (launch_parse(text_of(data, size), size, "launch", &launch, &failure) < 0)
+                return require(failure.code == LAUNCH_BAD_FILE);
+        require(launch.java[0] == '/' && launch.libs[0] == '/' && launch.main_class);
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
+        try_workspace(data, size);
+        try_launch(data, size);
+        return 0;
+}

@@ -72,6 +72,7 @@ libmillrace = shared_library('millrace', files(
   'daemon/model/claim.c',
   'daemon/model/entity.c',
   'daemon/model/expand.c',
+  'daemon/model/facts-nodes.c',
   'daemon/model/facts-tree.c',
   'daemon/model/facts.c',
   'daemon/model/host-kind.c',

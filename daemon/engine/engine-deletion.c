@@ -112,6 +112,7 @@ int engine_end_deletion(Engine *engine, Tracked *tracked, const Desire *desire, 
         log_notice(NULL, MSG_RESOURCE_DELETED, "%s is gone; storage that is kept stays.",
                    tracked->key);
         tracked->snapshot = mr_tree_free(tracked->snapshot);
+        tracked->n_nodes = tracked->n_ready_nodes = 0;
         forget_homes(engine, resource->ns, desire);
         /* Hidden storage of other clusters would look deleted, and lose its records. */
         if (!mr_tree_element(problems, "entry", STORAGE_CLASSES))

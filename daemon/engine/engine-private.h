@@ -45,6 +45,7 @@ typedef struct Tracked {
         CertificateMemo *certificates;
         /* What the last pass saw and planned, for describe and metrics. */
         MrTree *snapshot;
+        size_t n_nodes, n_ready_nodes; /* in the snapshot */
         MrTree *steps;
         char *planned_spec;    /* JSON; see engine-change.c */
         char *error;           /* why the last try failed; NULL: it did not */

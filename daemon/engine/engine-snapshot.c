@@ -103,6 +103,10 @@ void engine_snapshot(Engine *engine, Tracked *tracked, const Desire *desire, con
                 tracked->changed_usec = now_usec();
         mr_tree_free(tracked->snapshot);
         tracked->snapshot = tree;
+        tracked->n_nodes = mr_tree_size(nodes);
+        tracked->n_ready_nodes = 0;
+        for (size_t i = 0; i < tracked->n_nodes; i++)
+                tracked->n_ready_nodes += mr_tree_get_bool(mr_tree_at(nodes, i), "ready", false);
 }
 
 EngineCounts engine_count(const Engine *engine) {
@@ -110,12 +114,10 @@ EngineCounts engine_count(const Engine *engine) {
 
         counts.resources += engine->tracked.n;
         for (size_t i = 0; i < engine->tracked.n; i++) {
-                const MrTree *nodes = mr_tree_get(engine->tracked.items[i]->snapshot, "nodes");
-                counts.settled += engine->tracked.items[i]->is_settled;
-                counts.nodes += mr_tree_size(nodes);
-                for (size_t k = 0; k < mr_tree_size(nodes); k++)
-                        counts.ready_nodes +=
-                                mr_tree_get_bool(mr_tree_at(nodes, k), "ready", false);
+                const Tracked *tracked = engine->tracked.items[i];
+                counts.settled += tracked->is_settled;
+                counts.nodes += tracked->n_nodes;
+                counts.ready_nodes += tracked->n_ready_nodes;
         }
         return counts;
 }

@@ -8,6 +8,12 @@ typedef struct ResourceList {
         size_t n, allocated;
 } ResourceList;
 
+typedef struct SeenNode {
+        const char *name;
+        const MrTree *observed;
+        MrNodeFact *fact; /* NULL: not decoded yet */
+} SeenNode;
+
 /* Everything looked up often is sorted: thousands of lookups walk no list. */
 struct MrFacts {
         MrArena *arena;
@@ -22,7 +28,7 @@ struct MrFacts {
         MrPairs annotations; /* the same */
         MrPairs remembered;
         MrPairs *lookups; /* see facts_lookups() */
-        MrNodeFact *nodes;
+        SeenNode *nodes;  /* sorted by name */
         size_t n_nodes, allocated_nodes;
         struct {
                 const char *probe;

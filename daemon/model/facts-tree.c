@@ -53,8 +53,8 @@ MrTree *facts_to_tree(const MrFacts *facts) {
         mr_tree_set(tree, "remembered", mr_pairs_tree(&facts->remembered));
         MrTree *nodes = mr_tree_need_list(tree, "nodes");
         for (size_t i = 0; i < facts->n_nodes; i++) {
-                MrTree *node = mr_tree_append(nodes, tree_of_node(&facts->nodes[i]));
-                mr_tree_set_string(node, "name", facts->nodes[i].node);
+                MrTree *node = mr_tree_append(nodes, tree_of_node(mr_facts_node_at(facts, i)));
+                mr_tree_set_string(node, "name", facts->nodes[i].name);
         }
         mr_tree_set(tree, "claims", facts->claims ? mr_tree_copy(facts->claims) : NULL);
         mr_tree_set(tree, "host", facts->host ? mr_tree_copy(facts->host) : NULL);

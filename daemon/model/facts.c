@@ -2,34 +2,14 @@
 
 #include "facts.h"
 
-#include <errno.h>
 #include <string.h>
 
 #include "core-kinds.h"
 #include "facts-private.h"
-#include "owner.h"
 #include "part.h"
 #include "str.h"
 #include "strays.h"
 #include "tenant.h"
-
-static const char *const state_names[_MR_NODE_STATE_MAX] = {
-        [MR_NODE_ABSENT] = "absent",     [MR_NODE_STOPPED] = "stopped",
-        [MR_NODE_STARTING] = "starting", [MR_NODE_RUNNING] = "running",
-        [MR_NODE_STOPPING] = "stopping", [MR_NODE_FAILED] = "failed",
-        [MR_NODE_HELD] = "held",         [MR_NODE_UNKNOWN] = "unknown",
-};
-
-const char *mr_node_state_name(MrNodeState state) {
-        return state_names[state];
-}
-
-int mr_node_state_from_name(const char *name) {
-        for (int i = 0; i < _MR_NODE_STATE_MAX; i++)
-                if (mr_streq(state_names[i], name))
-                        return i;
-        return -EINVAL;
-}
 
 MrFacts *facts_new(int64_t now_sec, const char *platform) {
         MrFacts *facts = mr_new(MrFacts, 1);
@@ -221,35 +201,6 @@ MrStrings mr_facts_secret_keys(const MrFacts *facts, const char *name, MrArena *
         return result;
 }
 
-void facts_add_node(MrFacts *facts, const char *node, const MrTree *observed) {
-        int state = mr_node_state_from_name(mr_tree_get_string(observed, "state"));
-
-        MR_GROW(facts->nodes, facts->n_nodes, facts->allocated_nodes);
-        facts->nodes[facts->n_nodes++] = (MrNodeFact){
-                .node = mr_arena_strdup(facts->arena, node),
-                .state = state < 0 ? MR_NODE_ABSENT : (MrNodeState) state,
-                .since = mr_tree_get_int(observed, "since", 0),
-                .message = mr_tree_get_string(observed, "message"),
-                .fingerprint = mr_tree_get_string(observed, "fingerprint"),
-                .settings = mr_tree_get(observed, "settings"),
-                .address = mr_tree_get_string(observed, "address"),
-                .machine = mr_tree_get_string(observed, "machine"),
-                .host = mr_tree_get_string(observed, "host"),
-                .learned = mr_tree_get(observed, "learned"),
-                .where = mr_tree_get_string(observed, "where"),
-                .restarts = mr_tree_get_int(observed, "restarts", 0),
-                .pid = mr_tree_get_int(observed, "pid", 0),
-                .owner = mr_owner_read(facts->arena, mr_tree_get_string(observed, "owner")),
-                .role = mr_tree_get_string(observed, "role"),
-                .version = mr_tree_get_string(observed, "version"),
-                .unresized = mr_tree_get_string(observed, "unresized"),
-                .object = mr_tree_get(observed, "object"),
-                .moved = mr_tree_get_int(observed, "moved", 0),
-                .applied = mr_tree_get(observed, "applied"),
-                .order = (int) mr_tree_get_int(observed, "order", 0),
-        };
-}
-
 void facts_set_view(MrFacts *facts, const char *probe, const MrTree *view) {
         if (facts->n_views == MR_ELEMENTS(facts->views))
                 return;
@@ -275,14 +226,6 @@ void facts_set_host(MrFacts *facts, const MrTree *host) {
 void facts_remember(MrFacts *facts, const char *key, const char *value) {
         mr_pairs_set(facts->arena, &facts->remembered, mr_arena_strdup(facts->arena, key),
                      mr_arena_strdup(facts->arena, value));
-}
-
-size_t facts_nodes(const MrFacts *facts) {
-        return facts->n_nodes;
-}
-
-const MrNodeFact *facts_node_at(const MrFacts *facts, size_t i) {
-        return i < facts->n_nodes ? &facts->nodes[i] : NULL;
 }
 
 int64_t mr_facts_now(const MrFacts *facts) {
@@ -385,21 +328,6 @@ const char *mr_facts_config(const MrFacts *facts, const char *name, const char *
         const MrResource *config = mr_facts_resource(facts, "ConfigMap", name);
 
         return config ? mr_pairs_get(&((const ConfigData *) config->spec)->data, key) : NULL;
-}
-
-const MrTree *mr_node_told(const MrNodeFact *fact) {
-        return fact->applied ? fact->applied : fact->settings;
-}
-
-const MrNodeFact *mr_facts_node(const MrFacts *facts, const char *node) {
-        for (size_t i = 0; i < facts->n_nodes; i++)
-                if (mr_streq(facts->nodes[i].node, node))
-                        return &facts->nodes[i];
-        return NULL;
-}
-
-const MrNodeFact *mr_facts_node_at(const MrFacts *facts, size_t i) {
-        return facts_node_at(facts, i);
 }
 
 const MrTree *mr_facts_view(const MrFacts *facts, const char *probe) {

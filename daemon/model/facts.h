@@ -14,7 +14,7 @@ void facts_add_resource(MrFacts *facts, const MrResource *resource);
 typedef const MrResource *(*FactsFindSecret)(const void *finder, const char *name);
 void facts_set_secret_finder(MrFacts *facts, FactsFindSecret find, const void *finder);
 void facts_add_secret(MrFacts *facts, const char *name, const char *key, const char *value);
-/* From the map of one observed node; see MrObservation.nodes. */
+/* Borrows the map of one observed node; see MrObservation.nodes. */
 void facts_add_node(MrFacts *facts, const char *node, const MrTree *observed);
 void facts_set_view(MrFacts *facts, const char *probe, const MrTree *view);
 /* Sets the view of a tenant, which the facts then own. */
@@ -35,8 +35,6 @@ bool facts_is_written(const MrFacts *facts, const char *secret);
 const MrPairs *facts_lookups(const MrFacts *facts);
 void facts_clear_lookups(MrFacts *facts);
 void facts_remember(MrFacts *facts, const char *key, const char *value);
-size_t facts_nodes(const MrFacts *facts);
-const MrNodeFact *facts_node_at(const MrFacts *facts, size_t i);
 /* The resources that were added. */
 size_t facts_resources(const MrFacts *facts);
 const MrResource *facts_resource_at(const MrFacts *facts, size_t i);

@@ -80,6 +80,9 @@ const char *mr_facts_config(const MrFacts *facts, const char *name, const char *
 const MrNodeFact *mr_facts_node(const MrFacts *facts, const char *node); /* NULL: never seen */
 /* All nodes of the namespace that were seen, NULL beyond the last. */
 const MrNodeFact *mr_facts_node_at(const MrFacts *facts, size_t i);
+/* Iterates over the nodes named "CLUSTER-…", at a cost that does not grow with other clusters. The
+ * caller checks the owner, because "a-b-0" may belong to "a" or "a-b". Start with *cursor 0. */
+const MrNodeFact *mr_facts_next_node(const MrFacts *facts, const char *cluster, size_t *cursor);
 /* What a probe found, NULL while nothing is known; see operand.h. */
 const MrTree *mr_facts_view(const MrFacts *facts, const char *probe);
 /* The observed claim, or NULL if it does not exist. The map holds its identity (cluster_id,

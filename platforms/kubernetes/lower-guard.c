@@ -33,10 +33,11 @@ static bool is_wanted(const Lowering *lowering, const char *node) {
  * each would otherwise allow one more eviction while it still holds data or a vote. */
 static int64_t count_leaving(const Lowering *lowering, const MrGuard *guard, const char *role) {
         const char *owner = mr_owner_of_tags(lowering->arena, &guard->tags);
+        const MrResource *cluster = guard->tags.whole ? guard->tags.whole : guard->tags.owner;
         const MrNodeFact *fact;
         int64_t n = 0;
 
-        for (size_t i = 0; (fact = mr_facts_node_at(lowering->facts, i)); i++)
+        for (size_t i = 0; (fact = mr_facts_next_node(lowering->facts, cluster->name, &i));)
                 n += fact->state != MR_NODE_ABSENT && fact->state != MR_NODE_STOPPED &&
                      mr_streq(fact->role, role) && mr_streq(fact->owner, owner) &&
                      !is_wanted(lowering, fact->node);

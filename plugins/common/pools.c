@@ -93,11 +93,11 @@ static const char *claim_node(const Pool *pool, const char *claim) {
         return digits > 0 && claim[digits] == '-' ? claim + digits + 1 : NULL;
 }
 
-static void find_nodes(const Assignment *a, Pool *pool) {
+static void find_nodes(const Assignment *a, const char *cluster, Pool *pool) {
         const MrTree *ids = mr_tree_find(pool->resource->tree, "status.nodeIds", false);
         const MrNodeFact *fact;
 
-        for (size_t i = 0; (fact = mr_facts_node_at(a->facts, i)); i++)
+        for (size_t i = 0; (fact = mr_facts_next_node(a->facts, cluster, &i));)
                 if (fact->state != MR_NODE_ABSENT && id_of(pool, fact->node) >= 0) {
                         ids_add(a->arena, &pool->nodes, id_of(pool, fact->node));
                         ids_add(a->arena, &pool->there, id_of(pool, fact->node));
@@ -215,7 +215,7 @@ static Assignment assign(const char *cluster, const MrFacts *facts, MrArena *are
                         .prefix = mr_arena_strf(arena, "%s-%s-", cluster, resources[i]->name),
                         .wanted = pool_replicas(resources[i]),
                 };
-                find_nodes(&a, pool);
+                find_nodes(&a, cluster, pool);
                 find_claims(&a, pool);
         }
         for (size_t i = 0; i < a.n; i++)

@@ -96,7 +96,8 @@ static int check_ensemble(const KafkaCluster *cluster, MrError *err) {
         const char *owner = cluster_key(cluster->arena, cluster->resource);
         const MrNodeFact *node;
 
-        for (size_t i = 0; (node = mr_facts_node_at(cluster->facts, i)); i++)
+        for (size_t i = 0;
+             (node = mr_facts_next_node(cluster->facts, cluster->resource->name, &i));)
                 if (mr_streq(node->role, "zookeeper") && mr_streq(node->owner, owner))
                         return mr_fail(err, MR_INVALID, "spec.zookeeper",
                                        "%s is there, and a migration to KRaft is not supported "

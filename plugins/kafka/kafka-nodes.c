@@ -235,10 +235,11 @@ void kafka_leftovers_find(KafkaCluster *cluster) {
         const MrNodeFact *fact;
         size_t n = 0;
 
-        while (mr_facts_node_at(cluster->facts, n))
+        for (size_t i = 0; mr_facts_next_node(cluster->facts, cluster->resource->name, &i);)
                 n++;
         cluster->leftovers = mr_arena_new_array(cluster->arena, KafkaLeftover, n + 1);
-        for (size_t i = 0; (fact = mr_facts_node_at(cluster->facts, i)); i++) {
+        for (size_t i = 0;
+             (fact = mr_facts_next_node(cluster->facts, cluster->resource->name, &i));) {
                 if (!is_ours(cluster, fact))
                         continue;
                 const char *roles = mr_tree_get_string(mr_node_told(fact), "process.roles");

@@ -104,7 +104,8 @@ static bool is_told_of(const KafkaCluster *cluster, const char *directory) {
         const char *owner = cluster_key(cluster->arena, cluster->resource);
         const MrNodeFact *fact;
 
-        for (size_t i = 0; (fact = mr_facts_node_at(cluster->facts, i)); i++) {
+        for (size_t i = 0;
+             (fact = mr_facts_next_node(cluster->facts, cluster->resource->name, &i));) {
                 const char *founders = mr_tree_get_string(fact->applied, FOUNDERS);
                 if (mr_streq(fact->owner, owner) && mr_streq(fact->role, "kafka") &&
                     mr_node_told(fact) && !(founders && strstr(founders, directory)))

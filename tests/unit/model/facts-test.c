@@ -103,8 +103,21 @@ static void nodes_as_they_were_observed(void **state _unused_) {
         assert_int_equal(node->pid, 3);
         assert_int_equal(mr_facts_node(facts, "o")->state, MR_NODE_ABSENT);
         assert_null(mr_facts_node(facts, "p"));
-        assert_int_equal(facts_nodes(facts), 2);
-        assert_null(facts_node_at(facts, 2));
+        assert_non_null(mr_facts_node_at(facts, 1));
+        assert_null(mr_facts_node_at(facts, 2));
+}
+
+static void the_nodes_of_a_cluster_are_found_among_others(void **state _unused_) {
+        static const char *const names[] = {"b-x-1", "bb-x-0", "a-x-0", "b-x-0", "b.c-x-0", "b"};
+        _cleanup_(facts_freep) MrFacts *facts = facts_new(5, "paper");
+        size_t cursor = 0;
+
+        for (size_t i = 0; i < MR_ELEMENTS(names); i++)
+                facts_add_node(facts, names[i], NULL);
+        assert_string_equal(mr_facts_next_node(facts, "b", &cursor)->node, "b-x-0");
+        assert_string_equal(mr_facts_next_node(facts, "b", &cursor)->node, "b-x-1");
+        assert_null(mr_facts_next_node(facts, "b", &cursor));
+        assert_null(mr_facts_next_node(facts, "c", &(size_t){0}));
 }
 
 static void claims_are_of_one_namespace(void **state _unused_) {
@@ -281,6 +294,7 @@ int main(void) {
                 cmocka_unit_test(members_are_found_by_their_owner),
                 cmocka_unit_test(secrets_and_memories),
                 cmocka_unit_test(nodes_as_they_were_observed),
+                cmocka_unit_test(the_nodes_of_a_cluster_are_found_among_others),
                 cmocka_unit_test(claims_are_of_one_namespace),
                 cmocka_unit_test(views_by_probe),
                 cmocka_unit_test(parts_keep_their_order_and_place),

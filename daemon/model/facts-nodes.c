@@ -1,0 +1,113 @@
+/* The observed nodes among the facts. A namespace may have thousands, and a pass reads those of one
+ * cluster. So a node is decoded when it is first read. */
+
+#include <errno.h>
+#include <string.h>
+
+#include "facts-private.h"
+#include "owner.h"
+#include "str.h"
+
+static const char *const state_names[_MR_NODE_STATE_MAX] = {
+        [MR_NODE_ABSENT] = "absent",     [MR_NODE_STOPPED] = "stopped",
+        [MR_NODE_STARTING] = "starting", [MR_NODE_RUNNING] = "running",
+        [MR_NODE_STOPPING] = "stopping", [MR_NODE_FAILED] = "failed",
+        [MR_NODE_HELD] = "held",         [MR_NODE_UNKNOWN] = "unknown",
+};
+
+const char *mr_node_state_name(MrNodeState state) {
+        return state_names[state];
+}
+
+int mr_node_state_from_name(const char *name) {
+        for (int i = 0; i < _MR_NODE_STATE_MAX; i++)
+                if (mr_streq(state_names[i], name))
+                        return i;
+        return -EINVAL;
+}
+
+/* The index of the first node whose name is not less than `name`. */
+static size_t place_of(const MrFacts *facts, const char *name) {
+        size_t low = 0, high = facts->n_nodes;
+
+        while (low < high) {
+                size_t middle = (low + high) / 2;
+                if (strcmp(facts->nodes[middle].name, name) < 0)
+                        low = middle + 1;
+                else
+                        high = middle;
+        }
+        return low;
+}
+
+void facts_add_node(MrFacts *facts, const char *node, const MrTree *observed) {
+        size_t n = facts->n_nodes;
+        size_t at =
+                n == 0 || strcmp(facts->nodes[n - 1].name, node) < 0 ? n : place_of(facts, node);
+
+        MR_GROW(facts->nodes, facts->n_nodes, facts->allocated_nodes);
+        memmove(facts->nodes + at + 1, facts->nodes + at,
+                (facts->n_nodes++ - at) * sizeof(SeenNode));
+        facts->nodes[at] =
+                (SeenNode){.name = mr_arena_strdup(facts->arena, node), .observed = observed};
+}
+
+static MrNodeFact decode(const MrFacts *facts, const char *name, const MrTree *observed) {
+        int state = mr_node_state_from_name(mr_tree_get_string(observed, "state"));
+
+        return (MrNodeFact){
+                .node = name,
+                .state = state < 0 ? MR_NODE_ABSENT : (MrNodeState) state,
+                .since = mr_tree_get_int(observed, "since", 0),
+                .message = mr_tree_get_string(observed, "message"),
+                .fingerprint = mr_tree_get_string(observed, "fingerprint"),
+                .settings = mr_tree_get(observed, "settings"),
+                .address = mr_tree_get_string(observed, "address"),
+                .machine = mr_tree_get_string(observed, "machine"),
+                .host = mr_tree_get_string(observed, "host"),
+                .learned = mr_tree_get(observed, "learned"),
+                .where = mr_tree_get_string(observed, "where"),
+                .restarts = mr_tree_get_int(observed, "restarts", 0),
+                .pid = mr_tree_get_int(observed, "pid", 0),
+                .owner = mr_owner_read(facts->arena, mr_tree_get_string(observed, "owner")),
+                .role = mr_tree_get_string(observed, "role"),
+                .version = mr_tree_get_string(observed, "version"),
+                .unresized = mr_tree_get_string(observed, "unresized"),
+                .object = mr_tree_get(observed, "object"),
+                .moved = mr_tree_get_int(observed, "moved", 0),
+                .applied = mr_tree_get(observed, "applied"),
+                .order = (int) mr_tree_get_int(observed, "order", 0),
+        };
+}
+
+const MrNodeFact *mr_facts_node_at(const MrFacts *facts, size_t i) {
+        if (i >= facts->n_nodes)
+                return NULL;
+        SeenNode *node = &facts->nodes[i];
+        if (!node->fact) {
+                node->fact = mr_arena_new_array(facts->arena, MrNodeFact, 1);
+                *node->fact = decode(facts, node->name, node->observed);
+        }
+        return node->fact;
+}
+
+const MrNodeFact *mr_facts_node(const MrFacts *facts, const char *node) {
+        size_t i = node ? place_of(facts, node) : facts->n_nodes;
+
+        return i < facts->n_nodes && mr_streq(facts->nodes[i].name, node)
+                       ? mr_facts_node_at(facts, i)
+                       : NULL;
+}
+
+const MrNodeFact *mr_facts_next_node(const MrFacts *facts, const char *cluster, size_t *cursor) {
+        _cleanup_free_ char *prefix = mr_strf("%s-", cluster);
+        size_t i = place_of(facts, prefix) + (*cursor)++;
+
+        return i < facts->n_nodes && mr_starts_with(facts->nodes[i].name, prefix)
+                       ? mr_facts_node_at(facts, i)
+                       : NULL;
+}
+
+const MrTree *mr_node_told(const MrNodeFact *fact) {
+        return fact->applied ? fact->applied : fact->settings;
+}

@@ -5,6 +5,7 @@
 
 #include "lower.h"
 #include "owned.h"
+#include "packed.h"
 #include "state.h"
 #include "str.h"
 
@@ -36,6 +37,7 @@ void cache_done(Cache *cache) {
         for (size_t i = 0; i < cache->n; i++)
                 object_free(cache->items[i]);
         free(cache->items);
+        mr_tree_free(cache->models);
         *cache = (Cache){};
 }
 
@@ -162,8 +164,12 @@ static MrTree *body_of(const ApiKind *kind, const MrTree *tree) {
         return body;
 }
 
-static MrTree *as_kept(const ApiKind *kind, MrTree *take_body) {
-        return mr_streq(kind->manifest, SECRET_OBJECT) ? mr_body_pack(take_body) : take_body;
+/* The result can be compared with the object's body. */
+static MrTree *as_kept(Cache *cache, const Object *object, MrTree *take_body) {
+        if (!mr_streq(object->kind->manifest, SECRET_OBJECT))
+                return take_body;
+        cache->models = cache->models ? cache->models : mr_tree_new_list();
+        return mr_body_pack_among(take_body, object->body, cache->models);
 }
 
 static void take_text(char **text, const MrTree *map, const char *key) {
@@ -195,13 +201,13 @@ static bool replace(MrTree **tree, MrTree *take_new) {
 }
 
 /* Returns true if anything relevant changed. */
-static bool fill(Object *object, const MrTree *tree) {
+static bool fill(Cache *cache, Object *object, const MrTree *tree) {
         const MrTree *metadata = mr_tree_get(tree, "metadata");
         bool was_deleting = object->is_deleting;
         MrTree *body = body_of(object->kind, tree);
 
         index_fields(object, body);
-        bool is_changed = replace(&object->body, as_kept(object->kind, body));
+        bool is_changed = replace(&object->body, as_kept(cache, object, body));
         is_changed |= replace(&object->state, state_of(object->kind, tree));
         object->version = version_of(metadata);
         object->is_deleting = mr_tree_get_string(metadata, "deletionTimestamp") != NULL;
@@ -227,7 +233,7 @@ void cache_put(Cache *cache, const ApiKind *kind, const MrTree *object) {
         if (known->is_seen && known->version >= version_of(metadata))
                 return;
         notify(cache, known, object);
-        if (fill(known, object))
+        if (fill(cache, known, object))
                 report_changed(cache, known);
 }
 
@@ -262,7 +268,7 @@ void cache_list_ends(Cache *cache, const ApiKind *kind, const char *ns) {
 }
 
 void cache_sent(Cache *cache, Object *object, const MrTree *body) {
-        _cleanup_(mr_tree_freep) MrTree *sent = as_kept(object->kind, mr_tree_copy(body));
+        _cleanup_(mr_tree_freep) MrTree *sent = as_kept(cache, object, mr_tree_copy(body));
         bool differs = !mr_tree_equal(object->body, sent);
 
         cache_touch(cache, object);
@@ -288,7 +294,7 @@ void cache_written(Cache *cache, const ApiKind *kind, const MrTree *answer, cons
         if (!object || !sent)
                 return;
         if (object->version != version_of(metadata))
-                became = as_kept(kind, body_of(kind, answer));
+                became = as_kept(cache, object, body_of(kind, answer));
         if (!became || mr_tree_equal(became, object->body))
                 cache_sent(cache, object, sent);
 }

@@ -19,8 +19,9 @@
 /* Most tenants become ready within this time, and then need only one write. */
 #define UNREADY_USEC SEC
 /* While many tenants are being created, other writes leave the server to their final statuses. Each
- * write that is delayed already adds this much. */
-#define CREATING_EACH_USEC (SEC / 20)
+ * write that is delayed already adds this much. So the server gets about one "Creating" a second.
+ */
+#define CREATING_EACH_USEC SEC
 #define FINALIZER_EACH_USEC (SEC / 200)
 
 static uint64_t digest_of(const MrBuf *json) {

@@ -508,6 +508,20 @@ static void the_progress_of_a_cluster_yields_to_other_writes(void **state) {
         fake_api_wait(w->fake.api, "/cod/status?", 1);
 }
 
+/* Such a status is soon outdated, and costs the server as much as the final one. */
+static void few_of_many_new_tenants_report_their_progress(void **state) {
+        _cleanup_(mr_tree_freep) MrTree *creating = mr_json_parse(
+                "{\"conditions\": [{\"type\": \"Ready\", \"reason\": \"Creating\"}]}");
+        World *w = *state;
+
+        begin_with_crabs(w);
+        for (unsigned i = 0; i < CRABS; i++)
+                watched_want_status(crab(w, i), creating);
+        assert_true(crab(w, 100)->not_before_usec >= crab(w, 0)->not_before_usec + 100 * SEC);
+        want_ready(crab(w, 100), "True");
+        fake_api_wait(w->fake.api, "/c100/status?", 1);
+}
+
 static void statuses_go_before_finalizers(void **state) {
         World *w = *state;
 
@@ -604,6 +618,7 @@ int main(void) {
                 TEST(it_is_let_go_when_that_was_asked_for),
                 TEST(tenants_wait_in_a_queue_that_others_bypass),
                 TEST(the_progress_of_a_cluster_yields_to_other_writes),
+                TEST(few_of_many_new_tenants_report_their_progress),
                 TEST(statuses_go_before_finalizers),
                 TEST(an_awaited_status_is_written_at_once),
                 TEST(who_is_deleted_alone_takes_nothing_along),

@@ -11,8 +11,8 @@
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 
-#define BLOCK_SIZE ((size_t) 16 * 1024)
-#define SLOTS 96
+#define BLOCK_SIZE ((size_t) 32 * 1024)
+#define SLOTS 64
 #define LEVEL 1
 
 typedef struct Block {

@@ -52,7 +52,9 @@ static int make_desire(Engine *engine, Tracked *tracked, MrFacts *facts, Desire 
                 if (more > 0)
                         facts_clear_lookups(facts);
         } while (more > 0 && known > 0);
-        certificate_memo_rest(tracked->certificates);
+        /* The next tenant has the same authority. */
+        if (!tracked->tenant)
+                certificate_memo_rest(tracked->certificates);
         if (known <= 0 || r >= 0)
                 return known;
         mr_error_move(err, &why);

@@ -5,10 +5,9 @@
 
 #include "base/clock.h"
 #include "base/log.h"
-#include "engine-private.h"
 #include "sdk/str.h"
+#include "tenants.h"
 
-#define SEC UINT64_C(1000000)
 /* The sustained interval and the burst for writes of the same content. */
 #define INTERVAL_USEC (30 * SEC)
 #define BURST 5
@@ -38,6 +37,11 @@ void engine_note_written(Tracked *tracked, const Step *step) {
 
         if (!is_written(step))
                 return;
+        /* Thousands of tenants write once, and then have no pass that would drop the record. */
+        if (tracked->tenant && !tracked->tenant->has_written) {
+                tracked->tenant->has_written = true;
+                return;
+        }
         MrTree *known = mr_tree_new_map();
         mr_tree_digest(step->manifest->body, digest);
         mr_tree_set_string(known, "digest", digest);

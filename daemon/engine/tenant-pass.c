@@ -275,19 +275,28 @@ static int end_deletion(Tenant *tenant, MrError *err) {
         return r;
 }
 
-void tenant_take_turn(Tenant *tenant) {
+/* Returns whether a step has ended at once and has queued the tenant again. */
+static bool take_turn(Tenant *tenant) {
         Engine *engine = tenant->tracked.engine;
         _cleanup_error_ MrError err = {};
 
         tenant_move(tenant, tenant->tracked.needs > engine->seen ? &engine->tenants->parked : NULL);
         if (tenant->queue)
-                return;
+                return false;
         int r = tenant_load(&tenant->tracked, &err);
         if (r >= 0 && !read_first(tenant))
                 r = pass(tenant, &err);
         unload(tenant);
+        bool goes_on = r == 0 && tenant->queue == &engine->tenants->ready;
         if (r > 0 || (tenant->is_unreadable && tenant->is_deleted))
                 r = end_deletion(tenant, &err);
         if (r < 0)
                 fail(tenant, r, &err, "Error");
+        return goes_on;
+}
+
+/* A user that has just got its password must not wait for all others before Kafka gets it. */
+void tenant_take_turn(Tenant *tenant) {
+        if (take_turn(tenant))
+                (void) take_turn(tenant);
 }

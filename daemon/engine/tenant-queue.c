@@ -4,8 +4,9 @@
 
 /* Batches of tenants that make keys or objects of the platform at the same time. */
 #define ACTING_MAX 32U
-/* So many changes are sent at once, while further tenants are still being planned. */
-#define WRITE_EARLY 2000U
+/* So many changes are sent while further tenants are still being planned. The cluster and the
+ * worker thread then work beside the loop. */
+#define WRITE_EARLY 256U
 /* Wishes that are this close share one walk over all tenants. */
 #define WAKE_GRAIN_USEC (SEC / 10)
 

@@ -44,7 +44,8 @@ struct Tenant {
                 has_lost; /* these and `created` rank the owners of an entity */
         bool is_read_only, is_unreadable;
         bool has_certificate, has_objects;
-        bool is_counted; /* in a burst of deletions */
+        bool has_written; /* to the platform */
+        bool is_counted;  /* in a burst of deletions */
         bool is_kept; /* it is deleted, and the system has refused for good to remove its entity */
 };
 

@@ -108,6 +108,7 @@ static void see_all(System *system, const char *kind, const MrTree *found) {
                 else
                         entry_wake_owners(entry);
         }
+        system->engine->tenants->n_handled += mr_tree_size(found);
         inventory_trim(inventory);
         system->has_new_strays = true;
 }

@@ -1,5 +1,7 @@
 /* The queues of tenants, and when each runs. */
 
+#include <malloc.h>
+
 #include "tenants.h"
 
 /* Batches of tenants that make keys or objects of the platform at the same time. */
@@ -7,6 +9,8 @@
 /* So many changes are sent while further tenants are still being planned. The cluster and the
  * worker thread then work beside the loop. */
 #define WRITE_EARLY 256U
+/* After so many turns or listed entities, several MiB are free. */
+#define TRIM_AFTER 2000U
 /* Wishes that are this close share one walk over all tenants. */
 #define WAKE_GRAIN_USEC (SEC / 10)
 
@@ -92,6 +96,16 @@ uint64_t tenants_next_usec(const Engine *engine) {
         return next;
 }
 
+static void trim_at_rest(Tenants *tenants) {
+        if (tenants->n_handled < TRIM_AFTER || tenants->acting.n + tenants->parked.n > 0)
+                return;
+        for (const System *system = tenants->systems; system; system = system->next)
+                if (system_is_busy(system))
+                        return;
+        tenants->n_handled = 0;
+        (void) malloc_trim(0);
+}
+
 bool tenants_run(Engine *engine, uint64_t until_usec) {
         Tenants *tenants = engine->tenants;
         bool has_more;
@@ -99,11 +113,15 @@ bool tenants_run(Engine *engine, uint64_t until_usec) {
         if (!may_run(engine))
                 return false;
         while ((has_more = tenants->ready.first && tenants->acting.n < ACTING_MAX) &&
-               now_usec() < until_usec)
+               now_usec() < until_usec) {
+                tenants->n_handled++;
                 tenant_take_turn(tenants->ready.first);
+        }
         for (System *system = tenants->systems; system; system = system->next)
                 if (!has_more || system->to_write.n >= WRITE_EARLY)
                         system_run(system);
+        if (!has_more)
+                trim_at_rest(tenants);
         return has_more;
 }
 

@@ -92,6 +92,7 @@ struct Tenants {
         TenantQueue parked;       /* until the next observation of the platform */
         TenantQueue acting;       /* until their batch ends */
         TrackedList for_clusters; /* those that have `for_cluster` */
+        size_t n_handled;         /* turns and entities since freed memory was last returned */
         size_t n_settled, n_unreadable, n_importing;
         uint64_t wake_usec; /* the earliest wish of a tenant; 0: none */
         CertificateMemo *certificates;

@@ -46,6 +46,8 @@ int engine_follow(Engine *engine, Tracked *tracked, const MrFacts *facts, const 
 
         mr_tree_free(tracked->followed);
         tracked->followed = mr_tree_size(names) > 0 ? names : mr_tree_free(names);
+        if (tracked->followed && tracked->tenant)
+                tracked->followed = tenants_share_followed(engine->tenants, tracked->followed);
         return engine->args.platform->platform->follow ? send_followed(engine, tracked, err) : 1;
 }
 

@@ -419,6 +419,8 @@ bool tenants_want_observation(const Engine *engine);
 bool tenants_run(Engine *engine, uint64_t until_usec);
 void tenants_wake(Engine *engine);
 uint64_t tenants_next_usec(const Engine *engine);
+/* Most tenants follow the same data, such as their authority. Returns an equal, shared map. */
+MrTree *tenants_share_followed(Tenants *tenants, MrTree *take_names);
 /* Queues the tenant. */
 void tenant_resume(Tenant *tenant);
 /* Sets tracked->document; the caller frees it before the loop goes on. */

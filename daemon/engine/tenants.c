@@ -31,6 +31,7 @@ void tenants_free(Tenants *tenants) {
         free(tenants->all.items);
         free(tenants->for_clusters.items);
         certificate_memo_free(tenants->certificates);
+        mr_tree_free(tenants->followed);
         free(tenants);
 }
 
@@ -41,6 +42,14 @@ EngineCounts tenants_count(const Engine *engine) {
 
 Tracked *tenants_find(const Engine *engine, const char *key) {
         return tracked_list_find(&engine->tenants->all, key);
+}
+
+/* A tree has a limited number of owners, so the newest copy is kept. */
+MrTree *tenants_share_followed(Tenants *tenants, MrTree *take_names) {
+        _cleanup_(mr_tree_freep) MrTree *names = take_names, *last = tenants->followed;
+
+        tenants->followed = mr_tree_share(mr_tree_equal(last, names) ? last : names);
+        return mr_tree_share(tenants->followed);
 }
 
 static Tracked *add(Engine *engine, const MrKind *kind, const char *ns, char *take_key) {

@@ -96,6 +96,7 @@ struct Tenants {
         size_t n_settled, n_unreadable, n_importing;
         uint64_t wake_usec; /* the earliest wish of a tenant; 0: none */
         CertificateMemo *certificates;
+        MrTree *followed; /* the last one of any tenant; see tenants_share_followed() */
         System *systems, *standalone;
         bool import_has_failed; /* a series of failures is logged once */
 };

@@ -63,7 +63,7 @@ static void call_detach(KafkaCall *call) {
         KafkaClient *client = call->client;
 
         if (call->connection)
-                kafka_connection_forget(call->connection, call);
+                kafka_connection_forget(TAKE(call->connection), call);
         if (client->map_call == call)
                 client->map_call = NULL;
         for (size_t i = 0; i < client->n_calls; i++)
@@ -400,6 +400,7 @@ static int on_call_timeout(sd_event_source *source, uint64_t usec, void *userdat
         KafkaCall *call = userdata;
         KafkaClient *client = call->client;
         Peer *peer = call->peer;
+        const KafkaConnection *connection = call->connection;
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 
         (void) source;
@@ -415,7 +416,7 @@ static int on_call_timeout(sd_event_source *source, uint64_t usec, void *userdat
         if (peer && peer == client->peers[client->preferred] && call->request.target < 0)
                 client->preferred = (client->preferred + 1) % client->n_peers;
         if (peer)
-                peer_disconnect(peer, call->connection, &err);
+                peer_disconnect(peer, connection, &err);
         call_complete(call, &err, NULL);
         client_leave(client);
         return 0;

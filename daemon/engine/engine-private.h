@@ -63,6 +63,7 @@ typedef struct Tracked {
         uint64_t due_observation; /* the last observation begun when it became due */
         uint64_t needs;           /* the oldest observation it may use */
         uint64_t retry_usec;      /* not tried before */
+        uint64_t arrived_usec;    /* when it appeared, or one of its members changed */
         uint64_t reading_usec;    /* start of its wait for referenced data; 0: no wait */
         uint64_t scheduled_usec;  /* latest time of its next turn; 0: not scheduled */
         uint64_t changed_usec;    /* when the observed state of its nodes last changed */

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "base/clock.h"
 #include "base/log.h"
 #include "base/message-ids.h"
 #include "engine-private.h"
@@ -96,6 +97,7 @@ static Tracked *track(Engine *engine, const char *key) {
         tracked = mr_new(Tracked, 1);
         tracked->engine = engine;
         tracked->key = mr_strdup(key);
+        tracked->arrived_usec = now_usec();
         tracked->views = views_new(&(LookMeans){.event = engine->args.event, .memo = engine->tls},
                                    view_changed, tracked);
         tracked->certificates = certificate_memo_new();
@@ -198,6 +200,8 @@ static void queue_dependents(Engine *engine, const Tracked *tracked, const Docum
                 tenants_cluster_changed(engine, tracked->cluster);
                 engine_due_related(tracked);
         }
+        if (owner)
+                owner->arrived_usec = now_usec();
         if (owner && tracked->urgency > URGENCY_NONE)
                 note_urgent(owner, tracked->urgency);
 }

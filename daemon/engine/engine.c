@@ -18,6 +18,8 @@
 
 #define SEC UINT64_C(1000000)
 #define BACKOFF_MAX_SEC 15
+/* How long the documents of one `kubectl apply` or `kubectl delete` may take to arrive. */
+#define ARRIVAL_USEC SEC
 /* How long turns may block the event loop. Other work, such as a finished key, waits meanwhile. */
 #define SLICE_USEC (SEC / 200)
 
@@ -130,6 +132,20 @@ static void end_deleted_member(Engine *engine, const Tracked *tracked) {
                                     resource->name, NULL);
 }
 
+/* A cluster and its pools arrive one by one and in any order, so the spec may be invalid only for a
+ * moment. Returns true if the pass is repeated later, without a report. */
+static bool await_members(Engine *engine, Tracked *tracked, int r, const MrError *err) {
+        uint64_t until_usec = tracked->arrived_usec + ARRIVAL_USEC;
+
+        if (!engine->args.platform->platform->follow || mr_error_kind(err, r) != MR_INVALID ||
+            now_usec() >= until_usec)
+                return false;
+        tracked->retry_usec = until_usec;
+        tracked->is_settled = false;
+        engine_due(engine, tracked, false);
+        return true;
+}
+
 /* May free `tracked`. */
 static void take_turn(Engine *engine, Tracked *tracked) {
         const Document *document = tracked->document;
@@ -148,7 +164,7 @@ static void take_turn(Engine *engine, Tracked *tracked) {
                 return;
         }
         int r = document ? process(engine, tracked, &err) : 0;
-        if (r < 0)
+        if (r < 0 && !await_members(engine, tracked, r, &err))
                 note_failure(engine, tracked, r, &err);
 }
 

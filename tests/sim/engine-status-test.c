@@ -272,6 +272,34 @@ static void everything_that_is_waited_for_is_told(void **state) {
         assert_well(sim);
 }
 
+static int follow_nothing(MrPlatform *platform _unused_, const char *referrer _unused_,
+                          const MrStrings *names _unused_, MrError *err _unused_) {
+        return 1;
+}
+
+/* An API server delivers the documents of one file through separate watches. */
+static void a_pool_that_arrives_a_moment_later_causes_no_error(void **state) {
+        Sim *sim = *state;
+
+        sim->ops.follow = follow_nothing;
+        sim_apply(sim, "apiVersion: kafka.strimzi.io/v1\nkind: Kafka\nmetadata: {name: c}\n"
+                       "spec: {kafka: {version: 3.9.1, listeners: "
+                       "[{name: plain, port: 9092, type: internal, tls: false}]}}\n");
+        sim_run(sim, 300 * SIM_MSEC);
+        sim_apply(sim,
+                  "apiVersion: kafka.strimzi.io/v1\nkind: KafkaNodePool\n"
+                  "metadata: {name: p, labels: {strimzi.io/cluster: c}}\n"
+                  "spec: {replicas: 1, roles: [controller, broker], storage: {type: ephemeral}}\n");
+        assert_true(sim_settle(sim, 300));
+        assert_false(is_told(sim, "Failed", ""));
+        sim_delete(sim, "KafkaNodePool", "p");
+        sim_run(sim, 300 * SIM_MSEC);
+        assert_false(is_told(sim, "Failed", ""));
+        sim_run(sim, SIM_SEC);
+        assert_true(is_told(sim, "Failed", "the cluster has no nodes"));
+        assert_string_equal(ready(sim), "False");
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 TEST(a_settled_cluster_is_ready_and_quiet),
@@ -281,6 +309,7 @@ int main(void) {
                 TEST(a_restart_that_waits_for_long_becomes_a_warning),
                 TEST(what_is_known_stays_known),
                 TEST_EMPTY(a_first_pass_that_fails_says_why),
+                TEST_EMPTY(a_pool_that_arrives_a_moment_later_causes_no_error),
                 TEST(a_planned_change_leaves_it_ready),
                 TEST_EMPTY(workers_stay_ready_during_a_roll),
                 TEST_EMPTY(a_change_ends_when_no_worker_is_left),

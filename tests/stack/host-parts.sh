@@ -133,7 +133,8 @@ cgroups_enter() { # NAME: moves this process
 cgroups_remove() { # NAME or '*'
         local group pid
         for _ in {1..50}; do
-                find /sys/fs/cgroup -type d -name "millrace_${stack}_$1" -prune 2>/dev/null | while read -r group; do
+                # find fails if a group of another stack is removed meanwhile.
+                { find /sys/fs/cgroup -type d -name "millrace_${stack}_$1" -prune 2>/dev/null || true; } | while read -r group; do
                         for pid in $(find "$group" -name cgroup.procs -exec cat {} + 2>/dev/null | sort -u); do
                                 kill -KILL "$pid" 2>/dev/null || true
                         done

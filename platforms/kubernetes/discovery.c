@@ -124,6 +124,14 @@ Discovery *discovery_free(Discovery *discovery) {
         return NULL;
 }
 
+void discovery_repeat(Discovery *discovery) {
+        for (Query *query = discovery->queries; query; query = query->next) {
+                client_cancel(discovery->args.client, TAKE(query->request));
+                query->is_done = query->is_done && query->note == note_release;
+        }
+        send_requests(discovery);
+}
+
 bool discovery_is_done(const Discovery *discovery) {
         for (const Query *query = discovery->queries; query; query = query->next)
                 if (!query->is_done)

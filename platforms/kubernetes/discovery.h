@@ -1,7 +1,6 @@
 #pragma once
 
-/* Adds facts about the API server to the host facts. They are fetched once, because stale answers
- * are harmless.
+/* Adds facts about the API server to the host facts. A stale answer is harmless.
  *
  * - Its Kubernetes version decides whether pods can read the labels of their machines.
  * - The preferred version of each custom resource goes into owner references. The garbage collector
@@ -25,4 +24,6 @@ typedef struct Discovery Discovery;
 
 int discovery_new(const DiscoveryArgs *args, Discovery **ret, MrError *err) _must_check_;
 Discovery *discovery_free(Discovery *discovery);
+/* Asks again. Call it when a kind has been installed. */
+void discovery_repeat(Discovery *discovery);
 bool discovery_is_done(const Discovery *discovery);

@@ -187,6 +187,7 @@ static void on_changed(void *userdata) {
         else if (r > 0 && kind->version > 0 && !kind->is_sure)
                 restart_versions(kind);
         else if (r > 0) {
+                kind->follow->has_new_kind |= kind->n_missing >= n_versions(kind->kind);
                 kind->n_missing = 0;
                 followed_report(kind, 0, NULL);
                 note_listed(kind);

@@ -92,6 +92,7 @@ struct Follow {
         Namespaces *chosen; /* NULL: no namespace selector */
         Followed *kinds;
         size_t n_kinds;
+        bool has_new_kind; /* a kind that was missing is installed now; the platform clears it */
         WriteQueue writes;
         List edits;              /* see edit.c */
         ReferenceGroup **groups; /* see reference.h */

@@ -119,6 +119,10 @@ static void on_object(void *userdata, const Object *object) {
 static void on_changed(void *userdata) {
         MrPlatform *platform = userdata;
 
+        if (platform->follow && platform->follow->has_new_kind) {
+                platform->follow->has_new_kind = false;
+                discovery_repeat(platform->discovery);
+        }
         if (platform->observed)
                 (void) sd_event_source_set_enabled(platform->look, SD_EVENT_ONESHOT);
         platform->changed(platform->userdata, NULL, NULL);

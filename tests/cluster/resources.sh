@@ -64,8 +64,8 @@ check "a service by the cluster" eval 'same "Kafka $(uid_of kafka/my-cluster)" "
 check "a secret by the user" eval 'same "KafkaUser $(uid_of kafkauser/ann)" "$(owners secret/ann)"'
 check "owners are named in the version that the garbage collector watches" same "$(api GET /apis/kafka.strimzi.io | jq -r .preferredVersion.groupVersion)" \
         "$(kubectl get "sts/$set_of" secret/ann -o json | jq -r '.items[].metadata.ownerReferences[].apiVersion' | sort -u)"
-check "an apply without validation still refuses an unknown field" eval 'kubectl apply --server-side --validate=ignore -f - 2>&1 \
-        <<<"{apiVersion: v1, kind: ConfigMap, metadata: {name: typo}, dta: {}}" | contains "not declared in schema"'
+check "an apply without validation still refuses an unknown field" contains "not declared in schema" < <(
+        kubectl apply --server-side --validate=ignore -f - <<<"{apiVersion: v1, kind: ConfigMap, metadata: {name: typo}, dta: {}}" 2>&1)
 check "the claim by nobody" eval 'same "" "$(owners "pvc/data-0-$set_of")"'
 check "the local API shows it" is_stored kafka my-cluster
 check_fails "and does not change it" eval 'millctl delete kafka my-cluster >"$scratch/refused" 2>&1'

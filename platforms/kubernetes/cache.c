@@ -184,10 +184,14 @@ static void index_fields(Object *object, const MrTree *body) {
                      *labels = mr_tree_get(metadata, "labels"),
                      *annotations = mr_tree_get(metadata, "annotations");
 
-        take_text(&object->instance, labels, "app.kubernetes.io/instance");
         take_text(&object->component, labels, "app.kubernetes.io/name");
         take_text(&object->node, annotations, NODE_ANNOTATION);
         take_text(&object->resource, annotations, RESOURCE_ANNOTATION);
+        /* A template may override the label, so it counts only where the annotation is missing. */
+        const char *slash = object->resource ? strrchr(object->resource, '/') : NULL;
+        free(object->instance);
+        object->instance = mr_strdup(
+                slash ? slash + 1 : mr_tree_get_string(labels, "app.kubernetes.io/instance"));
 }
 
 /* An equal tree stays, because the observation shares it. Returns whether it differed. */

@@ -73,7 +73,7 @@ const char *object_cluster(const Cache *cache, const Object *object) {
                                   "app.kubernetes.io/instance");
 }
 
-/* Only the kind is taken from the annotation: a backup may be restored into another namespace.
+/* The namespace in the annotation is ignored: a backup may be restored into another one.
  * Secrets without a node get no owner, because the core's store decides when they go. */
 const char *seen_owner_of(const Seen *seen, const Object *object, const char *node) {
         const char *instance = object->instance, *key = object->resource;

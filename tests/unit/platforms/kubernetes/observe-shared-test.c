@@ -59,6 +59,22 @@ static void claims_say_whose_they_are(void **state _unused_) {
         assert_true(manifest->is_in_use);
 }
 
+/* Helm charts add this label, with the name of their release, to every template. */
+static void an_overridden_instance_label_does_not_change_the_owner(void **state _unused_) {
+        _cleanup_(cache_done) Cache cache = {};
+        _cleanup_(mr_observation_done) MrObservation seen = {};
+
+        assert_true(put(
+                &cache, "PersistentVolumeClaim", "1",
+                "\"name\": \"data-n\", \"labels\": {\"app.kubernetes.io/instance\": \"release\"}, "
+                "\"annotations\": {\"millrace.io/resource\": \"Kafka/old/c\"}, " OURS(
+                        "{\"f:metadata\": {\"f:labels\": {}, \"f:annotations\": {}}}"),
+                "\"spec\": {}"));
+        (void) look(&cache, &seen);
+        assert_string_equal(mr_manifests_at(seen.found, 0)->owner, "Kafka/d/c");
+        assert_string_equal(object_cluster(&cache, cache.items[0]), "c");
+}
+
 static const MrTree *claim_of(Cache *cache, MrObservation *seen) {
         (void) look(cache, seen);
         return mr_tree_get(seen->claims, "d/data-n");
@@ -254,6 +270,7 @@ static void paths_of_the_api(void **state _unused_) {
 
 int main(void) {
         const struct CMUnitTest tests[] = {
+                cmocka_unit_test(an_overridden_instance_label_does_not_change_the_owner),
                 cmocka_unit_test(claims_say_whose_they_are),
                 cmocka_unit_test(a_disk_with_data_is_known),
                 cmocka_unit_test(without_the_files_of_its_node_a_claim_says_nothing),

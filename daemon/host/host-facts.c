@@ -161,6 +161,9 @@ static void storage_add(MrTree *facts, const char *root, const HostConfig *confi
 
                 mr_tree_set_string(paths, classes[i].name, classes[i].path);
                 /* A class with one disk per claim has no common size. */
+                if (classes[i].devices.n > 0)
+                        mr_tree_set_int(mr_tree_need_map(space, classes[i].name), "disks",
+                                        (int64_t) classes[i].devices.n);
                 if (classes[i].devices.n > 0 || statvfs(path, &st) < 0)
                         continue;
                 MrTree *one = mr_tree_need_map(space, classes[i].name);

@@ -46,6 +46,26 @@ static uint64_t class_bytes(const PlaceNode *node, size_t n, const char *class, 
         return bytes;
 }
 
+static int64_t class_claims(const PlaceNode *node, const char *class) {
+        int64_t n = 0;
+
+        for (size_t i = 0; i < node->n_disks; i++)
+                n += mr_streq(node->disks[i].storage_class, class);
+        return n;
+}
+
+/* Each claim of such a class takes one whole disk. */
+static bool disks_suffice(int64_t left, const Piece *residents, const PlaceNode *node,
+                          const char *class, MrBuf *why) {
+        const int64_t need = class_claims(node, class);
+
+        for (const Piece *piece = residents; piece && left > 0; piece = piece->neighbor)
+                left -= class_claims(piece->node, class);
+        return need <= left ||
+               obstacle_add(why, "lacks %" PRId64 " free disk%s in the storage class %s", need,
+                            need == 1 ? "" : "s", class);
+}
+
 /* Claims may grow to their size, so the sizes of all count, and not only what is free today. */
 static bool class_suffices(const PlaceMachine *machine, const Piece *residents,
                            const PlaceNode *node, const char *class, MrBuf *why) {
@@ -55,6 +75,9 @@ static bool class_suffices(const PlaceMachine *machine, const Piece *residents,
 
         if (!storage)
                 return obstacle_add(why, "lacks the storage class %s", class);
+        if (mr_tree_get(storage, "disks"))
+                return disks_suffice(mr_tree_get_int(storage, "disks", 0), residents, node, class,
+                                     why);
         if (left == 0)
                 return true;
         for (const Piece *piece = residents; piece; piece = piece->neighbor)

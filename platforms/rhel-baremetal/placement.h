@@ -19,7 +19,7 @@ typedef struct PlaceMachine {
         /* Why it takes no new node: "is offline for 4 min", "is drained". NULL: available. */
         const char *unavailable;
         uint64_t memory;           /* bytes; 0: unknown */
-        const MrTree *storage;     /* map: storage class → {size, free}; NULL: unknown */
+        const MrTree *storage;     /* map: class → {size, free} or {disks}; NULL: unknown */
         const MrTree *taken_ports; /* map: port → anything; may be NULL */
 } PlaceMachine;
 

@@ -157,6 +157,17 @@ static void the_host_is_described(void **state) {
                     0);
 }
 
+static void a_class_with_devices_counts_its_disks(void **state) {
+        static const char text[] =
+                "storage_classes: [{name: fast, path: /srv/fast, devices: [/dev/a, /dev/b]}]\n";
+        _cleanup_(host_config_freep) HostConfig *config = NULL;
+
+        assert_int_equal(host_config_parse(text, strlen(text), NULL, &config, NULL), 0);
+        _cleanup_(mr_tree_freep) MrTree *facts = host_facts(*state, config, NULL, NULL);
+        assert_int_equal(mr_tree_get_int(mr_tree_find(facts, "storage.fast", false), "disks", 0),
+                         2);
+}
+
 static void words_of_systemd_become_states(void **state) {
         static const struct {
                 const char *load, *active;
@@ -252,6 +263,8 @@ int main(void) {
                 cmocka_unit_test_setup_teardown(a_fetched_distribution_follows_its_fetcher, setup,
                                                 teardown),
                 cmocka_unit_test_setup_teardown(the_host_is_described, setup, teardown),
+                cmocka_unit_test_setup_teardown(a_class_with_devices_counts_its_disks, setup,
+                                                teardown),
                 cmocka_unit_test(words_of_systemd_become_states),
                 cmocka_unit_test(what_is_queued_starts),
                 cmocka_unit_test(a_failure_says_where_to_look),

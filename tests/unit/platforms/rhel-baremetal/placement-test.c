@@ -268,6 +268,15 @@ static void test_room(void **state _unused_) {
                             "the rack label rack");
         s->machines[2].storage = site_yaml(s, "fast: {size: 64424509440, free: 64424509440}");
         assert_string_equal(placed(s), "h3");
+
+        node->machine = NULL;
+        node->memory = node->n_fixed_ports = 0;
+        s->machines[0].storage = site_yaml(s, "fast: {disks: 3}");
+        s->machines[2].storage = s->machines[3].storage = site_yaml(s, "fast: {disks: 1}");
+        assert_string_equal(placed(s), "-");
+        assert_non_null(strstr(node->reason, "h1 lacks 2 free disks in the storage class fast; "));
+        s->machines[0].storage = site_yaml(s, "fast: {disks: 4}");
+        assert_string_equal(placed(s), "h1");
 }
 
 static void test_check(void **state _unused_) {

@@ -1,4 +1,7 @@
-/* Applies a batch in order. Consecutive actions for one machine go there together. */
+/* Applies a batch in order. Consecutive actions for one machine go there together.
+ *
+ * No other resource acts during a batch. So the fleet pings the machine meanwhile, and gives the
+ * batch up when the machine is silent. The link would notice that only after 20 s. */
 
 #include <stdlib.h>
 #include <string.h>
@@ -7,12 +10,25 @@
 #include "str.h"
 
 #define STEPS "steps["
+#define WATCH_USEC (SEC / 4)
 
 static void on_applied(void *userdata, int r, const MrError *err, size_t n_done);
+static int on_watch(sd_event_source *source, uint64_t usec, void *userdata);
+
+/* Without the timer, the link still ends the batch. */
+static void watch(Fleet *fleet) {
+        (void) fleet_set_timer(fleet, &fleet->watch, fleet_now_usec() + WATCH_USEC, on_watch);
+}
+
+static void end_watch(Fleet *fleet) {
+        fleet->target = NULL;
+        fleet->watch = sd_event_source_disable_unref(fleet->watch);
+        fleet->silent_usec = 0;
+}
 
 static int send_next(Fleet *fleet, MrError *err) {
         const MrAction *first = fleet->actions + fleet->n_done;
-        const Member *member = fleet_member(fleet, first->machine);
+        Member *member = fleet_member(fleet, first->machine);
 
         if (!member || member->offline)
                 return mr_fail(err, MR_TRANSIENT, NULL, "%s",
@@ -21,7 +37,14 @@ static int send_next(Fleet *fleet, MrError *err) {
         while (fleet->n_done + fleet->n_sent < fleet->n_actions &&
                mr_streq(first[fleet->n_sent].machine, first->machine))
                 fleet->n_sent++;
-        return link_apply(member->link, first, fleet->n_sent, on_applied, fleet, err);
+        int r = link_apply(member->link, first, fleet->n_sent, on_applied, member, err);
+        if (r < 0)
+                return r;
+        member->is_applying = true;
+        fleet->target = member;
+        if (!member->is_local)
+                watch(fleet);
+        return 0;
 }
 
 /* Names the machine, and counts the failed step from the start of the whole batch. */
@@ -48,10 +71,47 @@ static void fail(Fleet *fleet, int r, const MrError *err, size_t n_done) {
         done(fleet->applied_userdata, r, &located, fleet->n_done + n_done);
 }
 
-static void on_applied(void *userdata, int r, const MrError *failure, size_t n_done) {
+static void give_up(Fleet *fleet) {
+        _cleanup_error_ MrError err = {};
+        int r = mr_fail(&err, MR_TRANSIENT, NULL, "it does not answer");
+
+        member_set_offline(fleet->target, err.message);
+        end_watch(fleet);
+        fleet->changed(fleet->userdata, NULL, NULL);
+        fail(fleet, r, &err, 0);
+}
+
+static void on_pinged(void *userdata) {
+        const Member *member = userdata;
+
+        if (member == member->fleet->target)
+                member->fleet->silent_usec = 0;
+}
+
+/* The silence is counted in ticks, so a daemon that was stalled does not blame the machine. */
+static int on_watch(sd_event_source *source _unused_, uint64_t usec _unused_, void *userdata) {
         Fleet *fleet = userdata;
+
+        if (fleet->silent_usec >= member_patience_usec(fleet->target)) {
+                give_up(fleet);
+                return 0;
+        }
+        if (fleet->silent_usec == 0)
+                link_ping(fleet->target->link, on_pinged, fleet->target);
+        fleet->silent_usec += WATCH_USEC;
+        watch(fleet);
+        return 0;
+}
+
+static void on_applied(void *userdata, int r, const MrError *failure, size_t n_done) {
+        Member *member = userdata;
+        Fleet *fleet = member->fleet;
         _cleanup_error_ MrError err = {};
 
+        member->is_applying = false;
+        if (member != fleet->target)
+                return fleet_schedule_retry(fleet);
+        end_watch(fleet);
         if (r < 0)
                 return fail(fleet, r, failure, n_done);
         fleet->n_done += fleet->n_sent;

@@ -8,7 +8,6 @@
 #include "batch.h"
 #include "fleet-private.h"
 
-#define SEC UINT64_C(1000000)
 /* The first call includes the login. */
 #define FIRST_PATIENCE_USEC (5 * SEC)
 #define PATIENCE_USEC (3 * SEC)
@@ -23,8 +22,12 @@ static uint64_t usec_of(clockid_t clock) {
         return (uint64_t) now.tv_sec * SEC + (uint64_t) now.tv_nsec / 1000;
 }
 
-static int set_timer(Fleet *fleet, sd_event_source **source, uint64_t usec,
-                     sd_event_time_handler_t handler) {
+uint64_t fleet_now_usec(void) {
+        return usec_of(CLOCK_MONOTONIC);
+}
+
+int fleet_set_timer(Fleet *fleet, sd_event_source **source, uint64_t usec,
+                    sd_event_time_handler_t handler) {
         *source = sd_event_source_disable_unref(*source);
         return sd_event_add_time(fleet->event, source, CLOCK_MONOTONIC, usec, 1000, handler, fleet);
 }
@@ -48,7 +51,7 @@ static int64_t clock_offset_sec(const Member *member) {
 static void note_answer(Member *member, MrTree *take_answer) {
         mr_tree_free(member->answer);
         member->answer = take_answer;
-        member->latency_usec = usec_of(CLOCK_MONOTONIC) - member->asked_usec;
+        member->latency_usec = fleet_now_usec() - member->asked_usec;
         member->clock_sec = clock_offset_sec(member);
         member->failures = 0;
         free(TAKE(member->offline));
@@ -59,7 +62,7 @@ static bool note_failure(Member *member, const MrError *err) {
         unsigned sec = member->failures < 3 ? 1U << member->failures : RETRY_MAX_SEC;
 
         member->failures++;
-        member->retry_usec = usec_of(CLOCK_MONOTONIC) + sec * SEC;
+        member->retry_usec = fleet_now_usec() + sec * SEC;
         return member_set_offline(member, err->message);
 }
 
@@ -68,7 +71,7 @@ static void on_answer(void *userdata, int r, const MrError *err, MrTree *take_an
 static void ask(Member *member) {
         _cleanup_error_ MrError err = {};
 
-        member->asked_usec = usec_of(CLOCK_MONOTONIC);
+        member->asked_usec = fleet_now_usec();
         member->is_asked = link_observe(member->link, on_answer, member, &err) >= 0;
         if (!member->is_asked)
                 note_failure(member, &err);
@@ -76,30 +79,29 @@ static void ask(Member *member) {
 
 /* --- retries */
 
+/* A machine stays offline until its batch has ended, or its answer could show half of it. */
 static bool needs_retry(const Member *member) {
-        return member->offline && member->link && !member->is_asked;
+        return member->offline && member->link && !member->is_asked && !member->is_applying;
 }
-
-static void schedule_retry(Fleet *fleet);
 
 static int on_retry(sd_event_source *source _unused_, uint64_t usec _unused_, void *userdata) {
         Fleet *fleet = userdata;
 
         for (size_t i = 0; i < fleet->n; i++)
                 if (needs_retry(fleet->members[i]) &&
-                    fleet->members[i]->retry_usec <= usec_of(CLOCK_MONOTONIC))
+                    fleet->members[i]->retry_usec <= fleet_now_usec())
                         ask(fleet->members[i]);
-        schedule_retry(fleet);
+        fleet_schedule_retry(fleet);
         return 0;
 }
 
-static void schedule_retry(Fleet *fleet) {
+void fleet_schedule_retry(Fleet *fleet) {
         uint64_t next = UINT64_MAX;
 
         for (size_t i = 0; i < fleet->n; i++)
                 if (needs_retry(fleet->members[i]) && fleet->members[i]->retry_usec < next)
                         next = fleet->members[i]->retry_usec;
-        (void) set_timer(fleet, &fleet->retry, next, on_retry);
+        (void) fleet_set_timer(fleet, &fleet->retry, next, on_retry);
 }
 
 /* --- the observation */
@@ -149,7 +151,7 @@ static void on_answer(void *userdata, int r, const MrError *err, MrTree *take_an
         member->is_asked = member->is_awaited = false;
         if (r < 0) {
                 is_news = note_failure(member, err);
-                schedule_retry(fleet);
+                fleet_schedule_retry(fleet);
         } else {
                 note_answer(member, take_answer);
         }
@@ -160,7 +162,7 @@ static void on_answer(void *userdata, int r, const MrError *err, MrTree *take_an
 }
 
 /* A slow member gets more time, or it would never be part of an observation. */
-static uint64_t patience_of(const Member *member) {
+uint64_t member_patience_usec(const Member *member) {
         return member->answer ? PATIENCE_USEC + 2 * member->latency_usec : FIRST_PATIENCE_USEC;
 }
 
@@ -173,11 +175,12 @@ static int observe_all(Fleet *fleet, MrError *err) {
                         continue;
                 ask(member);
                 member->is_awaited = member->is_asked;
-                if (member->is_awaited && member->asked_usec + patience_of(member) > deadline)
-                        deadline = member->asked_usec + patience_of(member);
+                if (member->is_awaited &&
+                    member->asked_usec + member_patience_usec(member) > deadline)
+                        deadline = member->asked_usec + member_patience_usec(member);
         }
-        schedule_retry(fleet);
-        int r = set_timer(fleet, &fleet->deadline, deadline, on_deadline);
+        fleet_schedule_retry(fleet);
+        int r = fleet_set_timer(fleet, &fleet->deadline, deadline, on_deadline);
         /* Without the timer, the calls still end the observation. */
         return r < 0 && !awaits_any(fleet) ? mr_fail_errno(err, -r, NULL, "cannot set a timer") : 0;
 }

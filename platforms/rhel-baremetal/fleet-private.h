@@ -16,11 +16,14 @@ typedef struct Member {
         MrTree *answer; /* these four as in Machine */
         char *offline;
         int64_t offline_since, clock_sec;
-        bool is_asked;   /* a call is under way */
-        bool is_awaited; /* the current observation waits for that call */
+        bool is_asked;    /* a call is under way */
+        bool is_awaited;  /* the current observation waits for that call */
+        bool is_applying; /* a batch is under way, even one that the fleet has given up */
         uint64_t asked_usec, latency_usec, retry_usec;
         unsigned failures;
 } Member;
+
+#define SEC UINT64_C(1000000)
 
 struct Fleet {
         sd_event *event;
@@ -38,6 +41,9 @@ struct Fleet {
         size_t n_actions, n_done, n_sent;
         MrApplied applied;
         void *applied_userdata;
+        Member *target;         /* has its present part; NULL: none */
+        sd_event_source *watch; /* pings the target */
+        uint64_t silent_usec;   /* since the ping that is not answered yet; 0: there is none */
 };
 
 /* NULL `name`: the daemon's own machine. Returns NULL if there is no such member. */
@@ -46,3 +52,11 @@ Member *fleet_member(const Fleet *fleet, const char *name);
 bool fleet_is_single(const Fleet *fleet);
 /* Returns whether the reason is new. */
 bool member_set_offline(Member *member, const char *why);
+/* How long a member may take to answer. */
+uint64_t member_patience_usec(const Member *member);
+/* Replaces the timer in `source`. */
+int fleet_set_timer(Fleet *fleet, sd_event_source **source, uint64_t usec,
+                    sd_event_time_handler_t handler);
+uint64_t fleet_now_usec(void);
+/* Sets the timer for the next offline member that can be asked again. */
+void fleet_schedule_retry(Fleet *fleet);

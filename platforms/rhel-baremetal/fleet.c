@@ -77,7 +77,7 @@ static void connect_member(Member *member) {
 
         member->link = link_new(fleet->event, fleet->config, member->is_local ? NULL : &target,
                                 on_changed, member);
-        member->is_asked = false;
+        member->is_asked = member->is_applying = false;
         member->failures = 0;
         free(TAKE(member->offline));
 }
@@ -218,6 +218,7 @@ Fleet *fleet_free(Fleet *fleet) {
         free_members(fleet);
         sd_event_source_disable_unref(fleet->deadline);
         sd_event_source_disable_unref(fleet->retry);
+        sd_event_source_disable_unref(fleet->watch);
         sd_event_unref(fleet->event);
         mr_tree_free(fleet->config);
         free(fleet);

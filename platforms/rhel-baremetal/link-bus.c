@@ -9,6 +9,7 @@
 #define SEE_STATUS "; see 'systemctl status millrace-hostd'"
 
 void link_disconnect(Link *link) {
+        link->ping_slot = sd_bus_slot_unref(link->ping_slot);
         link->bus = sd_bus_close_unref(link->bus);
         link->ssh = ssh_free(link->ssh);
         link->is_up = false;

@@ -29,6 +29,10 @@ struct Link {
         char *job;
         MrApplied applied;
         void *applied_userdata;
+        /* The pending ping. */
+        sd_bus_slot *ping_slot;
+        LinkChanged pinged;
+        void *pinged_userdata;
 };
 
 /* A handler that calls back more than once holds the link, because a callback may free it. */

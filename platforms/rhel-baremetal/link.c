@@ -243,3 +243,23 @@ int link_apply(Link *link, const MrAction *actions, size_t n, MrApplied done, vo
         link->applied_userdata = userdata;
         return 0;
 }
+
+/* --- ping */
+
+static int on_pinged(sd_bus_message *message, void *userdata, sd_bus_error *error _unused_) {
+        Link *link = userdata;
+
+        if (!is_lost(link) && !sd_bus_message_is_method_error(message, SD_BUS_ERROR_NO_REPLY))
+                link->pinged(link->pinged_userdata);
+        return 0;
+}
+
+void link_ping(Link *link, LinkChanged done, void *userdata) {
+        link->ping_slot = sd_bus_slot_unref(link->ping_slot);
+        link->pinged = done;
+        link->pinged_userdata = userdata;
+        if (link->bus)
+                (void) sd_bus_call_method_async(link->bus, &link->ping_slot, "org.freedesktop.DBus",
+                                                "/org/freedesktop/DBus", "org.freedesktop.DBus",
+                                                "GetId", on_pinged, link, NULL);
+}

@@ -28,3 +28,4 @@ int sim_gethostname(char *name, size_t size);
 #define link_free wire_free
 #define link_observe wire_observe
 #define link_apply wire_apply
+#define link_ping wire_ping

@@ -16,6 +16,7 @@ struct SimMachine {
         bool is_isolated; /* from all others */
         bool is_drained, is_replaced;
         uint64_t undrained_usec; /* when the last drain ended */
+        uint64_t step_usec;      /* how much longer each step of a batch takes */
         const SimMachine *replaces;
         unsigned boots;
         size_t n_observed; /* answers to Observe */

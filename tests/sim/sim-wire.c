@@ -21,10 +21,10 @@ struct Wire {
         unsigned session;     /* counts lost connections */
         unsigned boots;       /* of the machine, when the connection was made */
         uint64_t silent_usec; /* since when the machine is unreachable; 0: it is not */
-        LinkChanged changed;
+        LinkChanged changed, pinged;
         LinkObserved observed;
         MrApplied applied;
-        void *userdata, *observed_userdata, *applied_userdata;
+        void *userdata, *observed_userdata, *applied_userdata, *pinged_userdata;
 };
 
 /* A call, its answer or a signal, on its way. */
@@ -182,7 +182,7 @@ static void next_step(Sim *sim, void *data) {
                 sim->batch_seen_usec = message->seen_usec;
                 sim_step(sim, machine, step);
                 message->n_done++;
-                sim_at(sim, SIM_MSEC, next_step, message);
+                sim_at(sim, SIM_MSEC + machine->step_usec, next_step, message);
         }
 }
 
@@ -204,6 +204,19 @@ int wire_apply(Wire *wire, const MrAction *actions, size_t n, MrApplied done, vo
         wire->applied_userdata = userdata;
         post(sim_now, message, batch_arrives);
         return 0;
+}
+
+/* --- ping */
+
+static void ping_returns(Sim *sim _unused_, Message *take_message) {
+        take_message->wire->pinged(take_message->wire->pinged_userdata);
+        message_free(take_message);
+}
+
+void wire_ping(Wire *wire, LinkChanged done, void *userdata) {
+        wire->pinged = done;
+        wire->pinged_userdata = userdata;
+        post(sim_now, message_new(wire), ping_returns);
 }
 
 /* --- the link */

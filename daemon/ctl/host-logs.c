@@ -103,18 +103,32 @@ static int page_print(Ctl *ctl, MrTree *request, MrError *err) {
         return mr_tree_get_bool(reply.body, "more", false);
 }
 
+/* Like journalctl, it outlasts a restart of the daemon, and also a lost link. */
+static void follow(Ctl *ctl, MrTree *request) {
+        for (bool has_failed = false; fflush(ctl->out) == 0;) {
+                _cleanup_error_ MrError err = MR_ERROR_INIT;
+
+                int r = page_print(ctl, request, &err);
+                if (r < 0 && !has_failed)
+                        fprintf(ctl->errors, "millctl: %s; waiting for more lines\n", err.message);
+                has_failed = r < 0;
+                if (r <= 0)
+                        usleep(FOLLOW_USEC);
+        }
+}
+
 int host_logs_print(Ctl *ctl, const char *host, const char *node, MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *request = mr_tree_new_map();
 
         mr_tree_set_string(request, "host", host);
         mr_tree_set_string(request, "node", node);
         int r = request_fill(&ctl->options, request, err);
-        while (r >= 0) {
+        if (r < 0)
+                return r;
+        do
                 r = page_print(ctl, request, err);
-                if (fflush(ctl->out) != 0 || (r == 0 && !ctl->options.follow))
-                        break;
-                if (r == 0)
-                        usleep(FOLLOW_USEC);
-        }
+        while (r > 0 && fflush(ctl->out) == 0);
+        if (r == 0 && ctl->options.follow)
+                follow(ctl, request);
         return r < 0 ? r : 0;
 }

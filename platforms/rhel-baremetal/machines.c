@@ -160,6 +160,23 @@ static void set_unknown(MrTree *node, int64_t since, const char *why) {
         mr_tree_set_string(node, "message", why);
 }
 
+/* hostd advises commands for its own machine, and the user is on the daemon's. */
+static void redirect_advice(const Merge *merge, const char *key, MrTree *node) {
+        const char *message = mr_tree_get_string(node, "message"), *name = strchr(key, '/') + 1,
+                   *journal = message ? strstr(message, "; see: journalctl -u ") : NULL;
+        const int n_ns = mr_starts_with(key, "default/") ? 0 : (int) (name - key - 1);
+
+        if (journal)
+                mr_tree_set_string(node, "message",
+                                   mr_arena_strf(merge->arena, "%.*s; see: millctl logs %s%s%.*s",
+                                                 (int) (journal - message), message, name,
+                                                 n_ns > 0 ? " -n " : "", n_ns, key));
+        else if (message && strstr(message, "; see: "))
+                mr_tree_set_string(node, "message",
+                                   mr_arena_strf(merge->arena, "%s, on host %s", message,
+                                                 merge->machine->name));
+}
+
 static void merge_node(const Merge *merge, const char *key, const MrTree *seen) {
         const Machine *machine = merge->machine;
         MrTree *node =
@@ -168,6 +185,8 @@ static void merge_node(const Merge *merge, const char *key, const MrTree *seen) 
 
         mr_tree_set_string(node, "host", machine->name);
         mr_tree_set_string(node, "address", mr_tree_get_string(merge->facts, "address"));
+        if (!machine->is_local)
+                redirect_advice(merge, key, node);
         if (machine->offline)
                 set_unknown(node, machine->offline_since,
                             mr_arena_strf(merge->arena, "host %s is offline: %s", machine->name,

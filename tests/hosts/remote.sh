@@ -51,7 +51,19 @@ write_more() { h1 millctl kafka topics create "t$((++made))" --replicas 1 && gre
 made=0
 check "-f prints new lines" wait_for 20 "a new line" write_more
 check "and no old ones" fails grep "Kafka Server started" "$scratch/followed"
+h1 systemctl restart millraced
+check "it outlasts the daemon" wait_for 20 "the new topic" eval \
+        'h1 millctl kafka topics create later --replicas 1; grep -q "Created log for partition later" "$scratch/followed"'
 kill "$follower"
+
+# --- describe
+
+check "describe has the unit and the process" host_says "kafka@$node.service, pid $(h2 systemctl show -P MainPID "kafka@$node")" \
+        h1 millctl describe kafka my-cluster
+h2 systemctl kill --signal=KILL "kafka@$node"
+check "an exit comes with advice that works here" wait_for 10 "the advice" \
+        eval 'h1 journalctl -u millraced | contains "see: millctl logs $node" || host_says "see: millctl logs $node" h1 millctl describe kafka my-cluster'
+check "the node is back" h1 millctl wait kafka/my-cluster --timeout 10m
 
 # --- upgrade, remove, replace
 

@@ -139,6 +139,27 @@ static void new_nodes_get_their_own_hosts_and_the_standard_port(void **state) {
                 "h2");
 }
 
+static const char *message_of(World *w, const char *key) {
+        mr_observation_done(&w->seen);
+        observation_of_machines(w->machines, N_HOSTS, &w->seen);
+        return mr_tree_get_string(mr_tree_get(w->seen.nodes, key), "message");
+}
+
+static void advice_about_a_node_works_on_the_host_of_the_daemon(void **state) {
+        World *w = *state;
+
+        answer(w, 1,
+               "claims: {}, instances: {a: {message: 'it failed; see: journalctl -u fish@a'}, "
+               "sea_b: {message: 'it failed; see: journalctl -u fish@sea_b'}, "
+               "c: {message: 'waiting; see: systemctl list-jobs'}}");
+        assert_string_equal(message_of(w, "default/a"), "it failed; see: millctl logs a");
+        assert_string_equal(message_of(w, "sea/b"), "it failed; see: millctl logs b -n sea");
+        assert_string_equal(message_of(w, "default/c"),
+                            "waiting; see: systemctl list-jobs, on host h2");
+        w->machines[1].is_local = true;
+        assert_string_equal(message_of(w, "default/a"), "it failed; see: journalctl -u fish@a");
+}
+
 static void a_node_stays_where_its_claim_is(void **state) {
         World *w = *state;
 
@@ -296,6 +317,7 @@ static void an_ipv6_address_gets_brackets_before_a_port(void **state) {
 int main(void) {
         const struct CMUnitTest tests[] = {
                 TEST(new_nodes_get_their_own_hosts_and_the_standard_port),
+                TEST(advice_about_a_node_works_on_the_host_of_the_daemon),
                 TEST(a_node_stays_where_its_claim_is),
                 TEST(an_offline_host_changes_nothing_for_the_others),
                 TEST(a_node_that_was_never_seen_waits_for_its_offline_host),

@@ -735,6 +735,7 @@ rhel_baremetal_plugin = shared_module('rhel-baremetal', files(
   'platforms/rhel-baremetal/fleet-observe.c',
   'platforms/rhel-baremetal/fleet.c',
   'platforms/rhel-baremetal/homes-board.c',
+  'platforms/rhel-baremetal/homes-traits.c',
   'platforms/rhel-baremetal/homes.c',
   'platforms/rhel-baremetal/link-bus.c',
   'platforms/rhel-baremetal/link-logs.c',

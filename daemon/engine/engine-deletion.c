@@ -90,9 +90,12 @@ static const char *unseen_node(const Engine *engine, const MrResource *resource,
 static void forget_homes(Engine *engine, const char *ns, const Desire *desire) {
         for (size_t i = 0; i < mr_manifests_nodes(desire->wanted); i++) {
                 const MrNodeWanted *node = mr_manifests_node_at(desire->wanted, i);
-                _cleanup_free_ char *key = mr_strf(MR_MACHINE_KEY "/%s/%s", ns, node->node);
-                if (node->machine)
-                        (void) store_remember(engine->args.store, key, NULL, NULL);
+                _cleanup_free_ char *key = mr_strf(MR_MACHINE_KEY "/%s/%s", ns, node->node),
+                                    *traits = mr_strf(TRAITS_KEY, ns, node->node);
+                if (!node->machine)
+                        continue;
+                (void) store_remember(engine->args.store, key, NULL, NULL);
+                (void) store_remember(engine->args.store, traits, NULL, NULL);
         }
 }
 

@@ -57,7 +57,7 @@ static int add_remembered(Engine *engine, const char *ns, MrFacts *facts, MrErro
 
         int r = store_remembered(engine->args.store, "port/", &ports, err);
         if (r >= 0)
-                r = engine_add_taken_ports(engine, ports, err);
+                r = engine_add_taken(engine, ports, err);
         for (size_t i = 0; i < mr_tree_size(ports); i++)
                 if (mr_starts_with(mr_tree_key(ports, i), own))
                         facts_remember(facts, mr_tree_key(ports, i),

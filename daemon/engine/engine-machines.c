@@ -35,7 +35,7 @@ void engine_set_machines(Engine *engine) {
         ops->set_machines(engine->platform, documents);
 }
 
-/* --- ports */
+/* --- what other resources take of a machine */
 
 /* The facts of the machine that has this port. `owner` is "NS/NODE/ENDPOINT". A node without a
  * stored home is from the time before the first Host. */
@@ -52,7 +52,40 @@ static MrTree *machine_of_port(MrTree *machines, const MrTree *homes, const char
         return name ? mr_tree_get(machines, name) : NULL;
 }
 
-int engine_add_taken_ports(Engine *engine, const MrTree *ports, MrError *err) {
+static bool is_wanted(const Engine *engine, const char *key) {
+        for (size_t i = 0; i < engine->tracked.n; i++) {
+                const Tracked *tracked = engine->tracked.items[i];
+                const char *node =
+                        tracked->document ? mr_below(key, tracked->document->resource.ns) : NULL;
+                if (node && mr_tree_element(mr_tree_get(tracked->snapshot, "nodes"), "name", node))
+                        return true;
+        }
+        return false;
+}
+
+/* Gives each machine the traits of its nodes. A node that does not exist yet counts while a
+ * resource wants it, so resources that are applied together see each other. */
+static void add_traits(const Engine *engine, MrTree *machines, const MrTree *homes) {
+        for (size_t i = 0; i < mr_tree_size(machines); i++)
+                mr_tree_remove(mr_tree_at(machines, i), "traits");
+        for (size_t i = 0; i < mr_tree_size(homes); i++) {
+                const char *owner = mr_below(mr_tree_key(homes, i), MR_MACHINE_KEY),
+                           *first = strchr(owner, '/'), *last = strrchr(owner, '/');
+                if (first == last)
+                        continue;
+                _cleanup_free_ char *key = mr_strndup(owner, (size_t) (last - owner));
+                const char *host =
+                        mr_tree_get_string(mr_tree_get(engine->observation.nodes, key), "host");
+                MrTree *machine = host                     ? mr_tree_get(machines, host)
+                                  : is_wanted(engine, key) ? machine_of_port(machines, homes, owner)
+                                                           : NULL;
+                if (machine)
+                        mr_tree_set_string(mr_tree_need_map(machine, "traits"), key,
+                                           mr_tree_string(mr_tree_at(homes, i)));
+        }
+}
+
+int engine_add_taken(Engine *engine, const MrTree *ports, MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *homes = NULL;
         MrTree *machines = machines_seen(engine), *host = engine->observation.host;
 
@@ -60,6 +93,7 @@ int engine_add_taken_ports(Engine *engine, const MrTree *ports, MrError *err) {
                          : 0;
         if (r < 0)
                 return r;
+        add_traits(engine, machines, homes);
         mr_tree_set(host, "taken_ports", mr_tree_new_map());
         for (size_t i = 0; i < mr_tree_size(machines); i++)
                 mr_tree_set(mr_tree_at(machines, i), "taken_ports", mr_tree_new_map());

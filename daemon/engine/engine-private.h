@@ -275,9 +275,11 @@ int engine_end_deletion(Engine *engine, Tracked *tracked, const Desire *desire,
 void engine_set_machines(Engine *engine);
 /* Writes the status of a Host, or ends its deletion, which frees `tracked`. */
 void engine_pass_machine(Engine *engine, Tracked *tracked);
-/* Adds "taken_ports" to the facts of each machine: "9092" → "NS/NODE/ENDPOINT". `ports` has the
- * stored values. */
-int engine_add_taken_ports(Engine *engine, const MrTree *ports, MrError *err) _must_check_;
+/* The key under which a platform stores what placement must know of a node: namespace, node. */
+#define TRAITS_KEY MR_MACHINE_KEY "/%s/%s/traits"
+/* Adds to the facts of each machine "taken_ports", "9092" → "NS/NODE/ENDPOINT", and "traits",
+ * "NS/NODE" → text. `ports` has the stored values. */
+int engine_add_taken(Engine *engine, const MrTree *ports, MrError *err) _must_check_;
 /* engine-annotations.c: turns annotations of the resource and its members into requests. */
 int engine_follow_annotations(Engine *engine, const Tracked *tracked, MrError *err);
 /* Whether a resource, of a kind whose owner reports for it, belongs to this one. */

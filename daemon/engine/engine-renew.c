@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "engine-leftover.h"
+#include "reconcile/gates.h"
 #include "sdk/claim.h"
 #include "sdk/owner.h"
 #include "sdk/str.h"
@@ -41,6 +42,32 @@ static int has_data(Engine *engine, const char *ns, const char *node, bool only_
         return 0;
 }
 
+/* Whether the node is down, and is to start empty after a discard or on the successor of its host.
+ * A voter then waits for a majority, although its new storage has lost nothing. */
+static int awaits_empty_start(Engine *engine, const char *ns, const char *node, MrError *err) {
+        _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
+        const char *state = mr_tree_get_string(engine_seen_node(engine, ns, node), "state");
+        MrPairs homes = {}, discards = {};
+
+        int r = engine_load_requests(engine, MR_MACHINE_KEY, ns, arena, &homes, err);
+        if (r >= 0)
+                r = engine_load_requests(engine, "discard", ns, arena, &discards, err);
+        if (r < 0)
+                return r;
+        const char *home = mr_pairs_get(&homes, node);
+        if (!home || (!mr_ends_with(home, " replaces") && !mr_pairs_get(&discards, node)) ||
+            (state && gates_is_up(mr_node_state_from_name(state))))
+                return 0;
+        r = has_data(engine, ns, node, false, err);
+        return r < 0 ? r : !r;
+}
+
+static int may_renew(Engine *engine, const char *ns, const char *node, MrError *err) {
+        int r = has_data(engine, ns, node, true, err);
+
+        return r != 0 ? r : awaits_empty_start(engine, ns, node, err);
+}
+
 static int submit_request(Engine *engine, const char *what, const char *ns, const char *node,
                           const char *reason, MrError *err) {
         int r = engine_store_request(engine, what, ns, node, reason, err);
@@ -56,7 +83,7 @@ int engine_renew(Engine *engine, const char *ns, const char *node, const char *r
         if (engine->seen == 0)
                 return mr_fail(err, MR_TRANSIENT, NULL,
                                "the storage of %s has not been observed yet; try again", node);
-        int r = has_data(engine, ns, node, true, err);
+        int r = may_renew(engine, ns, node, err);
         if (r < 0)
                 return r;
         if (r == 0)
@@ -76,7 +103,7 @@ int engine_end_renewals(Engine *engine, const char *ns, MrError *err) {
                                  : 0;
         for (size_t i = 0; r >= 0 && i < renewals.n; i++) {
                 const char *node = renewals.items[i].key;
-                r = has_data(engine, ns, node, true, err);
+                r = may_renew(engine, ns, node, err);
                 if (r == 0)
                         r = store_remember(engine->args.store,
                                            mr_arena_strf(arena, "renew/%s/%s", ns, node), NULL,
@@ -147,6 +174,7 @@ void engine_forget_node(Engine *engine, const char *ns, const char *node) {
         for (size_t i = 0; i < MR_ELEMENTS(prefixes); i++)
                 mr_pairs_set(arena, &forgotten,
                              mr_arena_strf(arena, "%s/%s/%s", prefixes[i], ns, node), NULL);
+        mr_pairs_set(arena, &forgotten, mr_arena_strf(arena, TRAITS_KEY, ns, node), NULL);
         if (store_remembered(engine->args.store, mr_arena_strf(arena, "claim/%s/", ns), &all,
                              NULL) < 0)
                 return;

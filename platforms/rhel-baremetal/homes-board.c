@@ -115,25 +115,34 @@ static PlaceNode node_of(const Housing *housing, const Home *home) {
         return node;
 }
 
-static void add_others(const Housing *housing, size_t at, PlaceInput *board) {
-        const MrTree *residents = mr_tree_get(mr_tree_at(housing->machines, at), "nodes");
+/* `key` is "NS/NODE". `resident` is NULL for a node that is placed and does not exist yet. */
+static void add_other(const Housing *housing, size_t at, const char *key, const MrTree *resident,
+                      PlaceInput *board) {
+        const char *ours = mr_below(key, housing->ns), *role = mr_tree_get_string(resident, "role");
+        size_t n = strcspn(key, "/");
 
-        for (size_t i = 0; i < mr_tree_size(residents); i++) {
-                const char *key = mr_tree_key(residents, i), *ours = mr_below(key, housing->ns);
-                const char *role = mr_tree_get_string(mr_tree_at(residents, i), "role");
-                size_t n = strcspn(key, "/");
-                if (!key[n] || (ours && homes_find(&housing->homes, ours)))
-                        continue;
-                board->nodes[board->n_nodes++] = (PlaceNode){
-                        .ns = mr_arena_strndup(housing->arena, key, n),
-                        .name = key + n + 1,
-                        .role = role ? role : "",
-                        .group = "",
-                        .is_other = true,
-                        .memory = (uint64_t) mr_tree_get_int(mr_tree_at(residents, i), "memory", 0),
-                        .machine = mr_tree_key(housing->machines, at),
-                };
-        }
+        if (!key[n] || (ours && homes_find(&housing->homes, ours)))
+                return;
+        board->nodes[board->n_nodes++] = (PlaceNode){
+                .ns = mr_arena_strndup(housing->arena, key, n),
+                .name = key + n + 1,
+                .role = role ? role : "",
+                .group = "",
+                .is_other = true,
+                .memory = (uint64_t) mr_tree_get_int(resident, "memory", 0),
+                .machine = mr_tree_key(housing->machines, at),
+        };
+}
+
+static void add_others(const Housing *housing, size_t at, PlaceInput *board) {
+        const MrTree *residents = mr_tree_get(mr_tree_at(housing->machines, at), "nodes"),
+                     *traits = mr_tree_get(mr_tree_at(housing->machines, at), "traits");
+
+        for (size_t i = 0; i < mr_tree_size(residents); i++)
+                add_other(housing, at, mr_tree_key(residents, i), mr_tree_at(residents, i), board);
+        for (size_t i = 0; i < mr_tree_size(traits); i++)
+                if (!mr_tree_get(residents, mr_tree_key(traits, i)))
+                        add_other(housing, at, mr_tree_key(traits, i), NULL, board);
 }
 
 PlaceInput homes_board(const Housing *housing) {
@@ -141,7 +150,8 @@ PlaceInput homes_board(const Housing *housing) {
         size_t most = housing->homes.n;
 
         for (size_t i = 0; i < board.n_machines; i++)
-                most += mr_tree_size(mr_tree_get(mr_tree_at(housing->machines, i), "nodes"));
+                most += mr_tree_size(mr_tree_get(mr_tree_at(housing->machines, i), "nodes")) +
+                        mr_tree_size(mr_tree_get(mr_tree_at(housing->machines, i), "traits"));
         board.machines = mr_arena_new_array(housing->arena, PlaceMachine, board.n_machines);
         board.nodes = mr_arena_new_array(housing->arena, PlaceNode, most);
         for (size_t i = 0; i < housing->homes.n; i++)

@@ -12,6 +12,7 @@ typedef struct Housing {
         const MrTree *machines; /* map: name → facts */
         MrArena *arena;
         Homes homes;
+        MrTree *parsed; /* list: owns the traits that were read */
 } Housing;
 
 /* The input of placement. The first nodes are the homes, in their order. */
@@ -20,6 +21,7 @@ typedef struct PlaceInput {
         size_t n_machines;
         PlaceNode *nodes;
         size_t n_nodes;
+        bool has_traits; /* those of the other nodes were read */
 } PlaceInput;
 
 PlaceInput homes_board(const Housing *housing);
@@ -27,3 +29,10 @@ PlaceInput homes_board(const Housing *housing);
 void homes_check_rules(const Housing *housing, MrManifests *out);
 /* Why the nodes of a machine should go elsewhere, as in "is drained". NULL: they may stay. */
 const char *homes_why_left(MrArena *arena, const MrTree *machine);
+
+/* homes-traits.c: what the placement of other resources must know of a node. */
+
+/* The text to store. */
+const char *traits_text(MrArena *arena, const PlaceNode *node);
+/* Completes the nodes of other resources. Most passes place nothing, and can do without. */
+void traits_read(const Housing *housing, PlaceInput *board);

@@ -147,7 +147,17 @@ static void find(const Housing *housing, Home *home) {
 
 /* --- placing and leaving */
 
-static void place_new(const Housing *housing, const PlaceInput *board, MrManifests *out) {
+static bool is_any_new(const Homes *homes) {
+        for (size_t i = 0; i < homes->n; i++)
+                if (!homes->items[i].machine)
+                        return true;
+        return false;
+}
+
+static void place_new(const Housing *housing, PlaceInput *board, MrManifests *out) {
+        if (!is_any_new(&housing->homes))
+                return;
+        traits_read(housing, board);
         place_nodes(housing->arena, board->machines, board->n_machines, board->nodes,
                     board->n_nodes);
         for (size_t i = 0; i < housing->homes.n; i++) {
@@ -200,14 +210,14 @@ static bool is_worth_it(const Housing *housing, const PlaceInput *board, const P
 }
 
 /* Decides whether an existing node moves, or stops because its machine is drained. */
-static void decide_leaving(const Housing *housing, const PlaceInput *board, size_t at,
-                           MrManifests *out) {
+static void decide_leaving(const Housing *housing, PlaceInput *board, size_t at, MrManifests *out) {
         Home *home = &housing->homes.items[at];
         const char *target = destination(housing, home, home->machine),
                    *why = homes_why_left(housing->arena, home->facts);
 
         if (home->waits || (!target && !why) || !observed_machine(housing, home))
                 return;
+        traits_read(housing, board);
         PlaceNode moved = try_move(housing, board, at, target);
         why = why ? mr_arena_strf(housing->arena, "host %s %s", home->machine, why) : NULL;
         if (moved.machine && (target || is_worth_it(housing, board, &moved))) {
@@ -246,7 +256,7 @@ static void describe(const Housing *housing, Home *home) {
                                              home->machine);
 }
 
-static void remember(const Housing *housing, Home *home, MrManifests *out) {
+static void remember(const Housing *housing, Home *home, const PlaceNode *node, MrManifests *out) {
         bool rested = has_mark(housing, home, MARK_RESTS) && !is_up(housing, home) &&
                       mr_streq(stored_machine(housing, home), home->machine);
         const char *move = stored(housing, MR_MOVE_KEY, home);
@@ -261,19 +271,39 @@ static void remember(const Housing *housing, Home *home, MrManifests *out) {
                                             home->replaces_lost     ? MARK_REPLACES
                                             : home->rests || rested ? MARK_RESTS
                                                                     : ""));
+        mr_manifests_remember(
+                out,
+                mr_arena_strf(housing->arena, "%s/traits", key_of(housing, MR_MACHINE_KEY, home)),
+                traits_text(housing->arena, node));
         if (move && (mr_streq(move, home->machine) || !machine_named(housing, move)))
                 mr_manifests_remember(out, key_of(housing, MR_MOVE_KEY, home), NULL);
 }
 
-static void advise(const Housing *housing, const PlaceInput *board, MrManifests *out) {
+static MrStrings hints_on(const Housing *housing, const PlaceInput *board) {
+        return place_hints(housing->arena, board->machines, board->n_machines, board->nodes,
+                           board->n_nodes);
+}
+
+/* Traits can only exclude a move, unless a node of ours has rules. */
+static MrStrings hints_of(const Housing *housing, PlaceInput *board) {
+        bool has_rules = false;
+
+        for (size_t i = 0; i < housing->homes.n; i++)
+                has_rules = has_rules || place_has_rules(board->nodes[i].pod);
+        if (!has_rules && hints_on(housing, board).n == 0)
+                return (MrStrings){};
+        traits_read(housing, board);
+        return hints_on(housing, board);
+}
+
+static void advise(const Housing *housing, PlaceInput *board, MrManifests *out) {
         MrArena *arena = housing->arena;
         const char *risk = place_machine_risk(arena, board->machines, board->n_machines,
                                               board->nodes, board->n_nodes),
                    *zone_risk = risk ? NULL
                                      : place_zone_risk(arena, board->machines, board->n_machines,
                                                        board->nodes, board->n_nodes);
-        MrStrings hints = place_hints(arena, board->machines, board->n_machines, board->nodes,
-                                      board->n_nodes);
+        MrStrings hints = hints_of(housing, board);
 
         if (risk)
                 mr_manifests_warn(out, MR_SHARED_HOST, MR_HOST_RISK "%s", risk);
@@ -301,7 +331,9 @@ static Homes homes_of_workloads(const MrParts *parts, const MrTree *facts, MrAre
 }
 
 Homes homes_make(const char *ns, const MrParts *parts, const MrFacts *facts, MrManifests *out) {
+        _cleanup_(mr_tree_freep) MrTree *parsed = mr_tree_new_list();
         Housing housing = {
+                .parsed = parsed,
                 .ns = ns,
                 .parts = parts,
                 .facts = facts,
@@ -322,7 +354,7 @@ Homes homes_make(const char *ns, const MrParts *parts, const MrFacts *facts, MrM
         for (size_t i = 0; i < homes->n; i++) {
                 describe(&housing, &homes->items[i]);
                 decide_leaving(&housing, &board, i, out);
-                remember(&housing, &homes->items[i], out);
+                remember(&housing, &homes->items[i], &board.nodes[i], out);
         }
         return *homes;
 }

@@ -118,6 +118,43 @@ static void a_discarded_voter_waits_for_a_majority(void **state _unused_) {
         settle(sim);
 }
 
+/* The safety rules forbid this start, which only the user may decide. */
+static void assert_renew_starts(Sim *sim, SimNode *node) {
+        sim_run(sim, 60 * SIM_SEC);
+        assert_false(sim_node_is_up(node));
+        node->was_well = false;
+        assert_int_equal(sim_renew(sim, node->instance), 0);
+        sim_run(sim, 30 * SIM_SEC);
+        assert_safe(sim);
+        assert_true(sim_node_is_up(node));
+        assert_true(sim_renew(sim, node->instance) < 0);
+}
+
+static void renew_starts_a_discarded_voter_without_a_majority(void **state _unused_) {
+        const Spec spec = {ZOOKEEPER, .brokers = 3, .voters = 3};
+        _cleanup_(sim_freep) Sim *sim = cluster_on(3, &spec);
+        SimNode *node = sim_node(sim, "c-zookeeper-0");
+
+        sim->discarded = node->instance;
+        assert_int_equal(sim_discard(sim, node->instance), 0);
+        for (int i = 0; i < 10000 && sim_claim_of(sim, node); i++)
+                sim_run(sim, SIM_MSEC);
+        sim_machine_power(sim, sim->machines[2], false);
+        assert_renew_starts(sim, node);
+}
+
+static void renew_starts_a_replaced_voter_without_a_majority(void **state _unused_) {
+        const Spec spec = {COMBINED, .voters = 3};
+        _cleanup_(sim_freep) Sim *sim = cluster_on(3, &spec);
+
+        sim->has_cause_to_restart = true;
+        sim_machine_power(sim, sim->machines[1], false);
+        sim_machine_power(sim, sim->machines[2], false);
+        sim_run(sim, 30 * SIM_SEC);
+        sim_machine_replace(sim, sim->machines[1]);
+        assert_renew_starts(sim, sim_node(sim, "c-a-1"));
+}
+
 static void a_successor_may_be_drained_at_once(void **state _unused_) {
         const Spec spec = {COMBINED, .voters = 3};
         _cleanup_(sim_freep) Sim *sim = cluster_on(4, &spec);
@@ -172,6 +209,102 @@ static void rules_of_the_template_place_new_nodes(void **state _unused_) {
         sim_machine_enrol(sim, sim_machine_add(sim));
         settle(sim);
         assert_int_equal(sim_machine_count(sim, sim->machines[3]), 1);
+}
+
+/* A cluster with the one node NAME-NAME-0. */
+static void apply_single(Sim *sim, const char *name, const char *pod) {
+        _cleanup_free_ char *text = mr_strf(
+                "apiVersion: kafka.strimzi.io/v1\nkind: KafkaNodePool\n"
+                "metadata: {name: %s, labels: {strimzi.io/cluster: %s}}\n"
+                "spec: {replicas: 1, roles: [controller, broker], template: {pod: {%s}}, " STORAGE
+                "}\n---\napiVersion: kafka.strimzi.io/v1\nkind: Kafka\nmetadata: {name: %s}\n"
+                "spec: {kafka: {version: 4.3.1, listeners: [{name: plain, port: 9092, "
+                "type: internal, tls: false}]}}\n",
+                name, name, pod, name);
+
+        sim_apply(sim, text);
+}
+
+#define BY_HOST(affinity, cluster)                                                                 \
+        "affinity: {" affinity ": {requiredDuringSchedulingIgnoredDuringExecution: "               \
+        "[{topologyKey: kubernetes.io/hostname, "                                                  \
+        "labelSelector: {matchLabels: {strimzi.io/cluster: " cluster "}}}]}}"
+
+static void rules_see_the_nodes_of_other_resources(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = sim_new(1);
+
+        /* The nodes stay in their start, because the world has only one Kafka. */
+        sim->start_usec = 100 * SIM_SEC;
+        start_hosts(sim, 2, false);
+        apply_single(sim, "a", BY_HOST("podAntiAffinity", "c"));
+        apply_single(sim, "b", BY_HOST("podAffinity", "a"));
+        apply_single(sim, "d", BY_HOST("podAntiAffinity", "c"));
+        sim_run(sim, 10 * SIM_SEC);
+        assert_safe(sim);
+        assert_non_null(sim_home_of(sim, "b-b-0"));
+        assert_ptr_equal(sim_home_of(sim, "b-b-0"), sim_home_of(sim, "a-a-0"));
+        assert_ptr_not_equal(sim_home_of(sim, "d-d-0"), sim_home_of(sim, "a-a-0"));
+
+        sim_stop(sim);
+        apply_single(sim, "c", "");
+        sim_start(sim);
+        sim_run(sim, 10 * SIM_SEC);
+        assert_status_has(sim, "h1 has a-a-0, whose anti-affinity forbids it; h2 has d-d-0");
+        sim->discarded = "d-d-0";
+        sim_delete(sim, "Kafka", "d");
+        sim_run(sim, 30 * SIM_SEC);
+        assert_safe(sim);
+        assert_ptr_equal(sim_home_of(sim, "c-c-0"), sim->machines[1]);
+}
+
+/* Begins a roll, and returns while h2 is in the middle of a batch. */
+static SimMachine *busy_machine(Sim *sim, Spec *spec) {
+        SimMachine *machine = sim->machines[1];
+
+        machine->step_usec = 15 * SIM_SEC;
+        spec->heap = 64;
+        sim->has_cause_to_restart = true;
+        mr_buf_clear(&sim->trace);
+        apply_spec(sim, spec);
+        for (int i = 0; i < 1000 && !strstr(mr_buf_text(&sim->trace), "h2: "); i++)
+                sim_run(sim, 100 * SIM_MSEC);
+        assert_non_null(sim->engine->batches);
+        return machine;
+}
+
+static void a_host_that_dies_in_a_batch_delays_no_other_cluster(void **state _unused_) {
+        Spec spec = {COMBINED, .voters = 3};
+        _cleanup_(sim_freep) Sim *sim = cluster_on(3, &spec);
+
+        sim_machine_power(sim, busy_machine(sim, &spec), false);
+        apply_single(sim, "d", "");
+        sim_run(sim, 4 * SIM_SEC);
+        assert_non_null(sim_home_of(sim, "d-d-0"));
+}
+
+static void a_slow_batch_is_not_given_up(void **state _unused_) {
+        Spec spec = {COMBINED, .voters = 3};
+        _cleanup_(sim_freep) Sim *sim = cluster_on(3, &spec);
+
+        busy_machine(sim, &spec);
+        settle(sim);
+        assert_int_equal(sim->engine->n_failures, 0);
+}
+
+static void a_host_is_not_observed_during_a_batch_that_was_given_up(void **state _unused_) {
+        Spec spec = {COMBINED, .voters = 3};
+        _cleanup_(sim_freep) Sim *sim = cluster_on(3, &spec);
+        SimMachine *machine = busy_machine(sim, &spec);
+        const size_t observed = machine->n_observed;
+
+        sim_machine_connect(sim, machine, true, false);
+        sim_run(sim, 5 * SIM_SEC);
+        assert_status_has(sim, "h2");
+        sim_machine_connect(sim, machine, false, false);
+        sim_run(sim, 9 * SIM_SEC);
+        assert_int_equal(machine->n_observed, observed);
+        settle(sim);
+        assert_int_equal(count_of(sim, "restart"), sim->n_nodes);
 }
 
 static void idle(Sim *sim) {
@@ -230,9 +363,15 @@ int main(void) {
                 cmocka_unit_test(a_drain_moves_nodes_to_a_new_host),
                 cmocka_unit_test(an_unknown_address_restarts_no_node),
                 cmocka_unit_test(a_discarded_voter_waits_for_a_majority),
+                cmocka_unit_test(renew_starts_a_discarded_voter_without_a_majority),
+                cmocka_unit_test(renew_starts_a_replaced_voter_without_a_majority),
                 cmocka_unit_test(a_successor_may_be_drained_at_once),
                 cmocka_unit_test(a_drain_spares_the_last_two_voters),
                 cmocka_unit_test(rules_of_the_template_place_new_nodes),
+                cmocka_unit_test(rules_see_the_nodes_of_other_resources),
+                cmocka_unit_test(a_host_that_dies_in_a_batch_delays_no_other_cluster),
+                cmocka_unit_test(a_slow_batch_is_not_given_up),
+                cmocka_unit_test(a_host_is_not_observed_during_a_batch_that_was_given_up),
                 cmocka_unit_test(fifty_hosts),
         };
 

@@ -213,7 +213,7 @@ scenario_lost_host_returns() { # LOST
         check "$1 is removed" ctl host remove "$1"
 }
 
-# The pause stands for ten minutes: it is longer than every timeout of a start.
+# The hosts boot MILLRACE_APART seconds apart. The default stands for ten minutes: it is longer than every timeout of a start.
 scenario_cold_start() { # HOST...
         local name
         h1 systemctl disable -q millraced

@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "engine-leftover.h"
-#include "reconcile/gates.h"
 #include "sdk/claim.h"
 #include "sdk/owner.h"
 #include "sdk/str.h"
@@ -42,24 +41,18 @@ static int has_data(Engine *engine, const char *ns, const char *node, bool only_
         return 0;
 }
 
-/* Whether the node is down, and is to start empty after a discard or on the successor of its host.
- * A voter then waits for a majority, although its new storage has lost nothing. */
+/* Whether the mark of its home says that the node will start empty, after a discard or on the
+ * successor of its host. A voter then waits for a majority, although its new storage has lost
+ * nothing. */
 static int awaits_empty_start(Engine *engine, const char *ns, const char *node, MrError *err) {
-        _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
-        const char *state = mr_tree_get_string(engine_seen_node(engine, ns, node), "state");
-        MrPairs homes = {}, discards = {};
+        _cleanup_(mr_tree_freep) MrTree *homes = NULL;
+        _cleanup_free_ char *key = mr_strf(MR_MACHINE_KEY "/%s/%s", ns, node);
 
-        int r = engine_load_requests(engine, MR_MACHINE_KEY, ns, arena, &homes, err);
-        if (r >= 0)
-                r = engine_load_requests(engine, "discard", ns, arena, &discards, err);
+        int r = store_remembered(engine->args.store, key, &homes, err);
         if (r < 0)
                 return r;
-        const char *home = mr_pairs_get(&homes, node);
-        if (!home || (!mr_ends_with(home, " replaces") && !mr_pairs_get(&discards, node)) ||
-            (state && gates_is_up(mr_node_state_from_name(state))))
-                return 0;
-        r = has_data(engine, ns, node, false, err);
-        return r < 0 ? r : !r;
+        const char *home = mr_tree_get_string(homes, key);
+        return home && (mr_ends_with(home, " emptied") || mr_ends_with(home, " replaces"));
 }
 
 static int may_renew(Engine *engine, const char *ns, const char *node, MrError *err) {

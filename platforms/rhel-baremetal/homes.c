@@ -9,6 +9,7 @@
 #include "str.h"
 
 #define MARK_REPLACES " replaces"
+#define MARK_EMPTIED " emptied"
 #define MARK_RESTS " rests"
 
 static int by_node(const void *a, const void *b) {
@@ -79,6 +80,18 @@ static bool held_data(const Housing *housing, const Home *home) {
         return false;
 }
 
+static bool has_data_now(const Housing *housing, const Home *home) {
+        const MrVolume *volume;
+
+        for (size_t cursor = 0; (volume = next_volume(housing, home, &cursor));) {
+                const MrTree *claim = mr_facts_claim(housing->facts, volume->claim);
+                if (mr_tree_get_bool(claim, "prepared", false) &&
+                    !mr_tree_get_bool(claim, "lost", false))
+                        return true;
+        }
+        return false;
+}
+
 static bool is_up(const Housing *housing, const Home *home) {
         const MrNodeFact *fact = mr_facts_node(housing->facts, home->workload->node);
 
@@ -143,6 +156,11 @@ static void find(const Housing *housing, Home *home) {
         /* The mark follows a node whose successor is drained before the node began there. */
         if (!is_up(housing, home) && (!is_observed || mr_streq(home->machine, last)))
                 home->replaces_lost |= has_mark(housing, home, MARK_REPLACES);
+        /* A discard ends when the start is sent, and that start may fail. */
+        home->is_emptied =
+                !is_up(housing, home) &&
+                (has_mark(housing, home, MARK_EMPTIED) || stored(housing, "discard", home)) &&
+                !has_data_now(housing, home);
 }
 
 /* --- placing and leaving */
@@ -269,6 +287,7 @@ static void remember(const Housing *housing, Home *home, const PlaceNode *node, 
         mr_manifests_remember(out, key_of(housing, MR_MACHINE_KEY, home),
                               mr_arena_strf(housing->arena, "%s%s", home->machine,
                                             home->replaces_lost     ? MARK_REPLACES
+                                            : home->is_emptied      ? MARK_EMPTIED
                                             : home->rests || rested ? MARK_RESTS
                                                                     : ""));
         mr_manifests_remember(

@@ -17,6 +17,7 @@ typedef struct Home {
         /* As in MrNodeWanted: */
         const char *placed, *leaves, *rests;
         bool replaces_lost;
+        bool is_emptied; /* its data was discarded, and it has not started since */
 } Home;
 
 typedef struct Homes {

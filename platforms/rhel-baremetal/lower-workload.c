@@ -274,7 +274,7 @@ static void add_node(Lowering *lowering, const MrWorkload *workload, const MrMan
                         .placed = home.placed,
                         .leaves = home.leaves,
                         .rests = home.rests,
-                        .replaces_lost = home.replaces_lost,
+                        .replaces_lost = home.replaces_lost || home.is_emptied,
                 });
 }
 

@@ -143,6 +143,27 @@ static void renew_starts_a_discarded_voter_without_a_majority(void **state _unus
         assert_renew_starts(sim, node);
 }
 
+static void an_empty_voter_still_waits_after_a_failed_start(void **state _unused_) {
+        const Spec spec = {SEPARATE, .brokers = 3, .voters = 3};
+        _cleanup_(sim_freep) Sim *sim = cluster_on(3, &spec);
+        SimNode *node = sim_node(sim, "c-a-1");
+
+        sim->discarded = node->instance;
+        assert_int_equal(sim_discard(sim, node->instance), 0);
+        for (int i = 0; i < 10000 && sim_claim_of(sim, node); i++)
+                sim_run(sim, SIM_MSEC);
+        sim->apply_fails = 100;
+        sim_run(sim, 5 * SIM_SEC);
+        sim_machine_power(sim, sim->machines[2], false);
+        sim_run(sim, 30 * SIM_SEC);
+        sim->apply_fails = 0;
+        sim_run(sim, 30 * SIM_SEC);
+        assert_safe(sim);
+        assert_false(sim_node_is_up(node));
+        sim_machine_power(sim, sim->machines[2], true);
+        settle(sim);
+}
+
 static void renew_starts_a_replaced_voter_without_a_majority(void **state _unused_) {
         const Spec spec = {COMBINED, .voters = 3};
         _cleanup_(sim_freep) Sim *sim = cluster_on(3, &spec);
@@ -364,6 +385,7 @@ int main(void) {
                 cmocka_unit_test(an_unknown_address_restarts_no_node),
                 cmocka_unit_test(a_discarded_voter_waits_for_a_majority),
                 cmocka_unit_test(renew_starts_a_discarded_voter_without_a_majority),
+                cmocka_unit_test(an_empty_voter_still_waits_after_a_failed_start),
                 cmocka_unit_test(renew_starts_a_replaced_voter_without_a_majority),
                 cmocka_unit_test(a_successor_may_be_drained_at_once),
                 cmocka_unit_test(a_drain_spares_the_last_two_voters),

@@ -13,6 +13,7 @@
 #define LOOK_MOVING_USEC (15 * SEC)
 #define LOOK_STUCK_USEC (5 * SEC)
 #define STUCK_AFTER_USEC (60 * SEC)
+#define STUCK_OFFLINE_AFTER_USEC SEC
 #define LOOK_SETTLED_USEC (60 * SEC)
 
 static bool is_any(const Desire *desire, const MrFacts *facts, MrNodeState state) {
@@ -52,10 +53,14 @@ static uint64_t look_interval(const Tracked *tracked, const Desire *desire, cons
              !views_lack_any(tracked->views, &desire->probes)) ||
             resource_is_paused(&tracked->document->resource))
                 return LOOK_SETTLED_USEC;
-        if (now_usec() - tracked->changed_usec > STUCK_AFTER_USEC)
+        const uint64_t unchanged = now_usec() - tracked->changed_usec;
+        if (unchanged > STUCK_AFTER_USEC)
                 return LOOK_STUCK_USEC;
         if (is_any(desire, facts, MR_NODE_STARTING) || is_any(desire, facts, MR_NODE_STOPPING))
                 return LOOK_MOVING_USEC;
+        /* The platform reports the return of an offline machine. */
+        if (unchanged > STUCK_OFFLINE_AFTER_USEC && is_any(desire, facts, MR_NODE_UNKNOWN))
+                return LOOK_STUCK_USEC;
         return plan_ready(plan) == 0 && engine_all_ready(desire) &&
                                engine_waits_for_time(desire, plan)
                        ? LOOK_MOVING_USEC

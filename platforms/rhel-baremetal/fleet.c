@@ -172,13 +172,25 @@ static void free_members(Fleet *fleet) {
         free(fleet->members);
 }
 
+/* Members are in the order of their Hosts. One without a Host comes last. */
+static bool has_these_hosts(const Fleet *fleet, const MrTree *documents) {
+        const size_t n = mr_tree_size(documents);
+        bool is_same = fleet->n == n || (fleet->n == n + 1 && !fleet->members[n]->document);
+
+        for (size_t i = 0; is_same && i < n; i++)
+                is_same = mr_tree_equal(fleet->members[i]->document, mr_tree_at(documents, i));
+        return is_same;
+}
+
+/* This precedes every observation, so unchanged Hosts are not compared in pairs again. */
 void fleet_set_machines(Fleet *fleet, const MrTree *documents) {
         size_t n = mr_tree_size(documents);
         Member **members = mr_new(Member *, n + 1);
-        bool has_local = false;
+        bool has_local = false, is_same = has_these_hosts(fleet, documents);
 
         for (size_t i = 0; i < n; i++) {
-                members[i] = member_of_host(fleet, documents, i);
+                members[i] =
+                        is_same ? TAKE(fleet->members[i]) : member_of_host(fleet, documents, i);
                 has_local = has_local || members[i]->is_local;
         }
         if (!has_local)

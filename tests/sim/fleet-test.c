@@ -69,6 +69,17 @@ static void a_roll_waits_for_a_host_that_is_cut_off(void **state _unused_) {
         }
 }
 
+static void an_offline_host_slows_the_probes(void **state _unused_) {
+        const Spec spec = {COMBINED, .voters = 3};
+        _cleanup_(sim_freep) Sim *sim = cluster_on(3, &spec);
+
+        sim_machine_power(sim, sim->machines[1], false);
+        sim_run(sim, 30 * SIM_SEC);
+        const uint64_t rounds = sim->engine->n_rounds;
+        sim_run(sim, 30 * SIM_SEC);
+        assert_in_range(sim->engine->n_rounds - rounds, 1, 30);
+}
+
 static void a_drain_moves_nodes_to_a_new_host(void **state _unused_) {
         for (Shape shape = 0; shape < N_SHAPES; shape++) {
                 const Spec spec = {shape, .brokers = 3, .voters = 3};
@@ -381,6 +392,7 @@ static void fifty_hosts(void **state _unused_) {
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(a_roll_waits_for_a_host_that_is_cut_off),
+                cmocka_unit_test(an_offline_host_slows_the_probes),
                 cmocka_unit_test(a_drain_moves_nodes_to_a_new_host),
                 cmocka_unit_test(an_unknown_address_restarts_no_node),
                 cmocka_unit_test(a_discarded_voter_waits_for_a_majority),

@@ -273,11 +273,14 @@ static const Stage *choose_stage(Batch *batch, const Tracked *tracked, bool is_f
         return last && choose_steps(batch, last, is_fresh) ? last : NULL;
 }
 
-static bool is_fresh(const Tracked *tracked, const Desire *desire) {
+static bool is_fresh(const Tracked *tracked, const Desire *desire, const MrFacts *facts) {
         uint64_t since = views_since(tracked->views), now = now_usec();
 
         if (desire->probes.n == 0)
                 return true;
+        /* No view can be had without a running node, so a plan made without one is final. */
+        if (!engine_has_running_node(desire, facts))
+                return views_are_empty(tracked->views);
         return since > tracked->acted_usec && now - since < FRESH_USEC;
 }
 
@@ -345,7 +348,7 @@ static void queue_after_remembering(Engine *engine, const Tracked *tracked,
 int engine_act(Engine *engine, Tracked *tracked, Desire **desire, Plan **plan, const MrFacts *facts,
                MrError *err) {
 
-        bool fresh = !depends_on_view(*plan) || is_fresh(tracked, *desire);
+        bool fresh = !depends_on_view(*plan) || is_fresh(tracked, *desire, facts);
 
         engine_note_reloads(tracked, *plan, facts);
         if (!fresh)

@@ -26,6 +26,10 @@ static bool is_any(const Desire *desire, const MrFacts *facts, MrNodeState state
         return false;
 }
 
+bool engine_has_running_node(const Desire *desire, const MrFacts *facts) {
+        return is_any(desire, facts, MR_NODE_RUNNING);
+}
+
 bool engine_all_ready(const Desire *desire) {
         for (size_t i = 0; i < desire->health.n; i++)
                 if (!desire->health.items[i].is_ready)
@@ -73,7 +77,9 @@ void engine_look(Tracked *tracked, const Desire *desire, const Plan *plan, const
 
         if (desire->probes.n == 0)
                 return;
-        if (!is_any(desire, facts, MR_NODE_RUNNING)) {
+        if (!engine_has_running_node(desire, facts)) {
+                if (!views_are_empty(tracked->views) && plan_ready(plan) > 0)
+                        engine_due(tracked->engine, tracked, false);
                 views_clear(tracked->views);
                 return;
         }

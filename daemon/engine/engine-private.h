@@ -347,6 +347,7 @@ int engine_put_secret(Engine *engine, const char *ns, const Secret *secret, cons
 /* engine-look.c: probes the running system, or schedules a turn to do so. */
 void engine_look(Tracked *tracked, const Desire *desire, const Plan *plan, const MrFacts *facts);
 bool engine_all_ready(const Desire *desire);
+bool engine_has_running_node(const Desire *desire, const MrFacts *facts);
 /* Whether the running system has not been looked at since a node was started last. */
 bool engine_is_unseen(const Tracked *tracked, const Desire *desire);
 

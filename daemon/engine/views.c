@@ -78,6 +78,10 @@ uint64_t views_since(const Views *views) {
         return views->since;
 }
 
+bool views_are_empty(const Views *views) {
+        return views->n == 0;
+}
+
 bool views_are_outdated(const Views *views) {
         return views->n > 0 && views->since == 0;
 }

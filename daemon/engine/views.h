@@ -24,6 +24,7 @@ const LookMeans *views_means(const Views *views);
 void views_look(Views *views, const MrProbes *probes, const MrManifests *wanted,
                 const MrFacts *facts, bool is_at_rest);
 bool views_are_looking(const Views *views);
+bool views_are_empty(const Views *views);
 /* When the look began that the present views come from (monotonic usec); 0: there is none. */
 uint64_t views_since(const Views *views);
 /* Whether something was altered since the last look, so that it has to be read back. */

@@ -331,10 +331,25 @@ static void a_node_held_before_it_exists_is_provisioned(void **state) {
         assert_well(sim);
 }
 
+static void a_restart_is_possible_while_all_nodes_hang_in_their_start(void **state) {
+        Sim *sim = *state;
+
+        sim->start_usec = 3600 * SIM_SEC;
+        sim_apply(sim, SPEC("512m"));
+        sim_run(sim, 130 * SIM_SEC);
+        const SimNode *node = sim_node(sim, "c-zookeeper-0");
+        int before = node->pid;
+        assert_int_equal(node->state, SIM_STARTING);
+        sim_ask_restart(sim, "c-zookeeper-0", "it hangs");
+        sim_run(sim, 30 * SIM_SEC);
+        assert_int_not_equal(node->pid, before);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 TEST_EMPTY(a_node_held_before_it_exists_is_provisioned),
                 TEST(a_hold_is_respected),
+                TEST_EMPTY(a_restart_is_possible_while_all_nodes_hang_in_their_start),
                 TEST(a_node_stopped_by_hand_comes_back),
                 TEST(a_restart_that_was_asked_for_happens_once),
                 TEST(a_paused_cluster_is_left_as_it_is),

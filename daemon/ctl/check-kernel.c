@@ -19,7 +19,7 @@ static void check_swappiness(Check *check) {
                 return check_add(check, CHECK_WARN, "look at it as root: sysctl vm.swappiness",
                                  "vm.swappiness cannot be read");
         check_add(check, value > 1 ? CHECK_WARN : CHECK_OK,
-                  "a swapped-out broker stalls its clients; echo vm.swappiness=1 > "
+                  "a swapped-out broker stalls its clients; echo vm.swappiness=1 >> "
                   "/etc/sysctl.d/60-millrace.conf; sysctl --system",
                   "vm.swappiness is %lld", (long long) value);
 }
@@ -63,7 +63,7 @@ static void check_maps(Check *check) {
                                  "vm.max_map_count cannot be read");
         check_add(check, limit < MAPS_NEEDED ? CHECK_WARN : CHECK_OK,
                   "each log segment takes two maps, and a broker without maps dies; "
-                  "echo vm.max_map_count=262144 >> /etc/sysctl.d/60-millrace.conf",
+                  "echo vm.max_map_count=262144 >> /etc/sysctl.d/60-millrace.conf; sysctl --system",
                   "vm.max_map_count is %lld", (long long) limit);
         if (used * 10 >= (size_t) limit * 8)
                 check_add(check, CHECK_FAIL, "raise vm.max_map_count before the process dies",

@@ -2,6 +2,7 @@
 
 #include <dirent.h>
 #include <netdb.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -88,7 +89,7 @@ static bool is_loopback(const struct sockaddr *address) {
 /* Certificates and advertised listeners carry the host's name, so clients elsewhere must be able to
  * resolve it. */
 static void check_names(Check *check) {
-        const struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
+        const struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = AI_CANONNAME};
         struct addrinfo *info = NULL;
         const char *advertised = mr_tree_get_string(check->config, "address");
         char own[256] = {}, back[NI_MAXHOST] = {};
@@ -104,6 +105,8 @@ static void check_names(Check *check) {
         bool loops = is_loopback(info->ai_addr);
         bool has_name = getnameinfo(info->ai_addr, info->ai_addrlen, back, sizeof(back), NULL, 0,
                                     NI_NAMEREQD) == 0;
+        if (!advertised && info->ai_canonname)
+                (void) snprintf(own, sizeof(own), "%s", info->ai_canonname);
         freeaddrinfo(info);
         if (loops)
                 return check_add(check, CHECK_WARN,

@@ -120,7 +120,7 @@ const char *engine_note_requests(Tracked *tracked, const UserRequests *requested
         if (now_usec() - tracked->noting_usec >= PATIENCE_USEC)
                 return NULL;
         engine_schedule(tracked, LOOK_USEC);
-        return "what was asked for is noted first";
+        return "the request is saved in status.requests first";
 }
 
 /* --- recovering requests */

@@ -72,7 +72,7 @@ static void read_node_trigger(const Trigger *trigger, const char *annotation, Mr
                 log_warning(NULL, NULL, "The annotation %s of %s %s/%s has no effect: %s",
                             annotation, trigger->kind, trigger->ns, trigger->name, err.message);
         else
-                log_notice(NULL, NULL, "The annotation %s of %s %s/%s was understood.", annotation,
+                log_notice(NULL, NULL, "The annotation %s of %s %s/%s was accepted.", annotation,
                            trigger->kind, trigger->ns, trigger->name);
         mr_tree_set_bool(still, key, r >= 0);
         if (r < 0)

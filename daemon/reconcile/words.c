@@ -28,7 +28,7 @@ static bool is_among(const char *word, const char *const *list, size_t n) {
 
 /* millrace's own bookkeeping, which means nothing to users. */
 static bool is_memory(const char *key) {
-        static const char *const keys[] = {"known"};
+        static const char *const keys[] = {"known", "signs"};
 
         return mr_ends_with(key, "fingerprint") || is_among(key, keys, MR_ELEMENTS(keys));
 }

@@ -105,6 +105,10 @@ int scalar_mismatch(const MrField *field, MrType wanted, const MrTree *tree, MrE
         if (cause)
                 return mr_fail(err, MR_INVALID, NULL, "%s, is a string%s with %s",
                                wanted_text(wanted), mr_buf_text(&value), cause);
+        /* A string is the right type for a quantity. */
+        if ((wanted == MR_TYPE_BYTES || wanted == MR_TYPE_MILLI) && mr_tree_string(tree))
+                return mr_fail(err, MR_INVALID, NULL, "%s, but its number or unit is invalid%s; %s",
+                               wanted_text(wanted), mr_buf_text(&value), advice_text(wanted, tree));
         /* In quotes a number may still not be what is meant. */
         bool needs_form =
                 field->form && wanted == MR_TYPE_STRING && mr_tree_type(tree) == MR_TREE_REAL;
@@ -132,7 +136,8 @@ static char *amount_text(long long number, const char *unit) {
 
 static int fail_bounds(const MrField *field, const char *value, bool is_low, MrError *err) {
         long long bound = is_low || !field_has_maximum(field) ? field->min : field->max;
-        _cleanup_free_ char *text = amount_text(bound, field->unit);
+        _cleanup_free_ char *text =
+                amount_text(bound, field->type == MR_TYPE_MILLI ? "millicores" : field->unit);
 
         if (field->flags & MR_SECRET)
                 value = "the value";
@@ -155,13 +160,11 @@ int scalar_check_int(const MrField *field, int64_t value, MrError *err) {
 }
 
 /* Bounds of quantities are never negative, and a quantity may exceed what a signed number holds. */
-static int check_quantity(const MrField *field, uint64_t value, MrError *err) {
-        char text[32];
+static int check_quantity(const MrField *field, uint64_t value, const char *text, MrError *err) {
         bool is_low = field->min > 0 && value < (uint64_t) field->min;
 
         if (!is_low && !(field_has_maximum(field) && value > (uint64_t) field->max))
                 return 0;
-        snprintf(text, sizeof(text), "%llu", (unsigned long long) value);
         return fail_bounds(field, text, is_low, err);
 }
 
@@ -249,7 +252,7 @@ static int decode_quantity(const MrField *field, const MrTree *tree, uint64_t *r
         if (mr_tree_type(tree) == MR_TREE_BOOL || !mr_tree_text(tree, &text) ||
             parse_quantity(field->type, mr_buf_text(&text), &value) < 0)
                 return scalar_mismatch(field, field->type, tree, err);
-        int r = check_quantity(field, value, err);
+        int r = check_quantity(field, value, mr_buf_text(&text), err);
         if (r >= 0)
                 *ret = value;
         return r;

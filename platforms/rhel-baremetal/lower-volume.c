@@ -138,9 +138,9 @@ static void warn_of_class(Lowering *lowering, const MrVolume *volume, uint64_t a
                 warn_of_full(lowering, mr_arena_strf(lowering->arena, "storage class %s", class));
         if (size > 0 && size < asked)
                 mr_manifests_warn(lowering->out, "DiskTooSmall",
-                                  "the claims of storage class %s ask for %s, but its disk has "
-                                  "%s; use a larger one, or ask for less",
-                                  class, size_text(lowering->arena, asked),
+                                  "volumes ask for %s, but the disk of storage class %s has "
+                                  "%s; use a larger disk, or lower storage.size",
+                                  size_text(lowering->arena, asked), class,
                                   size_text(lowering->arena, size));
 }
 

@@ -132,6 +132,13 @@ static int settle_mode(KafkaCluster *cluster, MrError *err) {
 /* Every controller knows all others and waits for a majority. More than this is a mistake. */
 #define CONTROLLERS_MAX 100
 
+/* The pool with the missing role may exist, with a wrong label. */
+static const char *advice_for_role(const KafkaCluster *cluster) {
+        const char *stray = kafka_stray_pool(cluster);
+
+        return stray ? stray : "add it to one";
+}
+
 static int check_roles(const KafkaCluster *cluster, MrError *err) {
         size_t controllers = kafka_controllers(cluster);
 
@@ -142,9 +149,10 @@ static int check_roles(const KafkaCluster *cluster, MrError *err) {
         if (cluster->is_kraft && controllers == 0)
                 return mr_fail(err, MR_INVALID, "spec",
                                "%s, and no node pool with replicas has controller among its "
-                               "roles; add it to one",
+                               "roles; %s",
                                cluster->spec->zookeeper ? "spec.zookeeper is ignored"
-                                                        : "there is no spec.zookeeper");
+                                                        : "there is no spec.zookeeper",
+                               advice_for_role(cluster));
         if (controllers > CONTROLLERS_MAX)
                 return mr_fail(
                         err, MR_INVALID, "spec",
@@ -153,8 +161,8 @@ static int check_roles(const KafkaCluster *cluster, MrError *err) {
                         controllers, CONTROLLERS_MAX);
         if (kafka_brokers(cluster) == 0)
                 return mr_fail(err, MR_INVALID, "spec",
-                               "no node pool with replicas has broker among its roles; add it to "
-                               "one");
+                               "no node pool with replicas has broker among its roles; %s",
+                               advice_for_role(cluster));
         return 0;
 }
 

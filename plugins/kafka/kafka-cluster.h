@@ -81,6 +81,8 @@ const char *kafka_claim(const KafkaCluster *cluster, const KafkaNode *node, size
  */
 int kafka_nodes_make(KafkaCluster *cluster, MrError *err);
 void kafka_leftovers_find(KafkaCluster *cluster);
+/* Explains why a pool that was probably meant for this cluster does not belong to it, or NULL. */
+const char *kafka_stray_pool(const KafkaCluster *cluster);
 /* kafka-hidden.c: warns about cluster-wide fields that a pool overrides. */
 void kafka_note_hidden(KafkaCluster *cluster);
 /* kafka-storage.c: brings a node's storage in line with what exists. */

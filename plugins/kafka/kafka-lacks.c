@@ -20,8 +20,8 @@ static const char *missing_authority(const MrResource *resource, const char *fie
         if (wanted && !mr_facts_secret(facts, key, "ca.key"))
                 wanted = mr_arena_strf(arena, "%s, and %s with ca.key", wanted, key);
         return wanted ? mr_arena_strf(arena,
-                                      "spec.%s.generateCertificateAuthority is false, so the "
-                                      "authority is yours to make: create the Secret %s",
+                                      "spec.%s.generateCertificateAuthority is false; provide "
+                                      "your CA: create the Secret %s",
                                       field, wanted)
                       : NULL;
 }

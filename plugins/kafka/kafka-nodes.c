@@ -135,8 +135,7 @@ static void make_pools(KafkaCluster *cluster) {
                 add_surplus(cluster, node_of_pool(cluster, &surplus.items[i]));
 }
 
-/* Explains why a pool that was probably meant for this cluster does not belong to it, or NULL. */
-static const char *stray_pool(const KafkaCluster *cluster) {
+const char *kafka_stray_pool(const KafkaCluster *cluster) {
         const char *name = cluster->resource->name, *ns = cluster->resource->ns, *why = NULL;
         const MrResource *pool;
 
@@ -161,7 +160,7 @@ static const char *stray_pool(const KafkaCluster *cluster) {
 }
 
 static int fail_without_nodes(const KafkaCluster *cluster, MrError *err) {
-        const char *stray = stray_pool(cluster);
+        const char *stray = kafka_stray_pool(cluster);
 
         if (stray)
                 return mr_fail(err, MR_INVALID, "spec.kafka", "the cluster has no nodes: %s",

@@ -52,8 +52,8 @@ int option_pairs_check(const MrPairs *config, MrError *err) {
                 return mr_fail(err, MR_INVALID, mr_buf_text(&path),
                                "%s is %" PRId64 "%s, more than %s, which is %" PRId64
                                "%s; lower the first or raise the other",
-                               pair->low, low, has_low ? "" : " (Kafka's own value)", pair->high,
-                               high, has_high ? "" : " (Kafka's own value)");
+                               pair->low, low, has_low ? "" : " (Kafka's default)", pair->high,
+                               high, has_high ? "" : " (Kafka's default)");
         }
         return 0;
 }

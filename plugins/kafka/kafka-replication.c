@@ -32,7 +32,7 @@ static bool read_option(const KafkaCluster *cluster, const char *key, int64_t us
 }
 
 static const char *own(const KafkaCluster *cluster, const char *key) {
-        return mr_pairs_get(&cluster->spec->kafka->config, key) ? "" : " (Kafka's own value)";
+        return mr_pairs_get(&cluster->spec->kafka->config, key) ? "" : " (Kafka's default)";
 }
 
 static void warn_of_topics(const KafkaCluster *cluster, const Topics *topics, int64_t brokers,
@@ -42,12 +42,14 @@ static void warn_of_topics(const KafkaCluster *cluster, const Topics *topics, in
         if (!read_option(cluster, topics->factor, topics->usual_factor, &factor) ||
             !read_option(cluster, topics->minimum, topics->usual_minimum, &minimum) || factor < 1)
                 return;
+        bool is_minimum_high = brokers > 1 && minimum >= brokers;
         if (factor > brokers)
                 mr_parts_warn(parts, "Replication",
                               "spec.kafka.config: %s is %" PRId64
-                              "%s, more than there are brokers, so %s; set it to %" PRId64,
+                              "%s, more than there are brokers, so %s; set it to %" PRId64 "%s%s",
                               topics->factor, factor, own(cluster, topics->factor), topics->unmade,
-                              brokers);
+                              brokers, is_minimum_high ? ", and lower " : "",
+                              is_minimum_high ? topics->minimum : "");
         else if (factor > 1 && minimum > factor)
                 mr_parts_warn(parts, "Replication",
                               "spec.kafka.config: %s is %" PRId64 "%s, more than %s, which is "

@@ -100,7 +100,7 @@ static void a_protocol_of_zookeeper_needs_that(void **state _unused_) {
 static void options_that_do_not_go_together_are_refused(void **state _unused_) {
         assert_written(", config: {replica.lag.time.max.ms: 400}",
                        "spec.kafka.config[\"replica.lag.time.max.ms\"]",
-                       "replica.fetch.wait.max.ms is 500 (Kafka's own value), more than "
+                       "replica.fetch.wait.max.ms is 500 (Kafka's default), more than "
                        "replica.lag.time.max.ms, which is 400; lower");
         assert_written(", config: {group.consumer.session.timeout.ms: 90000}",
                        "spec.kafka.config[\"group.consumer.session.timeout.ms\"]",

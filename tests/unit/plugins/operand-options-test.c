@@ -122,7 +122,7 @@ static void replication_that_cannot_work_is_told(void **state _unused_) {
         } cases[] = {
                 {"1", ONE_REPLICA, NULL},
                 {"1", "",
-                 "offsets.topic.replication.factor is 3 (Kafka's own value), more than there are "
+                 "offsets.topic.replication.factor is 3 (Kafka's default), more than there are "
                  "brokers, so consumer groups fail; set it to 1"},
                 {"1", "", "transaction.state.log.replication.factor is 3"},
                 /* Kafka asks for no more replicas in sync than there are. */

@@ -166,18 +166,20 @@ static const struct {
         {"password: 12345678", "1:11: password: must be a string, is an integer; put it in quotes"},
         {"password: Hunter22", "1:11: password: the value does not match the pattern "
                                "^[a-z]{8}$; use a value that does"},
-        {"memory: x", "1:9: memory: must be a quantity of bytes, is a string (\"x\"); "
-                      "write a size such as 512Mi or 10Gi"},
+        {"memory: x",
+         "1:9: memory: must be a quantity of bytes, but its number or unit is invalid (\"x\"); "
+         "write a size such as 512Mi or 10Gi"},
         {"memory: true", "1:9: memory: must be a quantity of bytes, is a boolean (true); "
                          "write a size such as 512Mi or 10Gi"},
-        {"cpu: x", "1:6: cpu: must be a quantity of CPU, is a string (\"x\"); write an "
-                   "amount such as 500m or 2"},
-        {"cpu: 50m", "1:6: cpu: 50 is below the minimum 100; use at least that"},
+        {"cpu: x",
+         "1:6: cpu: must be a quantity of CPU, but its number or unit is invalid (\"x\"); write an "
+         "amount such as 500m or 2"},
+        {"cpu: 50m", "1:6: cpu: 50m is below the minimum 100 millicores; use at least that"},
         {"storage: 5", "1:10: storage: must be a map, is an integer (5); write \"key: "
                        "value\" lines below it, indented"},
         {"storage: {size: 5}", "1:17: storage.size: 5 is below the minimum 10 bytes; use a "
                                "value from 10 to 1000"},
-        {"storage: {size: 5Gi}", "1:17: storage.size: 5368709120 is above the maximum 1000 "
+        {"storage: {size: 5Gi}", "1:17: storage.size: 5Gi is above the maximum 1000 "
                                  "bytes; use a value from 10 to 1000"},
         {"storage:\n  size: 500", "2:3: storage.class: is needed for large sizes; add it"},
         {"storage: {paths: [1]}",
@@ -246,7 +248,8 @@ static void all_that_is_wrong_is_told(void **state) {
                 {"replicas: '3'\nmemory: x\nlisteners:\n- {name: A, port: 1}\n- {port: 9092}\n",
                  "1:11: replicas: must be an integer, is a string (\"3\"); write a number, without "
                  "quotes\n"
-                 "2:9: memory: must be a quantity of bytes, is a string (\"x\"); write a size such "
+                 "2:9: memory: must be a quantity of bytes, but its number or unit is invalid "
+                 "(\"x\"); write a size such "
                  "as 512Mi or 10Gi\n"
                  "4:10: listeners[0].name: \"A\" cannot be used; write up to 11 lower-case letters "
                  "and digits\n"

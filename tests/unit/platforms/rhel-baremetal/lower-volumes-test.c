@@ -201,7 +201,7 @@ static void a_disk_that_is_too_small_is_told(void **state _unused_) {
         bare_lower_well(&w);
         assert_true(is_warned(&w, "data-0-n asks for 100.0 GiB, but its disk has 50.0 GiB"));
         assert_false(is_warned(&w, "data-1-n asks"));
-        assert_true(is_warned(&w, "storage class directory ask for 110.0 GiB, but its disk has "
+        assert_true(is_warned(&w, "ask for 110.0 GiB, but the disk of storage class directory has "
                                   "60.0 GiB"));
 }
 

@@ -49,7 +49,7 @@ until_true 30 millctl get kafka many >/dev/null 2>&1 && millctl wait kafka/many 
 until_true 60 has_settled $(($(metric millrace_resources) - 1)) || die "the cluster does not settle"
 
 add scram $half
-figure_against "(u) $half SCRAM users, beside PBKDF2 alone" "$took" s "$("$bench/tenants-load" - hash $half)" 1.2 0
+figure_against "(u) $half SCRAM users, beside PBKDF2 alone" "$took" s "$("$bench/tenants-load" - hash $half $half)" 1.2 0
 add tls $half
 figure_above "(u) users with EC keys a second, $half" "$(rate $half "$took")" "" $strimzi_certificates 20
 add topic "$n"

@@ -2,6 +2,8 @@
 # tenants.sh [N...]: (t) N topics (default: 1000 10000) with a real API server and a real broker. The last N also gets N users, half
 # of them with certificates and half with passwords. The daemon is standalone and keeps its state in memory, as in a pod. Resources
 # exist before it starts. Its writes are counted and timed in the server's audit log.
+# MILLRACE_BENCH_SAMPLE=1000 shortens the references: they write to only that many resources, and their time is scaled up.
+# MILLRACE_BENCH_IDLE=0 leaves out the restart and the idle time.
 set -uo pipefail
 MILLRACE_STACK=${MILLRACE_STACK:-bench}
 export MILLRACE_KUBE_AUDIT=yes
@@ -12,6 +14,7 @@ export MILLRACE_KUBE_AUDIT=yes
 trap 'end; rm -rf "$scratch"' EXIT
 
 load() { "$bench/tenants-load" "$directory" "$@"; }
+sample() { echo $((${MILLRACE_BENCH_SAMPLE:-$1} < $1 ? ${MILLRACE_BENCH_SAMPLE:-$1} : $1)); } # N
 metric() { curl -s --unix-socket "$scratch/api.sock" http://localhost/metrics | sed -n "s/^millrace_$1 //p"; }
 
 end() {
@@ -75,10 +78,18 @@ topics() { # N
 # The same topics and statuses on a fresh server and broker, by a client that sends 16 requests at a time.
 by_plain_requests() { # N
         local created written
-        begin "$1"
-        read -r created written < <(load raw "$scratch/statuses" "$plain") || die "plain requests fail"
+        begin "$(sample "$1")"
+        read -r created written < <(load raw "$scratch/statuses" "$plain" "$(sample "$1")") || die "plain requests fail"
         note "CreateTopics took $created s, the statuses $written s"
         figure_against "(t) $1 topics to Ready" "$topics_took" s "$(difference "-$created" "$written")" 1.2 0
+}
+
+# One Secret and one status for each user, by the same client. No key is made and Kafka is not asked, so nothing can be faster.
+users_by_plain_requests() { # tls|scram N
+        local written
+        load make "$1" "$(sample "$2")" && written=$(load raw-users "$1" "$scratch/$1" "$2" "$(sample "$2")") || die "plain requests fail"
+        told "(t) $1 users a second by plain requests" "$(rate "$2" "$written")" ""
+        told "(t) $2 $1 users, times plain requests" "$(rate "${users_took[$1]}" "$written")" ""
 }
 
 # The running daemon is paused while users are created, so its start is not part of the time.
@@ -90,6 +101,8 @@ users() { # tls|scram N READY RESOURCES
         settle kafkausers "$3" "$4"
         read -r statuses last < <(load writes "$first" kafkausers/status)
         took=$(difference "$first" "$last")
+        users_took[$1]=$took
+        load save-user "$1" "$scratch/$1"
         note "$statuses statuses and $(load writes "$first" secrets | cut -d' ' -f1) Secrets in $took s; the daemon used $(difference "$spent" "$(cpu)") s of CPU"
 }
 
@@ -99,8 +112,9 @@ users_and_idle() { # N
         figure_above "(t) users with EC keys a second, $half" "$(rate $half "$took")" "" $strimzi_certificates 20
         users scram $half "$1" $((2 * $1))
         figure_above "(t) SCRAM users a second, beside Strimzi" "$(rate $half "$took")" "" $strimzi_passwords 1
-        figure_against "(t) $half SCRAM users, beside PBKDF2 alone" "$took" s "$(load hash $half)" 1.2 0
+        figure_against "(t) $half SCRAM users, beside PBKDF2 alone" "$took" s "$(load hash $half "$(sample $half)")" 1.2 0
         figure "(t) RssAnon, $1 topics and $1 users" "$(anonymous)" MiB 64
+        [ "$idle" -gt 0 ] || return 0
 
         daemon_down
         first=$EPOCHREALTIME
@@ -114,12 +128,16 @@ users_and_idle() { # N
         first=$EPOCHREALTIME spent=$(cpu)
         sleep "$idle"
         figure "(t) CPU, idle for $idle s" "$(rate "$(difference "$spent" "$(cpu)")" "$(rate "$idle" 100)")" % 0.2
+        figure "(t) RssAnon, idle" "$(anonymous)" MiB 64
         figure "(t) writes, idle" $(($(load writes "$first" | cut -d' ' -f1) + $(metric steps_total))) "" 0
 }
 
+declare -A users_took
 [ $# -gt 0 ] || set -- 1000 10000
 for n; do
         topics "$n"
         [ "$n" != "${*: -1}" ] || users_and_idle "$n"
         by_plain_requests "$n"
 done
+users_by_plain_requests tls $((n / 2))
+users_by_plain_requests scram $((n / 2))

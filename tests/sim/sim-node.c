@@ -160,6 +160,10 @@ static void caught_up(Sim *sim, void *data) {
                 return;
         }
         node->has_caught_up = true;
+        if (node->unwell_since > 0) {
+                node->ill_from = node->unwell_since;
+                node->ill_until = sim->now;
+        }
         node->unwell_since = 0;
         node->by_us = node->is_down_by_us = false;
         node->was_well = true;

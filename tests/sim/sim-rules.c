@@ -60,8 +60,14 @@ static bool is_leaving(const Sim *sim, const SimMachine *machine) {
                (machine->undrained_usec > 0 && sim->now - machine->undrained_usec < LATE_USEC);
 }
 
+/* Like a fault, a recovery counts only if it came before the decision. */
+static bool is_known_well(const Sim *sim, const SimNode *node) {
+        return node->unwell_since == 0 &&
+               (sim->batch_seen_usec < node->ill_from || sim->batch_seen_usec >= node->ill_until);
+}
+
 void sim_rule_take_down(Sim *sim, SimNode *node, bool is_restart) {
-        const char *why = node->unwell_since == 0 ? take_down_obstacle(sim, node) : NULL;
+        const char *why = is_known_well(sim, node) ? take_down_obstacle(sim, node) : NULL;
 
         if (why)
                 sim_violated(sim, "%s is taken down, but %s", node->instance, why);

@@ -403,9 +403,11 @@ static void check_idle(Sim *sim, const char *who) {
         sim_run(sim, 5 * SIM_SEC);
         rounds = sim->engine->n_rounds;
         sim_run(sim, 60 * SIM_SEC);
+        /* The periodic observation may be under way just now. */
+        const bool settles = is_settled(sim) || sim_settle(sim, 1);
         if (sim->n_actions != actions)
                 sim_violated(sim, "%s does something where nothing is to do", who);
-        else if (!is_settled(sim))
+        else if (!settles)
                 sim_violated(sim, "%s plans something where nothing is to do", who);
         else if (sim->engine->n_rounds - rounds > IDLE_ROUNDS_MAX)
                 sim_violated(sim, "%s makes %llu rounds a minute with nothing to do", who,

@@ -31,14 +31,15 @@ typedef struct SimNode {
         char *role;
         int id;
         SimState state;
-        bool is_masked, is_broken; /* a broken one does not come up */
-        bool has_caught_up;        /* in sync, or serving */
-        bool is_drained;           /* no partitions are on it */
-        bool by_us;                /* it is not well since we restarted it */
-        uint64_t unwell_since;     /* 0: it is well */
-        uint64_t state_usec;       /* when the state began */
-        int64_t since;             /* as systemd tells it; 0: never ran */
-        unsigned epoch;            /* what was to happen to an earlier life of it does not */
+        bool is_masked, is_broken;    /* a broken one does not come up */
+        bool has_caught_up;           /* in sync, or serving */
+        bool is_drained;              /* no partitions are on it */
+        bool by_us;                   /* it is not well since we restarted it */
+        uint64_t unwell_since;        /* 0: it is well */
+        uint64_t ill_from, ill_until; /* the last time that it was not well */
+        uint64_t state_usec;          /* when the state began */
+        int64_t since;                /* as systemd tells it; 0: never ran */
+        unsigned epoch;               /* what was to happen to an earlier life of it does not */
         unsigned restarts;
         int pid;
         MrTree *running; /* {fingerprint, settings}; NULL: no process */

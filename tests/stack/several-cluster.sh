@@ -31,7 +31,8 @@ is_spread() { # HOST...
 # --- load
 
 load_begin() { # HOST...
-        host up client && REBOOTSTRAP=yes REPLICATION=3 DELIVERY_TIMEOUT=900000 producer start client "$(printf '%s:9092\n' "$@" | paste -sd,)" load "${RATE:-50}"
+        host up client && REBOOTSTRAP=yes REPLICATION=3 DELIVERY_TIMEOUT=$(((700 + 2 * ${MILLRACE_APART:-100}) * 1000)) \
+                producer start client "$(printf '%s:9092\n' "$@" | paste -sd,)" load "${RATE:-50}"
 }
 acked_more() {
         local n

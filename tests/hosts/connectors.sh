@@ -14,6 +14,8 @@ rest() { h1 curl -sf -H 'Content-Type: application/json' "${@:2}" "http://h1:808
 arrived() { for i in 0 1; do h1 cat "/proc/$(property "$(worker $i)" MainPID)/cwd/out" 2>/dev/null; done; }
 workers_log() { h1 journalctl -u 'connect@*' --no-pager -o cat; }
 target() { echo "{apiVersion: v1, kind: Secret, metadata: {name: target}, stringData: {path: $1}}" | ctl apply -f - >/dev/null; }
+# It keeps its placeholder, because the workers would roll without it.
+other_spec() { echo "class: $sink_class, config: {topics: $1, file: '\${strimzisecrets:default/target:path}'}"; } # TOPIC
 
 host_with_package h1
 root=$(root_of h1)
@@ -21,9 +23,10 @@ mark
 try_connectors "$version"
 
 target /nowhere/hunter2
-write_connector other "class: $sink_class, config: {topics: none, file: '\${strimzisecrets:default/target:path}'}" >/dev/null
+write_connector other "$(other_spec none)" >/dev/null
 check "the status has a mask for the value of a Secret" unready kafkaconnector/other "NoSuchFileException: [hidden]"
-check "the workers have rolled for the new file" settled
+# The plan is not empty while a connector fails.
+check "the workers have rolled for the new file" settles_as kafkaconnect/c
 pids=$(pids "$(worker 0)" "$(worker 1)")
 target healed
 check "a changed Secret heals it" ready kafkaconnector/other
@@ -34,7 +37,7 @@ check "the journal does not have the value" fails journal_says hunter2
 mkfifo -m 644 "$root/srv/pipe"
 write_connector hanging "class: $sink_class, config: {topics: '\${strimzifile:/srv/pipe:topics}'}" >/dev/null
 check "a connector hangs" unready kafkaconnector/hanging "create connector hanging"
-check "another is changed meanwhile" put_connector other "class: $sink_class, config: {topics: none}"
+check "another is changed meanwhile" put_connector other "$(other_spec second)"
 check "the first still hangs" eval 'lists "other sink source" && unready kafkaconnector/hanging "create connector hanging"'
 mv "$root/srv/pipe" "$root/srv/former" && echo topics=none >"$root/srv/pipe"
 echo topics=none 1<>"$root/srv/former"
@@ -47,5 +50,5 @@ before=$(logged "Stopping \(connector\|task\)")
 check "a new daemon changes nothing" eval 'h1 systemctl restart millraced && settles && same "0 $before" "$(metric steps_total) $(logged "Stopping \(connector\|task\)")"'
 
 check "the first worker goes away" eval 'ctl hold c-connect-0 && h1 systemctl stop "$(worker 0)"'
-check "the other takes a change" put_connector other "class: $sink_class, config: {topics: another}"
+check "the other takes a change" put_connector other "$(other_spec third)"
 check "and all tasks" gets kafkaconnector/source '.status.connectorStatus.tasks[0] | .state == "RUNNING" and (.worker_id | endswith(":8083") | not)'

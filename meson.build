@@ -108,7 +108,6 @@ core = static_library('core', files(
   'daemon/crypto/certificate.c',
   'daemon/crypto/issue.c',
   'daemon/crypto/key.c',
-  'daemon/crypto/pbkdf2.c',
   'daemon/crypto/pem.c',
   'daemon/crypto/pkcs12.c',
   'daemon/crypto/scram.c',

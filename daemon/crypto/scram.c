@@ -5,7 +5,6 @@
 #include <openssl/hmac.h>
 #include <string.h>
 
-#include "crypto/pbkdf2.h"
 #include "crypto/pem.h"
 
 static const EVP_MD *digest_of(ScramHash hash) {
@@ -28,8 +27,6 @@ int scram_salted_password(ScramHash hash, const char *password, const void *salt
                                "%d is not an acceptable number of SCRAM iterations", iterations);
         if (salt_size > 1024 || strlen(password) > 64 * 1024)
                 return mr_fail(err, MR_INVALID, NULL, "the SCRAM salt or password is too long");
-        if (hash == SCRAM_SHA_512 && pbkdf2_sha512(password, salt, salt_size, iterations, ret))
-                return 0;
         if (PKCS5_PBKDF2_HMAC(password, (int) strlen(password), salt, (int) salt_size, iterations,
                               digest_of(hash), (int) scram_size(hash), ret) != 1)
                 return openssl_fail(err, "salt a password");

@@ -1,4 +1,3 @@
-#include <openssl/evp.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -66,29 +65,6 @@ static void sha_512_is_as_long_as_it_should_be(void **state) {
                 "WVZ0ocZmrdcN8V09AiVOmQWZOHgmHadAf9EcL+5LCjDfUVSxp1L4ahM4Dd1L3Zp8lY7HaQ==");
 }
 
-/* A password that is longer than a block of 128 bytes is hashed first. */
-static void sha_512_agrees_with_openssl(void **state _unused_) {
-        static const size_t sizes[] = {0, 1, 32, 107, 108, 127, 128, 129, 300};
-        uint8_t ours[SCRAM_SIZE_MAX], theirs[SCRAM_SIZE_MAX];
-        char text[301];
-
-        for (size_t i = 0; i < sizeof(text); i++)
-                text[i] = (char) (1 + i * 7 % 255);
-        text[300] = '\0';
-        for (size_t i = 0; i < MR_ELEMENTS(sizes); i++) {
-                const char *password = text + 300 - sizes[i];
-                int iterations = 4096 + (int) i;
-                assert_int_equal(scram_salted_password(SCRAM_SHA_512, password, text, sizes[i],
-                                                       iterations, ours, NULL),
-                                 0);
-                assert_int_equal(PKCS5_PBKDF2_HMAC(password, (int) sizes[i], (const uint8_t *) text,
-                                                   (int) sizes[i], iterations, EVP_sha512(), 64,
-                                                   theirs),
-                                 1);
-                assert_memory_equal(ours, theirs, 64);
-        }
-}
-
 static void absurd_numbers_are_refused(void **state) {
         uint8_t salted[SCRAM_SIZE_MAX];
 
@@ -104,7 +80,6 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(the_example_of_rfc_7677_comes_out),
                 cmocka_unit_test(sha_512_is_as_long_as_it_should_be),
-                cmocka_unit_test(sha_512_agrees_with_openssl),
                 cmocka_unit_test(absurd_numbers_are_refused),
         };
 

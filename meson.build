@@ -67,6 +67,7 @@ libmillrace = shared_library('millrace', files(
   'daemon/schema/field.c',
   'daemon/schema/scalar.c',
   'daemon/schema/warn.c',
+  'daemon/model/artifacts.c',
   'daemon/model/core-kinds.c',
   'daemon/model/document.c',
   'daemon/model/claim.c',

@@ -49,6 +49,7 @@ const char *mr_part_kind_name(MrPartKind kind) {
                 [MR_PART_ACCOUNT] = "account",
                 [MR_PART_ENTITY] = "entity",
                 [MR_PART_RETIRED_SECRET] = "retired secret",
+                [MR_PART_ARTIFACTS] = "artifacts",
         };
         return names[kind];
 }

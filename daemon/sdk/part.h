@@ -46,6 +46,7 @@ typedef enum MrPartKind {
         MR_PART_ACCOUNT,        /* the identity that a set of nodes runs as */
         MR_PART_ENTITY,         /* an object inside a running system; see tenant.h */
         MR_PART_RETIRED_SECRET, /* a secret that the resource once had, to be removed */
+        MR_PART_ARTIFACTS,      /* files to download for a set of nodes; see artifacts.h */
         _MR_PART_KIND_MAX,
 } MrPartKind;
 
@@ -339,6 +340,12 @@ typedef struct MrEntity {
                                 ConfigMap, and they are the keys to set */
 } MrEntity;
 
+typedef struct MrArtifacts {
+        const char *group;                /* its workloads get the files */
+        const MrTree *set;                /* plain text, without references */
+        const struct MrImageBuild *image; /* where a node is a container */
+} MrArtifacts;
+
 typedef struct MrPart {
         MrPartKind kind;
         union {
@@ -355,6 +362,7 @@ typedef struct MrPart {
                 MrFirewall firewall;
                 MrAccount account;
                 MrEntity entity;
+                MrArtifacts artifacts;
         };
 } MrPart;
 

@@ -1,47 +1,16 @@
 /* A node's set of artifacts (sdk/artifacts.h) becomes one object for each machine. */
 
-#include <string.h>
-
 #include "artifacts.h"
 #include "lower.h"
 #include "names.h"
 #include "str.h"
 
-static const MrFile *set_of(const Lowering *lowering, const char *node) {
-        for (size_t i = 0; i < mr_parts_size(lowering->parts); i++) {
-                const MrPart *part = mr_parts_at(lowering->parts, i);
-                if (part->kind == MR_PART_FILE && mr_streq(part->file.node, node) &&
-                    mr_streq(part->file.name, MR_ARTIFACTS_FILE))
-                        return &part->file;
-        }
-        return NULL;
-}
-
-static void drop_login(MrTree *artifact) {
-        const char *url = mr_tree_get_string(artifact, "url"),
-                   *host = url ? strstr(url, "://") : NULL;
-
-        if (!host)
-                return;
-        host += strlen("://");
-        const char *at = memrchr(host, '@', strcspn(host, "/?#"));
-        _cleanup_free_ char *plain = mr_strf("%.*s%s", (int) (host - url), url, at ? at + 1 : host);
-        mr_tree_set_string(artifact, "url", plain);
-}
-
-/* The id leaves logins out. So it reveals no password, and a new password restarts nothing. */
 const char *lower_artifacts_id(const Lowering *lowering, const char *node) {
-        const MrFile *file = set_of(lowering, node);
-        _cleanup_(mr_tree_freep) MrTree *set = file ? mr_json_parse(file->content) : NULL;
-        char digest[MR_DIGEST_MAX];
+        const MrPart *part = mr_parts_find_workload(lowering->parts, node);
+        const MrArtifacts *artifacts =
+                part ? mr_artifacts_of(lowering->parts, &part->workload) : NULL;
 
-        if (!set)
-                return NULL;
-        const MrTree *list = mr_tree_get(set, "artifacts");
-        for (size_t i = 0; i < mr_tree_size(list); i++)
-                drop_login(mr_tree_at(list, i));
-        mr_tree_digest(set, digest);
-        return mr_arena_strndup(lowering->arena, digest, MR_ARTIFACTS_ID_LENGTH);
+        return artifacts ? mr_artifacts_id(lowering->arena, artifacts) : NULL;
 }
 
 static bool is_too_old(const Lowering *lowering, const char *node) {
@@ -68,20 +37,19 @@ const char *lower_artifacts_pending(const Lowering *lowering, const char *node, 
                              mr_is_empty(message) ? "" : ": ", message ? message : "");
 }
 
-int lower_artifacts(Lowering *lowering, const MrFile *file, MrError *err) {
-        Home home = lower_home(lowering, file->node);
-        const char *id = lower_artifacts_id(lowering, file->node), *text;
+void lower_artifacts(Lowering *lowering, const MrWorkload *workload) {
+        const MrArtifacts *artifacts = mr_artifacts_of(lowering->parts, workload);
+        Home home = lower_home(lowering, workload->node);
+        _cleanup_(mr_buf_wipe) MrBuf text = {};
 
-        if (!id)
-                return mr_fail(err, MR_BUG, NULL, "the artifacts of %s are not JSON", file->node);
-        int r = lower_text(lowering, file->node, file->content, &text, NULL, NULL, err);
-        if (r < 0 || home.waits || is_too_old(lowering, file->node))
-                return r < 0 ? r : 0;
+        if (!artifacts || home.waits || is_too_old(lowering, workload->node))
+                return;
+        const char *id = mr_artifacts_id(lowering->arena, artifacts);
         MrManifest manifest = artifacts_manifest(id);
+        mr_json_write(artifacts->set, 0, &text);
         manifest.name = name_on_machine(lowering->arena, id, home.machine);
         manifest.machine = home.machine;
         manifest.is_secret = true;
-        manifest.payload = text;
+        manifest.payload = mr_buf_text(&text);
         mr_manifests_add(lowering->out, manifest);
-        return 0;
 }

@@ -3,7 +3,6 @@
 
 #include <string.h>
 
-#include "artifacts.h"
 #include "lower.h"
 #include "names.h"
 #include "str.h"
@@ -100,9 +99,10 @@ static int lower_part(Lowering *lowering, const MrPart *part, MrError *err) {
                 lower_volume(lowering, &part->volume);
                 return 0;
         case MR_PART_FILE:
-                if (mr_streq(part->file.name, MR_ARTIFACTS_FILE))
-                        return lower_artifacts(lowering, &part->file, err);
                 return lower_file(lowering, &part->file, err);
+        case MR_PART_WORKLOAD:
+                lower_artifacts(lowering, &part->workload);
+                return 0;
         default:
                 return 0;
         }

@@ -76,8 +76,8 @@ const char *lower_mask(const Lowering *lowering, const char *node);
 /* Warns about file systems that will be full soon. */
 void lower_warn_of_growth(Lowering *lowering);
 int lower_file(Lowering *lowering, const MrFile *file, MrError *err) _must_check_;
-/* Lowers a file part that holds a set of artifacts. */
-int lower_artifacts(Lowering *lowering, const MrFile *file, MrError *err) _must_check_;
+/* Lowers the node's set of artifacts, if it has one. */
+void lower_artifacts(Lowering *lowering, const MrWorkload *workload);
 /* The id of the node's set of artifacts, or NULL if it has none. */
 const char *lower_artifacts_id(const Lowering *lowering, const char *node);
 /* Why the set is not usable on the node's host yet, or NULL. An offline plan assumes that it is. */

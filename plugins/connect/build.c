@@ -39,9 +39,8 @@ static void add_plugin(MrArena *arena, const BuildPlugin *plugin, MrTree *list) 
 }
 
 bool build_add(const Workers *workers, const Build *build) {
-        _cleanup_(mr_tree_freep) MrTree *set = mr_tree_new_map();
+        MrTree *set = mr_parts_own(workers->parts, mr_tree_new_map());
         MrTree *list = mr_tree_need_list(set, "artifacts");
-        _cleanup_buf_ MrBuf text = {};
 
         if (!build || workers->resource->is_deleted)
                 return false;
@@ -55,13 +54,7 @@ bool build_add(const Workers *workers, const Build *build) {
                 add_plugin(workers->arena, (const BuildPlugin *) build->plugins.items + i, list);
         if (mr_tree_size(list) == 0)
                 return false;
-        mr_json_write(set, 0, &text);
-        const char *content =
-                mr_parts_literal(workers->parts, mr_arena_strdup(workers->arena, text.data));
-        for (int64_t i = 0; i < workers->spec->replicas; i++)
-                mr_parts_add(workers->parts, (MrPart){.kind = MR_PART_FILE,
-                                                      .file = {.node = workers_node(workers, i),
-                                                               .name = MR_ARTIFACTS_FILE,
-                                                               .content = content}});
+        mr_parts_add(workers->parts, (MrPart){.kind = MR_PART_ARTIFACTS,
+                                              .artifacts = {.group = workers->group, .set = set}});
         return true;
 }

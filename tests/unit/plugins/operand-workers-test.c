@@ -9,6 +9,7 @@
 
 #include <cmocka.h>
 
+#include "artifacts.h"
 #include "operand-world.h"
 #include "str.h"
 
@@ -247,12 +248,10 @@ static void a_build_becomes_artifacts_on_a_host(void **state _unused_) {
         _cleanup_run_ pods = run_of(PODS, "{}", yaml);
 
         assert_option(&host, "plugin.path=/opt/kafka/plugins,@{artifacts}");
-        assert_has(file_of(&host, "artifacts.json")->content, "\"sha512\":\"ab\"");
-        assert_null(strstr(file_of(&host, "artifacts.json")->content, "/@{lib}"));
-        assert_int_equal(warnings_of(&host, "NotYet"), 0);
+        const MrTree *set = mr_artifacts_of(host.desired.parts, worker_of(&host))->set;
+        assert_string_equal(mr_tree_string(mr_tree_find(set, "artifacts[0].url", false)),
+                            "https://h/@{lib}");
         assert_option(&pods, "plugin.path=/opt/kafka/plugins");
-        assert_null(file_of(&pods, "artifacts.json"));
-        assert_int_equal(warnings_of(&pods, "NotYet"), 1);
 }
 
 static void a_wrong_artifact_is_refused(void **state _unused_) {

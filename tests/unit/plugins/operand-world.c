@@ -172,6 +172,7 @@ static const char *node_of(const MrPart *part) {
         case MR_PART_ACCOUNT:
         case MR_PART_ENTITY:
         case MR_PART_RETIRED_SECRET:
+        case MR_PART_ARTIFACTS:
         case _MR_PART_KIND_MAX:
                 return NULL;
         }
@@ -205,6 +206,8 @@ static const char *name_of(const MrPart *part) {
                 return part->firewall.name;
         case MR_PART_ACCOUNT:
                 return part->account.name;
+        case MR_PART_ARTIFACTS:
+                return part->artifacts.group;
         case MR_PART_WORKLOAD:
         case _MR_PART_KIND_MAX:
                 return NULL;

@@ -12,13 +12,15 @@
 #include "lower-fixture.h"
 #include "str.h"
 
-#define SET(url) "{\"artifacts\": [{\"url\": \"" url "\"}]}"
+#define SET(url) "{\"artifacts\":[{\"url\":\"" url "\"}]}"
 
 static BareWorld world_with(const char *set) {
         BareWorld w = bare_world("default");
 
         bare_add_node(&w, "n");
-        bare_add_file(&w, "n", MR_ARTIFACTS_FILE, set, MR_EFFECT_RESTART);
+        MrArtifacts artifacts = {.group = mr_parts_find_workload(w.parts, "n")->workload.group,
+                                 .set = mr_parts_own(w.parts, mr_json_parse(set))};
+        mr_parts_add(w.parts, (MrPart){.kind = MR_PART_ARTIFACTS, .artifacts = artifacts});
         bare_add_file(&w, "n", "options", "path=" MR_ARTIFACTS_REFERENCE, MR_EFFECT_RESTART);
         bare_lower_well(&w);
         return w;
@@ -53,7 +55,6 @@ static void the_id_leaves_the_login_out(void **state _unused_) {
         assert_string_not_equal(id_of(&a), id_of(&c));
         assert_true(set->is_secret);
         assert_string_equal(set->payload, SET("http://me:one@h/a"));
-        assert_null(mr_manifests_find(a.out, "File", "default", "n/" MR_ARTIFACTS_FILE));
 }
 
 static void a_node_waits_until_the_set_is_ready(void **state _unused_) {

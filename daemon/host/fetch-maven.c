@@ -43,11 +43,23 @@ static void url_part_add(MrBuf *out, const char *name, CURLU *url, CURLUPart par
         curl_free(text);
 }
 
+/* A mirror stands for all repositories but Central, which is turned off for dependencies instead.
+ * So Maven's own plugin never comes from the mirror. */
+static void mirror_add(CURLU *url, MrBuf *project, MrBuf *settings) {
+        mr_buf_puts(project, "<repository><id>central</id><url>file:///nonexistent</url><releases>"
+                             "<enabled>false</enabled></releases><snapshots><enabled>false"
+                             "</enabled></snapshots></repository>");
+        mr_buf_puts(settings, "<mirrors><mirror><id>artifacts</id><mirrorOf>*,!central</mirrorOf>");
+        url_part_add(settings, "url", url, CURLUPART_URL, 0);
+        mr_buf_puts(settings, "</mirror></mirrors>");
+}
+
 /* The login goes into the settings, because Maven prints a repository's URL in its errors. */
-static int repository_add(const char *text, MrBuf *project, MrBuf *settings, MrError *err) {
+static int repository_add(const HostArtifact *artifact, MrBuf *project, MrBuf *settings,
+                          MrError *err) {
         _cleanup_(curl_url_cleanupp) CURLU *url = curl_url();
 
-        if (!url || curl_url_set(url, CURLUPART_URL, text, 0) != CURLUE_OK)
+        if (!url || curl_url_set(url, CURLUPART_URL, artifact->url, 0) != CURLUE_OK)
                 return mr_fail(err, MR_INVALID, NULL,
                                "the repository is not a valid URL; percent-encode special "
                                "characters of its password");
@@ -60,7 +72,10 @@ static int repository_add(const char *text, MrBuf *project, MrBuf *settings, MrE
         (void) curl_url_set(url, CURLUPART_QUERY, NULL, 0);
         mr_buf_puts(project, "<repositories><repository><id>artifacts</id>");
         url_part_add(project, "url", url, CURLUPART_URL, 0);
-        mr_buf_puts(project, "</repository></repositories>");
+        mr_buf_puts(project, "</repository>");
+        if (artifact->is_mirror)
+                mirror_add(url, project, settings);
+        mr_buf_puts(project, "</repositories>");
         return 0;
 }
 
@@ -87,7 +102,7 @@ static int files_write(const HostArtifact *artifact, const char *scratch, MrErro
 
         mr_buf_puts(&project, PROJECT);
         mr_buf_puts(&settings, "<settings>");
-        int r = artifact->url ? repository_add(artifact->url, &project, &settings, err) : 0;
+        int r = artifact->url ? repository_add(artifact, &project, &settings, err) : 0;
         dependency_add(artifact->coordinates, &project);
         mr_buf_puts(&project, "</project>");
         mr_buf_puts(&settings, "</settings>");
@@ -116,28 +131,30 @@ static int maven_failed(const char *scratch, MrError *err) {
                        shown);
 }
 
-static int maven_run(const char *scratch, char *project, const char *target, bool is_insecure,
-                     MrError *err) {
+static int maven_run(const char *scratch, char *project, const char *target,
+                     const HostArtifact *how, MrError *err) {
         _cleanup_free_ char *output = mr_strf("-DoutputDirectory=%s", target);
         _cleanup_free_ char *local = mr_strf("-Dmaven.repo.local=%s/repository", scratch);
+        _cleanup_free_ char *scope =
+                mr_strf("-DincludeScope=%s", how->scope ? how->scope : "runtime");
         /* A NULL ends the list before the options of Maven's two HTTP clients. */
-        char *const arguments[] = {"mvn",
-                                   "-B",
-                                   "-q",
-                                   "-Dstyle.color=never",
-                                   "-s",
-                                   "settings.xml",
-                                   "-f",
-                                   project,
-                                   local,
-                                   output,
-                                   "-DincludeScope=runtime",
-                                   GOAL,
-                                   is_insecure ? "-Daether.connector.https.securityMode=insecure"
-                                               : NULL,
-                                   "-Dmaven.wagon.http.ssl.insecure=true",
-                                   "-Dmaven.wagon.http.ssl.allowall=true",
-                                   NULL};
+        char *const arguments[] = {
+                "mvn",
+                "-B",
+                "-q",
+                "-Dstyle.color=never",
+                "-s",
+                "settings.xml",
+                "-f",
+                project,
+                local,
+                output,
+                scope,
+                GOAL,
+                how->is_insecure ? "-Daether.connector.https.securityMode=insecure" : NULL,
+                "-Dmaven.wagon.http.ssl.insecure=true",
+                "-Dmaven.wagon.http.ssl.allowall=true",
+                NULL};
         posix_spawn_file_actions_t actions;
         int status;
         pid_t pid;
@@ -165,6 +182,6 @@ int fetch_maven(const HostArtifact *artifact, const char *scratch, const char *t
                 return mr_fail_errno(err, errno, NULL, "cannot make %s", scratch);
         int r = files_write(artifact, scratch, err);
         if (r >= 0)
-                r = maven_run(scratch, "empty.xml", target, false, err);
-        return r < 0 ? r : maven_run(scratch, "pom.xml", target, artifact->is_insecure, err);
+                r = maven_run(scratch, "empty.xml", target, &(HostArtifact){}, err);
+        return r < 0 ? r : maven_run(scratch, "pom.xml", target, artifact, err);
 }

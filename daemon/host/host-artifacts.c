@@ -41,6 +41,10 @@ static const MrField artifact_fields[] = {
         MR_STRING("coordinates", HostArtifact, coordinates,
                   .pattern = "^" MR_ARTIFACT_WORD ":" MR_ARTIFACT_WORD ":" MR_ARTIFACT_WORD "$",
                   .doc = "GROUP:ARTIFACT:VERSION."),
+        MR_STRING("scope", HostArtifact, scope, .pattern = "^compile$",
+                  .doc = "The scope of the dependencies, instead of runtime."),
+        MR_BOOL("mirror", HostArtifact, is_mirror, .fallback = "false",
+                .doc = "The repository replaces all others."),
         {},
 };
 

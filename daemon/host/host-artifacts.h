@@ -25,8 +25,8 @@ typedef enum HostArtifactType {
 
 typedef struct HostArtifact {
         int type;
-        const char *directory, *url, *sha512, *name, *coordinates;
-        int is_insecure;
+        const char *directory, *url, *sha512, *name, *coordinates, *scope;
+        int is_insecure, is_mirror;
 } HostArtifact;
 
 /* Decodes a request into a list of HostArtifact in the arena. Errors never show a URL. */

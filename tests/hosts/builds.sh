@@ -41,7 +41,9 @@ serve() {
         tar -C "$www" -czf "$www/file.tgz" private/file.jar
         echo note >"$www/note"
         (cd "$www" && python3 -m zipfile -c note.zip note)
-        maven_put top '<dependency><groupId>org.example</groupId><artifactId>file</artifactId><version>1.0</version></dependency>' "$www/note.zip"
+        maven_put top '<dependency><groupId>org.example</groupId><artifactId>file</artifactId><version>1.0</version></dependency>
+                <dependency><groupId>org.example</groupId><artifactId>late</artifactId><version>1.0</version><scope>runtime</scope></dependency>' "$www/note.zip"
+        maven_put late '' "$www/note.zip"
         maven_put file '' "$jar"
         # Maven's own plugin comes from what assembled the distribution, so that Maven asks only this server.
         h1 ln -s "$HOME/.m2/repository" /srv/www/central
@@ -85,9 +87,11 @@ check "archives are unpacked, and the worker rolls" rolls_to "files/0/private/fi
 
 build "{type: maven, repository: '$private', group: org.example, artifact: absent, version: '1.0'}" >/dev/null
 check "Maven's error is reported" wait_for 60 "Maven" says "org.example:absent:jar:1.0"
-top="{type: maven, repository: '$private', group: org.example, artifact: top, version: '1.0'}"
+build "{type: maven, repository: '$private', group: org.example, artifact: top, version: '1.0'}" >/dev/null
+check "Maven brings a jar with its dependencies" rolls_to "files/0/file-1.0.jar files/0/late-1.0.jar files/0/top-1.0.jar"
+top="{type: maven, repository: '$open/absent', mirrors: [{url: '$private'}], includeScope: compile, group: org.example, artifact: top, version: '1.0'}"
 build "$top" >/dev/null
-check "Maven brings a jar with its dependency" rolls_to "files/0/file-1.0.jar files/0/top-1.0.jar"
+check "a mirror replaces the repository, and a scope leaves a jar out" rolls_to "files/0/file-1.0.jar files/0/top-1.0.jar"
 
 check "no password is in the journal, the status or a plan" eval '{ h1 journalctl --no-pager && ctl get kafkaconnect c -o json | jq .status &&
         ctl get kafkaconnect c -o yaml | ctl plan --platform rhel-baremetal -f - -o manifests; } >"$scratch/all" && ! grep s3cr "$scratch/all"'

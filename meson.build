@@ -653,7 +653,10 @@ kubernetes_lowering = static_library('kubernetes-lowering', files(
   'platforms/kubernetes/library.c',
   'platforms/kubernetes/lines.c',
   'platforms/kubernetes/live.c',
+  'platforms/kubernetes/lower-build-pod.c',
+  'platforms/kubernetes/lower-build.c',
   'platforms/kubernetes/lower-container.c',
+  'platforms/kubernetes/lower-dockerfile.c',
   'platforms/kubernetes/lower-files.c',
   'platforms/kubernetes/lower-guard.c',
   'platforms/kubernetes/lower-join.c',
@@ -676,6 +679,7 @@ kubernetes_lowering = static_library('kubernetes-lowering', files(
   'platforms/kubernetes/lower-workload.c',
   'platforms/kubernetes/namespaces.c',
   'platforms/kubernetes/event-queue.c',
+  'platforms/kubernetes/observe-build.c',
   'platforms/kubernetes/observe-changes.c',
   'platforms/kubernetes/observe-claim.c',
   'platforms/kubernetes/observe-node.c',
@@ -689,6 +693,7 @@ kubernetes_lowering = static_library('kubernetes-lowering', files(
   'platforms/kubernetes/request.c',
   'platforms/kubernetes/settings.c',
   'platforms/kubernetes/sockets.c',
+  'platforms/kubernetes/state-build.c',
   'platforms/kubernetes/state.c',
   'platforms/kubernetes/status.c',
   'platforms/kubernetes/recorder.c',
@@ -710,6 +715,7 @@ kubernetes_plugin = shared_module('kubernetes', files(
   gnu_symbol_visibility: 'hidden', install: true, install_dir: plugindir, install_rpath: privatelibdir)
 
 openshift_plugin = shared_module('openshift', files(
+  'platforms/openshift/lower-build-config.c',
   'platforms/openshift/plugin.c',
 ),
   include_directories: [include, include_directories('platforms')], dependencies: [libsystemd, dl], link_with: [libmillrace, kubernetes_lowering], name_prefix: '',
@@ -917,6 +923,7 @@ if cmocka.found() and get_option('buildtype') != 'release'
       'tests/unit/platforms/kubernetes/lines-test.c',
       'tests/unit/platforms/kubernetes/lower-addresses-test.c',
       'tests/unit/platforms/kubernetes/lower-images-test.c',
+      'tests/unit/platforms/kubernetes/lower-build-test.c',
       'tests/unit/platforms/kubernetes/lower-guard-test.c',
       'tests/unit/platforms/kubernetes/lower-join-test.c',
       'tests/unit/platforms/kubernetes/lower-machine-test.c',
@@ -1074,6 +1081,7 @@ if cmocka.found() and get_option('buildtype') != 'release'
     specs += meson.current_source_dir() / 'tests/golden' / name
   endforeach
   foreach name : [
+      'build-state',
       'connect-answer',
       'documents',
       'fields',

@@ -7,7 +7,7 @@
 #include "sdk/platform.h"
 #include "sdk/str.h"
 
-#define OTHER_KINDS "this version runs no builds, Cruise Control or separate exporter"
+#define OTHER_KINDS "this version runs no Cruise Control or separate exporter"
 #define SAME_IMAGES "workers run the images of STRIMZI_KAFKA_IMAGES, or that of spec.image"
 #define NO_THREADS "one loop does everything, and nothing on it waits"
 #define NO_JAVA "this program does not run on Java"
@@ -63,11 +63,14 @@ static const Variable known[] = {
         {"IMAGE_PULL_POLICY", NULL, NULL, NULL},
         {"IMAGE_PULL_SECRETS", NULL, NULL, NULL},
         {"KUBERNETES_VERSION", NULL, NULL, NULL},
+        {"DEFAULT_BUILDAH_IMAGE", NULL, NULL, NULL},
+        {"DEFAULT_MAVEN_BUILDER", NULL, NULL, NULL},
         {"OPERATION_TIMEOUT_MS", NULL, NULL,
          "no operation is waited for; each pass begins with what is there"},
         {"ZOOKEEPER_ADMIN_SESSION_TIMEOUT_MS", NULL, NULL,
          "no session with ZooKeeper is kept open"},
-        {"CONNECT_BUILD_TIMEOUT_MS", NULL, NULL, OTHER_KINDS},
+        {"CONNECT_BUILD_TIMEOUT_MS", NULL, NULL, "no pass waits for a build"},
+        {"DEFAULT_KANIKO_EXECUTOR_IMAGE", NULL, NULL, "Buildah builds the images"},
         {"KAFKA_CONNECT_*", NULL, NULL, SAME_IMAGES},
         {"KAFKA_MIRROR_MAKER_*", NULL, NULL, SAME_IMAGES},
         {"DEFAULT_KAFKA_BRIDGE_IMAGE", NULL, NULL, "name the image in spec.image of a KafkaBridge"},

@@ -140,7 +140,8 @@ static void release_finalizer(const Act *act) {
                 watched_release(watched);
 }
 
-/* If finalizers delay the deletion, the response is the object itself. */
+/* If finalizers delay the deletion, the response is the object itself. So it is for a pod that goes
+ * at once, whose end a watch may have reported already. */
 static void on_removed(void *userdata, int r, const MrError *err, unsigned status _unused_,
                        MrTree *take_answer) {
         Act *act = userdata;
@@ -152,7 +153,7 @@ static void on_removed(void *userdata, int r, const MrError *err, unsigned statu
                 r = 0;
         if (r >= 0)
                 release_finalizer(act);
-        if (r >= 0 && mr_streq(mr_tree_get_string(answer, "kind"), act->kind->kind) &&
+        if (r >= 0 && known(act) && mr_streq(mr_tree_get_string(answer, "kind"), act->kind->kind) &&
             mr_tree_get_string(mr_tree_get(answer, "metadata"), "deletionTimestamp"))
                 cache_put(cache_of(act), act->kind, answer);
         else if (r >= 0)
@@ -463,6 +464,9 @@ int act_begin(Act *act, MrError *err) {
 
         switch (action_of(act)->verb) {
         case MR_VERB_CREATE:
+                /* Only its set creates the pod of a node. */
+                return manifest->node && mr_streq(manifest->kind, "Pod") ? change_pod(act)
+                                                                         : write_object(act, err);
         case MR_VERB_UPDATE:
                 return mr_streq(manifest->kind, "Pod") ? change_pod(act) : write_object(act, err);
         case MR_VERB_REMOVE:

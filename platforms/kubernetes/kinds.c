@@ -15,6 +15,8 @@
 static const char *const former_gateways[] = {GATEWAY "v1alpha3", GATEWAY "v1alpha2", NULL};
 
 const ApiKind api_kinds[] = {
+        {"Build", "Build", BUILDS, "builds", RANK_SET, true, false, false},
+        {"BuildConfig", "BuildConfig", BUILDS, "buildconfigs", RANK_FILES, true, false, false},
         {"ClusterRoleBinding", "ClusterRoleBinding", "/apis/rbac.authorization.k8s.io/v1",
          "clusterrolebindings", RANK_SHARED, true, true, true},
         {"ConfigMap", "ConfigMap", CORE, "configmaps", RANK_FILES, false, false, true},

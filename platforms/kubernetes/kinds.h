@@ -6,6 +6,8 @@
 
 #include "alloc.h"
 
+#define BUILDS "/apis/build.openshift.io/v1"
+
 typedef struct ApiKind {
         const char *kind;     /* "StatefulSet" */
         const char *manifest; /* its kind in manifests */

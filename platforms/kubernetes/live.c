@@ -175,7 +175,8 @@ static int add_watches(MrPlatform *platform, const MrTree *config, MrError *err)
         platform->watches = mr_new(Watch *, n_kinds * (n > 0 ? n : 1));
         for (int rank = RANK_SET; rank >= RANK_SHARED; rank--)
                 for (size_t i = 0; r >= 0 && i < n_kinds; i++)
-                        if (api_kinds[i].rank == rank)
+                        if (api_kinds[i].rank == rank &&
+                            (platform->flavor->has_builds || !mr_streq(api_kinds[i].group, BUILDS)))
                                 r = watch_kind(platform, &api_kinds[i], namespaces, err);
         return r;
 }

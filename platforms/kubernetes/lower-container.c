@@ -19,7 +19,7 @@ static MrTree *security(void) {
         return context;
 }
 
-static MrTree *add_mount(MrTree *container, const char *name, const char *path, bool is_read_only) {
+void container_add_mount(MrTree *container, const char *name, const char *path, bool is_read_only) {
         MrTree *mount =
                 mr_tree_append(mr_tree_need_list(container, "volumeMounts"), mr_tree_new_map());
 
@@ -27,7 +27,6 @@ static MrTree *add_mount(MrTree *container, const char *name, const char *path, 
         mr_tree_set_string(mount, "mountPath", path);
         if (is_read_only)
                 mr_tree_set_bool(mount, "readOnly", true);
-        return mount;
 }
 
 static MrTree *container_new(const Lowering *lowering, const char *name, const char *image) {
@@ -71,15 +70,20 @@ MrPairs lower_proxies(const Lowering *lowering, const MrWorkload *workload) {
         return ret;
 }
 
-static void add_proxies(const Lowering *lowering, const MrWorkload *workload, MrTree *container) {
+void container_add_variable(MrTree *container, const char *name, const char *value) {
+        MrTree *entry = mr_tree_append(mr_tree_need_list(container, "env"), mr_tree_new_map());
+
+        mr_tree_set_string(entry, "name", name);
+        mr_tree_set_string(entry, "value", value);
+}
+
+void container_add_details(const Lowering *lowering, const MrWorkload *workload,
+                           MrTree *container) {
         MrPairs proxies = lower_proxies(lowering, workload);
 
-        for (size_t i = 0; i < proxies.n; i++) {
-                MrTree *entry =
-                        mr_tree_append(mr_tree_need_list(container, "env"), mr_tree_new_map());
-                mr_tree_set_string(entry, "name", proxies.items[i].key);
-                mr_tree_set_string(entry, "value", proxies.items[i].value);
-        }
+        for (size_t i = 0; i < proxies.n; i++)
+                container_add_variable(container, proxies.items[i].key, proxies.items[i].value);
+        apply_asked(container, workload->container);
 }
 
 static void set_amount(MrTree *container, const char *key, const char *name, const char *text) {
@@ -153,12 +157,12 @@ static void set_mounts(const Lowering *lowering, const MrWorkload *workload, MrT
         for (size_t i = 0; i < mr_parts_size(lowering->parts); i++) {
                 const MrPart *part = mr_parts_at(lowering->parts, i);
                 if (part->kind == MR_PART_VOLUME && mr_streq(part->volume.node, workload->node))
-                        add_mount(container, part->volume.name,
-                                  lower_volume_path(lowering, &part->volume), false);
+                        container_add_mount(container, part->volume.name,
+                                            lower_volume_path(lowering, &part->volume), false);
         }
-        add_mount(container, NODE_VOLUME, NODE_DIRECTORY, true);
-        add_mount(container, RUN_VOLUME, RUN_DIRECTORY, false);
-        add_mount(container, SCRATCH_VOLUME, "/tmp", false);
+        container_add_mount(container, NODE_VOLUME, NODE_DIRECTORY, true);
+        container_add_mount(container, RUN_VOLUME, RUN_DIRECTORY, false);
+        container_add_mount(container, SCRATCH_VOLUME, "/tmp", false);
 }
 
 static const MrTree *images_of(const Lowering *lowering, const MrWorkload *workload) {
@@ -182,7 +186,7 @@ int check_image(const Lowering *lowering, const MrWorkload *workload, MrError *e
                 workload->software, workload->version, mr_buf_text(&known));
 }
 
-static const char *image_of(const Lowering *lowering, const MrWorkload *workload) {
+const char *lower_image(const Lowering *lowering, const MrWorkload *workload) {
         const char *named = mr_tree_get_string(images_of(lowering, workload), workload->version);
 
         if (workload->image || named)
@@ -208,7 +212,7 @@ static void warn_of_jar(Lowering *lowering, const MrWorkload *workload, const ch
                 mr_arena_strf(lowering->arena,
                               "the image %s has no %s, %s nodes of %s %s; name an image that has "
                               "it, in the spec or in the settings of the platform",
-                              image_of(lowering, workload), jar, before, workload->group, after);
+                              lower_image(lowering, workload), jar, before, workload->group, after);
 
         if (!is_warned(lowering, text))
                 mr_manifests_warn(lowering->out, "NotInImage", "%s", text);
@@ -228,7 +232,9 @@ static void warn_of_jars(Lowering *lowering, const MrWorkload *workload) {
 }
 
 MrTree *lower_container(Lowering *lowering, const MrWorkload *workload) {
-        MrTree *container = container_new(lowering, workload->role, image_of(lowering, workload));
+        const char *built = lower_built(lowering, workload).image;
+        MrTree *container = container_new(lowering, workload->role,
+                                          built ? built : lower_image(lowering, workload));
         MrTree *command = mr_tree_need_list(container, "command");
 
         mr_tree_append(command, mr_tree_new_string(RUN_DIRECTORY "/launch"));
@@ -239,9 +245,8 @@ MrTree *lower_container(Lowering *lowering, const MrWorkload *workload) {
         set_probes(workload, container);
         set_mounts(lowering, workload, container);
         place_add_variables(lowering, workload, container);
-        add_proxies(lowering, workload, container);
+        container_add_details(lowering, workload, container);
         warn_of_jars(lowering, workload);
-        apply_asked(container, workload->container);
         return container;
 }
 
@@ -266,8 +271,8 @@ MrTree *lower_place_container(Lowering *lowering, const MrWorkload *workload) {
         place_add_arguments(lowering, workload, command);
         set_resources(lowering, workload, container);
         object_set_field(container, "NODE_NAME", "spec.nodeName");
-        add_mount(container, RUN_VOLUME, RUN_DIRECTORY, false);
-        add_mount(container, API_VOLUME, ACCOUNT_DIRECTORY, true);
+        container_add_mount(container, RUN_VOLUME, RUN_DIRECTORY, false);
+        container_add_mount(container, API_VOLUME, ACCOUNT_DIRECTORY, true);
         apply_asked(container, workload->init);
         return container;
 }
@@ -280,7 +285,7 @@ MrTree *lower_init_container(Lowering *lowering, const MrWorkload *workload) {
         mr_tree_append(command, mr_tree_new_string("--copy"));
         mr_tree_append(command, mr_tree_new_string(RUN_DIRECTORY "/launch"));
         set_resources(lowering, workload, container);
-        add_mount(container, RUN_VOLUME, RUN_DIRECTORY, false);
+        container_add_mount(container, RUN_VOLUME, RUN_DIRECTORY, false);
         apply_asked(container, workload->init);
         return container;
 }

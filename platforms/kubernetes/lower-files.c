@@ -122,34 +122,40 @@ static void add_config_map(Writer *writer) {
 }
 
 /* Only digests are compared and printed; the values are the payload. */
-static void add_secret(Writer *writer) {
-        Lowering *lowering = writer->lowering;
+void lower_own_secret(Lowering *lowering, MrTree *take_body, const MrTree *values, const char *node,
+                      const char *pending) {
+        MrTree *digests = mr_tree_need_map(take_body, "digests");
+        const char *name = mr_tree_get_string(mr_tree_get(take_body, "metadata"), "name");
         _cleanup_(mr_buf_wipe) MrBuf payload = {};
-        MrTags tags = tags_of(writer);
 
-        if (mr_tree_size(writer->secrets) == 0)
-                return;
-        MrTree *body = object_new(lowering, "v1", "Secret", secret_name(writer), &tags);
-        MrTree *digests = mr_tree_need_map(body, "digests");
-        mr_tree_set_string(body, "type", "Opaque");
-        for (size_t i = 0; i < mr_tree_size(writer->secrets); i++) {
-                const char *text = mr_tree_string(mr_tree_at(writer->secrets, i));
+        mr_tree_set_string(take_body, "type", "Opaque");
+        for (size_t i = 0; i < mr_tree_size(values); i++) {
+                const char *text = mr_tree_string(mr_tree_at(values, i));
                 char digest[MR_DIGEST_MAX];
                 mr_digest(text, strlen(text), digest);
-                mr_tree_set_string(digests, mr_tree_key(writer->secrets, i),
-                                   writer->files->pending ? "pending" : digest);
+                mr_tree_set_string(digests, mr_tree_key(values, i), pending ? "pending" : digest);
         }
-        mr_json_write(writer->secrets, 0, &payload);
+        mr_json_write(values, 0, &payload);
         mr_manifests_add(lowering->out,
                          (MrManifest){.kind = lower_is_live(lowering) ? SECRET_OBJECT : "Secret",
                                       .ns = lowering->ns,
-                                      .name = secret_name(writer),
-                                      .node = writer->workload->node,
+                                      .name = name,
+                                      .node = node,
                                       .rank = RANK_FILES,
                                       .is_secret = true,
-                                      .pending = writer->files->pending,
+                                      .pending = pending,
                                       .payload = mr_buf_text(&payload),
-                                      .body = body});
+                                      .body = take_body});
+}
+
+static void add_secret(Writer *writer) {
+        Lowering *lowering = writer->lowering;
+        MrTags tags = tags_of(writer);
+
+        if (mr_tree_size(writer->secrets) > 0)
+                lower_own_secret(lowering,
+                                 object_new(lowering, "v1", "Secret", secret_name(writer), &tags),
+                                 writer->secrets, writer->workload->node, writer->files->pending);
 }
 
 /* Lists the marker files of disks that held data. The launcher refuses to start without them.
@@ -206,6 +212,8 @@ int lower_files(Lowering *lowering, const MrWorkload *workload, NodeFiles *ret, 
                          .data = mr_tree_new_map(),
                          .secrets = mr_tree_new_map()};
 
+        /* New options may need the new image, and a pod can restart at any time. */
+        ret->pending = writer.pending = lower_built(lowering, workload).pending;
         int r = collect(&writer, err);
         if (r >= 0) {
                 mr_digest(mr_buf_text(&writer.restarting), writer.restarting.size, ret->digest);

@@ -2,24 +2,7 @@
 
 #include <string.h>
 
-#include "lower.h"
-
-const MrExcept kubernetes_except[] = {
-        {"networkPolicyPeers", true},
-        {"selector", true},
-        {"build", false},
-        {"volumeAttributesClass", true},
-        {"livenessProbe", false,
-         "a container ends when its process ends, and a probe could only end one that is busy"},
-        {"useServiceDnsDomain", true},
-        {"claims", false,
-         "they choose among the devices of a pod, and nothing in a resource gives it any"},
-        {"brokerRackInitImage", false,
-         "pods get the rack of their machine, or the launcher's image finds it out"},
-        {"clusterSecurity", false,
-         "links between nodes always have TLS and certificates, so there is nothing to tell"},
-        {},
-};
+#include "build.h"
 
 const MrIgnored kubernetes_ignored[] = {
         MR_IGNORED_COMPANION,
@@ -27,8 +10,10 @@ const MrIgnored kubernetes_ignored[] = {
         {},
 };
 
-static void lower_part(Lowering *lowering, const MrPart *part) {
+static int lower_part(Lowering *lowering, const MrPart *part, MrError *err) {
         switch (part->kind) {
+        case MR_PART_ARTIFACTS:
+                return lower_build(lowering, &part->artifacts, err);
         case MR_PART_VOLUME:
                 lower_volume(lowering, &part->volume);
                 break;
@@ -47,6 +32,7 @@ static void lower_part(Lowering *lowering, const MrPart *part) {
         default:
                 break;
         }
+        return 0;
 }
 
 Lowering lowering_of(const Flavor *flavor, const char *ns, const MrParts *parts,
@@ -64,16 +50,12 @@ Lowering lowering_of(const Flavor *flavor, const char *ns, const MrParts *parts,
 int kubernetes_lower(const MrPlatformOps *ops, const char *ns, const MrParts *parts,
                      const MrFacts *facts, MrManifests *ret, MrError *err) {
         Lowering lowering = lowering_of(ops->flavor, ns, parts, facts, ret);
+        int r = 0;
 
-        for (size_t i = 0; i < mr_parts_size(parts); i++)
-                lower_part(&lowering, mr_parts_at(parts, i));
-        for (size_t i = 0; i < mr_parts_size(parts); i++) {
-                const MrPart *part = mr_parts_at(parts, i);
-                int r = part->kind == MR_PART_WORKLOAD
-                                ? lower_workload(&lowering, &part->workload, err)
-                                : 0;
-                if (r < 0)
-                        return r;
-        }
-        return 0;
+        for (size_t i = 0; r >= 0 && i < mr_parts_size(parts); i++)
+                r = lower_part(&lowering, mr_parts_at(parts, i), err);
+        for (size_t i = 0; r >= 0 && i < mr_parts_size(parts); i++)
+                if (mr_parts_at(parts, i)->kind == MR_PART_WORKLOAD)
+                        r = lower_workload(&lowering, &mr_parts_at(parts, i)->workload, err);
+        return r < 0 ? r : 0;
 }

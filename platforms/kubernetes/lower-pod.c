@@ -48,8 +48,9 @@ static void apply_asked(Lowering *lowering, const MrWorkload *workload, MrTree *
                                           "template.pod.%s has no effect on %s yet", key,
                                           workload->node);
         }
-        apply_security(mr_tree_get(workload->pod, "securityContext"),
-                       mr_tree_get(spec, "securityContext"));
+        const MrTree *asked = mr_tree_get(workload->pod, "securityContext");
+        if (mr_tree_size(asked) > 0)
+                apply_security(asked, mr_tree_need_map(spec, "securityContext"));
 }
 
 static MrTree *add_volume(MrTree *volumes, const char *name) {
@@ -185,8 +186,6 @@ static void add_asked(MrTree *volumes, MrTree *take_volume) {
 static void add_volumes(Lowering *lowering, const MrWorkload *workload, const NodeFiles *files,
                         MrTree *spec) {
         MrTree *volumes = mr_tree_need_list(spec, "volumes");
-        const MrTree *asked = mr_tree_get(workload->pod, "volumes");
-        const MrTree *templated = mr_tree_get(workload->pod, "templatedVolumes");
 
         for (size_t i = 0; i < mr_parts_size(lowering->parts); i++) {
                 const MrPart *part = mr_parts_at(lowering->parts, i);
@@ -195,10 +194,6 @@ static void add_volumes(Lowering *lowering, const MrWorkload *workload, const No
         }
         add_files(workload, files, volumes);
         add_scratch(workload, volumes);
-        for (size_t i = 0; i < mr_tree_size(asked); i++)
-                add_asked(volumes, mr_tree_copy(mr_tree_at(asked, i)));
-        for (size_t i = 0; i < mr_tree_size(templated); i++)
-                add_asked(volumes, filled(lowering, workload, mr_tree_at(templated, i)));
 }
 
 static const MrGuard *guard_of(const Lowering *lowering, const MrWorkload *workload) {
@@ -262,6 +257,22 @@ static void set_pull_secrets(const Lowering *lowering, MrTree *spec) {
         }
 }
 
+void pod_add_details(Lowering *lowering, const MrWorkload *workload, MrTree *spec) {
+        MrTree *volumes = mr_tree_need_list(spec, "volumes");
+        const MrTree *asked = mr_tree_get(workload->pod, "volumes");
+        const MrTree *templated = mr_tree_get(workload->pod, "templatedVolumes");
+
+        for (size_t i = 0; i < mr_tree_size(asked); i++)
+                add_asked(volumes, mr_tree_copy(mr_tree_at(asked, i)));
+        for (size_t i = 0; i < mr_tree_size(templated); i++)
+                add_asked(volumes, filled(lowering, workload, mr_tree_at(templated, i)));
+        /* Only a pod without pull secrets gets those of its account, which an image stream needs.
+         */
+        if (!lower_built(lowering, workload).is_stream)
+                set_pull_secrets(lowering, spec);
+        apply_asked(lowering, workload, spec);
+}
+
 MrTree *lower_pod(Lowering *lowering, const MrWorkload *workload, const NodeFiles *files) {
         MrTree *template = mr_tree_new_map(), *spec = mr_tree_need_map(template, "spec");
 
@@ -272,9 +283,8 @@ MrTree *lower_pod(Lowering *lowering, const MrWorkload *workload, const NodeFile
         mr_tree_set(spec, "securityContext", security(lowering));
         mr_tree_append(mr_tree_need_list(spec, "containers"), lower_container(lowering, workload));
         add_volumes(lowering, workload, files, spec);
-        set_pull_secrets(lowering, spec);
         spread(lowering, workload, spec);
-        apply_asked(lowering, workload, spec);
+        pod_add_details(lowering, workload, spec);
         place_require_labels(lowering, workload, spec);
         return template;
 }

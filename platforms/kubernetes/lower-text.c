@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "artifacts.h"
 #include "lower.h"
 
 typedef struct Scope {
@@ -131,6 +132,17 @@ static int resolve_library(Scope *scope, MrBuf *out) {
         return 0;
 }
 
+static int resolve_artifacts(Scope *scope, MrBuf *out, MrError *err) {
+        const MrParts *parts = scope->lowering->parts;
+        const MrPart *part = mr_parts_find_workload(parts, scope->node);
+        const MrArtifacts *artifacts = part ? mr_artifacts_of(parts, &part->workload) : NULL;
+
+        if (!artifacts)
+                return mr_fail(err, MR_BUG, NULL, "%s has no artifacts", scope->node);
+        mr_buf_puts(out, artifacts->image->directory);
+        return 0;
+}
+
 /* Leaves the reference for the launcher, which can see the image's jars. */
 static int leave(const char *what, const char *argument, MrBuf *out) {
         mr_buf_printf(out, "@{%s:%s}", what, argument);
@@ -169,6 +181,8 @@ static int resolve(const char *what, const char *argument, MrBuf *out, void *use
                 return resolve_secret(scope, argument, out);
         if (mr_streq(what, "lib"))
                 return resolve_library(scope, out);
+        if (mr_streq(what, "artifacts"))
+                return resolve_artifacts(scope, out, err);
         if (mr_streq(what, "label"))
                 return resolve_label(scope, argument, out);
         if (mr_streq(what, "variable") || mr_streq(what, "jar") || mr_streq(what, "with"))

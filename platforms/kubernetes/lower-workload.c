@@ -139,6 +139,8 @@ int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err)
         lower_restart(lowering, workload, pod, &node);
         if (!node.restart)
                 node.restart_sec = lower_disk_warning_delay(lowering, workload->node);
+        if (lower_built(lowering, workload).recheck_sec > 0)
+                node.restart_sec = lower_built(lowering, workload).recheck_sec;
         if (node.fingerprint)
                 node.fingerprint = lower_running(lowering, workload, pod, fingerprint);
         mr_manifests_add_node(lowering->out, node);

@@ -10,6 +10,7 @@
  * PersistentVolumeClaim                    2     volume
  * ConfigMap NODE, Secret NODE-files        3     file, and the launch description of a workload
  * StatefulSet NODE                         4     workload
+ * those of build.h                         3, 4  artifacts
  *
  * The body of a manifest is the object itself. */
 
@@ -65,13 +66,27 @@ enum {
 /* The manifest kind of a Secret in the cluster. "Secret" means one in the core's store. */
 #define SECRET_OBJECT MR_SECRET_COPY
 
+typedef struct Builder Builder; /* see build.h */
+
 /* The differences between Kubernetes and OpenShift. */
 typedef struct Flavor {
         const char *name;   /* for messages */
         const char *plugin; /* for millctl */
         bool has_routes;    /* route.openshift.io */
         bool assigns_users; /* the platform assigns user and group ids */
+        bool has_builds;    /* build.openshift.io */
+        const Builder *builder;
 } Flavor;
+
+/* The image that is built for a group of nodes. */
+typedef struct Built {
+        const char *group;
+        const char *image;   /* the last one that was built, or else the name to push */
+        const char *pending; /* why that is not the wanted one, or NULL */
+        int64_t recheck_sec; /* until a failed build is repeated */
+        bool is_stream;
+        const struct Built *next;
+} Built;
 
 /* The state of one lowering. */
 struct Place;
@@ -83,6 +98,7 @@ typedef struct Lowering {
         MrManifests *out;
         MrArena *arena;             /* of out */
         const struct Place *places; /* see place_get() */
+        const Built *built;         /* see lower_built() */
 } Lowering;
 
 /* A file of a node: a key of the node's ConfigMap, a key of some Secret, or, when it mixes text and
@@ -101,7 +117,22 @@ typedef struct NodeFiles {
         const char *pending;
 } NodeFiles;
 
-extern const MrExcept kubernetes_except[];
+/* The exceptions that all flavors have. */
+/* clang-format off */
+#define KUBERNETES_EXCEPT                                                                          \
+        {"networkPolicyPeers", true},                                                              \
+        {"selector", true},                                                                        \
+        {"volumeAttributesClass", true},                                                           \
+        {"livenessProbe", false,                                                                   \
+         "a container ends when its process ends, and a probe could only end one that is busy"},   \
+        {"useServiceDnsDomain", true},                                                             \
+        {"claims", false,                                                                          \
+         "they choose among the devices of a pod, and nothing in a resource gives it any"},        \
+        {"brokerRackInitImage", false,                                                             \
+         "pods get the rack of their machine, or the launcher's image finds it out"},              \
+        {"clusterSecurity", false,                                                                 \
+         "links between nodes always have TLS and certificates, so there is nothing to tell"}
+/* clang-format on */
 extern const MrIgnored kubernetes_ignored[];
 
 /* The platform ops that Kubernetes and OpenShift share. `ops->flavor` is a Flavor. */
@@ -142,20 +173,20 @@ int kubernetes_scope(const MrTree *config, MrTree **ret_namespaces, MrTree **ret
                      MrError *err) _must_check_;
 /* The namespace selector, or NULL. */
 int kubernetes_chosen_by(const MrTree *config, MrTree **ret, MrError *err) _must_check_;
-/* The complete ops for a flavor. */
-#define KUBERNETES_OPS(f)                                                                          \
+/* The complete ops for a flavor and its exceptions. */
+#define KUBERNETES_OPS(f, e)                                                                       \
         {                                                                                          \
                 .struct_size = sizeof(MrPlatformOps), .flavor = (f),                               \
-                .ignored = kubernetes_ignored, .except = kubernetes_except,                        \
-                .settings = kubernetes_settings, .lower = kubernetes_lower,                        \
-                .lower_secrets = kubernetes_lower_secrets, .join = kubernetes_join,                \
-                .is_in_the_way = kubernetes_is_in_the_way, .open = kubernetes_open,                \
-                .close = kubernetes_close, .observe = kubernetes_observe, .is_parallel = true,     \
-                .apply = kubernetes_apply, .write_status = kubernetes_write_status,                \
-                .has_status = kubernetes_has_status, .release = kubernetes_release,                \
-                .follow = kubernetes_follow, .answer = kubernetes_answer,                          \
-                .waits_for = kubernetes_waits_for, .tell = kubernetes_tell,                        \
-                .count_as = kubernetes_count_as, .hold = kubernetes_hold, .edit = kubernetes_edit, \
+                .ignored = kubernetes_ignored, .except = (e), .settings = kubernetes_settings,     \
+                .lower = kubernetes_lower, .lower_secrets = kubernetes_lower_secrets,              \
+                .join = kubernetes_join, .is_in_the_way = kubernetes_is_in_the_way,                \
+                .open = kubernetes_open, .close = kubernetes_close, .observe = kubernetes_observe, \
+                .is_parallel = true, .apply = kubernetes_apply,                                    \
+                .write_status = kubernetes_write_status, .has_status = kubernetes_has_status,      \
+                .release = kubernetes_release, .follow = kubernetes_follow,                        \
+                .answer = kubernetes_answer, .waits_for = kubernetes_waits_for,                    \
+                .tell = kubernetes_tell, .count_as = kubernetes_count_as, .hold = kubernetes_hold, \
+                .edit = kubernetes_edit,                                                           \
         }
 
 /* lower-parts.c */
@@ -274,6 +305,12 @@ int64_t lower_disk_warning_delay(const Lowering *lowering, const char *node);
 /* lower-files.c */
 int lower_files(Lowering *lowering, const MrWorkload *workload, NodeFiles *ret,
                 MrError *err) _must_check_;
+/* Adds a Secret that is not in the core's store. `values` maps its keys to text. `node` and
+ * `pending` may be NULL. */
+void lower_own_secret(Lowering *lowering, MrTree *take_body, const MrTree *values, const char *node,
+                      const char *pending);
+/* lower-build.c: the build of the node's image. All members are 0 if it has none. */
+Built lower_built(const Lowering *lowering, const MrWorkload *workload);
 /* lower-launch.c: returns the launch description, the value of SETTINGS_ANNOTATION, and a digest of
  * what affects the running process. */
 int lower_launch(Lowering *lowering, const MrWorkload *workload, const char **ret,
@@ -282,6 +319,8 @@ int lower_launch(Lowering *lowering, const MrWorkload *workload, const char **re
 /* lower-pod.c: the pod template. lower_pod_start() adds what stays out of the fingerprint. */
 MrTree *lower_pod(Lowering *lowering, const MrWorkload *workload, const NodeFiles *files);
 void lower_pod_start(Lowering *lowering, const MrWorkload *workload, MrTree *template);
+/* Adds a user's template and the default pull secrets to the spec of a pod. */
+void pod_add_details(Lowering *lowering, const MrWorkload *workload, MrTree *spec);
 /* lower-sizes.c: CPU and memory, in a container and in a fingerprint. */
 void sizes_add(const Lowering *lowering, const MrWorkload *workload, MrTree *container);
 const char *sizes_fingerprint(const Lowering *lowering, const MrWorkload *workload,
@@ -302,6 +341,11 @@ void lower_restart(const Lowering *lowering, const MrWorkload *workload, const M
                    MrNodeWanted *wanted);
 /* lower-container.c */
 int check_image(const Lowering *lowering, const MrWorkload *workload, MrError *err) _must_check_;
+const char *lower_image(const Lowering *lowering, const MrWorkload *workload);
+void container_add_mount(MrTree *container, const char *name, const char *path, bool is_read_only);
+void container_add_variable(MrTree *container, const char *name, const char *value);
+/* Adds the proxy variables and a user's template. */
+void container_add_details(const Lowering *lowering, const MrWorkload *workload, MrTree *container);
 MrTree *lower_container(Lowering *lowering, const MrWorkload *workload);
 MrTree *lower_init_container(Lowering *lowering, const MrWorkload *workload);
 /* The proxy variables, except those that the user has set. */

@@ -116,7 +116,8 @@ void observe_node(Seen *seen, const char *ns, const char *node) {
         mr_tree_remove(seen->out->nodes, seen_key(seen, ns, node));
         for (size_t i = 0; i < pods.n; i++) {
                 const Object *pod = pods.items[i];
-                if (!mr_streq(seen_node_of_pod(seen, pod->name), node))
+                if (!mr_streq(seen_node_of_pod(seen, pod->name), node) ||
+                    mr_tree_get(pod->state, "build"))
                         continue;
                 mr_manifests_remove(seen->out->found, "Pod", ns, pod->name);
                 if (!set && mr_streq(mr_tree_get_string(pod->state, "set"), node))

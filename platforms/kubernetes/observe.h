@@ -33,3 +33,8 @@ const char *seen_node_of_pod(const Seen *seen, const char *pod);
 void observe_mounts(Seen *seen, const char *ns, const char *node);
 /* Replaces the entry of a claim. `object` is NULL if it is gone. */
 void observe_claim(Seen *seen, const char *ns, const char *name, const Object *object);
+
+/* observe-build.c: replaces the facts of builds. Returns true if it also added the manifest.
+ * `object` is NULL if it is gone. */
+bool observe_build(Seen *seen, const ApiKind *kind, const char *ns, const char *name,
+                   const Object *object);

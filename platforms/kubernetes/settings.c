@@ -13,7 +13,7 @@
 
 typedef struct Settings {
         const MrTree *images;
-        const char *launcher_image, *domain;
+        const char *launcher_image, *builder_image, *fetch_image, *domain;
         const char *kubeconfig, *context, *selector, *chosen_by;
         int has_policies, has_budgets;
         const char *pull_policy;
@@ -26,6 +26,10 @@ static const MrField fields[] = {
                 .doc = "A map from software to a map from version to the image of both."),
         MR_STRING("launcher_image", Settings, launcher_image,
                   .doc = "The image that brings the launcher into each pod."),
+        MR_STRING("builder_image", Settings, builder_image,
+                  .doc = "The image of a build's pod, with Buildah."),
+        MR_STRING("fetch_image", Settings, fetch_image,
+                  .doc = "The image in which a build downloads, with curl and Maven."),
         MR_STRING("domain", Settings, domain, .pattern = "^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$",
                   .form = "the name of a domain",
                   .doc = "The domain of the cluster, in which its services have names."),
@@ -90,6 +94,8 @@ static int read_config(const MrTree *config, MrTree *ret_host, MrError *err) {
         if (settings.images)
                 mr_tree_set(ret_host, "images", mr_tree_copy(settings.images));
         mr_tree_set_string(ret_host, "launcher_image", settings.launcher_image);
+        mr_tree_set_string(ret_host, "builder_image", settings.builder_image);
+        mr_tree_set_string(ret_host, "fetch_image", settings.fetch_image);
         mr_tree_set_string(ret_host, "domain", settings.domain);
         set_switches(&settings, ret_host);
         mr_tree_need_map(ret_host, "services");

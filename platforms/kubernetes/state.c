@@ -6,7 +6,7 @@
 #include "lower.h"
 #include "owned.h"
 
-static int64_t seconds_of(const char *text) {
+int64_t seconds_of(const char *text) {
         struct tm time = {};
 
         if (!text || !strptime(text, "%Y-%m-%dT%H:%M:%SZ", &time))
@@ -360,5 +360,6 @@ MrTree *state_of(const ApiKind *kind, const MrTree *object) {
         for (size_t i = 0; i < MR_ELEMENTS(fillers); i++)
                 if (mr_streq(fillers[i].kind, kind->kind))
                         fillers[i].fill(state, object);
+        state_of_build(state, kind, object);
         return state;
 }

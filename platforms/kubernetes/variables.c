@@ -142,6 +142,8 @@ static const struct {
                     MrError *err);
 } variables[] = {
         {"MILLRACE_LAUNCHER_IMAGE", "launcher_image", read_text},
+        {MR_VARIABLE_PREFIX "DEFAULT_BUILDAH_IMAGE", "builder_image", read_text},
+        {MR_VARIABLE_PREFIX "DEFAULT_MAVEN_BUILDER", "fetch_image", read_text},
         {MR_VARIABLE_PREFIX "NETWORK_POLICY_GENERATION", "network_policies", read_switch},
         {MR_VARIABLE_PREFIX "POD_DISRUPTION_BUDGET_GENERATION", "disruption_budgets", read_switch},
         {MR_VARIABLE_PREFIX "IMAGE_PULL_POLICY", "image_pull_policy", read_policy},

@@ -1,9 +1,9 @@
-/* The platform of OpenShift clusters: the objects of Kubernetes, with routes, and with users that
- * the cluster assigns. */
+/* The platform of OpenShift clusters: the objects of Kubernetes, with routes, builds, and users
+ * that the cluster assigns. */
 
 #include <string.h>
 
-#include "kubernetes/lower.h"
+#include "build-config.h"
 #include "plugin.h"
 
 /* The maximum length of a DNS label. */
@@ -14,6 +14,21 @@ static const Flavor flavor = {
         .plugin = "openshift",
         .has_routes = true,
         .assigns_users = true,
+        .has_builds = true,
+        .builder = &config_builder,
+};
+
+#define NO_BUILD_POD "OpenShift runs the build, with its own pod, account and options"
+
+static const MrExcept except[] = {
+        KUBERNETES_EXCEPT,
+        {"buildPod", false, NO_BUILD_POD},
+        {"buildContainer", false, NO_BUILD_POD},
+        {"buildServiceAccount", false, NO_BUILD_POD},
+        {"additionalBuildOptions", false, NO_BUILD_POD},
+        {"additionalPushOptions", false, NO_BUILD_POD},
+        {"additionalKanikoOptions", false, NO_BUILD_POD},
+        {},
 };
 
 /* The router names a default host ROUTE-NAMESPACE, and rejects the route if that is too long. */
@@ -46,7 +61,7 @@ static int lower(const MrPlatformOps *platform, const char *ns, const MrParts *p
 
 /* All other ops are those of Kubernetes. */
 #define kubernetes_lower lower
-static const MrPlatformOps ops = KUBERNETES_OPS(&flavor);
+static const MrPlatformOps ops = KUBERNETES_OPS(&flavor, except);
 
 _public_
 const MrPlugin mr_plugin = {

@@ -4,8 +4,8 @@
 
 #include "artifacts.h"
 
-#define URL_ROW(n, m, d)                                                                           \
-        MR_STRING(n, BuildArtifact, m, .pattern = MR_ARTIFACT_URL_PATTERN, .flags = MR_SECRET,     \
+#define URL_ROW(n, T, m, f, d)                                                                     \
+        MR_STRING(n, T, m, .pattern = MR_ARTIFACT_URL_PATTERN, .flags = MR_SECRET | (f),           \
                   .form = "a URL that begins with https://, http:// or ftp://", .doc = (d))
 #define NAME_ROW(n, m, d)                                                                          \
         MR_STRING(n, BuildArtifact, m, .pattern = MR_ARTIFACT_NAME_PATTERN,                        \
@@ -20,24 +20,39 @@ static const MrEnum artifact_types[] = {
         {},
 };
 
+static const MrEnum scopes[] = {
+        {"runtime", SCOPE_RUNTIME, "All that the jar needs to run."},
+        {"compile", SCOPE_COMPILE, "Only what it needs to compile."},
+        {"provided", SCOPE_OTHER, "Counts as runtime."},
+        {"system", SCOPE_OTHER, "Counts as runtime."},
+        {"test", SCOPE_OTHER, "Counts as runtime."},
+        {},
+};
+
+static const MrField mirror_fields[] = {
+        URL_ROW("url", BuildMirror, url, MR_REQUIRED, "Address of the mirror."),
+        {},
+};
+
 static const MrField artifact_fields[] = {
         MR_ENUM("type", BuildArtifact, type, artifact_types, .flags = MR_REQUIRED,
                 .doc = "The kind of artifact."),
-        URL_ROW("url", url, "Address of the file. All types but maven need it."),
+        URL_ROW("url", BuildArtifact, url, 0, "Address of the file. All types but maven need it."),
         MR_STRING("sha512sum", BuildArtifact, sha512, .pattern = MR_ARTIFACT_SUM_PATTERN,
                   .form = "hexadecimal digits, as sha512sum prints them",
                   .doc = "SHA-512 of the file at url. Without it, the file is not checked."),
         MR_BOOL("insecure", BuildArtifact, is_insecure, .fallback = "false",
                 .doc = "Accepts any certificate of the server."),
         NAME_ROW("fileName", file_name, "Other: the name that the file gets."),
-        URL_ROW("repository", repository, "Maven: a repository to search before Maven Central."),
+        URL_ROW("repository", BuildArtifact, repository, 0,
+                "Maven: a repository to search before Maven Central."),
         NAME_ROW("group", group, "Maven: the group id."),
         NAME_ROW("artifact", artifact, "Maven: the artifact id."),
         NAME_ROW("version", version, "Maven: the version."),
-        MR_STRING("includeScope", BuildArtifact, unread.text, .flags = MR_NOT_YET,
-                  .doc = "Maven: the scope of the dependencies to take, instead of runtime."),
-        MR_TREE("mirrors", BuildArtifact, unread.tree, .flags = MR_ONLY_LIST | MR_NOT_YET,
-                .doc = "Maven: servers to ask instead of the repositories."),
+        MR_ENUM("includeScope", BuildArtifact, scope, scopes, .fallback = "runtime",
+                .doc = "Maven: the dependencies to take."),
+        MR_LIST("mirrors", BuildArtifact, mirrors, BuildMirror, mirror_fields, .max = 100,
+                .doc = "Maven: the first one is asked instead of all repositories."),
         {},
 };
 
@@ -68,13 +83,47 @@ static const MrField plugin_fields[] = {
         {},
 };
 
+static const MrEnum output_types[] = {
+        {"docker", false, "An image in a registry."},
+        {"imagestream", true, "A tag of an existing ImageStream of OpenShift."},
+        {},
+};
+
+/* These are Strimzi's options without --creds, which would show a password in the pod's spec. */
+#define OPTION_VALUE "=[-A-Za-z0-9_.,:/+@=]+"
+#define OPTIONS_ROW(n, m, more, more_words, d)                                                     \
+        MR_STRINGS(n, BuildOutput, m, .flags = MR_SECRET | MR_POD, .doc = (d),                     \
+                   .pattern = "^--((authfile|cert-dir|retry|retry-delay)" OPTION_VALUE             \
+                              "|tls-verify(=true|=false)?|" more ")$",                             \
+                   .form = "--authfile=, --cert-dir=, --retry=, --retry-delay=, --tls-verify= "    \
+                           "or " more_words ", with its value; a login belongs in pushSecret")
+
+static const MrField output_fields[] = {
+        MR_ENUM("type", BuildOutput, is_stream, output_types, .flags = MR_REQUIRED,
+                .doc = "The kind of store."),
+        MR_STRING("image", BuildOutput, image, .flags = MR_REQUIRED,
+                  .pattern = "^[a-z0-9][-A-Za-z0-9_.:/]{0,400}$",
+                  .form = "the name of an image, such as registry.example.com/connect:latest",
+                  .doc = "Name and tag of the image to push."),
+        MR_STRING("pushSecret", BuildOutput, push_secret,
+                  .doc = "Secret with the login for the registry, in the key .dockerconfigjson."),
+        OPTIONS_ROW("additionalBuildOptions", build_options, "decryption-key" OPTION_VALUE,
+                    "--decryption-key=", "Options of buildah build."),
+        OPTIONS_ROW("additionalPushOptions", push_options, "quiet(=true|=false)?", "--quiet",
+                    "Options of buildah push."),
+        MR_STRINGS("additionalKanikoOptions", BuildOutput, kaniko_options, .flags = MR_POD,
+                   .doc = "Options of Kaniko. Those that turn off the check of TLS apply to "
+                          "Buildah, and the others have no effect."),
+        {},
+};
+
 const MrField build_fields[] = {
         MR_LIST("plugins", Build, plugins, BuildPlugin, plugin_fields, .max = MR_ARTIFACTS_MAX,
                 .flags = MR_REQUIRED, .doc = "The plugins. Each has its own class loader."),
-        MR_TREE("output", Build, unread.tree, .flags = MR_ONLY_MAP | MR_POD,
-                .doc = "Where the image with the plugins is stored."),
-        MR_TREE("resources", Build, unread.tree, .flags = MR_ONLY_MAP | MR_POD,
-                .doc = "Memory and processor time of the pod that builds the image."),
+        MR_OBJECT("output", Build, output, BuildOutput, output_fields, .flags = MR_POD,
+                  .doc = "Where the image with the plugins is stored. Pods need it."),
+        MR_OBJECT("resources", Build, resources, Resources, resources_fields, .flags = MR_POD,
+                  .doc = "Memory and processor time of the pod that builds the image."),
         {},
 };
 

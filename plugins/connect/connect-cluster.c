@@ -154,12 +154,12 @@ int connect_desire(const MrResource *resource, const MrFacts *facts, MrDesired *
                                   .home = &spec->home,
                                   .where = "spec",
                                   .defaults = defaults,
-                                  .connectors = connectors_of(&workers),
-                                  .has_artifacts = build_add(&workers, spec->build)};
+                                  .connectors = connectors_of(&workers)};
 
         int r = connect_begin(&workers, err);
         if (r < 0)
                 return r;
+        cluster.has_artifacts = build_add(&workers, spec->build, PLUGIN_DIRECTORY, ret);
         mount_plugins(&workers, &spec->plugins);
         return connect_end(&cluster, ret, err);
 }

@@ -62,14 +62,25 @@ static const MrField build_config_template[] = {
                "The service that gives each worker a name."),                                      \
         DETAIL("jmxSecret", metadata_template, MR_METADATA,                                        \
                "The Secret with the name and password for JMX."),                                  \
-        MR_TREE("buildPod", MrUnread, tree, .flags = MR_ONLY_MAP | (build),                        \
-                .doc = "The pod that builds an image."),                                           \
-        MR_TREE("buildContainer", MrUnread, tree, .flags = MR_ONLY_MAP | (build),                  \
-                .doc = "The container that builds an image."),                                     \
         DETAIL("buildConfig", build_config_template, build, "The BuildConfig of an image."),       \
         DETAIL("buildServiceAccount", metadata_template, build, "The account of a build.")
 /* clang-format on */
 
-const MrField connect_template_fields[] = {CONNECT_DETAILS(MR_NOT_YET), {}};
+#define BUILD_POD "The pod that builds an image."
+#define BUILD_CONTAINER "The container that builds an image."
+
+const MrField connect_template_fields[] = {
+        CONNECT_DETAILS(MR_POD),
+        DETAIL("buildPod", pod_template, MR_POD, BUILD_POD),
+        DETAIL("buildContainer", container_template, MR_POD, BUILD_CONTAINER),
+        {},
+};
+
 /* MirrorMaker 2 has the fields of a build, but never builds. */
-const MrField mirror_template_fields[] = {CONNECT_DETAILS(MR_OBSOLETE), {}};
+const MrField mirror_template_fields[] = {
+        CONNECT_DETAILS(MR_OBSOLETE),
+        MR_TREE("buildPod", MrUnread, tree, .flags = MR_ONLY_MAP | MR_OBSOLETE, .doc = BUILD_POD),
+        MR_TREE("buildContainer", MrUnread, tree, .flags = MR_ONLY_MAP | MR_OBSOLETE,
+                .doc = BUILD_CONTAINER),
+        {},
+};

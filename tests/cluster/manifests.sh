@@ -4,7 +4,7 @@
 . "$(dirname "$0")/lib.sh"
 
 server_up
-check "types of others are established" established $("$kube/types")
+check "types of others are established" established $("$kube/types" routing builds)
 
 # Why a spec is refused on paper; fails when it is not.
 refusal() { # PLATFORM FILE

@@ -146,6 +146,10 @@ def apply(server, text):
     space = field(metadata, "  namespace") or "default"
     path = server.collection(field(text, "apiVersion"), field(text, "kind"), space)
     name = urllib.parse.quote(field(metadata, "  name"))
+    if field(text, "kind") == "Pod":  # the server admits it only if its account exists
+        account = field(text, "  serviceAccountName")
+        server.ask("PATCH", f"/api/v1/namespaces/{space}/serviceaccounts/{account}?fieldManager=tests",
+                   f"apiVersion: v1\nkind: ServiceAccount\nmetadata: {{name: {account}}}\n", "application/apply-patch+yaml")
     options = "dryRun=All&fieldValidation=Strict&fieldManager=tests&force=true"
     server.ask("PATCH", f"{path}/{name}?{options}", text, "application/apply-patch+yaml")
     accepted.add(text)

@@ -170,8 +170,6 @@ static const struct {
 } later[] = {
         {"Kafka\tspec.cruiseControl", "moving partitions"},
         {"Kafka\tstatus.autoRebalance", "moving partitions"},
-        {"KafkaConnect\tspec.build", "builds"},
-        {"KafkaConnect\tspec.template.build", "builds"},
 };
 
 static void what_has_no_effect_yet_has_its_reason(void **state) {

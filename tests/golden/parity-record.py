@@ -25,7 +25,7 @@ DEFAULTS = {
 POD_DEFAULTS = {"restartPolicy": "Always", "schedulerName": "default-scheduler", "affinity": {}}
 # Kinds of which every field counts; of others it counts that there is one.
 WHOLE = {"Service", "Ingress", "Route", "TLSRoute", "NetworkPolicy", "PodDisruptionBudget", "PersistentVolumeClaim",
-         "ServiceAccount", "Role", "RoleBinding", "ClusterRoleBinding", "StatefulSet", "ConfigMap", "Secret"}
+         "ServiceAccount", "Role", "RoleBinding", "ClusterRoleBinding", "StatefulSet", "ConfigMap", "Secret", "Pod"}
 # Made for what is not part of a cluster of nodes: that there is one is all that counts.
 ASIDE = re.compile(r"-(entity-(topic-|user-)?operator|cruise-control|kafka-exporter|jmx-trans|kafka-jmx-trans|"
                    r"network-policy-cruise-control)")
@@ -303,7 +303,7 @@ def objects_of(directory, spec):
         with open(path, encoding="utf-8") as file:
             thing = yaml.safe_load(as_default(file.read(), namespace))
         kind, name = thing["kind"], thing["metadata"]["name"]
-        if kind == "Pod":
+        if kind == "Pod" and not name.endswith("-connect-build"):
             continue
         thing["metadata"].pop("namespace", None)
         cluster = thing["metadata"].get("labels", {}).get("strimzi.io/cluster", "")

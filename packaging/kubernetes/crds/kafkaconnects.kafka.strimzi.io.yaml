@@ -267,9 +267,42 @@ spec:
                 description: Connector plugins to download, and the image to build with them.
                 properties:
                   output:
-                    description: Where the image with the plugins is stored.
+                    description: Where the image with the plugins is stored. Pods need it.
+                    properties:
+                      additionalBuildOptions:
+                        description: Options of buildah build.
+                        items:
+                          pattern: ^(^--((authfile|cert-dir|retry|retry-delay)=[-A-Za-z0-9_.,:/+@=]+|tls-verify(=true|=false)?|decryption-key=[-A-Za-z0-9_.,:/+@=]+)$)$
+                          type: string
+                        type: array
+                      additionalKanikoOptions:
+                        description: Options of Kaniko. Those that turn off the check of TLS apply to Buildah, and the others have no effect.
+                        items:
+                          type: string
+                        type: array
+                      additionalPushOptions:
+                        description: Options of buildah push.
+                        items:
+                          pattern: ^(^--((authfile|cert-dir|retry|retry-delay)=[-A-Za-z0-9_.,:/+@=]+|tls-verify(=true|=false)?|quiet(=true|=false)?)$)$
+                          type: string
+                        type: array
+                      image:
+                        description: Name and tag of the image to push.
+                        pattern: ^[a-z0-9][-A-Za-z0-9_.:/]{0,400}$
+                        type: string
+                      pushSecret:
+                        description: Secret with the login for the registry, in the key .dockerconfigjson.
+                        type: string
+                      type:
+                        description: 'The kind of store. docker: An image in a registry. imagestream: A tag of an existing ImageStream of OpenShift.'
+                        enum:
+                        - docker
+                        - imagestream
+                        type: string
+                    required:
+                    - type
+                    - image
                     type: object
-                    x-kubernetes-preserve-unknown-fields: true
                   plugins:
                     description: The plugins. Each has its own class loader.
                     items:
@@ -291,15 +324,30 @@ spec:
                                 pattern: ^[A-Za-z0-9_][A-Za-z0-9_.+-]{0,199}$
                                 type: string
                               includeScope:
-                                description: 'Maven: the scope of the dependencies to take, instead of runtime. Accepted and kept, but without effect yet.'
+                                description: 'Maven: the dependencies to take. runtime: All that the jar needs to run. compile: Only what it needs to compile. provided: Counts as runtime. system: Counts as runtime. test: Counts as runtime. Default: runtime.'
+                                enum:
+                                - runtime
+                                - compile
+                                - provided
+                                - system
+                                - test
                                 type: string
                               insecure:
                                 description: 'Accepts any certificate of the server. Default: false.'
                                 type: boolean
                               mirrors:
-                                description: 'Maven: servers to ask instead of the repositories. Accepted and kept, but without effect yet.'
+                                description: 'Maven: the first one is asked instead of all repositories.'
                                 items:
-                                  x-kubernetes-preserve-unknown-fields: true
+                                  properties:
+                                    url:
+                                      description: Address of the mirror.
+                                      pattern: ^(^(https?|ftp)://[!-~]+$)$
+                                      type: string
+                                  required:
+                                  - url
+                                  type: object
+                                maxItems: 100
+                                minItems: 0
                                 type: array
                               repository:
                                 description: 'Maven: a repository to search before Maven Central.'
@@ -345,8 +393,39 @@ spec:
                     type: array
                   resources:
                     description: Memory and processor time of the pod that builds the image.
+                    properties:
+                      claims:
+                        description: Claims of dynamically allocated devices. Accepted and kept, but without effect yet.
+                        x-kubernetes-preserve-unknown-fields: true
+                      limits:
+                        description: What one node may use at most. A change applies to the running process.
+                        properties:
+                          cpu:
+                            description: 'Processor time, for example 500m for half a core. Unit: cores.'
+                            x-kubernetes-int-or-string: true
+                          ephemeral-storage:
+                            description: Scratch space on the node's disk.
+                            x-kubernetes-preserve-unknown-fields: true
+                          memory:
+                            description: 'Memory, for example 2Gi. Unit: bytes.'
+                            x-kubernetes-int-or-string: true
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      requests:
+                        description: What one node is meant to have even when others want it too.
+                        properties:
+                          cpu:
+                            description: 'Processor time, for example 500m for half a core. Unit: cores.'
+                            x-kubernetes-int-or-string: true
+                          ephemeral-storage:
+                            description: Scratch space on the node's disk.
+                            x-kubernetes-preserve-unknown-fields: true
+                          memory:
+                            description: 'Memory, for example 2Gi. Unit: bytes.'
+                            x-kubernetes-int-or-string: true
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
                     type: object
-                    x-kubernetes-preserve-unknown-fields: true
                 required:
                 - plugins
                 type: object
@@ -831,7 +910,7 @@ spec:
                         type: object
                     type: object
                   buildConfig:
-                    description: The BuildConfig of an image. Accepted and kept, but without effect yet.
+                    description: The BuildConfig of an image.
                     properties:
                       metadata:
                         description: Labels and annotations of the object.
@@ -852,15 +931,306 @@ spec:
                         type: string
                     type: object
                   buildContainer:
-                    description: The container that builds an image. Accepted and kept, but without effect yet.
+                    description: The container that builds an image.
+                    properties:
+                      env:
+                        description: Environment variables of the container.
+                        items:
+                          properties:
+                            name:
+                              description: Name of the environment variable.
+                              type: string
+                            value:
+                              description: Its value.
+                              type: string
+                            valueFrom:
+                              description: Where its value comes from instead.
+                              properties:
+                                configMapKeyRef:
+                                  description: A key of a ConfigMap.
+                                  properties:
+                                    key:
+                                      description: Key in that object.
+                                      type: string
+                                    name:
+                                      description: Name of the object in the same namespace.
+                                      type: string
+                                    optional:
+                                      description: Whether it may be missing.
+                                      type: boolean
+                                  type: object
+                                secretKeyRef:
+                                  description: A key of a Secret.
+                                  properties:
+                                    key:
+                                      description: Key in that object.
+                                      type: string
+                                    name:
+                                      description: Name of the object in the same namespace.
+                                      type: string
+                                    optional:
+                                      description: Whether it may be missing.
+                                      type: boolean
+                                  type: object
+                              type: object
+                          type: object
+                        type: array
+                      securityContext:
+                        description: User and privileges of the container.
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      volumeMounts:
+                        description: Where further volumes appear.
+                        items:
+                          properties:
+                            mountPath:
+                              description: Where in the container it appears.
+                              type: string
+                            mountPropagation:
+                              description: Whether later mounts are seen on both sides.
+                              type: string
+                            name:
+                              description: Name of the volume.
+                              type: string
+                            readOnly:
+                              description: Whether it is mounted for reading only.
+                              type: boolean
+                            recursiveReadOnly:
+                              description: Whether mounts below it are for reading only as well.
+                              type: string
+                            subPath:
+                              description: Directory within the volume to mount instead of all of it.
+                              type: string
+                            subPathExpr:
+                              description: The same, where environment variables are replaced.
+                              type: string
+                          type: object
+                        type: array
                     type: object
-                    x-kubernetes-preserve-unknown-fields: true
                   buildPod:
-                    description: The pod that builds an image. Accepted and kept, but without effect yet.
+                    description: The pod that builds an image.
+                    properties:
+                      affinity:
+                        description: Near what, and far from what, the pod should run.
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      dnsConfig:
+                        description: Name servers and search domains of the pod.
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      dnsPolicy:
+                        description: 'How the pod resolves names. ClusterFirst: The cluster''s names first. ClusterFirstWithHostNet: The same for pods in the network of their machine. Default: As the machine resolves names. None: Only as dnsConfig says.'
+                        enum:
+                        - ClusterFirst
+                        - ClusterFirstWithHostNet
+                        - Default
+                        - None
+                        type: string
+                      enableServiceLinks:
+                        description: Whether services become environment variables.
+                        type: boolean
+                      hostAliases:
+                        description: Further lines of the pod's /etc/hosts.
+                        items:
+                          x-kubernetes-preserve-unknown-fields: true
+                        type: array
+                      hostUsers:
+                        description: Whether the pod shares the user ids of its machine.
+                        type: boolean
+                      imagePullSecrets:
+                        description: Secrets with credentials for fetching images.
+                        items:
+                          properties:
+                            name:
+                              description: Name of the object in the same namespace.
+                              type: string
+                          type: object
+                        type: array
+                      metadata:
+                        description: Labels and annotations of the object.
+                        properties:
+                          annotations:
+                            additionalProperties:
+                              type: string
+                            description: Annotations, beside those that millrace sets.
+                            type: object
+                          labels:
+                            additionalProperties:
+                              type: string
+                            description: Labels, beside those that millrace sets.
+                            type: object
+                        type: object
+                      priorityClassName:
+                        description: Which pods may make room for this one.
+                        type: string
+                      schedulerName:
+                        description: Who places the pod.
+                        type: string
+                      securityContext:
+                        description: Users, groups and privileges of the pod.
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      terminationGracePeriodSeconds:
+                        description: 'How long an orderly end may take before the node is killed. Unit: seconds.'
+                        format: int64
+                        maximum: 2147483647
+                        minimum: 0
+                        type: integer
+                      tmpDirSizeLimit:
+                        description: 'Most the directory for temporary files may hold. Unit: bytes.'
+                        x-kubernetes-int-or-string: true
+                      tolerations:
+                        description: Taints of machines that the pod puts up with.
+                        items:
+                          x-kubernetes-preserve-unknown-fields: true
+                        type: array
+                      topologySpreadConstraints:
+                        description: How evenly pods spread over zones.
+                        items:
+                          x-kubernetes-preserve-unknown-fields: true
+                        type: array
+                      volumes:
+                        description: Further volumes, for mounting in containers.
+                        items:
+                          properties:
+                            configMap:
+                              description: Keys of a ConfigMap as files.
+                              properties:
+                                defaultMode:
+                                  description: Permissions of files that name none.
+                                  format: int64
+                                  maximum: 511
+                                  minimum: 0
+                                  type: integer
+                                items:
+                                  description: Keys that become files; all of them when absent.
+                                  items:
+                                    properties:
+                                      key:
+                                        description: Key whose value becomes a file.
+                                        type: string
+                                      mode:
+                                        description: Permissions of the file.
+                                        format: int64
+                                        maximum: 511
+                                        minimum: 0
+                                        type: integer
+                                      path:
+                                        description: Path of the file within the volume.
+                                        type: string
+                                    type: object
+                                  type: array
+                                name:
+                                  description: Name of the ConfigMap.
+                                  type: string
+                                optional:
+                                  description: Whether the ConfigMap may be missing.
+                                  type: boolean
+                              type: object
+                            csi:
+                              description: What a storage driver gives to each pod.
+                              properties:
+                                driver:
+                                  description: Name of the storage driver.
+                                  type: string
+                                fsType:
+                                  description: File system to mount.
+                                  type: string
+                                nodePublishSecretRef:
+                                  description: Secret the driver is given.
+                                  properties:
+                                    name:
+                                      description: Name of the object in the same namespace.
+                                      type: string
+                                  type: object
+                                readOnly:
+                                  description: Whether it is mounted for reading only.
+                                  type: boolean
+                                volumeAttributes:
+                                  additionalProperties:
+                                    type: string
+                                  description: Attributes for the driver, by name.
+                                  type: object
+                              type: object
+                            emptyDir:
+                              description: Space that goes away with the pod.
+                              properties:
+                                medium:
+                                  description: 'Where the content is kept. Memory: In memory. "": On the disk of the machine.'
+                                  enum:
+                                  - Memory
+                                  - ""
+                                  type: string
+                                sizeLimit:
+                                  description: Most it may hold, such as 1Gi.
+                                  x-kubernetes-preserve-unknown-fields: true
+                              type: object
+                            image:
+                              description: Content of an image.
+                              properties:
+                                pullPolicy:
+                                  description: 'When the image is fetched. Always: With each start. IfNotPresent: When it is not there yet. Never: Never: it must be there.'
+                                  enum:
+                                  - Always
+                                  - IfNotPresent
+                                  - Never
+                                  type: string
+                                reference:
+                                  description: Name of the image.
+                                  type: string
+                              type: object
+                            name:
+                              description: Name of the volume, to which mounts refer.
+                              type: string
+                            persistentVolumeClaim:
+                              description: A claim that exists.
+                              properties:
+                                claimName:
+                                  description: Name of the claim.
+                                  type: string
+                                readOnly:
+                                  description: Whether it is mounted for reading only.
+                                  type: boolean
+                              type: object
+                            secret:
+                              description: Keys of a Secret as files.
+                              properties:
+                                defaultMode:
+                                  description: Permissions of files that name none.
+                                  format: int64
+                                  maximum: 511
+                                  minimum: 0
+                                  type: integer
+                                items:
+                                  description: Keys that become files; all of them when absent.
+                                  items:
+                                    properties:
+                                      key:
+                                        description: Key whose value becomes a file.
+                                        type: string
+                                      mode:
+                                        description: Permissions of the file.
+                                        format: int64
+                                        maximum: 511
+                                        minimum: 0
+                                        type: integer
+                                      path:
+                                        description: Path of the file within the volume.
+                                        type: string
+                                    type: object
+                                  type: array
+                                optional:
+                                  description: Whether the Secret may be missing.
+                                  type: boolean
+                                secretName:
+                                  description: Name of the Secret.
+                                  type: string
+                              type: object
+                          type: object
+                        type: array
                     type: object
-                    x-kubernetes-preserve-unknown-fields: true
                   buildServiceAccount:
-                    description: The account of a build. Accepted and kept, but without effect yet.
+                    description: The account of a build.
                     properties:
                       metadata:
                         description: Labels and annotations of the object.
@@ -1849,9 +2219,42 @@ spec:
                 description: Connector plugins to download, and the image to build with them.
                 properties:
                   output:
-                    description: Where the image with the plugins is stored.
+                    description: Where the image with the plugins is stored. Pods need it.
+                    properties:
+                      additionalBuildOptions:
+                        description: Options of buildah build.
+                        items:
+                          pattern: ^(^--((authfile|cert-dir|retry|retry-delay)=[-A-Za-z0-9_.,:/+@=]+|tls-verify(=true|=false)?|decryption-key=[-A-Za-z0-9_.,:/+@=]+)$)$
+                          type: string
+                        type: array
+                      additionalKanikoOptions:
+                        description: Options of Kaniko. Those that turn off the check of TLS apply to Buildah, and the others have no effect.
+                        items:
+                          type: string
+                        type: array
+                      additionalPushOptions:
+                        description: Options of buildah push.
+                        items:
+                          pattern: ^(^--((authfile|cert-dir|retry|retry-delay)=[-A-Za-z0-9_.,:/+@=]+|tls-verify(=true|=false)?|quiet(=true|=false)?)$)$
+                          type: string
+                        type: array
+                      image:
+                        description: Name and tag of the image to push.
+                        pattern: ^[a-z0-9][-A-Za-z0-9_.:/]{0,400}$
+                        type: string
+                      pushSecret:
+                        description: Secret with the login for the registry, in the key .dockerconfigjson.
+                        type: string
+                      type:
+                        description: 'The kind of store. docker: An image in a registry. imagestream: A tag of an existing ImageStream of OpenShift.'
+                        enum:
+                        - docker
+                        - imagestream
+                        type: string
+                    required:
+                    - type
+                    - image
                     type: object
-                    x-kubernetes-preserve-unknown-fields: true
                   plugins:
                     description: The plugins. Each has its own class loader.
                     items:
@@ -1873,15 +2276,30 @@ spec:
                                 pattern: ^[A-Za-z0-9_][A-Za-z0-9_.+-]{0,199}$
                                 type: string
                               includeScope:
-                                description: 'Maven: the scope of the dependencies to take, instead of runtime. Accepted and kept, but without effect yet.'
+                                description: 'Maven: the dependencies to take. runtime: All that the jar needs to run. compile: Only what it needs to compile. provided: Counts as runtime. system: Counts as runtime. test: Counts as runtime. Default: runtime.'
+                                enum:
+                                - runtime
+                                - compile
+                                - provided
+                                - system
+                                - test
                                 type: string
                               insecure:
                                 description: 'Accepts any certificate of the server. Default: false.'
                                 type: boolean
                               mirrors:
-                                description: 'Maven: servers to ask instead of the repositories. Accepted and kept, but without effect yet.'
+                                description: 'Maven: the first one is asked instead of all repositories.'
                                 items:
-                                  x-kubernetes-preserve-unknown-fields: true
+                                  properties:
+                                    url:
+                                      description: Address of the mirror.
+                                      pattern: ^(^(https?|ftp)://[!-~]+$)$
+                                      type: string
+                                  required:
+                                  - url
+                                  type: object
+                                maxItems: 100
+                                minItems: 0
                                 type: array
                               repository:
                                 description: 'Maven: a repository to search before Maven Central.'
@@ -1927,8 +2345,39 @@ spec:
                     type: array
                   resources:
                     description: Memory and processor time of the pod that builds the image.
+                    properties:
+                      claims:
+                        description: Claims of dynamically allocated devices. Accepted and kept, but without effect yet.
+                        x-kubernetes-preserve-unknown-fields: true
+                      limits:
+                        description: What one node may use at most. A change applies to the running process.
+                        properties:
+                          cpu:
+                            description: 'Processor time, for example 500m for half a core. Unit: cores.'
+                            x-kubernetes-int-or-string: true
+                          ephemeral-storage:
+                            description: Scratch space on the node's disk.
+                            x-kubernetes-preserve-unknown-fields: true
+                          memory:
+                            description: 'Memory, for example 2Gi. Unit: bytes.'
+                            x-kubernetes-int-or-string: true
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      requests:
+                        description: What one node is meant to have even when others want it too.
+                        properties:
+                          cpu:
+                            description: 'Processor time, for example 500m for half a core. Unit: cores.'
+                            x-kubernetes-int-or-string: true
+                          ephemeral-storage:
+                            description: Scratch space on the node's disk.
+                            x-kubernetes-preserve-unknown-fields: true
+                          memory:
+                            description: 'Memory, for example 2Gi. Unit: bytes.'
+                            x-kubernetes-int-or-string: true
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
                     type: object
-                    x-kubernetes-preserve-unknown-fields: true
                 required:
                 - plugins
                 type: object
@@ -2413,7 +2862,7 @@ spec:
                         type: object
                     type: object
                   buildConfig:
-                    description: The BuildConfig of an image. Accepted and kept, but without effect yet.
+                    description: The BuildConfig of an image.
                     properties:
                       metadata:
                         description: Labels and annotations of the object.
@@ -2434,15 +2883,306 @@ spec:
                         type: string
                     type: object
                   buildContainer:
-                    description: The container that builds an image. Accepted and kept, but without effect yet.
+                    description: The container that builds an image.
+                    properties:
+                      env:
+                        description: Environment variables of the container.
+                        items:
+                          properties:
+                            name:
+                              description: Name of the environment variable.
+                              type: string
+                            value:
+                              description: Its value.
+                              type: string
+                            valueFrom:
+                              description: Where its value comes from instead.
+                              properties:
+                                configMapKeyRef:
+                                  description: A key of a ConfigMap.
+                                  properties:
+                                    key:
+                                      description: Key in that object.
+                                      type: string
+                                    name:
+                                      description: Name of the object in the same namespace.
+                                      type: string
+                                    optional:
+                                      description: Whether it may be missing.
+                                      type: boolean
+                                  type: object
+                                secretKeyRef:
+                                  description: A key of a Secret.
+                                  properties:
+                                    key:
+                                      description: Key in that object.
+                                      type: string
+                                    name:
+                                      description: Name of the object in the same namespace.
+                                      type: string
+                                    optional:
+                                      description: Whether it may be missing.
+                                      type: boolean
+                                  type: object
+                              type: object
+                          type: object
+                        type: array
+                      securityContext:
+                        description: User and privileges of the container.
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      volumeMounts:
+                        description: Where further volumes appear.
+                        items:
+                          properties:
+                            mountPath:
+                              description: Where in the container it appears.
+                              type: string
+                            mountPropagation:
+                              description: Whether later mounts are seen on both sides.
+                              type: string
+                            name:
+                              description: Name of the volume.
+                              type: string
+                            readOnly:
+                              description: Whether it is mounted for reading only.
+                              type: boolean
+                            recursiveReadOnly:
+                              description: Whether mounts below it are for reading only as well.
+                              type: string
+                            subPath:
+                              description: Directory within the volume to mount instead of all of it.
+                              type: string
+                            subPathExpr:
+                              description: The same, where environment variables are replaced.
+                              type: string
+                          type: object
+                        type: array
                     type: object
-                    x-kubernetes-preserve-unknown-fields: true
                   buildPod:
-                    description: The pod that builds an image. Accepted and kept, but without effect yet.
+                    description: The pod that builds an image.
+                    properties:
+                      affinity:
+                        description: Near what, and far from what, the pod should run.
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      dnsConfig:
+                        description: Name servers and search domains of the pod.
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      dnsPolicy:
+                        description: 'How the pod resolves names. ClusterFirst: The cluster''s names first. ClusterFirstWithHostNet: The same for pods in the network of their machine. Default: As the machine resolves names. None: Only as dnsConfig says.'
+                        enum:
+                        - ClusterFirst
+                        - ClusterFirstWithHostNet
+                        - Default
+                        - None
+                        type: string
+                      enableServiceLinks:
+                        description: Whether services become environment variables.
+                        type: boolean
+                      hostAliases:
+                        description: Further lines of the pod's /etc/hosts.
+                        items:
+                          x-kubernetes-preserve-unknown-fields: true
+                        type: array
+                      hostUsers:
+                        description: Whether the pod shares the user ids of its machine.
+                        type: boolean
+                      imagePullSecrets:
+                        description: Secrets with credentials for fetching images.
+                        items:
+                          properties:
+                            name:
+                              description: Name of the object in the same namespace.
+                              type: string
+                          type: object
+                        type: array
+                      metadata:
+                        description: Labels and annotations of the object.
+                        properties:
+                          annotations:
+                            additionalProperties:
+                              type: string
+                            description: Annotations, beside those that millrace sets.
+                            type: object
+                          labels:
+                            additionalProperties:
+                              type: string
+                            description: Labels, beside those that millrace sets.
+                            type: object
+                        type: object
+                      priorityClassName:
+                        description: Which pods may make room for this one.
+                        type: string
+                      schedulerName:
+                        description: Who places the pod.
+                        type: string
+                      securityContext:
+                        description: Users, groups and privileges of the pod.
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      terminationGracePeriodSeconds:
+                        description: 'How long an orderly end may take before the node is killed. Unit: seconds.'
+                        format: int64
+                        maximum: 2147483647
+                        minimum: 0
+                        type: integer
+                      tmpDirSizeLimit:
+                        description: 'Most the directory for temporary files may hold. Unit: bytes.'
+                        x-kubernetes-int-or-string: true
+                      tolerations:
+                        description: Taints of machines that the pod puts up with.
+                        items:
+                          x-kubernetes-preserve-unknown-fields: true
+                        type: array
+                      topologySpreadConstraints:
+                        description: How evenly pods spread over zones.
+                        items:
+                          x-kubernetes-preserve-unknown-fields: true
+                        type: array
+                      volumes:
+                        description: Further volumes, for mounting in containers.
+                        items:
+                          properties:
+                            configMap:
+                              description: Keys of a ConfigMap as files.
+                              properties:
+                                defaultMode:
+                                  description: Permissions of files that name none.
+                                  format: int64
+                                  maximum: 511
+                                  minimum: 0
+                                  type: integer
+                                items:
+                                  description: Keys that become files; all of them when absent.
+                                  items:
+                                    properties:
+                                      key:
+                                        description: Key whose value becomes a file.
+                                        type: string
+                                      mode:
+                                        description: Permissions of the file.
+                                        format: int64
+                                        maximum: 511
+                                        minimum: 0
+                                        type: integer
+                                      path:
+                                        description: Path of the file within the volume.
+                                        type: string
+                                    type: object
+                                  type: array
+                                name:
+                                  description: Name of the ConfigMap.
+                                  type: string
+                                optional:
+                                  description: Whether the ConfigMap may be missing.
+                                  type: boolean
+                              type: object
+                            csi:
+                              description: What a storage driver gives to each pod.
+                              properties:
+                                driver:
+                                  description: Name of the storage driver.
+                                  type: string
+                                fsType:
+                                  description: File system to mount.
+                                  type: string
+                                nodePublishSecretRef:
+                                  description: Secret the driver is given.
+                                  properties:
+                                    name:
+                                      description: Name of the object in the same namespace.
+                                      type: string
+                                  type: object
+                                readOnly:
+                                  description: Whether it is mounted for reading only.
+                                  type: boolean
+                                volumeAttributes:
+                                  additionalProperties:
+                                    type: string
+                                  description: Attributes for the driver, by name.
+                                  type: object
+                              type: object
+                            emptyDir:
+                              description: Space that goes away with the pod.
+                              properties:
+                                medium:
+                                  description: 'Where the content is kept. Memory: In memory. "": On the disk of the machine.'
+                                  enum:
+                                  - Memory
+                                  - ""
+                                  type: string
+                                sizeLimit:
+                                  description: Most it may hold, such as 1Gi.
+                                  x-kubernetes-preserve-unknown-fields: true
+                              type: object
+                            image:
+                              description: Content of an image.
+                              properties:
+                                pullPolicy:
+                                  description: 'When the image is fetched. Always: With each start. IfNotPresent: When it is not there yet. Never: Never: it must be there.'
+                                  enum:
+                                  - Always
+                                  - IfNotPresent
+                                  - Never
+                                  type: string
+                                reference:
+                                  description: Name of the image.
+                                  type: string
+                              type: object
+                            name:
+                              description: Name of the volume, to which mounts refer.
+                              type: string
+                            persistentVolumeClaim:
+                              description: A claim that exists.
+                              properties:
+                                claimName:
+                                  description: Name of the claim.
+                                  type: string
+                                readOnly:
+                                  description: Whether it is mounted for reading only.
+                                  type: boolean
+                              type: object
+                            secret:
+                              description: Keys of a Secret as files.
+                              properties:
+                                defaultMode:
+                                  description: Permissions of files that name none.
+                                  format: int64
+                                  maximum: 511
+                                  minimum: 0
+                                  type: integer
+                                items:
+                                  description: Keys that become files; all of them when absent.
+                                  items:
+                                    properties:
+                                      key:
+                                        description: Key whose value becomes a file.
+                                        type: string
+                                      mode:
+                                        description: Permissions of the file.
+                                        format: int64
+                                        maximum: 511
+                                        minimum: 0
+                                        type: integer
+                                      path:
+                                        description: Path of the file within the volume.
+                                        type: string
+                                    type: object
+                                  type: array
+                                optional:
+                                  description: Whether the Secret may be missing.
+                                  type: boolean
+                                secretName:
+                                  description: Name of the Secret.
+                                  type: string
+                              type: object
+                          type: object
+                        type: array
                     type: object
-                    x-kubernetes-preserve-unknown-fields: true
                   buildServiceAccount:
-                    description: The account of a build. Accepted and kept, but without effect yet.
+                    description: The account of a build.
                     properties:
                       metadata:
                         description: Labels and annotations of the object.

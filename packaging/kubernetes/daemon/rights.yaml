@@ -20,10 +20,10 @@ rules:
 - apiGroups: [gateway.networking.k8s.io]
   resources: [tlsroutes]
   verbs: [get, list, watch, create, patch, delete]
-# A pod is made by its set; here it is only ended, and asked for something by annotations, which are taken off.
+# The daemon creates the pods of builds. It only ends the pods of nodes, and changes their annotations.
 - apiGroups: [""]
   resources: [pods]
-  verbs: [get, list, watch, patch, delete]
+  verbs: [get, list, watch, create, patch, delete]
 - apiGroups: [""]
   resources: [pods/eviction]
   verbs: [create]

@@ -7,6 +7,10 @@ patches:
     name: millrace
   path: routes.yaml
 - target:
+    kind: (Cluster)?Role
+    name: millrace
+  path: builds.yaml
+- target:
     kind: ConfigMap
     name: millrace-settings
   patch: |

@@ -325,6 +325,9 @@ void object_fields(const MrManifests *manifests, MrTree *ret) {
                 if (!mr_tree_get(manifest->body, "apiVersion"))
                         continue;
                 _cleanup_free_ char *key = mr_strf("%s/%s", manifest->kind, manifest->name);
+                /* The pod of a build is compared without the digest in its name. */
+                if (mr_streq(manifest->kind, "Pod") && !manifest->node)
+                        *strrchr(key, '-') = '\0';
                 bool is_set = mr_streq(manifest->kind, "StatefulSet");
                 const MrManifest *beside =
                         manifest->node

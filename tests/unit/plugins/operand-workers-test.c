@@ -254,6 +254,40 @@ static void a_build_becomes_artifacts_on_a_host(void **state _unused_) {
         assert_option(&pods, "plugin.path=/opt/kafka/plugins");
 }
 
+#define OUTPUT(fields)                                                                             \
+        CONNECT("c", FOREIGN "build: {output: {type: docker, " fields "}, plugins: [{name: db, "   \
+                             "artifacts: [{type: jar, url: 'http://h'}]}]}")
+
+static void options_of_kaniko_become_those_of_buildah(void **state _unused_) {
+        _cleanup_run_ run =
+                run_of(PODS, "{}",
+                       OUTPUT("image: a, additionalKanikoOptions: [--insecure, --reproducible]"));
+        const MrImageBuild *image = mr_artifacts_of(run.desired.parts, worker_of(&run))->image;
+
+        assert_true(mr_strings_has(&image->push_options, "--tls-verify=false"));
+        assert_int_equal(image->build_options.n, 0);
+        assert_int_equal(warnings_of(&run, "Ignored"), 1);
+}
+
+/* These go into a script as they are. */
+static void a_wrong_output_is_refused(void **state _unused_) {
+        static const char *const cases[] = {
+                OUTPUT("image: 'a b'"),
+                OUTPUT("image: '-a'"),
+                OUTPUT("image: a, additionalBuildOptions: [--log-level=debug]"),
+                OUTPUT("image: a, additionalBuildOptions: ['--retry=$(a)']"),
+                OUTPUT("image: a, additionalBuildOptions: [--retry]"),
+                OUTPUT("image: a, additionalPushOptions: ['--creds=me:s3cr']"),
+        };
+
+        for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
+                _cleanup_run_ run = {.world = world_new()};
+                assert_true(world_read(run.world, cases[i], &run.err) < 0);
+                assert_has(run.err.path, "spec.build.output.");
+                assert_null(strstr(run.err.message, "s3cr"));
+        }
+}
+
 static void a_wrong_artifact_is_refused(void **state _unused_) {
         static const char *const cases[] = {
                 CONNECT("c", FOREIGN BUILD("{type: jar}")),
@@ -324,6 +358,8 @@ int main(void) {
                 cmocka_unit_test(variables_load_no_code_on_a_host),
                 cmocka_unit_test(images_of_a_plugin_share_its_directory),
                 cmocka_unit_test(a_build_becomes_artifacts_on_a_host),
+                cmocka_unit_test(options_of_kaniko_become_those_of_buildah),
+                cmocka_unit_test(a_wrong_output_is_refused),
                 cmocka_unit_test(a_wrong_artifact_is_refused),
                 cmocka_unit_test(a_mirror_has_the_options_of_strimzi),
         };

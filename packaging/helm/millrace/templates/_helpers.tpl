@@ -15,12 +15,12 @@ app.kubernetes.io/name: millrace
 {{ prepend .Values.namespaces .Release.Namespace | uniq | toJson }}
 {{- end }}
 
-{{/* The rules of the daemon: the file that kustomize has as well, and the right to make routes. */}}
+{{/* The rules of the daemon: the file that kustomize has as well, and the rights for routes and builds. */}}
 {{- define "millrace.rules" -}}
 {{- $role := index (.Files.Get "files/rights.yaml" | splitList "\n---\n") 0 | fromYaml }}
 {{- $rules := $role.rules }}
 {{- if eq .Values.platform "openshift" }}
-{{- range .Files.Get "files/routes.yaml" | fromYamlArray }}
+{{- range concat (.Files.Get "files/routes.yaml" | fromYamlArray) (.Files.Get "files/builds.yaml" | fromYamlArray) }}
 {{- $rules = append $rules .value }}
 {{- end }}
 {{- end }}

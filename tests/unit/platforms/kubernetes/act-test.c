@@ -165,6 +165,26 @@ static void a_node_that_restarts_has_the_time_it_may_need(void **state) {
 
 #define TEST(f) cmocka_unit_test_setup_teardown(f, set_up, tear_down)
 
+/* Otherwise the cache would keep it as being deleted, and its name could never be used again. */
+static void a_late_answer_does_not_bring_a_pod_back(void **state) {
+        World *w = *state;
+        const ApiKind *kind = api_kind_of_manifest("Pod");
+        MrManifest manifest = {.kind = "Pod", .ns = "d", .name = "p"};
+        MrAction action = {.verb = MR_VERB_REMOVE, .manifest = &manifest, .ns = "d"};
+
+        put(w, "Pod", "{" NAMED("p") "}}");
+        fake_api_answer(w->api, (FakeAnswer){.request = "DELETE /api/v1/namespaces/d/pods/p",
+                                             .body = "{\"kind\": \"Pod\", " NAMED(
+                                                     "p") ", \"deletionTimestamp\": \"x\"}}"});
+        assert_int_equal(kubernetes_apply(&w->platform, &action, 1, on_applied, w, NULL), 0);
+        fake_api_wait(w->api, "DELETE ", 1);
+        assert_false(w->is_done);
+        cache_drop(&w->platform.cache, kind, "d", "p");
+        while (!w->is_done)
+                assert_true(sd_event_run(w->platform.event, 20 * SEC) > 0);
+        assert_null(cache_find(&w->platform.cache, kind, "d", "p"));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 TEST(one_that_never_had_a_disk_is_made_anew),
@@ -173,6 +193,8 @@ int main(void) {
                 TEST(one_that_has_lost_its_disk_stays),
                 TEST(one_that_gets_a_snapshot_stays),
                 TEST(a_node_that_restarts_has_the_time_it_may_need),
+                cmocka_unit_test_setup_teardown(a_late_answer_does_not_bring_a_pod_back, set_up,
+                                                tear_down),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,6 @@
+#pragma once
+
+#include "kubernetes/build.h"
+
+/* lower-build-config.c */
+extern const Builder config_builder;

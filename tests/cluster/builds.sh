@@ -1,0 +1,158 @@
+#!/bin/bash
+# spec.build on Kubernetes and OpenShift, with the daemon's installed rights. This script plays the kubelet and OpenShift's build
+# controller: it writes the status of what the daemon creates. buildah.sh runs a build's pod for real.
+. "$(dirname "$0")/lib.sh"
+
+server_up
+trap 'daemon_down; "$kube/kube" down "$MILLRACE_STACK"; finish' EXIT
+packaging=$MILLRACE_REPOSITORY/packaging
+"$kube/kube" manage "$MILLRACE_STACK" || bail "the controllers do not start"
+established "$crds"/*.yaml $("$kube/types" builds) >"$scratch/crds" 2>&1 || { cat "$scratch/crds"; bail "there are no definitions"; }
+kubectl create namespace millrace >/dev/null
+
+k() { kubectl -n millrace "$@"; }
+has() { k get "$1" -o json | jq -e "$2"; } # OBJECT CONDITION
+soon() { wait_for 15 "$1" "$@"; }
+digest() { printf 'sha256:%064d' "$1"; } # NUMBER
+
+install_for() { # PLATFORM [MORE-OF-PLATFORM-CONFIG]
+        local token
+        kubectl apply --server-side --force-conflicts -k "$packaging/$1/namespaced" && k delete deployment millrace &&
+                token=$(k create token millrace) || return
+        kubectl config view --raw -o json | jq --arg token "$token" '.users[0].user = {token: $token}' >"$scratch/kubeconfig"
+        daemon_config "$scratch/kubeconfig" "namespaces: [millrace]${2:+, $2}"
+        sed -i -e "s/^platform: .*/platform: $1/" -e 's/^state: .*/state: ":memory:"/' "$scratch/millraced.yaml"
+        daemon_up
+}
+
+connect() { # ARTIFACT [FIELDS]; with $output
+        k apply --validate=strict -f - <<END
+{apiVersion: kafka.strimzi.io/v1, kind: KafkaConnect, metadata: {name: c}, spec: {replicas: 1, bootstrapServers: "k:9092", ${2:-}
+  build: {output: {$output}, resources: {limits: {memory: 1Gi, cpu: 1}}, plugins: [{name: db, artifacts: [$1]}]}}}
+END
+}
+jar() { echo "{type: jar, url: 'https://${2:+$2@}example.com/$1.jar', sha512sum: ab}"; } # NAME [LOGIN]
+
+says() { has kafkaconnect/c "any(.status.conditions[]?; .message // \"\" | contains(\"$1\"))"; }
+runs() { k get "$run_kind" -l app.kubernetes.io/name=kafka-connect-build -o name; }
+# Sets $run to the only build, which is not the former one.
+next_run() { found=$(runs) && [ "$(wc -w <<<"$found")" = 1 ] && [ "$(uid_of "-n millrace $found")" != "${run_uid:-}" ] && run=$found && run_uid=$(uid_of "-n millrace $run"); }
+no_run() { same "" "$(runs)"; }
+set_status() { k patch "$1" --subresource=status --type=merge -p "{\"status\": $2}"; } # OBJECT STATUS
+worker=pod/c-connect-0-0
+worker_has() { has $worker ".spec.containers[0].image == \"$1\""; } # IMAGE
+worker_runs() { set_status $worker '{"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}'; }
+rolls_to() { soon worker_has "$1" && worker_runs && soon no_run; } # IMAGE
+state() { k get $worker statefulset/c-connect-0 configmap/c-connect-0 -o json | jq -c '.items[] | [.metadata.uid, .spec, .data]' | sha256sum; }
+# A change of the spec that is in the status shows that a pass has run.
+is_planned() { has kafkaconnect/c '.status.observedGeneration == .metadata.generation'; }
+restart() { daemon_down && k patch kafkaconnect c --subresource=status --type=merge -p '{"status": {"observedGeneration": 0}}' && daemon_up && soon is_planned; }
+all_gone() { same "" "$(k get "$1,secrets,serviceaccounts" -l app.kubernetes.io/instance=c -o name)"; } # KINDS
+
+# --- Kubernetes
+
+run_kind=pods
+image=registry.example.com:5000/connect
+output="type: docker, image: '$image:1', pushSecret: push, additionalBuildOptions: [--retry=2], additionalPushOptions: [--tls-verify=false]"
+templates="template: {buildPod: {metadata: {labels: {a: b}}, tolerations: [{key: t, operator: Exists}]},
+  buildContainer: {env: [{name: A, value: b}]}, buildServiceAccount: {metadata: {annotations: {role: pusher}}}},"
+pod_ends() { # EXIT-CODE MESSAGE [TIME]
+        set_status "$run" "$(jq -n --argjson code "$1" --arg message "$2" --arg time "${3:-$(date -u +%FT%TZ)}" '{phase: (if $code == 0 then "Succeeded" else "Failed" end),
+                containerStatuses: [{name: "c-connect-build", image: "x", imageID: "", ready: false, restartCount: 0,
+                state: {terminated: {exitCode: $code, message: $message, finishedAt: $time}}}]}')"
+}
+
+check "the daemon runs with the rights for Kubernetes" install_for kubernetes
+check "a KafkaConnect with a build is accepted" connect "$(jar one)" "$templates"
+check "it waits for its push secret" soon says "the key .dockerconfigjson of secret push"
+k create secret docker-registry push --docker-server=registry.example.com --docker-username=me --docker-password=x >/dev/null
+check "then a pod builds" soon next_run || { k get kafkaconnect c -o yaml; bail "there is no build"; }
+check "with the templates, resources and options" has "$run" '.metadata.labels.a == "b" and .spec.tolerations[0].key == "t" and
+        (.spec.containers[0] | .env[1].name == "A" and .resources.limits.memory == "1Gi" and (.args[2] | test("build .*--retry=2.*\n.*push .*--tls-verify=false")))'
+check "under its own account" has serviceaccount/c-connect-build '.metadata.annotations.role == "pusher"'
+check "the status names the pod" soon says "which pod ${run#*/} builds"
+check "there is no worker yet" same "" "$(k get statefulsets -o name)"
+check "a new daemon keeps that build" eval 'restart && same "$run_uid" "$(uid_of "-n millrace $run")" && same "$run" "$(runs)"'
+pod_ends 0 "$image@$(digest 1)" >/dev/null
+check "the worker gets the image by its digest, and the pod goes" rolls_to "$image@$(digest 1)"
+before=$(state)
+check "a new daemon builds nothing" eval 'restart && no_run && same "$before" "$(state)"'
+
+connect "$(jar two me:s3cret)" "$templates config: {a: b}," >/dev/null
+check "another artifact is built" soon next_run
+check "its login is in a Secret" eval 'k get secret c-connect-build-logins -o json | jq -r ".data[] | @base64d" | contains s3cret'
+check "and in no other object, status or log" eval '! { k get pods,configmaps,events -o json; has kafkaconnect/c .status; cat "$scratch/log"; } | grep s3cret'
+pod_ends 1 $'STEP 4\nmillrace: db.artifacts[0]: the checksum is wrong\nError: exit status 1\n' >/dev/null
+check "a failure is in the status" soon says "failed to build: db.artifacts[0]: the checksum is wrong"
+check "the worker keeps its image and its options" same "$before" "$(state)"
+check "the failed pod stays for its log" same "$run_uid" "$(uid_of "-n millrace $run")"
+connect "$(jar two me:other)" "$templates config: {a: b}," >/dev/null
+check "a new password repeats the build at once" soon next_run
+pod_ends 1 "no network" 2020-01-01T00:00:00Z >/dev/null
+check "so does an old failure" soon next_run
+pod_ends 0 "no digest" >/dev/null
+check "a result without a digest is a failure" soon says "it reported no image with a digest"
+connect "$(jar one)" "$templates" >/dev/null
+check "the former spec needs no build and no restart" eval 'soon no_run && soon fails k get secret c-connect-build-logins && same "$before" "$(state)"'
+
+for n in 2 3; do
+        k annotate kafkaconnect c strimzi.io/force-rebuild=true >/dev/null
+        check "force-rebuild builds again" soon next_run
+        check "and the annotation goes" soon has kafkaconnect/c '.metadata.annotations["strimzi.io/force-rebuild"] == null'
+        pod_ends 0 "$image@$(digest $n)" >/dev/null
+        check "the worker rolls to the new digest" rolls_to "$image@$(digest $n)"
+done
+
+connect "$(jar one)" "plugins: [{name: oci, artifacts: [{type: image, reference: 'example.com/plugin:1'}]}]," >/dev/null
+check "spec.plugins gives a pod with an image volume" soon has $worker 'any(.spec.volumes[]; .image.reference == "example.com/plugin:1")'
+check "without a build" eval 'worker_runs && no_run && worker_has "$image@$(digest 3)"'
+output="type: imagestream, image: 'connect:1'" connect "$(jar one)" >/dev/null
+check "an image stream is refused" soon says "Kubernetes has no image streams"
+k patch kafkaconnect c --type=json -p '[{"op": "remove", "path": "/spec/build"}]' >/dev/null
+check "without spec.build the worker gets Kafka's image" soon has $worker '.spec.containers[0].image | startswith("apache/kafka")'
+check "and the objects of the build go" soon eval 'same "" "$(k get configmaps,serviceaccounts -l app.kubernetes.io/name=kafka-connect-build -o name)"'
+connect "$(jar one me:s3cret)" >/dev/null
+check "a deletion during a build leaves nothing" eval 'soon next_run && k delete kafkaconnect c && soon all_gone pods,configmaps,statefulsets'
+daemon_down
+
+# --- OpenShift
+
+run_kind=builds
+image=image-registry.openshift-image-registry.svc:5000/millrace/connect
+output="type: imagestream, image: connect"
+templates="template: {buildConfig: {pullSecret: pull, metadata: {labels: {a: b}}}},"
+build_ends() { set_status "$run" "{\"phase\": \"Complete\", \"outputDockerImageReference\": \"$image:latest\", \"output\": {\"to\": {\"imageDigest\": \"$(digest "$1")\"}}}"; }
+
+kubectl apply --server-side -f "$kube/restricted-v2.yaml" >/dev/null
+kubectl label namespace millrace scc=restricted-v2 pod-security.kubernetes.io/enforce=restricted >/dev/null
+kubectl annotate namespace millrace openshift.io/sa.scc.uid-range=1000680000/10000 \
+        openshift.io/sa.scc.supplemental-groups=1000680000/10000 openshift.io/sa.scc.mcs=s0:c26,c15 >/dev/null
+check "the daemon runs with the rights for OpenShift" install_for openshift "image_pull_secrets: [global]"
+check "they include Docker builds" same yes "$(k auth can-i create builds.build.openshift.io --subresource=docker --as=system:serviceaccount:millrace:millrace 2>/dev/null)"
+connect "$(jar one me:s3cret)" "$templates" >/dev/null
+check "a Build is created" soon next_run || { k get kafkaconnect c -o yaml; bail "there is no build"; }
+check "for the stream, with the template, resources and logins" has "$run" '.metadata.labels.a == "b" and (.spec | .output.to == {kind: "ImageStreamTag", name: "connect:latest"} and
+        .resources.limits.memory == "1Gi" and (.strategy.dockerStrategy | .pullSecret.name == "pull" and .volumes[0].source.secret.secretName == "c-connect-build-logins"))'
+check "the BuildConfig has the same spec" same "$(has "$run" .spec)" "$(has buildconfig/c-connect-build '.spec | del(.runPolicy)')"
+set_status "$run" '{"phase": "New", "reason": "InvalidOutputReference"}' >/dev/null
+check "a missing stream is in the status" soon says "create the ImageStream"
+build_ends 4 >/dev/null
+check "the worker gets the image by its digest, and the Build goes" rolls_to "$image@$(digest 4)"
+check "restricted-v2 admits the worker" has $worker '.metadata.annotations["openshift.io/scc"] == "restricted-v2" and .spec.containers[0].securityContext.runAsUser == 1000680000'
+check "which pulls with the secrets of its account" has $worker '.spec.imagePullSecrets == null'
+before=$(state)
+check "a new daemon builds nothing" eval 'restart && no_run && same "$before" "$(state)"'
+
+image=registry.example.com/connect
+output="type: docker, image: '$image:latest', pushSecret: push"
+connect "$(jar one)" >/dev/null
+check "another output is built" eval 'soon next_run && has "$run" ".spec.output == {to: {kind: \"DockerImage\", name: \"$image:latest\"}, pushSecret: {name: \"push\"}}"'
+set_status "$run" "{\"phase\": \"Failed\", \"reason\": \"DockerBuildFailed\", \"logSnippet\": \"millrace: db.artifacts[0]: the download: 404\\nerror: build error\"}" >/dev/null
+check "a failure is in the status" soon says "DockerBuildFailed: db.artifacts[0]: the download: 404"
+check "and the worker stays" same "$before" "$(state)"
+k annotate kafkaconnect c strimzi.io/force-rebuild=true >/dev/null
+check "force-rebuild repeats it" soon next_run
+build_ends 5 >/dev/null
+check "the worker rolls" rolls_to "$image@$(digest 5)"
+check "a deletion leaves nothing" eval 'k delete kafkaconnect c && soon all_gone pods,configmaps,builds,buildconfigs'
+check "nothing that the daemon needs is forbidden" eval '! grep forbidden "$scratch/log"'

@@ -146,10 +146,21 @@ static void find_absent(const Housing *housing, Home *home, const char *last) {
         }
 }
 
+/* The last answer of an offline machine may be from before the node moved from it or to it. */
+static bool may_have_left(const Housing *housing, const char *observed, const char *last) {
+        const MrTree *machine = machine_named(housing, observed);
+
+        return mr_tree_get(machine, "offline") ||
+               (mr_streq(mr_tree_get_string(machine, "replaced_by"), last) &&
+                mr_tree_get(machine_named(housing, last), "offline"));
+}
+
 static void find(const Housing *housing, Home *home) {
         const char *last = stored_machine(housing, home);
 
         home->machine = observed_machine(housing, home);
+        if (last && may_have_left(housing, home->machine, last))
+                home->machine = last;
         const bool is_observed = home->machine;
         if (!is_observed && last)
                 find_absent(housing, home, last);

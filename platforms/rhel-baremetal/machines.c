@@ -23,6 +23,7 @@ enum {
         TURN_ONLINE,
         TURN_REPLACED,
         TURN_OFFLINE,
+        TURN_REPLACED_BY_OFFLINE, /* its nodes may have begun anew on the successor */
         _TURN_MAX,
 };
 
@@ -30,11 +31,11 @@ static const MrTree *spec_of(const Machine *machine) {
         return mr_tree_get(machine->document, "spec");
 }
 
-static const char *successor_of(const Machine *machines, size_t n, const Machine *machine) {
+static const Machine *successor_of(const Machine *machines, size_t n, const Machine *machine) {
         for (size_t i = 0; i < n; i++)
                 if (&machines[i] != machine &&
                     mr_streq(mr_tree_get_string(spec_of(&machines[i]), "replaces"), machine->name))
-                        return machines[i].name;
+                        return &machines[i];
         return NULL;
 }
 
@@ -310,9 +311,17 @@ static void add_machine(MrArena *arena, Machine machine, const char *successor,
         mr_observation_done(&merge.part);
 }
 
+static int turn_of(const Machine *machine, const Machine *successor) {
+        if (machine->offline)
+                return TURN_OFFLINE;
+        if (!successor)
+                return TURN_ONLINE;
+        return successor->offline ? TURN_REPLACED_BY_OFFLINE : TURN_REPLACED;
+}
+
 void observation_of_machines(const Machine *machines, size_t n, MrObservation *ret) {
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
-        const char **successors = mr_arena_new_array(arena, const char *, n);
+        const Machine **successors = mr_arena_new_array(arena, const Machine *, n);
 
         *ret = (MrObservation){
                 .found = mr_manifests_new(),
@@ -325,8 +334,7 @@ void observation_of_machines(const Machine *machines, size_t n, MrObservation *r
                 successors[i] = successor_of(machines, n, &machines[i]);
         for (int turn = 0; turn < _TURN_MAX; turn++)
                 for (size_t i = 0; i < n; i++)
-                        if (turn == (machines[i].offline ? TURN_OFFLINE
-                                     : successors[i]     ? TURN_REPLACED
-                                                         : TURN_ONLINE))
-                                add_machine(arena, machines[i], successors[i], ret);
+                        if (turn == turn_of(&machines[i], successors[i]))
+                                add_machine(arena, machines[i],
+                                            successors[i] ? successors[i]->name : NULL, ret);
 }

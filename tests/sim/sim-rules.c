@@ -71,6 +71,8 @@ void sim_rule_take_down(Sim *sim, SimNode *node, bool is_restart) {
 
         if (why)
                 sim_violated(sim, "%s is taken down, but %s", node->instance, why);
+        /* A stopped node is not expected back from an earlier restart. */
+        node->by_us = node->by_us && is_restart;
         if (node->unwell_since == 0 && is_restart && !sim->has_cause_to_restart)
                 sim_violated(sim, "%s is restarted, and nothing has changed", node->instance);
         if (sim_node_is_up(node) && !is_restart && !is_leaving(sim, node->machine) &&

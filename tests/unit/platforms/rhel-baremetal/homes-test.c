@@ -285,6 +285,36 @@ static void a_replaced_host_that_returns_loses_only_its_units(void **state) {
                             "h2");
 }
 
+static void a_replaced_host_gets_no_node_back_while_its_successor_is_offline(void **state) {
+        World *w = *state;
+
+        document(w, 2, "{spec: {replaces: h2}}");
+        answer(w, 2, NODE("b"));
+        run_on_two_hosts(w);
+        w->machines[2].offline = "it does not answer";
+        pass(w);
+        assert_int_equal(mr_facts_node(w->bare.facts, "b")->state, MR_NODE_UNKNOWN);
+        assert_string_equal(wanted(w, "b")->machine, "h3");
+        /* The successor's last answer may be from before the node began there. */
+        answer(w, 2, EMPTY);
+        pass(w);
+        assert_string_equal(wanted(w, "b")->machine, "h3");
+        assert_has(wanted(w, "b")->pending, "h3 is offline");
+}
+
+static void an_old_answer_does_not_undo_a_move(void **state) {
+        World *w = *state;
+
+        answer(w, 0, NODE("a"));
+        answer(w, 2, NODE("b"));
+        pass(w);
+        answer(w, 1, NODE("b"));
+        answer(w, 2, EMPTY);
+        w->machines[1].offline = w->machines[2].offline = "it does not answer";
+        pass(w);
+        assert_string_equal(wanted(w, "b")->machine, "h3");
+}
+
 static void a_node_on_two_hosts_is_left_alone(void **state) {
         World *w = *state;
 
@@ -327,6 +357,8 @@ int main(void) {
                 TEST(a_requested_move_ends_at_its_host),
                 TEST(a_lost_node_starts_empty_only_on_the_successor),
                 TEST(a_replaced_host_that_returns_loses_only_its_units),
+                TEST(a_replaced_host_gets_no_node_back_while_its_successor_is_offline),
+                TEST(an_old_answer_does_not_undo_a_move),
                 TEST(a_node_on_two_hosts_is_left_alone),
                 TEST(times_of_a_host_are_corrected_by_its_clock),
                 TEST(an_ipv6_address_gets_brackets_before_a_port),

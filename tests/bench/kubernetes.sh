@@ -144,6 +144,7 @@ starts() { # CLUSTERS BOUND: beside so many that run
         done >"$scratch/figures"
         against "(k) start to first write, beside $1, median" "$(median <"$scratch/figures")" ms "$2"
         note "of 7, from $(sort -g "$scratch/figures" | head -n 1) to $(sort -g "$scratch/figures" | tail -n 1) ms"
+        told "(k) its lists alone by plain requests, $1, median" "$(for i in {1..7}; do load lists; done | median)" ms
 }
 
 # The CPU time for one more cluster, without what the daemon spends on the others in the same time.

@@ -55,6 +55,17 @@ image_make() {
 
 node() { "$kube/nodes" "$1" "$MILLRACE_STACK" "${@:2}"; } # VERB I ...
 
+# A host h1, and a way between its network and that of the nodes.
+h1() { on h1 "$@"; }
+way() {
+        local there=millrace_$MILLRACE_STACK
+        ip link add way type veth peer name way netns "$there" && ip addr add 10.78.0.1/30 dev way && ip link set way up &&
+                ip -n "$there" addr add 10.78.0.2/30 dev way && ip -n "$there" link set way up &&
+                ip route add 10.77.0.0/24 via 10.78.0.2 && ip -n "$there" route add default via 10.78.0.1 &&
+                h1 ip route add default via 10.77.0.1 && sysctl -qw net.ipv4.ip_forward=1 &&
+                nsenter --net="/run/netns/$there" sysctl -qw net.ipv4.ip_forward=1
+}
+
 # --- the daemon
 
 kafka_versions() { # that there are images of

@@ -9,17 +9,8 @@ export MILLRACE_PACKAGE MILLRACE_VERSIONS=4.3.1 MILLRACE_CLASSES=no MILLRACE_STA
 
 nodes_up 3 4.3.1
 
-# --- a host, and a way from its network to that of the machines
+# --- the daemon on a host
 
-h1() { on h1 "$@"; }
-way() {
-        local there=millrace_$MILLRACE_STACK
-        ip link add way type veth peer name way netns "$there" && ip addr add 10.78.0.1/30 dev way && ip link set way up &&
-                ip -n "$there" addr add 10.78.0.2/30 dev way && ip -n "$there" link set way up &&
-                ip route add 10.77.0.0/24 via 10.78.0.2 && ip -n "$there" route add default via 10.78.0.1 &&
-                h1 ip route add default via 10.77.0.1 && sysctl -qw net.ipv4.ip_forward=1 &&
-                nsenter --net="/run/netns/$there" sysctl -qw net.ipv4.ip_forward=1
-}
 sees() { h1 curl -sk "https://10.200.0.1:${server##*:}/version"; }
 
 # What an administrator of the cluster does for one who has the host.

@@ -108,6 +108,17 @@
       </dependencies>
     </profile>
     <profile>
+      <!-- Placeholders for Secrets in pods: tests/stack/kube/images takes it without what Kafka has. -->
+      <id>provider</id>
+      <dependencies>
+        <dependency>
+          <groupId>io.strimzi</groupId>
+          <artifactId>kafka-kubernetes-config-provider</artifactId>
+          <version>1.2.2</version>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
       <!-- The connectors that come with Kafka, without their dependencies: for dependency:copy. -->
       <id>connectors</id>
       <build>

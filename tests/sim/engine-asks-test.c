@@ -334,7 +334,7 @@ static void a_node_held_before_it_exists_is_provisioned(void **state) {
 static void a_restart_is_possible_while_all_nodes_hang_in_their_start(void **state) {
         Sim *sim = *state;
 
-        sim->start_usec = 3600 * SIM_SEC;
+        sim->start_usec = 400 * SIM_SEC;
         sim_apply(sim, SPEC("512m"));
         sim_run(sim, 130 * SIM_SEC);
         const SimNode *node = sim_node(sim, "c-zookeeper-0");
@@ -343,6 +343,7 @@ static void a_restart_is_possible_while_all_nodes_hang_in_their_start(void **sta
         sim_ask_restart(sim, "c-zookeeper-0", "it hangs");
         sim_run(sim, 30 * SIM_SEC);
         assert_int_not_equal(node->pid, before);
+        sim_run(sim, 700 * SIM_SEC); /* No start may be pending when the world is freed. */
 }
 
 int main(void) {

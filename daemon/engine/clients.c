@@ -66,7 +66,7 @@ void clients_put(Clients *clients, const char *probe, const MrTree *access, Kafk
         digest_of(access, known->digest);
 }
 
-static bool has_probe(const MrProbes *probes, const char *probe) {
+bool probes_have(const MrProbes *probes, const char *probe) {
         for (size_t i = 0; i < probes->n; i++)
                 if (mr_streq(probes->items[i].name, probe))
                         return true;
@@ -75,7 +75,7 @@ static bool has_probe(const MrProbes *probes, const char *probe) {
 
 void clients_keep_only(Clients *clients, const MrProbes *probes) {
         for (size_t i = clients->n; i-- > 0;) {
-                if (has_probe(probes, clients->items[i].probe))
+                if (probes_have(probes, clients->items[i].probe))
                         continue;
                 kafka_client_free(clients->items[i].client);
                 free(clients->items[i].probe);

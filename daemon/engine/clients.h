@@ -18,3 +18,5 @@ KafkaClient *clients_find(const Clients *clients, const char *probe, const MrTre
 void clients_put(Clients *clients, const char *probe, const MrTree *access, KafkaClient *client);
 /* Lets go of the clients of all other probes. */
 void clients_keep_only(Clients *clients, const MrProbes *probes);
+
+bool probes_have(const MrProbes *probes, const char *probe);

@@ -143,20 +143,13 @@ static void seen(void *userdata, MrTree *take_tree) {
         views->changed(views->userdata);
 }
 
-static bool has_probe(const MrProbes *probes, const char *probe) {
-        for (size_t i = 0; i < probes->n; i++)
-                if (mr_streq(probes->items[i].name, probe))
-                        return true;
-        return false;
-}
-
 /* Drops the views of probes that are no longer wanted. */
 static void forget_others(Views *views, const MrProbes *probes) {
         size_t n = 0;
 
         for (size_t i = 0; i < views->n; i++) {
                 View *view = views->items[i];
-                if (has_probe(probes, view->probe))
+                if (probes_have(probes, view->probe))
                         views->items[n++] = view;
                 else
                         view_free(view);

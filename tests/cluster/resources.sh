@@ -187,7 +187,7 @@ made_anew "a new key of an authority" my-cluster-cluster-ca force-replace 'ca\.k
 made_anew "a new certificate of a user" ann force-renew 'user\.crt'
 check "a node that is to be rolled" kubectl annotate sts "$set_of" strimzi.io/manual-rolling-update=true
 check "is remembered, and the annotation goes" wait_for 10 "the set" fails asks "sts/$set_of" manual-rolling-update
-check "which is told" is_logged "manual-rolling-update of StatefulSet default/$set_of was accepted"
+check "the daemon logs the request" is_logged "manual-rolling-update of StatefulSet default/$set_of was accepted"
 check "data that is not there" kubectl annotate pod "$set_of-0" strimzi.io/delete-pod-and-pvc=true
 check "is not given up" wait_for 10 "the log" is_logged "has no effect: no storage with data"
 

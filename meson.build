@@ -941,6 +941,7 @@ if cmocka.found() and get_option('buildtype') != 'release'
       'tests/unit/platforms/kubernetes/scope-test.c',
       'tests/unit/platforms/kubernetes/queue-test.c',
       'tests/unit/platforms/kubernetes/settings-test.c',
+      'tests/unit/platforms/kubernetes/status-test.c',
       'tests/unit/platforms/kubernetes/unseen-test.c',
       'tests/unit/platforms/openshift/hosts-test.c',
       'tests/unit/platforms/rhel-baremetal/batch-test.c',

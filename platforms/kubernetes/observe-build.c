@@ -24,21 +24,6 @@ static const char *fact_key(const Seen *seen, const ApiKind *kind, const char *n
                              name);
 }
 
-static void add_manifest(Seen *seen, const Object *object) {
-        const ApiKind *kind = object->kind;
-
-        mr_manifests_add(seen->out->found,
-                         (MrManifest){
-                                 .kind = kind->manifest,
-                                 .ns = object->ns,
-                                 .name = object->name,
-                                 .owner = seen_owner_of(seen, object, object->name),
-                                 .rank = kind->rank,
-                                 .is_secret = object_is(object, SECRET_OBJECT),
-                                 .body = is_run(kind) ? mr_tree_new_map() : object_body(object),
-                         });
-}
-
 bool observe_build(Seen *seen, const ApiKind *kind, const char *ns, const char *name,
                    const Object *object) {
         MrTree *facts = mr_tree_get(seen->out->host, MR_BUILDS_FACT);
@@ -54,6 +39,8 @@ bool observe_build(Seen *seen, const ApiKind *kind, const char *ns, const char *
         }
         if (!object || object->is_deleting || !mr_tree_get(object->state, "build"))
                 return false;
-        add_manifest(seen, object);
+        seen_add(seen, object,
+                 (MrManifest){.owner = seen_owner_of(seen, object, object->name),
+                              .body = is_run(kind) ? mr_tree_new_map() : object_body(object)});
         return true;
 }

@@ -86,28 +86,30 @@ const char *seen_owner_of(const Seen *seen, const Object *object, const char *no
                              instance);
 }
 
-static void add_manifest(Seen *seen, const Object *object) {
+void seen_add(Seen *seen, const Object *object, MrManifest take_manifest) {
+        take_manifest.kind = object->kind->manifest;
+        take_manifest.ns = object->ns;
+        take_manifest.name = object->name;
+        take_manifest.rank = object->kind->rank;
+        take_manifest.is_secret = object_is(object, SECRET_OBJECT);
+        mr_manifests_add(seen->out->found, take_manifest);
+}
+
+static MrManifest manifest_of(const Seen *seen, const Object *object) {
         const char *node = seen_node_of(seen, object);
         bool is_claim = object_is(object, "PersistentVolumeClaim");
         const MrTree *metadata = is_claim ? mr_tree_get(object->body, "metadata") : NULL;
 
-        mr_manifests_add(
-                seen->out->found,
-                (MrManifest){
-                        .kind = object->kind->manifest,
-                        .ns = object->ns,
-                        .name = object->name,
-                        .node = node,
-                        .owner = seen_owner_of(seen, object, node),
-                        .rank = object->kind->rank,
-                        .is_secret = object_is(object, SECRET_OBJECT),
-                        /* A claim without an owner is kept. */
-                        .keep = is_claim && !mr_tree_get(metadata, "ownerReferences"),
-                        .lingers = object_is(object, "StatefulSet"),
-                        .is_way = object->kind->rank == RANK_SERVICE,
-                        .is_in_use = is_claim && node && cache_pod(seen->cache, object->ns, node),
-                        .body = object_body(object),
-                });
+        return (MrManifest){
+                .node = node,
+                .owner = seen_owner_of(seen, object, node),
+                /* A claim without an owner is kept. */
+                .keep = is_claim && !mr_tree_get(metadata, "ownerReferences"),
+                .lingers = object_is(object, "StatefulSet"),
+                .is_way = object->kind->rank == RANK_SERVICE,
+                .is_in_use = is_claim && node && cache_pod(seen->cache, object->ns, node),
+                .body = object_body(object),
+        };
 }
 
 /* Records the assigned external address and the immutable fields. */
@@ -166,7 +168,7 @@ void observe_object(Seen *seen, const ApiKind *kind, const char *ns, const char 
                 mr_manifests_remove(seen->out->found, kind->manifest, ns, name);
                 return;
         }
-        add_manifest(seen, object);
+        seen_add(seen, object, manifest_of(seen, object));
         if (services)
                 add_service(seen, object, services);
 }

@@ -18,6 +18,8 @@ const char *seen_key(const Seen *seen, const char *ns, const char *name);
 /* The node that the object belongs to, or NULL. */
 const char *seen_node_of(const Seen *seen, const Object *object);
 const char *seen_owner_of(const Seen *seen, const Object *object, const char *node);
+/* Adds the manifest, with the kind, name and rank of the object. */
+void seen_add(Seen *seen, const Object *object, MrManifest take_manifest);
 bool object_is(const Object *object, const char *manifest);
 void copy_field(MrTree *to, const char *key, const MrTree *from, const char *from_key);
 /* Replaces all that is derived from one object, which may be gone. Nodes are left out. */

@@ -11,12 +11,13 @@
 
 #include "alloc.h"
 
+/* Most comparisons are searches, and fail at the first byte. Testing it here saves a call. */
 bool mr_streq(const char *a, const char *b) {
-        return a && b ? strcmp(a, b) == 0 : a == b;
+        return a == b || (a && b && *a == *b && strcmp(a, b) == 0);
 }
 
 bool mr_starts_with(const char *s, const char *prefix) {
-        return strncmp(s, prefix, strlen(prefix)) == 0;
+        return !*prefix || (*s == *prefix && strncmp(s, prefix, strlen(prefix)) == 0);
 }
 
 const char *mr_below(const char *path, const char *folder) {

@@ -13,8 +13,9 @@
 _Static_assert(sizeof(MrTree) <= 24, "a node no longer fits the smallest allocation");
 
 MrTree *tree_new(MrTreeType type) {
-        MrTree *tree = mr_new(MrTree, 1);
+        MrTree *tree = mr_malloc(sizeof(*tree));
 
+        memset(tree, 0, sizeof(*tree));
         tree->type = (uint8_t) type;
         return tree;
 }
@@ -82,11 +83,12 @@ static bool is_map(const MrTree *tree) {
 }
 
 TreeKey *tree_key_new(const char *name, size_t n, unsigned line, unsigned column) {
-        TreeKey *key = mr_calloc(1, sizeof(*key) + n + 1);
+        TreeKey *key = mr_malloc(sizeof(*key) + n + 1);
 
         key->line = line;
         key->column = column;
         memcpy(key->name, name, n);
+        key->name[n] = '\0';
         return key;
 }
 
@@ -138,10 +140,10 @@ MrTree *mr_tree_copy(const MrTree *tree) {
                 copy = copy_list(tree);
         else if (is_map(tree))
                 copy = copy_map(tree);
-        else if (mr_tree_type(tree) == MR_TREE_STRING)
-                copy = mr_tree_new_string(mr_tree_string(tree));
+        else if (mr_tree_type(tree) == MR_TREE_STRING && !tree->is_short)
+                copy = mr_tree_new_string(tree->string);
         else if (tree) {
-                copy = mr_new(MrTree, 1);
+                copy = mr_malloc(sizeof(*copy));
                 *copy = *tree;
         } else
                 return mr_tree_new_null();
@@ -262,7 +264,9 @@ bool tree_search(const MrTree *map, const char *key, size_t *ret_i) {
 
         while (low < high) {
                 size_t middle = low + (high - low) / 2;
-                int order = strcmp(map->entries[middle].key->name, key);
+                const char *name = map->entries[middle].key->name;
+                int order = *name != *key ? (unsigned char) *name - (unsigned char) *key
+                                          : strcmp(name, key);
                 if (order == 0) {
                         *ret_i = middle;
                         return true;

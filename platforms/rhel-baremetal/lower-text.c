@@ -226,10 +226,10 @@ int lower_text(Lowering *lowering, const char *node, const char *text, const cha
         Scope scope = {.lowering = lowering, .node = node};
         _cleanup_buf_ MrBuf out = {};
 
-        int r = mr_expand(text, resolve, &scope, &out, err);
+        int r = strchr(text, '@') ? mr_expand(text, resolve, &scope, &out, err) : 0;
         if (r < 0)
                 return r;
-        *ret = mr_arena_strdup(lowering->arena, mr_buf_text(&out));
+        *ret = mr_arena_strdup(lowering->arena, out.data ? out.data : text);
         if (ret_is_secret)
                 *ret_is_secret = scope.is_secret;
         if (ret_pending)

@@ -41,9 +41,7 @@ static int has_data(Engine *engine, const char *ns, const char *node, bool only_
         return 0;
 }
 
-/* Whether the mark of its home says that the node will start empty, after a discard or on the
- * successor of its host. A voter then waits for a majority, although its new storage has lost
- * nothing. */
+/* A voter that will start empty waits for a majority, although its new storage has lost nothing. */
 static int awaits_empty_start(Engine *engine, const char *ns, const char *node, MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *homes = NULL;
         _cleanup_free_ char *key = mr_strf(MR_MACHINE_KEY "/%s/%s", ns, node);
@@ -52,7 +50,8 @@ static int awaits_empty_start(Engine *engine, const char *ns, const char *node, 
         if (r < 0)
                 return r;
         const char *home = mr_tree_get_string(homes, key);
-        return home && (mr_ends_with(home, " emptied") || mr_ends_with(home, " replaces"));
+        return home &&
+               (mr_ends_with(home, MR_MARK_EMPTIED) || mr_ends_with(home, MR_MARK_REPLACES));
 }
 
 static int may_renew(Engine *engine, const char *ns, const char *node, MrError *err) {

@@ -6,6 +6,11 @@
 #include "facts.h"
 #include "manifest.h"
 
+/* A node's stored machine (MR_MACHINE_KEY) ends with one of these until the node has started with
+ * empty storage: after a discard, or on the successor of its machine. */
+#define MR_MARK_EMPTIED " emptied"
+#define MR_MARK_REPLACES " replaces"
+
 /* Records the claim's owner and whether it held data. The record is kept off the disk, because the
  * whole disk can be lost. `found` is the observed claim and must not be NULL. An `unmarked` claim
  * does not show whether it held data, so its record is unchanged. It then counts as lost, unless

@@ -8,8 +8,6 @@
 #include "homes-private.h"
 #include "str.h"
 
-#define MARK_REPLACES " replaces"
-#define MARK_EMPTIED " emptied"
 #define MARK_RESTS " rests"
 
 static int by_node(const void *a, const void *b) {
@@ -166,11 +164,11 @@ static void find(const Housing *housing, Home *home) {
                 find_absent(housing, home, last);
         /* The mark follows a node whose successor is drained before the node began there. */
         if (!is_up(housing, home) && (!is_observed || mr_streq(home->machine, last)))
-                home->replaces_lost |= has_mark(housing, home, MARK_REPLACES);
+                home->replaces_lost |= has_mark(housing, home, MR_MARK_REPLACES);
         /* A discard ends when the start is sent, and that start may fail. */
         home->is_emptied =
                 !is_up(housing, home) &&
-                (has_mark(housing, home, MARK_EMPTIED) || stored(housing, "discard", home)) &&
+                (has_mark(housing, home, MR_MARK_EMPTIED) || stored(housing, "discard", home)) &&
                 !has_data_now(housing, home);
 }
 
@@ -297,8 +295,8 @@ static void remember(const Housing *housing, Home *home, const PlaceNode *node, 
                                              home->machine);
         mr_manifests_remember(out, key_of(housing, MR_MACHINE_KEY, home),
                               mr_arena_strf(housing->arena, "%s%s", home->machine,
-                                            home->replaces_lost     ? MARK_REPLACES
-                                            : home->is_emptied      ? MARK_EMPTIED
+                                            home->replaces_lost     ? MR_MARK_REPLACES
+                                            : home->is_emptied      ? MR_MARK_EMPTIED
                                             : home->rests || rested ? MARK_RESTS
                                                                     : ""));
         mr_manifests_remember(

@@ -76,8 +76,8 @@ void engine_throttle_repairs(Tracked *tracked, Plan *plan) {
         forget_old(tracked, now);
         for (size_t i = 0; i < plan_size(plan); i++) {
                 const Step *step = plan_at(plan, i);
-                uint64_t paid = paid_until(tracked, step);
-                if (paid <= allowed || step->waits)
+                uint64_t paid = step->waits ? 0 : paid_until(tracked, step);
+                if (paid <= allowed)
                         continue;
                 warn_once(tracked, step);
                 engine_schedule(tracked, paid - allowed);

@@ -70,12 +70,15 @@ static int add_certificate(Lowering *lowering, const MrCertificate *certificate,
 
         if (r < 0)
                 return r;
+        MrTree *body = certificate_describe(certificate);
         if (is_found) {
-                manifest.body = certificate_describe(certificate);
+                manifest.body = mr_tree_new_map();
+                mr_tree_set(manifest.body, "certificate",
+                            mr_tree_share(mr_tree_get(body, "certificate")));
                 mr_tree_set_string(manifest.body, "reissue", reason);
                 mr_manifests_add(lowering->found, manifest);
         }
-        manifest.body = certificate_describe(certificate);
+        manifest.body = body;
         if (reason)
                 certificate_describe_terms(terms, manifest.body);
         if (reason && is_found && authority_is_for_clients(&lowering->loading, certificate->name))

@@ -6,16 +6,21 @@
 #include "tree-node.h"
 
 static bool equal_children(const MrTree *a, const MrTree *b) {
-        if (mr_tree_size(a) != mr_tree_size(b))
+        if (a->n != b->n)
                 return false;
-        for (size_t i = 0; i < mr_tree_size(a); i++)
-                if (!mr_streq(mr_tree_key(a, i), mr_tree_key(b, i)) ||
-                    !mr_tree_equal(mr_tree_at(a, i), mr_tree_at(b, i)))
+        for (size_t i = 0; i < a->n; i++) {
+                if (a->type == MR_TREE_MAP &&
+                    strcmp(a->entries[i].key->name, b->entries[i].key->name) != 0)
                         return false;
+                if (!mr_tree_equal(mr_tree_at(a, i), mr_tree_at(b, i)))
+                        return false;
+        }
         return true;
 }
 
 bool mr_tree_equal(const MrTree *a, const MrTree *b) {
+        if (a == b)
+                return true;
         if (mr_tree_type(a) != mr_tree_type(b))
                 return false;
         switch (mr_tree_type(a)) {
@@ -54,6 +59,9 @@ static void shorten(MrBuf *path, size_t size) {
 static void compare_key(Diff *diff, const char *key, const MrTree *a, const MrTree *b) {
         size_t size = diff->path.size;
 
+        /* Most values are equal, and need no path. */
+        if (a && b && mr_tree_equal(a, b))
+                return;
         mr_tree_path_key(&diff->path, key);
         compare(diff, a, b);
         shorten(&diff->path, size);

@@ -51,7 +51,7 @@ static void add_files(Seen *seen, const MrTree *instance, const char *ns, const 
 
 static void add_unit(Seen *seen, const MrTree *instance, const char *ns, const char *node,
                      const char *owner) {
-        const MrTree *properties = mr_tree_get(instance, "unit");
+        MrTree *properties = mr_tree_get(instance, "unit");
 
         if (mr_tree_type(properties) != MR_TREE_MAP)
                 return;
@@ -59,7 +59,7 @@ static void add_unit(Seen *seen, const MrTree *instance, const char *ns, const c
         mr_tree_set_string(body, "class", mr_tree_get_string(instance, "class"));
         mr_tree_set_string(body, "dropin", mr_tree_get_string(instance, "dropin"));
         mr_tree_set_bool(body, "enabled", mr_tree_get_bool(instance, "enabled", false));
-        mr_tree_set(body, "properties", mr_tree_copy(properties));
+        mr_tree_set(body, "properties", mr_tree_share(properties));
         mr_manifests_add(seen->out->found, (MrManifest){
                                                    .kind = "Unit",
                                                    .ns = ns,
@@ -86,7 +86,7 @@ static void add_node(Seen *seen, const MrTree *instance, const char *name, const
         }
         mr_tree_set_string(node, "fingerprint", mr_tree_get_string(running, "fingerprint"));
         if (mr_tree_get(running, "settings"))
-                mr_tree_set(node, "settings", mr_tree_copy(mr_tree_get(running, "settings")));
+                mr_tree_set(node, "settings", mr_tree_share(mr_tree_get(running, "settings")));
         mr_tree_set_string(node, "address", address ? address : mr_tree_get_string(host, "fqdn"));
         mr_tree_set_string(node, "where",
                            mr_arena_strf(seen->arena, "%s@%s.service",
@@ -96,7 +96,7 @@ static void add_node(Seen *seen, const MrTree *instance, const char *name, const
         mr_tree_set_string(node, "version", mr_tree_get_string(running, "version"));
         mr_tree_set_int(node, "order", mr_tree_get_int(unit, "order", 0));
         if (mr_tree_get(unit, "settings"))
-                mr_tree_set(node, "applied", mr_tree_copy(mr_tree_get(unit, "settings")));
+                mr_tree_set(node, "applied", mr_tree_share(mr_tree_get(unit, "settings")));
 }
 
 static void add_instance(Seen *seen, const char *name, const MrTree *instance) {

@@ -171,6 +171,14 @@ static int plan_one(Ctl *ctl, const MrKind *kind, const char *ns, const char *na
         }
         fprintf(ctl->out, "# %s/%s/%s\n", kind->name, ns, name);
         print_steps(ctl, answer);
+        /* "Nothing to do" must not read as "all is well". Scripts match it, so it stays as it is.
+         */
+        const char *unready = mr_tree_get_string(answer, "unready");
+        if (unready && mr_tree_size(mr_tree_get(answer, "steps")) == 0) {
+                (void) fflush(ctl->out);
+                fprintf(ctl->errors, "warning: %s is not ready; see 'millctl describe %s %s'\n",
+                        unready, kind->plural, name);
+        }
         return 0;
 }
 

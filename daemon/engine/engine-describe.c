@@ -29,6 +29,16 @@ static const char *why_no_plan(const Engine *engine, const Tracked *tracked) {
                                                                 : "it was not planned yet";
 }
 
+/* NULL if all nodes were ready in the last pass. */
+static const char *first_unready(const Tracked *tracked) {
+        const MrTree *nodes = mr_tree_get(tracked->snapshot, "nodes");
+
+        for (size_t i = 0; i < mr_tree_size(nodes); i++)
+                if (!mr_tree_get_bool(mr_tree_at(nodes, i), "ready", false))
+                        return mr_tree_get_string(mr_tree_at(nodes, i), "name");
+        return NULL;
+}
+
 int engine_plan(Engine *engine, const char *kind, const char *ns, const char *name, MrTree **ret,
                 MrError *err) {
         Tracked *tracked;
@@ -40,6 +50,7 @@ int engine_plan(Engine *engine, const char *kind, const char *ns, const char *na
         mr_tree_set(*ret, "steps",
                     tracked->steps ? mr_tree_copy(tracked->steps) : mr_tree_new_list());
         mr_tree_set_string(*ret, "error", why_no_plan(engine, tracked));
+        mr_tree_set_string(*ret, "unready", first_unready(tracked));
         return 0;
 }
 

@@ -197,7 +197,8 @@ restarts_for_disk() { grep -F "the file system of $claim grows" "$scratch/log"; 
 check "a class of disks that grow" growing_class
 says_class() { millctl get kafka growing -o json | jq -r '.status.conditions[].message' | contains "$claim gets no disk of storage class nowhere"; }
 check "a claim of a class that there is not" eval 'grow_to 10Gi nowhere && wait_for 20 "the claim" kubectl get "pvc/$claim"'
-check "is told of, with its name" wait_for 60 "the status" says_class
+check "the status names the class" wait_for 60 "the status" says_class
+check "an empty plan warns that a node is not ready" eval 'millctl plan 2>&1 >/dev/null | contains "is not ready; see"'
 check "and is made anew when the spec names another" eval 'grow_to 10Gi && wait_for 40 "the claim" eval "same Bound \$(field pvc/$claim {.status.phase})"'
 check "asks for more when its spec does" eval 'grow_to 20Gi && wait_for 20 "the claim" eval "same 20Gi \$(field pvc/$claim {.spec.resources.requests.storage})"'
 uid=$(field "pod/$pod" "{.metadata.uid}")

@@ -65,12 +65,26 @@ static void on_looked(void *userdata, int r, const MrError *err _unused_, unsign
                 act_done(act, 0, NULL);
 }
 
+/* The step is logged as an update, which does not show the deletion. */
+static void log_removal(const Act *act) {
+        _cleanup_error_ MrError warning = {};
+        MrPlatform *platform = act->batch->platform;
+
+        (void) mr_fail(&warning, MR_CONFLICT, NULL,
+                       "Claim %s/%s was never bound, so it is deleted and created again",
+                       ns_of(act), act->name);
+        if (platform->warned)
+                platform->warned(platform->userdata, &warning);
+}
+
 static void on_removed(void *userdata, int r, const MrError *err, unsigned status _unused_,
                        MrTree *take_answer) {
         Act *act = userdata;
         _cleanup_(mr_tree_freep) MrTree *answer = take_answer;
 
         act->request = NULL;
+        if (r >= 0)
+                log_removal(act);
         if (r >= 0 && mr_tree_get(mr_tree_get(answer, "metadata"), "deletionTimestamp"))
                 cache_put(&act->batch->platform->cache, act->kind, answer);
         if (r >= 0 || r == -ENOENT)

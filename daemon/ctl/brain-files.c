@@ -12,6 +12,7 @@
 
 #include "base/clock.h"
 #include "base/file.h"
+#include "base/host-paths.h"
 #include "config.h"
 #include "io/filter.h"
 #include "sdk/alloc.h"
@@ -203,7 +204,8 @@ int brain_restore(const Backup *backup, int64_t *ret_term, MrError *err) {
                 return r;
         /* A backup does not know of later restores. The time makes the latest one win. */
         (void) !folder_read(&folder, IDENTITY, &own, NULL);
-        (void) !read_file_capped("/var/lib/millrace-host/brain.json", FILE_MAX, &followed, NULL);
+        (void) !read_file_capped(HOST_STATE_DIRECTORY "/" HOST_BRAIN_FILE, FILE_MAX, &followed,
+                                 NULL);
         *ret_term = term_after(&identity->content,
                                term_after(&own, term_after(&followed, now_realtime_sec())));
         return identity_write(&folder, *ret_term, err);

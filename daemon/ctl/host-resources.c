@@ -7,6 +7,7 @@
 #include "ctl/ctl-api.h"
 #include "ctl/hosts.h"
 #include "model/core-kinds.h"
+#include "model/host-states.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 
@@ -22,8 +23,7 @@ const char *host_state(const MrTree *host) {
 }
 
 bool host_answers(const MrTree *host) {
-        return host_state(host) &&
-               mr_matches(host_state(host), "^(Online|Draining|Drained|Misconfigured)$");
+        return host_state_answers(host_state(host));
 }
 
 int hosts_list(Ctl *ctl, MrTree **ret, MrError *err) {
@@ -100,7 +100,7 @@ static char *host_lacks(const MrTree *host, const char *version) {
 static int state_print(Ctl *ctl, const char *name, const MrTree *host) {
         const char *version = host_text(host, "status.version"),
                    *message = host_text(host, "status.conditions[Ready].message");
-        bool is_ready = mr_streq(host_state(host), "Online") || !message;
+        bool is_ready = mr_streq(host_state(host), HOST_ONLINE) || !message;
 
         fprintf(ctl->out, "%s: %s with %s%s%s\n", name, is_ready ? "ready" : "connected",
                 version ? version : "millrace", is_ready ? "" : "; ", is_ready ? "" : message);

@@ -8,10 +8,9 @@
 #include "base/log.h"
 #include "base/message-ids.h"
 #include "engine-private.h"
+#include "model/host-states.h"
 #include "reconcile/gates.h"
 #include "sdk/str.h"
-
-#define OFFLINE "Offline"
 
 static bool is_machine(const Tracked *tracked) {
         return tracked->document && tracked->document->resource.kind->is_machine;
@@ -157,31 +156,33 @@ static State state_of(const Engine *engine, const MrResource *host, const MrTree
                    *running = first_running(engine, machine);
 
         if (host->is_deleted)
-                return (State){"Deleting", "it still has nodes; move them away with 'millctl host "
-                                           "drain', or run 'millctl host replace'"};
+                return (State){HOST_DELETING,
+                               "it still has nodes; move them away with 'millctl host "
+                               "drain', or run 'millctl host replace'"};
         if (successor)
-                return (State){"Replaced",
+                return (State){HOST_REPLACED,
                                mr_arena_strf(arena,
                                              "%s replaces it; 'millctl host remove %s' deletes it",
                                              successor, host->name)};
         if (mr_tree_get(machine, "offline"))
-                return (State){OFFLINE, mr_tree_get_string(machine, "offline")};
+                return (State){HOST_OFFLINE, mr_tree_get_string(machine, "offline")};
         if (mr_tree_get_bool(machine, "drain", false))
-                return running ? (State){"Draining", mr_arena_strf(arena,
-                                                                   "%s still runs; 'millctl plan' "
-                                                                   "shows what it waits for",
-                                                                   running)}
-                               : (State){"Drained",
+                return running ? (State){HOST_DRAINING,
+                                         mr_arena_strf(arena,
+                                                       "%s still runs; 'millctl plan' "
+                                                       "shows what it waits for",
+                                                       running)}
+                               : (State){HOST_DRAINED,
                                          "no node runs on it; 'millctl host undrain' ends that"};
         if (problem)
-                return (State){"Misconfigured", mr_tree_get_string(problem, "message")};
-        return (State){"Online", NULL};
+                return (State){HOST_MISCONFIGURED, mr_tree_get_string(problem, "message")};
+        return (State){HOST_ONLINE, NULL};
 }
 
 /* `tracked->waits` holds the reason of an outage that was reported. */
 static void report_outage(Engine *engine, Tracked *tracked, const State *state) {
         const char *name = tracked->document->resource.name;
-        bool is_offline = mr_streq(state->reason, OFFLINE);
+        bool is_offline = mr_streq(state->reason, HOST_OFFLINE);
 
         if (is_offline && !tracked->waits) {
                 _cleanup_free_ char *text =

@@ -90,7 +90,7 @@ int host_artifacts_request(const char *root, const char *id, const char *text, g
                            MrError *err) {
         _cleanup_dir_ HostDir state = HOST_DIR_INIT, requests = HOST_DIR_INIT;
 
-        int r = host_dir_open(root, HOST_BRAIN_DIRECTORY, true, &state, err);
+        int r = host_dir_open(root, HOST_STATE_DIRECTORY, true, &state, err);
         if (r >= 0)
                 r = host_dir_make(&state, "artifacts", gid, 0750, &requests, err);
         if (r >= 0)

@@ -6,9 +6,10 @@
 
 #include <sys/types.h>
 
+#include "base/host-paths.h"
 #include "host-config.h"
 
-#define HOST_REQUESTS_DIRECTORY "/var/lib/millrace-host/artifacts"
+#define HOST_REQUESTS_DIRECTORY HOST_STATE_DIRECTORY "/artifacts"
 #define HOST_ARTIFACTS_GROUP "millrace-fetch"
 #define HOST_ARTIFACTS_ID "[0-9a-f]{32}"
 /* With an id: the name of a set's directory, and the instance of its fetcher. */

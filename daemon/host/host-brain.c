@@ -39,7 +39,7 @@ static int brain_read(const char *root, MrTree **ret, MrError *err) {
         _cleanup_buf_ MrBuf text = {};
 
         *ret = NULL;
-        int r = host_dir_open(root, HOST_BRAIN_DIRECTORY, false, &dir, err);
+        int r = host_dir_open(root, HOST_STATE_DIRECTORY, false, &dir, err);
         if (r >= 0 && dir.fd >= 0)
                 r = host_file_read(&dir, HOST_BRAIN_FILE, FILE_MAX, &text, err);
         if (r <= 0)
@@ -47,7 +47,7 @@ static int brain_read(const char *root, MrTree **ret, MrError *err) {
         if (mr_json_read(mr_buf_text(&text), text.size, NULL, &tree, NULL) < 0 ||
             brain_check(tree, NULL) < 0)
                 return mr_fail(err, MR_TRANSIENT, NULL,
-                               HOST_BRAIN_DIRECTORY
+                               HOST_STATE_DIRECTORY
                                "/" HOST_BRAIN_FILE " is damaged; make sure that only one millraced "
                                "manages this host, then remove the file");
         *ret = TAKE(tree);
@@ -70,7 +70,7 @@ static int brain_write(const char *root, const MrTree *brain, MrError *err) {
 
         mr_json_write(brain, 0, &text);
         mr_buf_putc(&text, '\n');
-        int r = host_dir_open(root, HOST_BRAIN_DIRECTORY, true, &dir, err);
+        int r = host_dir_open(root, HOST_STATE_DIRECTORY, true, &dir, err);
         if (r >= 0)
                 r = host_file_write(&dir, HOST_BRAIN_FILE, text.data, text.size, 0, 0644, err);
         if (r >= 0)

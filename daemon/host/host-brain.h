@@ -4,10 +4,8 @@
  * and a later term replaces an earlier one. The file is read for each call, so root can release a
  * host by removing it. */
 
+#include "base/host-paths.h"
 #include "sdk/tree.h"
-
-#define HOST_BRAIN_DIRECTORY "/var/lib/millrace-host"
-#define HOST_BRAIN_FILE "brain.json"
 
 /* Sets "brain" in the answer to Observe, if a brain has claimed this host. */
 void host_brain_observe(const char *root, MrTree *answer);

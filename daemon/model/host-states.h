@@ -1,0 +1,19 @@
+#pragma once
+
+/* The reasons of a Host's condition Ready. The engine writes them, and millctl reads them. */
+
+#include "sdk/str.h"
+
+#define HOST_ONLINE "Online"
+#define HOST_DRAINING "Draining"
+#define HOST_DRAINED "Drained"
+#define HOST_MISCONFIGURED "Misconfigured"
+#define HOST_OFFLINE "Offline"
+#define HOST_REPLACED "Replaced"
+#define HOST_DELETING "Deleting"
+
+/* Whether the reason shows that the daemon reaches the host. It may be NULL. */
+static inline bool host_state_answers(const char *reason) {
+        return mr_streq(reason, HOST_ONLINE) || mr_streq(reason, HOST_DRAINING) ||
+               mr_streq(reason, HOST_DRAINED) || mr_streq(reason, HOST_MISCONFIGURED);
+}

@@ -29,6 +29,12 @@ const char *access_host(const MrAddress *address) {
         return address->at ? address->at : address->host;
 }
 
+const char *access_name(const MrProbe *probe, const MrAddress *address) {
+        const char *former = mr_pairs_get(&probe->former, address->node);
+
+        return former ? former : address->host;
+}
+
 uint16_t access_port(const MrAddress *address) {
         return (uint16_t) (address->at ? address->at_port : address->port);
 }
@@ -51,7 +57,7 @@ MrTree *access_of_probe(const MrProbe *probe, const MrManifests *wanted, const M
                 mr_tree_set_string(entry, "node", probe->nodes.items[i]);
                 mr_tree_set_string(entry, "host", access_host(address));
                 mr_tree_set_int(entry, "port", access_port(address));
-                mr_tree_set_string(entry, "server_name", address->host);
+                mr_tree_set_string(entry, "server_name", access_name(probe, address));
         }
         if (mr_tree_get(access, "addresses"))
                 return TAKE(access);

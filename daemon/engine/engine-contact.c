@@ -28,7 +28,7 @@ static MrTree *contact_of(const MrProbe *probe, const MrManifests *wanted) {
                         continue;
                 MrTree *entry = tree_add_named(contact, "addresses", "host", access_host(address));
                 mr_tree_set_int(entry, "port", access_port(address));
-                mr_tree_set_string(entry, "serverName", address->host);
+                mr_tree_set_string(entry, "serverName", access_name(probe, address));
         }
         return contact;
 }

@@ -69,6 +69,9 @@ static void add_replica(MrTree *partitions, const Partition *partition, int64_t 
                 count(mr_tree_need_map(partitions, "not_in_sync"), text);
         if (is_in_sync && partition->n_in_sync == 1)
                 count(mr_tree_need_map(partitions, "only_here"), text);
+        if (is_in_sync && partition->n_in_sync == 1 && partition->n_replicas > 1 &&
+            mr_tree_get_int(partition->tree, "leader_id", -1) == id)
+                count(mr_tree_need_map(partitions, "unfollowed"), text);
         if (blocks(partition, is_in_sync))
                 name_blocking(partitions, text, partition);
 }

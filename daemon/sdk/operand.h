@@ -34,6 +34,9 @@ typedef struct MrProbe {
         bool is_waited_for;        /* work is blocked until this probe returns more */
         MrStrings also; /* parts of the view that are filled only when asked for: "loggers" */
         const MrTree *exporter; /* options for serving metrics of the system; NULL: none */
+        /* Node → the address that it still advertises and has in its certificate. It is reached at
+         * its present one. */
+        MrPairs former;
 } MrProbe;
 
 typedef struct MrProbes {

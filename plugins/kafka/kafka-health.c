@@ -1,11 +1,13 @@
 /* Decides whether a node is ready, and whether its data may be discarded. */
 
+#include "former.h"
 #include "kafka-certificates.h"
 #include "kafka-logging.h"
 #include "kafka-stop.h"
 
 #include <inttypes.h>
 
+#define ORDER_FORMER_ADDRESS 9
 #define ORDER_NOT_READY 10
 #define ORDER_NODE 11
 #define ORDER_ACTIVE_CONTROLLER 12
@@ -132,6 +134,22 @@ static void judge_leftover(const KafkaCluster *cluster, const KafkaLeftover *lef
         health->may_stop = !health->in_the_way;
 }
 
+static void judge_node(const KafkaLook *look, const KafkaNode *node, MrNodeHealth *health) {
+        const char *former = look_former_address(look->cluster, node);
+
+        health->node = node->name;
+        judge_readiness(look, node, health);
+        former_tell_health(look->cluster->arena, former, health);
+        health->in_the_way = stop_waits(look, node, &health->passes_sec);
+        health->may_stop = !health->in_the_way;
+        judge_data(look, node, health);
+        health->has_expired = certificates_have_ended(look->cluster, node);
+        health->order = former                                ? ORDER_FORMER_ADDRESS
+                        : !health->is_ready                   ? ORDER_NOT_READY
+                        : node->id == active_controller(look) ? ORDER_ACTIVE_CONTROLLER
+                                                              : ORDER_NODE;
+}
+
 void kafka_health(const KafkaCluster *cluster, MrHealth *ret) {
         MrArena *arena = cluster->arena;
 
@@ -141,19 +159,8 @@ void kafka_health(const KafkaCluster *cluster, MrHealth *ret) {
         ret->n = cluster->n_nodes + cluster->n_leftovers;
         for (size_t i = 0; i < cluster->n_leftovers; i++)
                 judge_leftover(cluster, &cluster->leftovers[i], &ret->items[cluster->n_nodes + i]);
-        for (size_t i = 0; i < cluster->n_nodes; i++) {
-                const KafkaNode *node = &cluster->nodes[i];
-                MrNodeHealth *health = &ret->items[i];
-                health->node = node->name;
-                judge_readiness(&look, node, health);
-                health->in_the_way = stop_waits(&look, node, &health->passes_sec);
-                health->may_stop = !health->in_the_way;
-                judge_data(&look, node, health);
-                health->has_expired = certificates_have_ended(cluster, node);
-                health->order = !health->is_ready                      ? ORDER_NOT_READY
-                                : node->id == active_controller(&look) ? ORDER_ACTIVE_CONTROLLER
-                                                                       : ORDER_NODE;
-        }
+        for (size_t i = 0; i < cluster->n_nodes; i++)
+                judge_node(&look, &cluster->nodes[i], &ret->items[i]);
 }
 
 /* TLS handshakes are expensive for a JVM that just started, and it has just read its certificates.
@@ -198,6 +205,9 @@ void kafka_probes(const KafkaCluster *cluster, MrProbes *ret) {
                 .authority_key = CLUSTER_TRUST_KEY,
         };
 
+        for (size_t i = 0; i < cluster->n_nodes; i++)
+                former_tell_probe(arena, cluster->nodes[i].name,
+                                  look_former_address(cluster, &cluster->nodes[i]), &probe);
         const MrProbe bare = probe;
         for (size_t i = 0; i < cluster->n_nodes; i++)
                 if (cluster->nodes[i].is_broker)

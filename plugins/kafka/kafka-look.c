@@ -2,6 +2,11 @@
 
 #include "kafka-look.h"
 
+#include <inttypes.h>
+#include <string.h>
+
+#include "former.h"
+
 #define DEFAULT_FETCH_TIMEOUT_MS 2000
 
 KafkaLook kafka_look(const KafkaCluster *cluster) {
@@ -29,6 +34,30 @@ bool look_has_broker(const KafkaLook *look, const KafkaNode *node) {
 bool look_node_runs(const KafkaCluster *cluster, const KafkaNode *node) {
         const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
         return fact && fact->state == MR_NODE_RUNNING;
+}
+
+/* What follows `prefix` in the item of a comma-separated list that has it, or NULL. */
+static const char *item_after(const char *list, const char *prefix) {
+        for (const char *p = list; p && *p; p += strcspn(p, ","), p += *p == ',')
+                if (mr_starts_with(p, prefix))
+                        return p + strlen(prefix);
+        return NULL;
+}
+
+/* Before Kafka 3.9, a controller has its address only in the list of voters. */
+const char *look_former_address(const KafkaCluster *cluster, const KafkaNode *node) {
+        const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
+
+        if (!fact)
+                return NULL;
+        const char *advertised = mr_tree_get_string(fact->settings, "advertised.listeners"),
+                   *told = item_after(advertised, LISTENER_REPLICATION "://");
+        if (!told)
+                told = item_after(advertised, LISTENER_CONTROL "://");
+        if (!told && node->is_controller)
+                told = item_after(mr_tree_get_string(fact->settings, "controller.quorum.voters"),
+                                  mr_arena_strf(cluster->arena, "%" PRId64 "@", node->id));
+        return former_address(cluster->arena, cluster->facts, node->name, told, 1);
 }
 
 /* --- controllers */

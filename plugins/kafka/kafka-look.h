@@ -16,6 +16,8 @@ const MrTree *look_voters(const KafkaLook *look);
 /* Uses the platform's state, which is more current than Kafka's. */
 bool look_node_runs(const KafkaCluster *cluster, const KafkaNode *node);
 bool look_has_broker(const KafkaLook *look, const KafkaNode *node);
+/* See former.h. */
+const char *look_former_address(const KafkaCluster *cluster, const KafkaNode *node);
 /* Voters other than this one that have caught up. */
 int64_t look_others_caught_up(const KafkaLook *look, const KafkaNode *node);
 /* Whether the cluster can unregister a removed controller. That needs Kafka 4.4 and metadata

@@ -8,6 +8,7 @@
 #include "ensemble.h"
 #include "kafka-authorization.h"
 #include "kafka-listener.h"
+#include "kafka-look.h"
 #include "kafka-metrics.h"
 #include "kafka-oauth.h"
 #include "kafka-options.h"
@@ -178,9 +179,20 @@ static void set_addresses(Writer *writer, MrParts *parts) {
         set(writer, "ssl.allow.san.changes", "true");
 }
 
+/* A static quorum has no other source of addresses. So `reader` gets the former address of a voter
+ * whose certificate still names only that one. */
+static const char *controller_address(const KafkaCluster *cluster, const KafkaNode *reader,
+                                      const KafkaNode *node) {
+        const char *former = reader && reader->id != node->id && !cluster->is_dynamic
+                                     ? look_former_address(cluster, node)
+                                     : NULL;
+
+        return former ? former : mr_arena_strf(cluster->arena, "@{addr:%s}", node->name);
+}
+
 /* Lists controllers as "ID@ADDRESS:PORT", with ":DIRECTORY" when founding a dynamic quorum. */
-static const char *list_controllers(const KafkaCluster *cluster, bool has_ids,
-                                    bool has_directories) {
+static const char *list_controllers(const KafkaCluster *cluster, const KafkaNode *reader,
+                                    bool has_ids, bool has_directories) {
         _cleanup_buf_ MrBuf list = {};
 
         for (size_t i = 0; i < cluster->n_nodes; i++) {
@@ -191,8 +203,8 @@ static const char *list_controllers(const KafkaCluster *cluster, bool has_ids,
                 mr_buf_puts(&list, list.size > 0 ? "," : "");
                 if (has_ids)
                         mr_buf_printf(&list, "%" PRId64 "@{at}", node->id);
-                mr_buf_printf(&list, "@{addr:%s}:@{port:%s/" ENDPOINT_CONTROL "}", node->name,
-                              node->name);
+                mr_buf_printf(&list, "%s:@{port:%s/" ENDPOINT_CONTROL "}",
+                              controller_address(cluster, reader, node), node->name);
                 if (directory)
                         mr_buf_printf(&list, ":%s", directory);
         }
@@ -200,7 +212,7 @@ static const char *list_controllers(const KafkaCluster *cluster, bool has_ids,
 }
 
 const char *kafka_initial_controllers(const KafkaCluster *cluster) {
-        return list_controllers(cluster, true, true);
+        return list_controllers(cluster, NULL, true, true);
 }
 
 /* A static quorum keeps its voter list even if a controller's pool is deleted. With a shorter list,
@@ -215,9 +227,10 @@ static const char *former_voters(const KafkaCluster *cluster) {
 static void set_quorum(Writer *writer) {
         const KafkaCluster *cluster = writer->cluster;
         const char *former = former_voters(cluster);
-        const char *list = !cluster->is_dynamic && former
-                                   ? former
-                                   : list_controllers(cluster, !cluster->is_dynamic, false);
+        const char *list =
+                !cluster->is_dynamic && former
+                        ? former
+                        : list_controllers(cluster, writer->node, !cluster->is_dynamic, false);
 
         /* The list is empty while every controller still waits to be created. */
         if (list)

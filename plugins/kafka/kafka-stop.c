@@ -36,8 +36,11 @@ static int64_t blocked(const KafkaLook *look, const KafkaNode *node) {
         const MrTree *leaders = mr_tree_get(mr_tree_get(partitions, "blocked_led_by"), id);
         int64_t n = mr_tree_get_int(mr_tree_get(partitions, "blocked_counts"), id, 0);
 
+        /* Followers may be unable to reach a former address, and then never catch up. */
         if (!certificates_have_ended(look->cluster, node))
-                return n;
+                return look_former_address(look->cluster, node)
+                               ? n - mr_tree_get_int(mr_tree_get(partitions, "unfollowed"), id, 0)
+                               : n;
         for (size_t i = 0; i < mr_tree_size(leaders); i++)
                 if (is_hopeless_leader(look->cluster, mr_tree_key(leaders, i)))
                         n -= mr_tree_int(mr_tree_at(leaders, i), 0);
@@ -77,7 +80,7 @@ static bool is_reached_directly(const KafkaCluster *cluster) {
 
 /* A client that lost a broker has cached its old address. If leadership moved to that broker now,
  * the client would wait ten seconds for a connection timeout. */
-static const char *former_address(const KafkaCluster *cluster, const KafkaNode *node,
+static const char *cached_address(const KafkaCluster *cluster, const KafkaNode *node,
                                   int64_t *ret_passes_sec) {
         for (size_t i = 0; is_reached_directly(cluster) && i < cluster->n_nodes; i++) {
                 const KafkaNode *other = &cluster->nodes[i];
@@ -124,7 +127,7 @@ static const char *stop_of_broker(const KafkaLook *look, const KafkaNode *node,
         if (n <= 0)
                 return certificates_have_ended(look->cluster, node)
                                ? NULL
-                               : former_address(look->cluster, node, ret_passes_sec);
+                               : cached_address(look->cluster, node, ret_passes_sec);
         return mr_arena_strf(look->cluster->arena,
                              "%" PRId64 " partitions would lose too many replicas%s%s", n,
                              first ? ": " : "", first ? first : "");

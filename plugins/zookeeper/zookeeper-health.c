@@ -3,6 +3,7 @@
 #include "zookeeper.h"
 
 #include "cluster.h"
+#include "former.h"
 
 #define ORDER_NOT_SERVING 0
 #define ORDER_FOLLOWER 1
@@ -18,6 +19,15 @@ static bool has_ended(const Ensemble *ensemble, const char *node) {
         int64_t end = mr_tree_get_int(mr_tree_get(shown, ZOOKEEPER_CLIENTS), "not_after", 0);
 
         return end > 0 && end <= mr_facts_now(ensemble->facts);
+}
+
+static const char *former_of(const Ensemble *ensemble, int64_t i) {
+        const char *node = ensemble_node(ensemble, i);
+        const MrNodeFact *fact = mr_facts_node(ensemble->facts, node);
+        const char *key = mr_arena_strf(ensemble->arena, "server.%lld", (long long) i + 1);
+
+        return former_address(ensemble->arena, ensemble->facts, node,
+                              fact ? mr_tree_get_string(fact->settings, key) : NULL, 2);
 }
 
 static bool is_serving(const char *state) {
@@ -143,6 +153,7 @@ void zookeeper_health(const Ensemble *ensemble, MrHealth *ret) {
                 health->order = !health->is_ready ? ORDER_NOT_SERVING
                                 : is_leader       ? ORDER_LEADER
                                                   : ORDER_FOLLOWER;
+                former_tell_health(arena, former_of(ensemble, (int64_t) i), health);
         }
 }
 
@@ -172,8 +183,11 @@ void zookeeper_probes(const Ensemble *ensemble, MrProbes *ret) {
                 .authority_key = CLUSTER_TRUST_KEY,
         };
 
-        for (int64_t i = 0; i < ensemble->n; i++)
+        for (int64_t i = 0; i < ensemble->n; i++) {
                 mr_strings_add(arena, &probe.nodes, ensemble_node(ensemble, i));
+                former_tell_probe(arena, ensemble_node(ensemble, i), former_of(ensemble, i),
+                                  &probe);
+        }
         ret->items = mr_arena_new_array(arena, MrProbe, 2);
         ret->items[ret->n++] = probe;
         if (is_anybody_late(ensemble)) {

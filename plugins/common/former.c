@@ -1,0 +1,51 @@
+#include "former.h"
+
+#include <string.h>
+
+#include "str.h"
+
+/* NULL for a node with an address of its own, such as a pod. Settings never have that one. */
+static const char *address_of_machine(const MrFacts *facts, const MrNodeFact *fact) {
+        const MrTree *host = mr_facts_host(facts);
+        bool is_shared = fact->host ||
+                         mr_streq(fact->address, mr_tree_get_string(host, "address")) ||
+                         mr_streq(fact->address, mr_tree_get_string(host, "fqdn"));
+
+        return is_shared ? fact->address : NULL;
+}
+
+static const char *without_brackets(MrArena *arena, const char *address) {
+        return address[0] == '[' ? mr_arena_strndup(arena, address + 1, strcspn(address + 1, "]"))
+                                 : address;
+}
+
+const char *former_address(MrArena *arena, const MrFacts *facts, const char *node, const char *told,
+                           unsigned n_ports) {
+        const MrNodeFact *fact = mr_facts_node(facts, node);
+        const char *now = told && fact && fact->state == MR_NODE_RUNNING
+                                  ? address_of_machine(facts, fact)
+                                  : NULL;
+
+        if (!now)
+                return NULL;
+        size_t n = strcspn(told, ",");
+        while (n > 0 && n_ports > 0)
+                n_ports -= told[--n] == ':';
+        const char *former = mr_arena_strndup(arena, told, n),
+                   *bare = without_brackets(arena, former);
+        if (mr_streq(bare, without_brackets(arena, now)))
+                return NULL;
+        return mr_matches(bare, "[-0-9A-Za-z_.:]+") ? former : NULL;
+}
+
+void former_tell_probe(MrArena *arena, const char *node, const char *former, MrProbe *probe) {
+        if (former)
+                mr_pairs_set(arena, &probe->former, node, without_brackets(arena, former));
+}
+
+void former_tell_health(MrArena *arena, const char *former, MrNodeHealth *health) {
+        if (!former)
+                return;
+        health->is_ready = false;
+        health->waits = mr_arena_strf(arena, "still runs with its former address %s", former);
+}

@@ -10,6 +10,9 @@
 #define BROKERS(last)                                                                              \
         "{\"c-kafka-0\": " RUNNING ", \"c-kafka-1\": " RUNNING ", \"c-kafka-2\": " last
 #define MOVED BROKER("fd00::33", "[fd00::3]")
+#define MEMBER                                                                                     \
+        "{\"state\": \"running\", \"host\": \"h\", \"address\": \"10.0.0.3\", \"settings\": {"     \
+        "\"server.1\": \"h1:1:2\", \"server.2\": \"h2:1:2\", \"server.3\": \"h3:2888:3888\"}}"
 #define VIEW(partitions) "{\"controller\": 2, " REGISTERED ", \"partitions\": {" partitions "}}"
 #define UNFOLLOWED(blocked)                                                                        \
         VIEW("\"not_in_sync\": {\"0\": 2, \"1\": 2}, \"unfollowed\": {\"2\": 2}, "                 \
@@ -71,7 +74,7 @@ static void a_member_is_probed_by_its_former_name(void **state _unused_) {
         _cleanup_(case_freep) Case *c = judge(
                 ZOOKEEPER_CLUSTER("1", "3"),
                 "{\"c-zookeeper-0\": " RUNNING ", \"c-zookeeper-1\": " RUNNING
-                ", \"c-zookeeper-2\": " ON("10.0.0.3", "server.3", "h3:2888:3888") "}",
+                ", \"c-zookeeper-2\": " MEMBER "}",
                 NULL,
                 "{\"members\": {\"c-zookeeper-0\": {\"state\": \"follower\"}, \"c-zookeeper-1\": "
                 "{\"state\": \"follower\"}, \"c-zookeeper-2\": {\"state\": \"leader\"}}}");

@@ -113,6 +113,12 @@ bool engine_is_reading(const Engine *engine) {
         return false;
 }
 
+/* The observation has only an old answer of one of its machines. The platform reports when that
+ * machine has answered or is offline. */
+static bool has_late_machine(const Engine *engine, const Tracked *tracked) {
+        return mr_tree_get(mr_tree_get(engine->observation.host, "late"), tracked->key);
+}
+
 /* A resource that waits for an observation or data holds back less urgent ones. */
 Tracked *engine_next(const Engine *engine) {
         Tracked *next = NULL;
@@ -124,7 +130,7 @@ Tracked *engine_next(const Engine *engine) {
         for (size_t i = 0; i < engine->tracked.n; i++) {
                 Tracked *tracked = engine->tracked.items[i];
                 bool may = may_go(engine, tracked, now);
-                if (!may && !is_reading(tracked, now))
+                if ((!may && !is_reading(tracked, now)) || has_late_machine(engine, tracked))
                         continue;
                 if (!may || tracked->needs > engine->seen)
                         waiting = tracked->urgency > waiting ? tracked->urgency : waiting;

@@ -40,7 +40,7 @@ static int send_next(Fleet *fleet, MrError *err) {
         int r = link_apply(member->link, first, fleet->n_sent, on_applied, member, err);
         if (r < 0)
                 return r;
-        member->is_applying = true;
+        member->is_applying = member->is_changed = true;
         fleet->target = member;
         if (!member->is_local)
                 watch(fleet);

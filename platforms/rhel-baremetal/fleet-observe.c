@@ -1,6 +1,9 @@
 /* An observation asks all members that are online, and waits a short time for them. A member that
- * fails or is late is offline. It is retried in the background, so later observations do not wait
- * for it. */
+ * fails or is silent is offline. It is retried in the background, so later observations do not wait
+ * for it.
+ *
+ * A member is late before it is offline. The observation then ends with its last answer, and the
+ * engine goes on with the resources that have nothing there. */
 
 #include <stdlib.h>
 #include <time.h>
@@ -11,6 +14,7 @@
 /* The first call includes the login. */
 #define FIRST_PATIENCE_USEC (5 * SEC)
 #define PATIENCE_USEC (3 * SEC)
+#define LATE_USEC (SEC / 4)
 #define RETRY_MAX_SEC 8U
 /* A smaller difference between clocks counts as none. */
 #define CLOCK_TOLERANCE_MS 2000
@@ -54,6 +58,7 @@ static void note_answer(Member *member, MrTree *take_answer) {
         member->latency_usec = fleet_now_usec() - member->asked_usec;
         member->clock_sec = clock_offset_sec(member);
         member->failures = 0;
+        member->is_changed = false;
         free(TAKE(member->offline));
 }
 
@@ -72,6 +77,7 @@ static void ask(Member *member) {
         _cleanup_error_ MrError err = {};
 
         member->asked_usec = fleet_now_usec();
+        member->is_late = false;
         member->is_asked = link_observe(member->link, on_answer, member, &err) >= 0;
         if (!member->is_asked)
                 note_failure(member, &err);
@@ -84,23 +90,41 @@ static bool needs_retry(const Member *member) {
         return member->offline && member->link && !member->is_asked && !member->is_applying;
 }
 
+static uint64_t silent_usec(const Member *member) {
+        return member->asked_usec + member_patience_usec(member);
+}
+
+static bool may_fall_silent(const Member *member) {
+        return member->is_late && member->is_asked && !member->offline;
+}
+
 static int on_retry(sd_event_source *source _unused_, uint64_t usec _unused_, void *userdata) {
         Fleet *fleet = userdata;
+        bool is_news = false;
 
-        for (size_t i = 0; i < fleet->n; i++)
-                if (needs_retry(fleet->members[i]) &&
-                    fleet->members[i]->retry_usec <= fleet_now_usec())
-                        ask(fleet->members[i]);
+        for (size_t i = 0; i < fleet->n; i++) {
+                Member *member = fleet->members[i];
+                if (needs_retry(member) && member->retry_usec <= fleet_now_usec())
+                        ask(member);
+                if (may_fall_silent(member) && silent_usec(member) <= fleet_now_usec())
+                        is_news |= member_set_offline(member, "it does not answer");
+        }
         fleet_schedule_retry(fleet);
+        if (is_news)
+                fleet->changed(fleet->userdata, NULL, NULL);
         return 0;
 }
 
 void fleet_schedule_retry(Fleet *fleet) {
         uint64_t next = UINT64_MAX;
 
-        for (size_t i = 0; i < fleet->n; i++)
-                if (needs_retry(fleet->members[i]) && fleet->members[i]->retry_usec < next)
-                        next = fleet->members[i]->retry_usec;
+        for (size_t i = 0; i < fleet->n; i++) {
+                const Member *member = fleet->members[i];
+                if (needs_retry(member) && member->retry_usec < next)
+                        next = member->retry_usec;
+                if (may_fall_silent(member) && silent_usec(member) < next)
+                        next = silent_usec(member);
+        }
         (void) fleet_set_timer(fleet, &fleet->retry, next, on_retry);
 }
 
@@ -114,8 +138,9 @@ static void finish(Fleet *fleet) {
         fleet->deadline = sd_event_source_disable_unref(fleet->deadline);
         for (size_t i = 0; i < fleet->n; i++) {
                 Member *member = fleet->members[i];
-                if (member->is_awaited)
+                if (member->is_awaited && silent_usec(member) <= fleet_now_usec())
                         member_set_offline(member, "it does not answer");
+                member->is_late |= member->is_awaited;
                 member->is_awaited = false;
                 machines[i] = (Machine){
                         .name = member->name,
@@ -125,8 +150,10 @@ static void finish(Fleet *fleet) {
                         .offline_since = member->offline_since,
                         .clock_sec = member->clock_sec,
                         .is_local = member->is_local,
+                        .is_late = member->is_late && !member->offline,
                 };
         }
+        fleet_schedule_retry(fleet);
         observation_of_machines(machines, fleet->n, &observation);
         done(fleet->observed_userdata, 0, NULL, &observation);
 }
@@ -136,11 +163,21 @@ static int on_deadline(sd_event_source *source _unused_, uint64_t usec _unused_,
         return 0;
 }
 
-static bool awaits_any(const Fleet *fleet) {
+/* The last answer can stand in only if it shows all that the daemon has done there. */
+static uint64_t awaited_usec(const Member *member) {
+        if (!member->answer || member->is_changed || member->is_local || member->fleet->is_patient)
+                return silent_usec(member);
+        return member->asked_usec + LATE_USEC + 2 * member->latency_usec;
+}
+
+/* When the observation ends without further answers; 0: it awaits none. */
+static uint64_t deadline_of(const Fleet *fleet) {
+        uint64_t deadline = 0;
+
         for (size_t i = 0; i < fleet->n; i++)
-                if (fleet->members[i]->is_awaited)
-                        return true;
-        return false;
+                if (fleet->members[i]->is_awaited && awaited_usec(fleet->members[i]) > deadline)
+                        deadline = awaited_usec(fleet->members[i]);
+        return deadline;
 }
 
 static void on_answer(void *userdata, int r, const MrError *err, MrTree *take_answer) {
@@ -153,11 +190,14 @@ static void on_answer(void *userdata, int r, const MrError *err, MrTree *take_an
                 is_news = note_failure(member, err);
                 fleet_schedule_retry(fleet);
         } else {
+                fleet->needs_patience |= member->is_late;
                 note_answer(member, take_answer);
         }
-        if (was_awaited && !awaits_any(fleet))
+        if (was_awaited && deadline_of(fleet) == 0)
                 finish(fleet);
-        else if (!was_awaited && is_news)
+        else if (was_awaited)
+                (void) fleet_set_timer(fleet, &fleet->deadline, deadline_of(fleet), on_deadline);
+        else if (is_news)
                 fleet->changed(fleet->userdata, NULL, NULL);
 }
 
@@ -167,22 +207,20 @@ uint64_t member_patience_usec(const Member *member) {
 }
 
 static int observe_all(Fleet *fleet, MrError *err) {
-        uint64_t deadline = 0;
-
+        fleet->is_patient = fleet->needs_patience;
+        fleet->needs_patience = false;
         for (size_t i = 0; i < fleet->n; i++) {
                 Member *member = fleet->members[i];
-                if (member->offline)
+                if (member->offline || member->is_asked)
                         continue;
                 ask(member);
                 member->is_awaited = member->is_asked;
-                if (member->is_awaited &&
-                    member->asked_usec + member_patience_usec(member) > deadline)
-                        deadline = member->asked_usec + member_patience_usec(member);
         }
+        uint64_t deadline = deadline_of(fleet);
         fleet_schedule_retry(fleet);
         int r = fleet_set_timer(fleet, &fleet->deadline, deadline, on_deadline);
         /* Without the timer, the calls still end the observation. */
-        return r < 0 && !awaits_any(fleet) ? mr_fail_errno(err, -r, NULL, "cannot set a timer") : 0;
+        return r < 0 && deadline == 0 ? mr_fail_errno(err, -r, NULL, "cannot set a timer") : 0;
 }
 
 static void on_single_answer(void *userdata, int r, const MrError *failure, MrTree *take_answer) {

@@ -19,6 +19,8 @@ typedef struct Member {
         bool is_asked;    /* a call is under way */
         bool is_awaited;  /* the current observation waits for that call */
         bool is_applying; /* a batch is under way, even one that the fleet has given up */
+        bool is_late;     /* the last observation ended without its answer */
+        bool is_changed;  /* it got a batch after its last answer */
         uint64_t asked_usec, latency_usec, retry_usec;
         unsigned failures;
 } Member;
@@ -36,6 +38,9 @@ struct Fleet {
         sd_event_source *deadline, *retry;
         MrObserved observed;
         void *observed_userdata;
+        /* After a late answer, one observation waits for all. Otherwise members could take turns at
+         * being late, and a resource on all of them would never be planned. */
+        bool needs_patience, is_patient;
         /* The running batch. */
         const MrAction *actions;
         size_t n_actions, n_done, n_sent;
@@ -58,5 +63,5 @@ uint64_t member_patience_usec(const Member *member);
 int fleet_set_timer(Fleet *fleet, sd_event_source **source, uint64_t usec,
                     sd_event_time_handler_t handler);
 uint64_t fleet_now_usec(void);
-/* Sets the timer for the next offline member that can be asked again. */
+/* Sets the timer for the next member that can be asked again, or has been late for too long. */
 void fleet_schedule_retry(Fleet *fleet);

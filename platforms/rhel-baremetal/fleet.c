@@ -77,7 +77,7 @@ static void connect_member(Member *member) {
 
         member->link = link_new(fleet->event, fleet->config, member->is_local ? NULL : &target,
                                 on_changed, member);
-        member->is_asked = member->is_applying = false;
+        member->is_asked = member->is_applying = member->is_late = false;
         member->failures = 0;
         free(TAKE(member->offline));
 }

@@ -275,6 +275,8 @@ static bool take_claim(const Merge *merge, const MrManifest *volume) {
 
 static void add_manifest(const Merge *merge, MrManifest manifest) {
         manifest.machine = merge->machine->name;
+        if (merge->machine->is_late && manifest.owner)
+                mr_tree_set_bool(mr_tree_need_map(merge->out->host, "late"), manifest.owner, true);
         if (is_of_twin(merge, &manifest)) {
                 if (!retire(merge, &manifest))
                         return;

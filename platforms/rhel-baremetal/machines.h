@@ -12,8 +12,10 @@ typedef struct Machine {
         int64_t offline_since;  /* seconds since the epoch */
         int64_t clock_sec;      /* how far its clock is ahead */
         bool is_local;
+        bool is_late; /* it is not offline yet, but `answer` is from an earlier observation */
 } Machine;
 
 /* The nodes of an offline machine are in the state "unknown". They come from its last answer, or
- * else from the status of its Host. The host fact "machines" describes each machine. */
+ * else from the status of its Host. The host fact "machines" describes each machine, and
+ * "late" has the owners of what is on a late one. */
 void observation_of_machines(const Machine *machines, size_t n, MrObservation *ret);

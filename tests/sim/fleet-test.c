@@ -314,6 +314,51 @@ static void a_host_that_dies_in_a_batch_delays_no_other_cluster(void **state _un
         assert_non_null(sim_home_of(sim, "d-d-0"));
 }
 
+static bool is_offline(const Sim *sim, const SimMachine *machine) {
+        const MrTree *machines = mr_tree_get(sim->engine->observation.host, "machines");
+
+        return mr_tree_get(mr_tree_get(machines, machine->name), "offline");
+}
+
+/* Fails `node`, and cuts the link to the host of `cut`. Returns how many starts were sent before
+ * that host was offline. */
+static size_t starts_before_offline(Sim *sim, const char *node, const char *cut) {
+        SimMachine *machine = sim_home_of(sim, cut);
+        const size_t starts = count_of(sim, "start");
+        size_t n = 0;
+
+        assert_ptr_not_equal(sim_home_of(sim, node), machine);
+        sim_machine_connect(sim, machine, true, false);
+        sim_node_down(sim, sim_node(sim, node), SIM_FAILED);
+        for (int i = 0; i < 3000 && !is_offline(sim, machine); i++) {
+                n = count_of(sim, "start") - starts;
+                sim_run(sim, 10 * SIM_MSEC);
+        }
+        assert_true(is_offline(sim, machine));
+        return n;
+}
+
+static void a_silent_host_delays_no_other_cluster(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = sim_new(1);
+
+        /* The simulation has only one quorum, so the nodes must not come up. */
+        sim->start_usec = 3600 * SIM_SEC;
+        start_hosts(sim, 2, true);
+        apply_single(sim, "a", "");
+        apply_single(sim, "b", BY_HOST("podAntiAffinity", "a"));
+        sim_run(sim, 10 * SIM_SEC);
+        assert_int_equal(starts_before_offline(sim, "a-a-0", "b-b-0"), 1);
+}
+
+static void a_cluster_is_not_planned_from_an_old_answer(void **state _unused_) {
+        const Spec spec = {COMBINED, .voters = 3};
+        _cleanup_(sim_freep) Sim *sim = cluster_on(3, &spec);
+
+        assert_int_equal(starts_before_offline(sim, "c-a-2", "c-a-1"), 0);
+        sim_run(sim, 60 * SIM_SEC);
+        assert_true(sim_node_is_up(sim_node(sim, "c-a-2")));
+}
+
 static void a_slow_batch_is_not_given_up(void **state _unused_) {
         Spec spec = {COMBINED, .voters = 3};
         _cleanup_(sim_freep) Sim *sim = cluster_on(3, &spec);
@@ -404,10 +449,13 @@ int main(void) {
                 cmocka_unit_test(rules_of_the_template_place_new_nodes),
                 cmocka_unit_test(rules_see_the_nodes_of_other_resources),
                 cmocka_unit_test(a_host_that_dies_in_a_batch_delays_no_other_cluster),
+                cmocka_unit_test(a_silent_host_delays_no_other_cluster),
+                cmocka_unit_test(a_cluster_is_not_planned_from_an_old_answer),
                 cmocka_unit_test(a_slow_batch_is_not_given_up),
                 cmocka_unit_test(a_host_is_not_observed_during_a_batch_that_was_given_up),
                 cmocka_unit_test(fifty_hosts),
         };
 
+        cmocka_set_test_filter(getenv("MILLRACE_SIM_TEST"));
         return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -151,6 +151,15 @@ scenario_partition_in_roll() { # HOST
         note_gap "the roll"
 }
 
+scenario_roll() {
+        mark
+        sed -i 's/-Xms: 64m/-Xms: 72m/' "$spec"
+        check "a change needs a roll of all nodes" ctl apply -f - <"$spec"
+        check "the roll begins" tells "Normal Restarted *"
+        calm "the roll ends"
+        note_gap "the roll"
+}
+
 scenario_drain_without_room() { # HOST
         local nodes
         nodes=$(nodes_on "$1")

@@ -265,7 +265,7 @@ int app_run(App *app, MrError *err) {
                 if (r < 0)
                         return r;
         }
-        (void) sd_notify(false, "READY=1\nSTATUS=Comparing what should be with what is.");
+        (void) sd_notify(false, "READY=1\nSTATUS=Comparing the specs with the running state.");
         list_platforms(app->config, &platforms);
         log_notice(NULL, MSG_DAEMON_READY, "millraced " MILLRACE_VERSION " is ready, on %s.",
                    mr_buf_text(&platforms));

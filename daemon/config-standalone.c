@@ -43,7 +43,7 @@ static const MrField fields[] = {
         TEXT("secret_prefix", "What the names of users' Secrets begin with."),
         TEXT("clients_ca", "Secret with ca.key; the Secret NAME-cert has ca.crt."),
         DAYS("validity_days", "How long certificates of users are valid."),
-        DAYS("renewal_days", "How long before their end they are renewed."),
+        DAYS("renewal_days", "How long before they expire they are renewed."),
         MR_INT("password_length", MrUnread, integer, .min = 8, .max = 256,
                .doc = "Characters of a generated password."),
         {},

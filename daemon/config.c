@@ -48,7 +48,7 @@ static const MrField site_fields[] = {
         MR_STRING("name", ConfigSite, name, .flags = MR_REQUIRED,
                   .pattern = "^[a-z]([-a-z0-9]{0,30}[a-z0-9])?$",
                   .form = "up to 32 lower case letters, digits and dashes",
-                  .doc = "What it is called here: its socket and its state are named after it."),
+                  .doc = "Its name, which also names its socket and its state file."),
         MR_STRING("platform", ConfigSite, platform, .flags = MR_REQUIRED,
                   .doc = "Its platform plugin."),
         RESOURCES_ROW(ConfigSite, , ),
@@ -60,7 +60,7 @@ static const MrField site_fields[] = {
 
 const MrField config_fields[] = {
         MR_STRING("platform", Config, site.platform, .fallback = "rhel-baremetal",
-                  .doc = "The platform plugin that applies what resources want."),
+                  .doc = "The platform plugin that runs the nodes."),
         RESOURCES_ROW(Config, site., .fallback = "/etc/millrace/resources.d"),
         SOCKET_ROW(Config, site., .fallback = "/run/millrace/api.sock"),
         STATE_ROW(Config, site., .fallback = "/var/lib/millrace/state.db"),
@@ -76,16 +76,15 @@ const MrField config_fields[] = {
                       "again."),
         MR_INT("resync_seconds", Config, resync_seconds, .min = 1, .max = 86400, .fallback = "300",
                .unit = "s",
-               .doc = "How often everything is compared again when nothing seems to have "
-                      "happened."),
+               .doc = "How often all resources are compared again without a reported change."),
         MR_INT("certificate_day_seconds", Config, certificate_day_seconds, .min = 1, .max = 86400,
                .fallback = "86400", .unit = "s",
-               .doc = "How long a day of validityDays and renewalDays lasts. With less than a real "
-                      "one, renewals that are years away can be rehearsed."),
+               .doc = "How long a day of validityDays and renewalDays lasts. A shorter day lets "
+                      "you rehearse renewals."),
         MR_STRING("log_level", Config, log_level, .fallback = "info",
                   .pattern = "^(debug|info|notice|warning|error)$",
                   .form = "debug, info, notice, warning or error",
-                  .doc = "The least important entries that reach the journal."),
+                  .doc = "The lowest level that is logged."),
         {},
 };
 
@@ -114,7 +113,8 @@ static int check_apart(const ConfigSite *site, const ConfigSite *before, MrError
         if (mr_streq(site->platform, before->platform) &&
             mr_tree_equal(site->platform_config, before->platform_config))
                 return mr_fail(err, MR_INVALID, "platform_config",
-                               "%s has the same, and two would undo each other's work", with);
+                               "%s has the same value, and the two would undo each other's work",
+                               with);
         return 0;
 }
 

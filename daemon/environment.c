@@ -9,9 +9,9 @@
 
 #define OTHER_KINDS "this version runs no Cruise Control or separate exporter"
 #define SAME_IMAGES "workers run the images of STRIMZI_KAFKA_IMAGES, or that of spec.image"
-#define NO_THREADS "one loop does everything, and nothing on it waits"
+#define NO_THREADS "the daemon has one event loop and no thread pool"
 #define NO_JAVA "this program does not run on Java"
-#define NOT_YET "this version does not know how"
+#define NOT_YET "this version does not support it"
 
 /* The only ignored variable without the prefix. */
 #define FIPS "FIPS_MODE"
@@ -66,7 +66,7 @@ static const Variable known[] = {
         {"DEFAULT_BUILDAH_IMAGE", NULL, NULL, NULL},
         {"DEFAULT_MAVEN_BUILDER", NULL, NULL, NULL},
         {"OPERATION_TIMEOUT_MS", NULL, NULL,
-         "no operation is waited for; each pass begins with what is there"},
+         "no pass waits for an operation; each continues from the current state"},
         {"ZOOKEEPER_ADMIN_SESSION_TIMEOUT_MS", NULL, NULL,
          "no session with ZooKeeper is kept open"},
         {"CONNECT_BUILD_TIMEOUT_MS", NULL, NULL, "no pass waits for a build"},
@@ -74,26 +74,26 @@ static const Variable known[] = {
         {"KAFKA_CONNECT_*", NULL, NULL, SAME_IMAGES},
         {"KAFKA_MIRROR_MAKER_*", NULL, NULL, SAME_IMAGES},
         {"DEFAULT_KAFKA_BRIDGE_IMAGE", NULL, NULL, "name the image in spec.image of a KafkaBridge"},
-        {"DEFAULT_TOPIC_OPERATOR_IMAGE", NULL, NULL,
-         "no operator of its own runs beside a cluster"},
-        {"DEFAULT_USER_OPERATOR_IMAGE", NULL, NULL, "no operator of its own runs beside a cluster"},
+        {"DEFAULT_TOPIC_OPERATOR_IMAGE", NULL, NULL, "the daemon itself manages topics and users"},
+        {"DEFAULT_USER_OPERATOR_IMAGE", NULL, NULL, "the daemon itself manages topics and users"},
         {"DEFAULT_KAFKA_INIT_IMAGE", NULL, NULL,
-         "the launcher does what this image is for; see launcher_image"},
+         "the launcher replaces this image; see launcher_image"},
         {"DEFAULT_*", NULL, NULL, OTHER_KINDS},
         {"PKCS12_KEYSTORE_GENERATION", NULL, "true", NOT_YET},
         {"OPERATOR_NAMESPACE*", NULL, NULL,
          "access to a cluster does not depend on where this program runs"},
         {"OPERATOR_NAME", NULL, NULL, "this program is called millrace"},
-        {"FEATURE_GATES", NULL, NULL, "there are no features to switch"},
+        {"FEATURE_GATES", NULL, NULL, "there are no feature gates"},
         {"OPERATIONS_THREAD_POOL_SIZE", NULL, NULL, NO_THREADS},
-        {"POD_SET_*", NULL, NULL, "nodes are stateful sets, which have no controller here"},
+        {"POD_SET_*", NULL, NULL, "nodes are StatefulSets, so there is no pod set controller"},
         {"DNS_CACHE_TTL", NULL, NULL, NO_JAVA},
         {"JAVA_*", NULL, NULL, NO_JAVA},
-        {"POD_SECURITY_PROVIDER_CLASS", NULL, NULL, "pods have all that is restricted anyway"},
+        {"POD_SECURITY_PROVIDER_CLASS", NULL, NULL,
+         "pods always meet the restricted security standard"},
         {"ENTITY_OPERATOR_WATCHED_NAMESPACE_ENABLED", NULL, NULL,
          "watchedNamespace always has an effect"},
         {"GATEKEEPER_*", NULL, NULL, NO_JAVA},
-        {FIPS, NULL, NULL, "java follows the machine it runs on"},
+        {FIPS, NULL, NULL, "Java takes this setting from the machine"},
         {"CUSTOM_*", NULL, NULL, NOT_YET},
         {"LABELS_EXCLUSION_PATTERN", NULL,
          "(^app.kubernetes.io/(?!part-of).*|^kustomize.toolkit.fluxcd.io.*)", NOT_YET},

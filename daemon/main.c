@@ -8,15 +8,14 @@
 #include "base/log.h"
 #include "base/message-ids.h"
 
-static const char usage[] =
-        "millraced [OPTION…]\n"
-        "\n"
-        "Keeps Kafka clusters as their resources describe them.\n"
-        "\n"
-        "  -c, --config FILE   settings, default " CONFIG_PATH "\n"
-        "      --check         read the settings, say whether they are right, and end\n"
-        "  -h, --help          this text\n"
-        "      --version       the version\n";
+static const char usage[] = "millraced [OPTION…]\n"
+                            "\n"
+                            "Keeps Kafka clusters as their resources describe them.\n"
+                            "\n"
+                            "  -c, --config FILE   settings, default " CONFIG_PATH "\n"
+                            "      --check         check the settings and exit\n"
+                            "  -h, --help          this text\n"
+                            "      --version       the version\n";
 
 #define DESCRIPTORS 16384U
 

@@ -140,7 +140,7 @@ static const ApiOps api_ops = {
 
 static void store_failed(void *userdata, const MrError *err) {
         (void) userdata;
-        log_warning(NULL, NULL, "What is known cannot be stored: %s", err->message);
+        log_warning(NULL, NULL, "The state cannot be stored: %s", err->message);
 }
 
 static int open_store(Site *site, MrError *err) {
@@ -187,10 +187,11 @@ static int find_platform(const SiteArgs *args, const MrPlugin **ret, MrError *er
                                config->platform);
         bool keeps = (*ret)->platform->write_status;
         if (mr_streq(config->state, STORE_IN_MEMORY) && !keeps)
-                return mr_fail(err, MR_INVALID, "state",
-                               STORE_IN_MEMORY " is for platforms that keep everything themselves, "
-                                               "and %s does not; name a file",
-                               config->platform);
+                return mr_fail(
+                        err, MR_INVALID, "state",
+                        STORE_IN_MEMORY
+                        " is only for platforms that store all state, and %s does not; name a file",
+                        config->platform);
         return 0;
 }
 

@@ -13,7 +13,7 @@ void source_log_errors(const char *path, const MrError *err, const char *advice)
                 bool has_path = strstr(text, path);
                 log_error(NULL, MSG_RESOURCE_REFUSED, "%s%s%s%s.%s", has_path ? "" : path,
                           has_path ? "" : ": ", text, advice,
-                          one->next ? "" : " What the file held before stays in force.");
+                          one->next ? "" : " Its previous content stays in effect.");
         }
 }
 

@@ -79,7 +79,7 @@ static void report_error(Source *source, const char *path, int r, const MrError 
 static void report_notes(Source *source, const char *path, const Documents *documents) {
         _cleanup_free_ char *others = passed_over_text(&documents->passed_over, NULL);
         const char *said = mr_tree_get_string(source->notes, path);
-        _cleanup_free_ char *text = others              ? mr_strf("passed over: %s", others)
+        _cleanup_free_ char *text = others              ? mr_strf("skipped: %s", others)
                                     : documents->n == 0 ? mr_strdup("there is nothing in it")
                                                         : NULL;
 

@@ -106,7 +106,7 @@ int seal_decrypt(const uint8_t key[SEAL_KEY_SIZE], const char *header, const voi
         explicit_bzero(text, text_size);
         if (!is_right) {
                 (void) mr_fail(err, MR_INVALID, NULL,
-                               "the passphrase is another one, or the file was changed");
+                               "the passphrase is wrong, or the file was changed");
                 return -EBADMSG;
         }
         return 0;

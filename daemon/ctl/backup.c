@@ -143,7 +143,7 @@ static int old_key(const char *passphrase, const MrTree *head, uint8_t key[SEAL_
 
         if (!text || mr_unbase64(text, strlen(text), &bytes) < 0 ||
             (passphrase && bytes.size != SEAL_SALT_SIZE))
-                return mr_fail(err, MR_INVALID, NULL, "the head of the backup is broken");
+                return mr_fail(err, MR_INVALID, NULL, "the header of the backup is broken");
         if (passphrase)
                 return seal_derive(passphrase, (const uint8_t *) bytes.data, key, err);
         int r = host_key("decrypt", mr_buf_text(&bytes), bytes.size, &plain, err);

@@ -70,7 +70,7 @@ static uint64_t heaps_of_nodes(Check *check) {
         if (dir)
                 closedir(dir);
         if (!is_complete)
-                check_add(check, CHECK_WARN, "look at them as root: sudo millctl check",
+                check_add(check, CHECK_WARN, "check them as root: sudo millctl check",
                           "the heaps of some nodes cannot be read");
         return sum;
 }
@@ -86,7 +86,7 @@ void check_memory(Check *check) {
                   total < GIBIBYTE       ? CHECK_FAIL
                   : total < 4 * GIBIBYTE ? CHECK_WARN
                                          : CHECK_OK,
-                  "brokers want memory for their heap and at least as much for the page cache",
+                  "brokers need memory for their heap and at least as much for the page cache",
                   "%.1f GiB of memory", size);
         uint64_t heap = check->heap > 0 ? check->heap : heaps_of_nodes(check);
         if (heap > 0)
@@ -158,8 +158,9 @@ static void check_distribution(Check *check, const MrTree *distribution) {
                                  "in " CHECK_HOSTD_CONFIG,
                                  "%s holds no libs/", directory);
         check_add(check, st.st_mode & S_IXOTH ? CHECK_OK : CHECK_FAIL,
-                  "nodes run as users of their own: chmod -R o+rX DIRECTORY", "%s %s is in %s%s",
-                  mr_tree_get_string(distribution, "software"), version ? version : "", directory,
+                  "nodes do not run as root, so they need read access: chmod -R o+rX DIRECTORY",
+                  "%s %s is in %s%s", mr_tree_get_string(distribution, "software"),
+                  version ? version : "", directory,
                   st.st_mode & S_IXOTH ? "" : ", which is not world-readable");
 }
 
@@ -170,7 +171,7 @@ void check_software(Check *check) {
                 check_distribution(check, mr_tree_at(distributions, i));
         if (mr_tree_size(distributions) == 0)
                 check_add(check, CHECK_WARN,
-                          "say in " CHECK_HOSTD_CONFIG " where Kafka lies, or from where it is "
-                          "fetched: distributions",
+                          "say in " CHECK_HOSTD_CONFIG
+                          " where Kafka is installed or downloaded from, under distributions",
                           "no distribution of Kafka is named");
 }

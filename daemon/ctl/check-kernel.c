@@ -16,7 +16,7 @@ static void check_swappiness(Check *check) {
         int64_t value = check_read_int(check, "/proc/sys/vm/swappiness");
 
         if (value < 0)
-                return check_add(check, CHECK_WARN, "look at it as root: sysctl vm.swappiness",
+                return check_add(check, CHECK_WARN, "check it as root: sysctl vm.swappiness",
                                  "vm.swappiness cannot be read");
         check_add(check, value > 1 ? CHECK_WARN : CHECK_OK,
                   "a swapped-out broker stalls its clients; echo vm.swappiness=1 >> "
@@ -59,7 +59,7 @@ static void check_maps(Check *check) {
         size_t used = most_maps(check);
 
         if (limit < 0)
-                return check_add(check, CHECK_WARN, "look at it as root: sysctl vm.max_map_count",
+                return check_add(check, CHECK_WARN, "check it as root: sysctl vm.max_map_count",
                                  "vm.max_map_count cannot be read");
         check_add(check, limit < MAPS_NEEDED ? CHECK_WARN : CHECK_OK,
                   "each log segment takes two maps, and a broker without maps dies; "
@@ -76,7 +76,7 @@ static void check_descriptors(Check *check) {
         char *end = NULL;
 
         if (!text)
-                return check_add(check, CHECK_WARN, "look at it as root: sysctl fs.file-nr",
+                return check_add(check, CHECK_WARN, "check it as root: sysctl fs.file-nr",
                                  "fs.file-nr cannot be read");
         unsigned long long used = strtoull(text, &end, 10);
         (void) strtoull(end, &end, 10);

@@ -67,7 +67,7 @@ static void check_ports(Check *check) {
                                       ports[i].port, ports[i].use);
         if (!four && !six)
                 check_add(check, CHECK_WARN, "see whether /proc is mounted",
-                          "which ports are taken cannot be read");
+                          "the list of used ports cannot be read");
         else if (taken.size == 0)
                 check_add(check, CHECK_OK, NULL,
                           "the standard ports of Kafka and ZooKeeper are free");
@@ -110,9 +110,9 @@ static void check_names(Check *check) {
         freeaddrinfo(info);
         if (loops)
                 return check_add(check, CHECK_WARN,
-                                 "clients on other hosts cannot reach it; give the name an address "
-                                 "of the network",
-                                 "the host's name %s leads to the loopback address", name);
+                                 "clients on other hosts cannot reach it; make the name resolve to "
+                                 "a network address",
+                                 "the host name %s resolves to the loopback address", name);
         check_add(check, has_name ? CHECK_OK : CHECK_WARN,
                   "add the reverse record, or entries in /etc/hosts",
                   has_name ? "the host name %s resolves forward and in reverse"
@@ -171,9 +171,9 @@ static void check_firewall(Check *check) {
                   "firewall-cmd --permanent --add-service=millrace-kafka, then firewall-cmd "
                   "--reload; millrace-kafka-internal and millrace-zookeeper for other hosts",
                   "firewalld's zone %s %s", zone,
-                  is_open ? "lets clients of Kafka in"
-                  : text  ? "does not let clients of Kafka in"
-                          : "cannot be read, or has nothing of Kafka's open");
+                  is_open ? "admits Kafka clients"
+                  : text  ? "blocks Kafka clients"
+                          : "cannot be read, or opens no Kafka port");
 }
 
 void check_network(Check *check) {

@@ -92,7 +92,7 @@ static void check_space(Check *check, const char *path) {
         struct statvfs fs;
 
         if (statvfs(full, &fs) < 0)
-                return check_add(check, CHECK_WARN, "see whether you may look there",
+                return check_add(check, CHECK_WARN, "check its permissions",
                                  "the free space of %s is unknown", path);
         uint64_t free_bytes = (uint64_t) fs.f_bavail * fs.f_frsize,
                  total = (uint64_t) fs.f_blocks * fs.f_frsize;

@@ -42,7 +42,7 @@ static void check_systemd(Check *check) {
         if (version < 0)
                 return check_add(check, CHECK_WARN,
                                  "see whether the system bus runs: systemctl status dbus",
-                                 "the version of systemd could not be asked for");
+                                 "the version of systemd cannot be read");
         check_add(check, version < SYSTEMD_NEEDED ? CHECK_FAIL : CHECK_OK,
                   "version 252 or later is needed", "systemd is version %d", version);
 }

@@ -13,7 +13,7 @@
 #include "sdk/str.h"
 
 const Verb ctl_verbs[] = {
-        {"apply", "fn", "-f FILE|DIR|-…", "create or change resources as files say", NULL,
+        {"apply", "fn", "-f FILE|DIR|-…", "create or update resources from files", NULL,
          verb_apply},
         {"edit", "n", "KIND NAME", "change a resource in your editor",
          "The editor is $VISUAL, $EDITOR or vi. An empty or unchanged file cancels the edit.\n",
@@ -32,18 +32,18 @@ const Verb ctl_verbs[] = {
          "Formats: json, yaml.\n", verb_describe},
         {"plan", "fnpo", "[KIND NAME] | [--platform NAME] -f FILE|DIR…",
          "show what would be done next, and why",
-         "Formats: text, wide (every object), json, and on paper also manifests.\n"
-         "With -f: if that were applied. With --platform no daemon, no network and no root are "
-         "needed.\n",
+         "Formats: text, wide (every object), json, and with --platform also manifests.\n"
+         "-f shows what applying the files would do. --platform needs no daemon, network or "
+         "root.\n",
          verb_plan},
         {"explain", "Ro", "KIND[.FIELD…]", "show what a field means, its bounds and default", NULL,
          verb_explain},
         {"crd", "", "[KIND…]",
          "print CustomResourceDefinitions, for kubectl apply --server-side -f -", NULL, verb_crd},
         {"wait", "nct", "KIND/NAME…", "wait until resources are ready, and show what they wait for",
-         "The exit code is 3 when the time is up.\n", verb_wait},
-        {"check", "m", "", "look whether this host is fit to run Kafka, and say what to change",
-         NULL, verb_check},
+         "The exit code is 3 after a timeout.\n", verb_wait},
+        {"check", "m", "", "check whether this host can run Kafka, and say what to change", NULL,
+         verb_check},
         {"host", "zkuLt", "COMMAND", "add, drain, replace, remove and upgrade hosts",
          "add [NAME=]USER@HOST…   install millrace there with your own ssh login, and manage it\n"
          "invite                  print a line to run on a host where you have no such login\n"
@@ -55,8 +55,7 @@ const Verb ctl_verbs[] = {
          "leave                   on a removed host: revoke the key of its daemon\n"
          "upgrade [NAME…]         install this host's package on the others, one by one\n",
          verb_host},
-        {"hold", "nr", "NODE", "keep the daemon's hands off a node, for maintenance", NULL,
-         verb_hold},
+        {"hold", "nr", "NODE", "stop managing a node during maintenance", NULL, verb_hold},
         {"release", "n", "NODE", "end a hold", NULL, verb_release},
         {"pause", "n", "KIND NAME…", "leave resources and their nodes as they are", NULL,
          verb_pause},
@@ -66,11 +65,11 @@ const Verb ctl_verbs[] = {
         {"restart", "nr", "NODE | KIND NAME",
          "restart a node, or all nodes of a cluster one by one", NULL, verb_restart},
         {"renew", "nr", "NODE", "start a node empty after its disk has lost its data",
-         "What only this node had is gone then. Nodes whose data is there are refused.\n",
+         "Data that only this node had is lost. A node that still has its data is refused.\n",
          verb_renew},
         {"discard", "nr", "[NODE]", "delete a node's data and start it empty",
          "It waits until everything the node has is in sync on other nodes.\n"
-         "Without a node, it lists the storage that is kept of removed nodes.\n",
+         "Without a node, it lists the kept storage of removed nodes.\n",
          verb_discard},
         {"move", "n", "NODE HOST", "move a node to another host",
          "It waits until everything the node has is in sync on other nodes. It then deletes the\n"
@@ -79,14 +78,13 @@ const Verb ctl_verbs[] = {
         {"secret", "no@", "list | get NAME", "show secrets, or write them to files",
          "-o yaml prints all of it, -o DIR writes one file (mode 0600) for each key.\n",
          verb_secret},
-        {"backup", "PK", "FILE", "save resources, authorities and identities to a sealed file",
-         "The file needs a passphrase, or with --host-key this very host, to be read again.\n",
-         verb_backup},
-        {"restore", "P", "FILE", "put back what a backup holds, while the daemon is stopped",
-         "Files that are there already stay as they are.\n", verb_restore},
+        {"backup", "PK", "FILE", "save resources, CAs and identities to an encrypted file",
+         "A restore needs the passphrase, or with --host-key the same host.\n", verb_backup},
+        {"restore", "P", "FILE", "restore a backup, while the daemon is stopped",
+         "Existing files are left unchanged.\n", verb_restore},
         {"bundle", "", "FILE", "collect facts, plans, outcomes and versions for a support request",
-         "Values of secrets are masked. FILE is a tar archive, compressed by gzip; look into it "
-         "before you\ngive it away: it holds names, addresses and settings.\n",
+         "Secret values are masked. FILE is a tar.gz archive with names, addresses and settings.\n"
+         "Review it before you share it.\n",
          verb_bundle},
         {"logs", "nFNsH", "NODE", "show what a node has logged", NULL, verb_logs},
         {"kafka", "", "COMMAND", "show and change topics, consumer groups, ACLs, users and quotas",
@@ -94,8 +92,8 @@ const Verb ctl_verbs[] = {
         {"version", "", "", "show the versions of this program and of the daemon", NULL,
          verb_version},
         {"completion", "n", "WHAT",
-         "words for the completion of a shell: verbs, options VERB, kinds, names KIND, nodes, "
-         "platforms, fields PATH",
+         "words for shell completion: verbs, options VERB, kinds, names KIND, nodes, platforms, "
+         "fields PATH",
          NULL, verb_completion},
         {"help", "", "[VERB]", "show this, or how a verb is used", NULL, verb_help},
         {},
@@ -151,9 +149,8 @@ int ctl_kind(Ctl *ctl, const char *name, const MrKind **ret, MrError *err) {
         for (size_t i = 0; registry_kinds(registry)[i]; i++)
                 mr_buf_printf(&known, "%s%s", i > 0 ? ", " : "",
                               registry_kinds(registry)[i]->plural);
-        return mr_fail(err, MR_INVALID, NULL,
-                       "there is no kind of resources called %s; known are %s", name,
-                       mr_buf_text(&known));
+        return mr_fail(err, MR_INVALID, NULL, "there is no resource kind %s; the kinds are %s",
+                       name, mr_buf_text(&known));
 }
 
 char *kind_title(const MrKind *kind, const char *name) {

@@ -24,6 +24,6 @@ int ctl_documents(Ctl *ctl, const Registry **ret_registry, Documents *ret, MrErr
         }
         _cleanup_free_ char *others = r < 0 ? NULL : passed_over_text(&ret->passed_over, NULL);
         if (others)
-                fprintf(ctl->errors, "millctl: warning: passed over: %s\n", others);
+                fprintf(ctl->errors, "millctl: warning: skipped: %s\n", others);
         return r;
 }

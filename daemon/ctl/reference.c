@@ -157,12 +157,10 @@ static void put_versions(const Page *page, const MrKind *kind) {
 }
 
 static void put_states_explained(const Page *page, const MrKind *kind) {
-        put_sentences(page,
-                      "Where a platform ignores a field, the field is checked and kept, and the "
-                      "resource says so once in its status. A field that is not yet supported is "
-                      "treated alike.");
+        put_sentences(page, "A field that a platform ignores, or that is not supported yet, is "
+                            "validated and stored. The status then has one warning about it.");
         if (!kind->is_data)
-                put_sentences(page, "What is in the status is written by millrace, never by hand.");
+                put_sentences(page, "Only millrace writes the status.");
 }
 
 static void write_markdown(Page *page, const MrKind *kind) {

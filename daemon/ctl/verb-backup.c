@@ -132,7 +132,8 @@ static int add_state(Backup *backup, const Config *config, MrError *err) {
         if (r == -ENOENT) {
                 mr_error_done(err);
                 return mr_fail(err, MR_INVALID, NULL,
-                               "there is no %s: millraced has kept nothing on this host yet", copy);
+                               "there is no %s: millraced has stored nothing on this host yet",
+                               copy);
         }
         return r;
 }
@@ -211,7 +212,7 @@ static int put_aside(Ctl *ctl, const char *path, MrError *err) {
         if (rename(path, aside) < 0 && errno != ENOENT)
                 return mr_fail_errno(err, errno, NULL, "cannot move %s aside", path);
         else if (access(aside, F_OK) == 0)
-                fprintf(ctl->out, "%s: what was there before is %s now.\n", path, aside);
+                fprintf(ctl->out, "%s: the previous file was moved to %s.\n", path, aside);
         (void) rename(log, old_log);
         (void) unlink(copy);
         return 0;

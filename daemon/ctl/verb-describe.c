@@ -157,7 +157,7 @@ static void print_state(Ctl *ctl, const MrTree *status) {
         const char *ready = mr_tree_get_string(condition(status, CONDITION_READY), "status"),
                    *activity = mr_tree_get_string(reconciling, "reason");
 
-        fputs(!ready                    ? "not looked at yet"
+        fputs(!ready                    ? "not checked yet"
               : mr_streq(ready, "True") ? "ready"
                                         : "not ready",
               ctl->out);

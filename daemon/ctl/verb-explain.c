@@ -45,7 +45,7 @@ int verb_explain(Ctl *ctl) {
         const char *path = argument + strlen(name) + (argument[strlen(name)] == '.');
         if (format && *path)
                 return ctl_misused(ctl,
-                                   "the reference is of a whole kind: millctl explain %s -o %s",
+                                   "the reference covers a whole kind: millctl explain %s -o %s",
                                    name, format);
         int r = ctl_kind(ctl, name, &kind, &err);
         if (r >= 0 && format)

@@ -36,8 +36,9 @@ int verb_help(Ctl *ctl) {
         fputs("millctl [--socket PATH] VERB [OPTION…] [ARGUMENT…]\n\n", ctl->out);
         for (const Verb *verb = ctl_verbs; verb->name; verb++)
                 fprintf(ctl->out, "  %-11s %s\n", verb->name, verb->doc);
-        fputs("\nmillctl help VERB says more. Exit codes: 0 done, 1 failed, 2 used wrongly, 3 time "
-              "is up.\n",
+        fputs("\n"
+              "millctl help VERB has details. Exit codes: 0 done, 1 failed, 2 wrong usage, 3 "
+              "timeout.\n",
               ctl->out);
         return CTL_OK;
 }

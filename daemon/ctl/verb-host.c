@@ -166,7 +166,7 @@ int verb_host(Ctl *ctl) {
                                         "remove, leave or upgrade");
         size_t n = options->n_arguments - 1;
         if (n < command->min || n > command->max)
-                return ctl_misused(ctl, "use it so: millctl host %s%s", command->name,
+                return ctl_misused(ctl, "usage: millctl host %s%s", command->name,
                                    command->arguments);
         if (option_unfit(options, command))
                 return ctl_misused(ctl, "host %s has no option --%s", command->name,

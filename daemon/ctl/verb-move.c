@@ -18,8 +18,8 @@ int verb_move(Ctl *ctl) {
         if (api_call(ctl, "POST", target, "application/json", body, &reply, &err) < 0)
                 return ctl_fail(ctl, &err);
         fprintf(ctl->out,
-                "%s moves to %s when no data is lost by that; 'millctl plan' shows what it waits "
-                "for\n",
+                "%s moves to %s when other nodes have all its data; 'millctl plan' shows what it "
+                "waits for\n",
                 node, host);
         return CTL_OK;
 }

@@ -127,7 +127,7 @@ static void print_preview(Ctl *ctl, const MrTree *items) {
                 print_steps(ctl, mr_tree_at(items, i));
         }
         if (mr_tree_size(items) == 0)
-                fputs("Nothing to do: no cluster is concerned.\n", ctl->out);
+                fputs("Nothing to do: no cluster is affected.\n", ctl->out);
 }
 
 static int preview(Ctl *ctl, OfflineFormat format) {
@@ -229,16 +229,16 @@ int verb_plan(Ctl *ctl) {
                 return ctl_misused(ctl, "there is no format %s; use text, wide, json or manifests",
                                    ctl->options.output);
         if (is_on_paper && ctl->options.n_files == 0)
-                return ctl_misused(ctl, "a plan on paper needs files: millctl plan --platform NAME "
-                                        "-f FILE");
+                return ctl_misused(
+                        ctl, "an offline plan needs files: millctl plan --platform NAME -f FILE");
         if (is_preview && ctl->options.n_arguments > 0)
                 return ctl_misused(ctl, "%s is not planned; put -f before each file",
                                    ctl->options.arguments[0]);
         if (is_on_paper)
                 return plan_on_paper(ctl, format);
         if (format == OFFLINE_MANIFESTS)
-                return ctl_misused(ctl, "manifests are shown on paper: millctl plan --platform "
-                                        "NAME -f FILE -o manifests");
+                return ctl_misused(ctl, "only an offline plan shows manifests: millctl plan "
+                                        "--platform NAME -f FILE -o manifests");
         if (is_preview)
                 return preview(ctl, format);
         _cleanup_(mr_tree_freep) MrTree *json = format == OFFLINE_JSON ? mr_tree_new_list() : NULL;

@@ -6,7 +6,7 @@
 
 static int begin_anew(Ctl *ctl, const char *verb, const char *plural, const char *said) {
         _cleanup_free_ char *target = api_own_target(api_namespace(ctl), plural, NULL, NULL),
-                            *reason = mr_strf("asked for with millctl %s", verb);
+                            *reason = mr_strf("requested with millctl %s", verb);
         _cleanup_(mr_tree_freep) MrTree *body = mr_tree_new_map();
         _cleanup_error_ MrError err = MR_ERROR_INIT;
         _cleanup_reply_ ApiReply reply = {};
@@ -44,6 +44,6 @@ int verb_discard(Ctl *ctl) {
         if (ctl->options.n_arguments == 0)
                 return list_kept(ctl);
         return begin_anew(ctl, "discard", "discards",
-                          "gives its data up when nothing is lost by it; 'millctl plan' shows what "
-                          "it waits for");
+                          "deletes its data when other nodes have all of it; 'millctl plan' shows "
+                          "what it waits for");
 }

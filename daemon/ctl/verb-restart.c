@@ -15,7 +15,7 @@ static int ask(Ctl *ctl, const char *what, const char *name) {
         mr_tree_set_string(body, what, name);
         mr_tree_set_string(body, "reason",
                            ctl->options.reason ? ctl->options.reason
-                                               : "asked for with millctl restart");
+                                               : "requested with millctl restart");
         if (api_call(ctl, "POST", target, "application/json", body, &reply, &err) < 0)
                 return ctl_fail(ctl, &err);
         fprintf(ctl->out, "%s will restart when it is safe; millctl plan shows what it waits for\n",

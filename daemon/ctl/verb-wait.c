@@ -129,7 +129,7 @@ static bool is_met(Wait *wait, const MrTree *object) {
         int64_t observed = mr_tree_get_int(status, "observedGeneration", 0);
 
         if (observed < mr_tree_get_int(mr_tree_get(object, "metadata"), "generation", 0)) {
-                set_missing(wait, "the daemon has not taken up the newest spec yet");
+                set_missing(wait, "the daemon has not processed the newest spec yet");
                 return false;
         }
         set_missing(wait, "it has no such condition");
@@ -210,8 +210,7 @@ static int wait_one(Ctl *ctl, const Wanted *wanted, const Name *name, uint64_t s
                 fprintf(ctl->out, "%s %s\n", wait.title,
                         wanted->is_delete ? "deleted" : "condition met");
         if (code == CTL_TIMEOUT)
-                fprintf(ctl->errors,
-                        "millctl: the time is up: %s: %s; millctl describe %s %s says more\n",
+                fprintf(ctl->errors, "millctl: timed out: %s: %s; see 'millctl describe %s %s'\n",
                         wait.title, wait.missing ? wait.missing : "not there yet",
                         name->kind->plural, name->name);
         free(wait.title);

@@ -53,7 +53,7 @@ static int discard_node(const Annotated *annotated, const char *name, MrError *e
         int r = is_node(annotated, name)
                         ? engine_discard(annotated->engine, resource->ns, name,
                                          "the annotation " ANNOTATION_DISCARD, &own)
-                        : mr_fail(&own, MR_INVALID, NULL, "no node of it is called so");
+                        : mr_fail(&own, MR_INVALID, NULL, "it has no node of that name");
         if (r >= 0)
                 return 0;
         if (mr_error_kind(&own, r) != MR_INVALID) {

@@ -112,7 +112,7 @@ int engine_end_deletion(Engine *engine, Tracked *tracked, const Desire *desire, 
                                        "the deletion waits, because the host may have objects of "
                                        "it that cannot be observed: %s",
                                        mr_tree_get_string(mr_tree_at(problems, i), "message"));
-        log_notice(NULL, MSG_RESOURCE_DELETED, "%s is gone; storage that is kept stays.",
+        log_notice(NULL, MSG_RESOURCE_DELETED, "%s is deleted; kept storage is not removed.",
                    tracked->key);
         tracked->snapshot = mr_tree_free(tracked->snapshot);
         tracked->n_nodes = tracked->n_ready_nodes = 0;

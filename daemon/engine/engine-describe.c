@@ -64,7 +64,8 @@ static int record(Engine *engine, Tracked *tracked, const char *ns, MrTree **ret
                 r = mr_fail(err, MR_TRANSIENT, NULL, "%s has no pass that could be recorded: %s",
                             tracked->key,
                             engine->seen == 0 ? "the platform was not observed yet"
-                                              : "it is part of another, or not valid");
+                                              : "it is invalid, or is planned with the resource "
+                                                "that it belongs to");
         if (r >= 0)
                 r = engine_load_all_requests(engine, ns, arena, &requested, err);
         _cleanup_(facts_freep) MrFacts *facts = r < 0 ? NULL : engine_facts(engine, tracked, err);
@@ -211,7 +212,7 @@ int engine_health(Engine *engine, bool ready, MrError *err) {
                 return mr_fail(err, MR_TRANSIENT, NULL, "%s", engine->platform_error);
         if (!engine->first_round_done)
                 return mr_fail(err, MR_TRANSIENT, NULL,
-                               "the first pass over everything is not done yet");
+                               "the first pass over all resources is not done yet");
         return 0;
 }
 
@@ -229,12 +230,11 @@ void engine_metrics(Engine *engine, MrBuf *out) {
         metric(out, "millrace_steps_total", "counter", "Steps carried out.", engine->n_steps);
         metric(out, "millrace_failures_total", "counter", "Steps and passes that failed.",
                engine->n_failures);
-        metric(out, "millrace_resources", "gauge", "Resources under care.", counts.resources);
+        metric(out, "millrace_resources", "gauge", "Managed resources.", counts.resources);
         metric(out, "millrace_resources_settled", "gauge",
                "Resources for which nothing is left to do.", counts.settled);
         metric(out, "millrace_nodes", "gauge", "Nodes that should run.", counts.nodes);
-        metric(out, "millrace_nodes_ready", "gauge", "Nodes that do their work.",
-               counts.ready_nodes);
+        metric(out, "millrace_nodes_ready", "gauge", "Nodes that are ready.", counts.ready_nodes);
         metric(out, "millrace_platform_reachable", "gauge", "1 while the platform can be observed.",
                !engine->platform_error);
         engine_export(engine, out);

@@ -142,7 +142,7 @@ static void on_removed(void *userdata, int r, const MrError *err, size_t n_done)
                 forget_storage(engine, ns, name);
         }
         if (r < 0)
-                log_error(&scope, MSG_PASS_FAILED, "What is kept of %s cannot be removed: %s",
+                log_error(&scope, MSG_PASS_FAILED, "The kept storage of %s cannot be removed: %s",
                           batch->key, err && err->message ? err->message : strerror(-r));
         engine_acted(batch, r, err);
         engine_due_all(engine, ns, NULL, true);
@@ -198,7 +198,7 @@ static int remove_storage(Engine *engine, const char *ns, const char *node, cons
                           MrError *err) {
         if (engine->batches)
                 return mr_fail(err, MR_TRANSIENT, NULL,
-                               "other steps are being carried out; try again in a moment");
+                               "other steps are running; try again in a moment");
         Batch *batch = batch_of(engine, ns, node, claims);
         int r = engine->args.platform->platform->apply(engine->platform, batch->actions, batch->n,
                                                        on_removed, batch, err);
@@ -229,14 +229,12 @@ int engine_remove_leftover(Engine *engine, const char *ns, const char *node, con
         if (r < 0)
                 return r;
         if (claims || r > 0) {
-                log_notice(&scope, MSG_PART_APPLIED, "What is kept of %s goes: %s", node,
+                log_notice(&scope, MSG_PART_APPLIED, "The kept storage of %s is removed: %s", node,
                            reason ? reason : "no reason was given");
                 return 0;
         }
         _cleanup_free_ char *kept = names_of(leftovers);
         return mr_fail(err, MR_INVALID, NULL,
-                       "no storage of a node %s is known, so there is nothing to give up; check "
-                       "the name%s%s",
-                       node, kept ? "; of nodes that are gone there is storage of " : "",
-                       kept ? kept : "");
+                       "no node %s has storage, so there is nothing to discard; check the name%s%s",
+                       node, kept ? "; removed nodes with kept storage: " : "", kept ? kept : "");
 }

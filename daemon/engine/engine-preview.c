@@ -113,7 +113,7 @@ static int preview_one(Engine *engine, Document *document, const Documents *inst
         mr_tree_free(trial.followed);
         if (r == 0)
                 return mr_fail(err, MR_TRANSIENT, NULL,
-                               "what %s refers to is still being read; ask again", key);
+                               "the data that %s refers to is still being read; try again", key);
         add_preview(answer, key, steps, warnings, r < 0 ? why.message : NULL);
         return 0;
 }
@@ -205,7 +205,7 @@ static int preview_all(Engine *engine, const Documents *instead, MrTree *answer,
                                 : look_again(engine, find_known(engine, &concerned[i]->resource));
         if (!are_seen)
                 return mr_fail(err, MR_TRANSIENT, NULL,
-                               "the running cluster is still being looked at; ask again");
+                               "the running cluster is still being read; try again");
         for (size_t i = 0; r >= 0 && i < n; i++)
                 r = preview_one(engine, concerned[i], instead, answer, err);
         return r;

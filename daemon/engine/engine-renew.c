@@ -113,10 +113,10 @@ int engine_discard(Engine *engine, const char *ns, const char *node, const char 
         if (r < 0)
                 return r;
         if (r == 0)
-                return mr_fail(err, MR_INVALID, NULL,
-                               "no storage with data of a node %s is known, so there is nothing to "
-                               "give up; check the name",
-                               node);
+                return mr_fail(
+                        err, MR_INVALID, NULL,
+                        "no node %s has data, so there is nothing to discard; check the name",
+                        node);
         return submit_request(engine, "discard", ns, node, reason, err);
 }
 

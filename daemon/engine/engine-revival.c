@@ -27,7 +27,7 @@ static bool ended_unseen(Engine *engine, const char *key, const MrTree *node) {
 static void emit_unseen(Engine *engine, const Tracked *tracked, const MrTree *node) {
         const char *where = mr_tree_get_string(node, "unit");
         _cleanup_free_ char *last =
-                mr_strf("that was while millraced did not run; see the log of %s",
+                mr_strf("this happened while millraced was not running; see the log of %s",
                         where ? where : mr_tree_get_string(node, "name"));
 
         engine_emit_revival(engine, tracked, node, last);

@@ -102,7 +102,7 @@ int batch_begin_settings(Batch *batch, MrError *err) {
                 return r;
         const MrProbe *probe = desire_probe(batch->desire, batch->settings[0].protocol);
         if (!probe)
-                return mr_fail(err, MR_BUG, NULL, "nothing speaks the protocol %s",
+                return mr_fail(err, MR_BUG, NULL, "no client speaks the protocol %s",
                                batch->settings[0].protocol);
         r = views_alter(tracked->views, probe, batch->desire->wanted, batch->facts, batch->settings,
                         batch->n, on_altered, batch, err);

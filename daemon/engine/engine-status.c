@@ -383,10 +383,10 @@ void engine_report(Engine *engine, Tracked *tracked, const Desire *desire, const
 
         engine_snapshot(engine, tracked, desire, facts);
         if (!missing && views_are_outdated(tracked->views))
-                missing = mr_strdup("what was altered is read back");
+                missing = mr_strdup("the changed settings are being read back");
         /* A view from before the last steps may show a restarted node as still ready. */
         if (!missing && is_reconciling(old) && engine_is_unseen(tracked, desire))
-                missing = mr_strdup("the running cluster is looked at after the last change");
+                missing = mr_strdup("the cluster is being checked after the last change");
         if (!missing && tracked->error)
                 missing = mr_strdup(tracked->error);
         if (missing || engine_is_changing(plan))

@@ -107,7 +107,7 @@ static int inherit_node(Engine *engine, const MrNodeWanted *wanted, const MrNode
                 return r;
         count_as(engine, name, wanted->fingerprint);
         log_notice((&(LogScope){.ns = wanted->ns, .node = wanted->node}), NULL,
-                   "%s runs as an earlier version of millrace has started it, and goes on.", name);
+                   "%s was started by an earlier version of millrace, and keeps running.", name);
         return 1;
 }
 

@@ -63,7 +63,7 @@ static void add_removal(MrTree *list, const Entry *entry, MrTree *take_body) {
         mr_tree_set_string(change, "name", entry->name);
         mr_tree_set(change, "found", take_body);
         mr_tree_set_string(change, "subject", subject);
-        mr_tree_set_string(change, "reason", "it has no resource, and the cluster prunes");
+        mr_tree_set_string(change, "reason", "it has no resource, and pruning is on");
 }
 
 /* NULL: there is none. The settings were checked when they were read. */

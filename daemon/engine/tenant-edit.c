@@ -102,8 +102,7 @@ static void on_imported(void *userdata, int r, const MrError *err, size_t n_done
 
         tenants->n_importing--;
         if (r < 0 && !tenants->import_has_failed)
-                log_warning(NULL, NULL,
-                            "Cannot create a resource for what exists in the cluster: %s",
+                log_warning(NULL, NULL, "Cannot import an entry of the cluster as a resource: %s",
                             err->message);
         tenants->import_has_failed = r < 0;
         engine_go(engine);

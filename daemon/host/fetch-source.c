@@ -201,8 +201,9 @@ static int url_outcome(CURL *curl, CURLcode code, Sink *sink) {
                 return mr_fail(
                         sink->err, status >= 500 || source->is_artifact ? MR_TRANSIENT : MR_INVALID,
                         NULL, "%s: HTTP %ld; check %s", source->shown, status, source->field);
-        return mr_fail(sink->err, MR_TRANSIENT, NULL, "%s: %s; check %s and the way to its server",
-                       source->shown, curl_easy_strerror(code), source->field);
+        return mr_fail(sink->err, MR_TRANSIENT, NULL,
+                       "%s: %s; check %s and the connection to its server", source->shown,
+                       curl_easy_strerror(code), source->field);
 }
 
 static int url_download(Sink *sink) {

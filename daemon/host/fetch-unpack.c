@@ -133,10 +133,10 @@ static int entry_check(Unpack *unpack, struct archive_entry *entry, const char *
                                "the archive holds more than %u files or 4 GiB; name another one",
                                FETCH_ENTRIES_MAX);
         if (!name || !name_is_safe(name))
-                return mr_fail(err, MR_INVALID, NULL,
-                               "the archive wants to write outside of its directory ('%.200s'); do "
-                               "not use it",
-                               name ? name : "");
+                return mr_fail(
+                        err, MR_INVALID, NULL,
+                        "the archive has a path outside of its directory ('%.200s'); do not use it",
+                        name ? name : "");
         if (archive_entry_hardlink(entry) || (archive_entry_filetype(entry) != AE_IFREG &&
                                               archive_entry_filetype(entry) != AE_IFDIR))
                 return mr_fail(err, MR_INVALID, NULL,

@@ -146,7 +146,7 @@ static int identity_ensure(const HostDir *claim, const HostIdentity *wanted, MrE
         if (faccessat(claim->fd, "data", F_OK, AT_SYMLINK_NOFOLLOW) == 0)
                 return mr_fail(
                         err, MR_INVALID, NULL,
-                        "%s/data exists, but no identity.json tells whose it is; move it away",
+                        "%s/data exists, but no identity.json names its cluster; move it away",
                         claim->path);
         r = identity_write(claim, wanted, err);
         return r < 0 ? r : 1;
@@ -180,7 +180,7 @@ static int data_ensure(const HostDir *claim, const HostClass *class, MrError *er
                 return 0;
         if (st.st_uid != geteuid() || !directory_is_empty(fd))
                 return mr_fail(err, MR_INVALID, NULL,
-                               "%s/data does not belong to %s; mend the owner of all in it, or "
+                               "%s/data does not belong to %s; correct the owner with chown -R, or "
                                "move it away",
                                claim->path, class->user);
         if (fchown(fd, uid, gid) < 0 || fchmod(fd, 0750) < 0)

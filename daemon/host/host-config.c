@@ -25,7 +25,7 @@ static int class_rule(const void *object, MrError *err) {
 
         if (mr_streq(class->user, "root"))
                 return mr_fail(err, MR_INVALID, "user",
-                               "nodes never run as root; name a system user of their own");
+                               "nodes never run as root; name a system user for them");
         return 0;
 }
 
@@ -151,7 +151,7 @@ const MrField host_config_fields[] = {
         MR_LIST("distributions", HostConfig, distributions, HostDistribution, distribution_fields,
                 .rule = distribution_rule, .doc = "The software nodes may run on this host."),
         MR_MAP("labels", HostConfig, labels,
-               .doc = "What is known of this host, as labels of a Kubernetes node say it: "
+               .doc = "Labels of this host, like those of a Kubernetes node: "
                       "topology.kubernetes.io/zone: a."),
         {},
 };
@@ -327,7 +327,7 @@ static int owner_check(int fd, const char *path, MrError *err) {
         struct stat st;
 
         if (fstat(fd, &st) < 0)
-                return mr_fail_errno(err, errno, NULL, "cannot look at %s", path);
+                return mr_fail_errno(err, errno, NULL, "cannot access %s", path);
         if (!S_ISREG(st.st_mode))
                 return mr_fail(err, MR_INVALID, NULL, "%s is not a regular file", path);
         if (st.st_uid != 0 && st.st_uid != geteuid())

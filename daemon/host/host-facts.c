@@ -133,9 +133,9 @@ char *host_java_version(const char *java, char **ret_message) {
         if (file_text(*real ? real : "/", "release", &text))
                 version = release_version(mr_buf_text(&text));
         if (!version)
-                *ret_message = mr_strf("%s/release does not tell the version of java; set java "
-                                       "in " HOST_CONFIG_PATH,
-                                       real);
+                *ret_message = mr_strf(
+                        "%s/release does not name the Java version; set java in " HOST_CONFIG_PATH,
+                        real);
         return version;
 }
 

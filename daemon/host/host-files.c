@@ -40,7 +40,7 @@ static const char *advice_for(int errnum) {
                 return "; the file system is read-only, mount it writable";
         case ELOOP:
         case EXDEV:
-                return "; a symbolic link lies on the path, remove it";
+                return "; the path contains a symbolic link, remove it";
         case ENOTDIR:
                 return "; a file or a symbolic link is in the place of a directory, move it away";
         default:
@@ -156,8 +156,8 @@ static int group_check(const HostDir *dir, gid_t gid, MrError *err) {
                 return host_path_fail(err, errno, "look at", dir->path, NULL);
         if (st.st_gid != gid)
                 return mr_fail(err, MR_INVALID, NULL,
-                               "%s has another group than asked for, so it is of another class of "
-                               "units; remove that unit first",
+                               "%s has a different group, so it belongs to another class of units; "
+                               "remove that unit first",
                                dir->path);
         return 0;
 }

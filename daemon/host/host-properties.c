@@ -107,9 +107,9 @@ static const MrField properties_fields[] = {
                .unit = "thousandths of a core",
                .doc = "The node's share when CPU time is short; 0 for the usual one."),
         MR_INT("stop_timeout_sec", HostProperties, stop_timeout_sec, .fallback = "0", .max = 86400,
-               .unit = "s", .doc = "Time for a polite stop; 0 for the one of the template unit."),
+               .unit = "s", .doc = "Time for a graceful stop; 0 for that of the template unit."),
         MR_INT("order", HostProperties, order, .fallback = "0", .max = 1000,
-               .doc = "Place of the node in a cold start, kept to tell who ends first."),
+               .doc = "Place of the node in a cold start, stored to order the stops."),
         MR_STRINGS("networks", HostProperties, networks,
                    .doc = "Networks the node may exchange packets with, beside the host itself; "
                           "none for all. From daemons that know no file with peers."),
@@ -237,7 +237,7 @@ static int option_check(const char *option, const HostDistribution *distribution
                 if (!agent_is_allowed(option + strlen("-javaagent:"), directory,
                                       distribution->extras))
                         return mr_fail(err, MR_INVALID, NULL,
-                                       "a java agent must lie beneath %s or the extras of the "
+                                       "a Java agent must be under %s or the extras of the "
                                        "distribution; place it there",
                                        directory);
                 return 0;
@@ -245,9 +245,9 @@ static int option_check(const char *option, const HostDistribution *distribution
         if (mr_starts_with(option, "-X") || mr_starts_with(option, "-D") ||
             mr_starts_with(option, "-ea"))
                 return 0;
-        return mr_fail(
-                err, MR_INVALID, NULL,
-                "an option of java starts with -X, -D, -ea or -javaagent: here; remove this one");
+        return mr_fail(err, MR_INVALID, NULL,
+                       "a Java option must start with -X, -D, -ea or -javaagent: on a host; remove "
+                       "this one");
 }
 
 static int options_check(const HostProperties *p, MrError *err) {
@@ -342,7 +342,8 @@ static int ports_check(const MrInts *ports, MrError *err) {
                                "there are more than 100; shorten the list");
         for (size_t i = 0; i < ports->n; i++)
                 if (ports->items[i] < 1 || ports->items[i] > 65535) {
-                        int r = mr_fail(err, MR_INVALID, NULL, "a port lies between 1 and 65535");
+                        int r = mr_fail(err, MR_INVALID, NULL,
+                                        "a port must be between 1 and 65535");
                         return mr_error_within(err, r, "ready_ports[%zu]", i);
                 }
         return 0;

@@ -74,7 +74,8 @@ char *host_unit_state_message(const HostUnitState *state, const char *unit, cons
         const char *status = state->status ? state->status : "";
 
         if (state->is_queued)
-                return mr_strdup("waiting for what it starts after; see: systemctl list-jobs");
+                return mr_strdup(
+                        "waiting for units that start before it; see: systemctl list-jobs");
         if (is_down(state) && !is_success(state))
                 return failure_message(state, unit, cause);
         return cause ? mr_strf("%s%sit ended before: %s", status, *status ? "; " : "", cause)

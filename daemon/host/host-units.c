@@ -67,11 +67,12 @@ static const struct {
          "systemd refuses a setting of %s; run: systemctl cat %s"},
         {SYSTEMD_NAME ".LoadFailed", MR_INVALID,
          "systemd cannot load %s; run: systemctl status %s"},
-        {SYSTEMD_NAME ".ShuttingDown", MR_TRANSIENT, "the host shuts down, so %s is left alone"},
+        {SYSTEMD_NAME ".ShuttingDown", MR_TRANSIENT,
+         "the host is shutting down, so %s is left unchanged"},
         {SD_BUS_ERROR_FILE_NOT_FOUND, MR_INVALID,
          "there is no template for %s; install the units of millrace"},
         {SD_BUS_ERROR_ACCESS_DENIED, MR_DENIED,
-         "systemd does not let millrace-hostd touch %s; it must run as root"},
+         "systemd denies millrace-hostd access to %s; it must run as root"},
 };
 
 int host_units_fail(MrError *err, const sd_bus_error *error, const char *unit) {
@@ -89,7 +90,7 @@ int host_units_fail(MrError *err, const sd_bus_error *error, const char *unit) {
                                         mr_buf_putc(&text, *p);
                         return mr_fail(err, failures[i].kind, NULL, "%s", mr_buf_text(&text));
                 }
-        return mr_fail(err, MR_TRANSIENT, NULL, "systemd did not do it for %s: %s",
+        return mr_fail(err, MR_TRANSIENT, NULL, "systemd's job for %s failed: %s",
                        unit ? unit : "this host", message ? message : "no answer");
 }
 

@@ -45,7 +45,7 @@ int caller_check(sd_bus_message *m, MrError *err) {
                 r = sd_bus_creds_get_euid(creds, &uid);
         sd_bus_creds_unref(creds);
         if (r < 0)
-                return mr_fail(err, MR_DENIED, NULL, "the bus does not tell who calls: %s",
+                return mr_fail(err, MR_DENIED, NULL, "the bus does not identify the caller: %s",
                                strerror(-r));
         if (uid == 0 || uid == geteuid() || is_user(uid, "millrace") ||
             is_user(uid, "millrace-remote"))

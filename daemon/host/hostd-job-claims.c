@@ -21,9 +21,8 @@ static int child_ended(sd_event_source *source, const siginfo_t *info, void *use
         job->child = sd_event_source_disable_unref(job->child);
         if (info->si_code != CLD_EXITED || info->si_status != 0)
                 r = mr_fail(&err, MR_TRANSIENT, NULL,
-                            "the data of claim %s is out of the way, but not all of it could be "
-                            "deleted; see the journal of "
-                            "millrace-hostd",
+                            "the data of claim %s was moved aside, but not all of it could be "
+                            "deleted; see the journal of millrace-hostd",
                             job->batch->steps[job->at].claim);
         job_part_done(job, r, &err);
         return 0;

@@ -33,7 +33,7 @@ void job_stale_add(HostJob *job, const char *unit) {
 
 void host_peers_told(void *userdata _unused_, int r, const MrError *err) {
         if (r < 0)
-                log_warning(NULL, NULL, "Peers of listeners are not in force: %s", err->message);
+                log_warning(NULL, NULL, "networkPolicyPeers are not enforced: %s", err->message);
 }
 
 static void peers_told(void *userdata, int r, const MrError *err) {

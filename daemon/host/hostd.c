@@ -370,7 +370,7 @@ static int apply_check(Hostd *hostd, sd_bus_message *m, const char **ret_text, M
                 return r;
         if (hostd->n_queued >= QUEUE_MAX)
                 return mr_fail(err, MR_TRANSIENT, NULL,
-                               "%u batches wait already; wait for their end", QUEUE_MAX);
+                               "%u batches are queued already; try again later", QUEUE_MAX);
         return 0;
 }
 

@@ -55,7 +55,7 @@ static const Key keys[] = {
         {"ready", KEY_PORTS, offsetof(Launch, ready)},
 };
 
-#define ADVICE "; the daemon writes this file, and puts it right when it runs"
+#define ADVICE "; the daemon writes this file, and repairs it when it runs"
 
 /* Where the parser is, for messages. */
 typedef struct Place {

@@ -96,7 +96,8 @@ static int place_read(const char *path, Failure *failure) {
                 char *sign = strchr(line, '=');
                 if (!sign || sign == line)
                         return failure_set(failure, LAUNCH_BAD_FILE,
-                                           "%s: \"%.60s\" does not read NAME=VALUE", path, line);
+                                           "%s: \"%.60s\" is not of the form NAME=VALUE", path,
+                                           line);
                 *sign = '\0';
                 if (setenv(line, sign + 1, 1) < 0)
                         abort();

@@ -253,7 +253,7 @@ static int prepare_outcome(const Launch *launch, int status, Failure *failure) {
                                    launch->prepare_class, WEXITSTATUS(status));
         if (!storage_is_prepared(launch))
                 return failure_set(failure, LAUNCH_NOT_PREPARED,
-                                   "%s ended well, but %s is still missing", launch->prepare_class,
+                                   "%s succeeded, but %s is still missing", launch->prepare_class,
                                    launch->prepared);
         return 0;
 }

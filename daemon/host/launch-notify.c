@@ -139,8 +139,7 @@ static void watch(const Launch *launch, pid_t pid, int pidfd) {
                         told = now;
                 }
                 if (process_wait(pid, pidfd, poll_interval(now - started))) {
-                        notify_send("STATUS=java ended before port %s was bound; its own messages "
-                                    "say why",
+                        notify_send("STATUS=java exited before port %s was bound; see its log",
                                     port);
                         notify_barrier();
                         return;

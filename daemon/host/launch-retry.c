@@ -117,13 +117,12 @@ bool retry_wait(const char *node_directory, const char *run_directory) {
                 _cleanup_(text_free) char *copy = text_format("%s/manifest.json", run_directory);
 
                 (void) unlink(copy);
-                notify_send(
-                        "STATUS=waiting before the next start, since it ended right after the last "
-                        "ones; its own messages say why\nEXTEND_TIMEOUT_USEC=%lld",
-                        (long long) pause * 1000000 + START_USEC);
+                notify_send("STATUS=waiting before the next start, because it keeps exiting; see "
+                            "its log\nEXTEND_TIMEOUT_USEC=%lld",
+                            (long long) pause * 1000000 + START_USEC);
                 fprintf(stderr,
-                        "%sended right after its start %u times in a row; it starts again in %d s, "
-                        "or when its configuration changes\n",
+                        "%sexited right after its start %u times in a row; it starts again in %d "
+                        "s, or when its configuration changes\n",
                         getenv("JOURNAL_STREAM") ? "<4>" : "", retry.ends, pause);
                 if (wait_or_change(node_directory, pause)) {
                         retry_write(run_directory, (Retry){});

@@ -110,8 +110,8 @@ static int known_check(const char *path, Failure *failure) {
                 return 0;
         if (r < 0 && errno != ENOENT && errno != ENOTDIR)
                 return failure_set(failure, LAUNCH_NO_STORAGE,
-                                   "cannot look at %s: %s; check the disk and its permissions",
-                                   path, strerror(errno));
+                                   "cannot access %s: %s; check the disk and its permissions", path,
+                                   strerror(errno));
         return fail_empty(path, failure);
 }
 
@@ -168,7 +168,7 @@ int storage_check(const Launch *launch, Failure *failure) {
                 return 0;
         if (lstat(launch->prepared, &st) < 0 && errno != ENOENT && errno != ENOTDIR)
                 return failure_set(failure, LAUNCH_NO_STORAGE,
-                                   "cannot look at %s: %s; check the disk and its permissions",
+                                   "cannot access %s: %s; check the disk and its permissions",
                                    launch->prepared, strerror(errno));
         return fail_empty(launch->prepared, failure);
 }
@@ -216,7 +216,7 @@ static int content_make(const char *path, const char *text, Failure *failure) {
         if (lstat(path, &st) == 0)
                 return content_check(path, failure);
         if (errno != ENOENT)
-                return failure_set(failure, LAUNCH_NO_STORAGE, "cannot look at %s: %s", path,
+                return failure_set(failure, LAUNCH_NO_STORAGE, "cannot access %s: %s", path,
                                    strerror(errno));
         if (file_stage(staged, data, strlen(data), 0640) < 0 || rename(staged, path) < 0)
                 return failure_set(failure, LAUNCH_NO_STORAGE,

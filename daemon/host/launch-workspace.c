@@ -11,7 +11,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#define ADVICE "; the daemon writes this file, and puts it right when it runs"
+#define ADVICE "; the daemon writes this file, and repairs it when it runs"
 
 static int make_parents(const char *of) {
         _cleanup_(text_free) char *path = text_format("%s", of);

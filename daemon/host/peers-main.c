@@ -50,7 +50,7 @@ static int load(MrError *err) {
                         return mr_fail_errno(err, errno, NULL, "lost " PEERS_FILTER);
         return status == 0 ? 0
                            : mr_fail(err, MR_TRANSIENT, NULL,
-                                     "the packet filter did not take the rules of " RULES
+                                     "the packet filter refused the rules of " RULES
                                      "; the lines above say why");
 }
 

@@ -85,8 +85,8 @@ static int set_namespace(const Registry *registry, MrTree *tree, const char *ns,
         if (!mr_tree_string(own) || mr_streq(mr_tree_string(own), ns))
                 return 0;
         int r = mr_fail(err, MR_INVALID, "metadata.namespace",
-                        "is %s, and %s was asked for; leave one of them out", mr_tree_string(own),
-                        ns);
+                        "is %s, but the command names %s; leave one of them out",
+                        mr_tree_string(own), ns);
         return mr_error_at(err, r, NULL, mr_tree_line(own), mr_tree_column(own));
 }
 
@@ -177,7 +177,7 @@ static int read_tree(const Reading *reading, const MrTree *tree, MrError *err) {
         }
         if (mr_tree_type(items) != MR_TREE_LIST) {
                 int r = mr_fail(err, MR_INVALID, "items",
-                                "a List holds its resources here; write them as elements");
+                                "must be a list; write one resource as each element");
                 return mr_error_at(err, r, reading->source, mr_tree_line(items ? items : tree),
                                    mr_tree_column(items ? items : tree));
         }
@@ -231,11 +231,10 @@ int documents_require(const Documents *documents, size_t n_before, const char *p
         _cleanup_free_ char *others = passed_over_text(&documents->passed_over, source);
         if (others)
                 return mr_fail(err, MR_INVALID, NULL,
-                               "%s holds no resource of a kind that millrace works with; passed "
-                               "over: %s",
+                               "%s holds no resource of a kind that millrace manages; skipped: %s",
                                source, others);
         return mr_fail(err, MR_INVALID, NULL,
-                       "there is nothing in %s, or only comments; look at what was to write it",
+                       "there is nothing in %s, or only comments; check the program that wrote it",
                        source);
 }
 

@@ -103,6 +103,6 @@ int filter_run(char *const argv[], const void *input, size_t size, MrBuf *out, M
                 return mr_fail_errno(err, -r, NULL, "%s does not listen", argv[0]);
         if (!WIFEXITED(status) || WEXITSTATUS(status) != 0)
                 return mr_fail(err, MR_DENIED, NULL, "%s failed: %s", argv[0],
-                               errors.size > 0 ? mr_buf_text(&errors) : "it said nothing");
+                               errors.size > 0 ? mr_buf_text(&errors) : "it printed nothing");
         return 0;
 }

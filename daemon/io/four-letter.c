@@ -54,7 +54,7 @@ MrTree *four_letter_parse(const char *text) {
                 mr_tree_set_string(member, "error",
                                    "the word srvr is not in 4lw.commands.whitelist; add it");
         else
-                mr_tree_set_string(member, "error", "the answer makes no sense");
+                mr_tree_set_string(member, "error", "the answer is invalid");
         mr_tree_set_string(member, "version", version);
         mr_tree_set_string(member, "zxid", zxid);
         if (outstanding && mr_parse_int(outstanding, &n_outstanding) == 0)

@@ -143,13 +143,13 @@ static int client_receive(HttpClient *client, uint64_t deadline, MrError *err) {
 
 static int fail_gone(MrError *err) {
         return mr_fail(err, MR_TRANSIENT, NULL,
-                       "millraced ended before it answered, so this may be done or not; look, and "
-                       "try again");
+                       "millraced exited before it answered, so the result is unknown; check it, "
+                       "and try again");
 }
 
 static int fail_answer(MrError *err) {
         return mr_fail(err, MR_TRANSIENT, NULL,
-                       "the answer is not HTTP; is it millraced that listens at the socket?");
+                       "the answer is not HTTP; does another program listen on the socket?");
 }
 
 static int client_receive_head(HttpClient *client, uint64_t deadline, MrError *err) {
@@ -234,7 +234,7 @@ int http_client_read(HttpClient *client, MrBuf *out, MrError *err) {
                 return r;
         if (http_answer_broke_off(&client->answer))
                 return mr_fail(err, MR_TRANSIENT, NULL,
-                               "the answer of millraced broke off; try again");
+                               "the answer of millraced is incomplete; try again");
         mr_buf_append(out, mr_buf_text(&client->answer.body), client->answer.body.size);
         return 0;
 }

@@ -40,7 +40,7 @@ static int remove_stale(const char *path, const struct sockaddr_un *address, MrE
 
         if (lstat(path, &st) < 0)
                 return errno == ENOENT ? 0
-                                       : mr_fail_errno(err, errno, NULL, "cannot look at %s", path);
+                                       : mr_fail_errno(err, errno, NULL, "cannot access %s", path);
         if (!S_ISSOCK(st.st_mode))
                 return mr_fail(err, MR_DENIED, NULL, "%s is not a socket; move it away", path);
 

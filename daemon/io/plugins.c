@@ -40,8 +40,7 @@ static int check_file(const char *path, unsigned owner, MrError *err) {
                                (unsigned) st.st_uid);
         if (is_writable_for_others(&st))
                 return mr_fail(err, MR_DENIED, NULL,
-                               "others than its owner can write %s; run 'chmod go-w %s'", path,
-                               path);
+                               "other users can write %s; run 'chmod go-w %s'", path, path);
         return 0;
 }
 

@@ -34,7 +34,7 @@ static void closed(Stream *stream, const MrError *err, void *userdata) {
         MrTree *shown = mr_tree_new_map();
 
         (void) stream;
-        mr_tree_set_string(shown, "error", err ? err->message : "the peer has ended");
+        mr_tree_set_string(shown, "error", err ? err->message : "the peer closed the connection");
         finish(userdata, shown);
 }
 
@@ -65,7 +65,7 @@ int tls_look_new(sd_event *event, const TlsEndpoint *endpoints, size_t n, uint64
         TlsClientArgs args = {.only_looks = true};
 
         if (n == 0)
-                return mr_fail(err, MR_INVALID, NULL, "there is no endpoint to look at");
+                return mr_fail(err, MR_INVALID, NULL, "there is no endpoint to check");
         int r = tls_client_new(&args, &tls, err);
         if (r < 0)
                 return r;

@@ -131,7 +131,7 @@ static int client_setup(TlsClient *client, const TlsClientArgs *args, MrError *e
         }
         if (!args->trust)
                 return mr_fail(err, MR_INVALID, "trust",
-                               "is missing; a peer cannot be trusted blindly");
+                               "is missing; it is needed to verify the peer");
         if (!args->certificate != !args->key)
                 return mr_fail(err, MR_INVALID, args->key ? "certificate" : "key",
                                "is missing; a certificate and its key go together");
@@ -266,7 +266,8 @@ int tls_session_handshake(TlsSession *session, MrError *err) {
                 return 0;
         int r = session_result(session, result, err);
         if (r == 0)
-                r = mr_fail_errno(err, ECONNRESET, NULL, "the peer ended during the TLS handshake");
+                r = mr_fail_errno(err, ECONNRESET, NULL,
+                                  "the peer closed the connection during the TLS handshake");
         return r;
 }
 
@@ -326,7 +327,7 @@ ssize_t tls_session_write(TlsSession *session, const void *data, size_t size, Mr
                 return n;
         int r = session_result(session, n, err);
         if (r == 0)
-                r = mr_fail_errno(err, EPIPE, NULL, "the peer has ended");
+                r = mr_fail_errno(err, EPIPE, NULL, "the peer closed the connection");
         return r;
 }
 

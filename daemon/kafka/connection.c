@@ -148,7 +148,7 @@ static int pending_send(KafkaConnection *connection, Pending *pending, MrError *
         pending->version = connection_version(connection, pending->message);
         if (pending->version < 0)
                 return mr_fail(err, MR_INVALID, NULL,
-                               "%s speaks no version of %s that is known here", connection->peer,
+                               "%s supports no version of %s that millrace knows", connection->peer,
                                pending->message->name);
         pending->correlation = connection->correlation;
         int r = kafka_request_encode(pending->message, pending->version, pending->correlation,

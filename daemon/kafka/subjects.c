@@ -130,12 +130,10 @@ static int explain_feature(int r, MrError *err) {
                 return r;
         _cleanup_error_ MrError before = MR_ERROR_INIT;
         mr_error_move(&before, err);
-        return mr_fail(
-                err, before.kind, NULL,
-                "%s; controller %.*s is still registered with the release it ran last: let it "
-                "run with the present release until the feature is raised, and remove it "
-                "after that",
-                before.message, (int) n, at + strlen(". Controller "));
+        return mr_fail(err, before.kind, NULL,
+                       "%s; controller %.*s is still registered with an older release: run it with "
+                       "the current release until the feature is raised, then remove it",
+                       before.message, (int) n, at + strlen(". Controller "));
 }
 
 static int check_features(const MrTree *response, MrError *err) {
@@ -165,7 +163,7 @@ static int check_quorum(const MrTree *response, MrError *err) {
 
         int r = kafka_error_check_in(response, err);
         if (r >= 0 && !partition)
-                r = mr_fail(err, MR_TRANSIENT, NULL, "the broker says nothing of the quorum");
+                r = mr_fail(err, MR_TRANSIENT, NULL, "the broker does not report the quorum");
         return r < 0 ? r : kafka_error_check_in(partition, err);
 }
 

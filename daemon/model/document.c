@@ -85,8 +85,8 @@ static int read_kind(const Registry *registry, Document *document, MrError *err)
         MrError part = MR_ERROR_INIT;
         int r = mr_streq(kind->name, name)
                         ? 0
-                        : mr_fail(&part, MR_INVALID, "kind",
-                                  "\"%s\" is not how it is spelled; write %s", name, kind->name);
+                        : mr_fail(&part, MR_INVALID, "kind", "\"%s\" is misspelled; write %s", name,
+                                  kind->name);
         r = join(err, &part, 0, r, NULL);
         return join(err, &part, r, read_version(document, kind, api_version, &part), NULL);
 }
@@ -95,7 +95,7 @@ static int read_texts(Document *document, const MrTree *map, const char *field, 
                       MrError *err) {
         if (map && mr_tree_type(map) != MR_TREE_MAP && mr_tree_type(map) != MR_TREE_NULL)
                 return mr_fail(err, MR_INVALID, field,
-                               "must be a map of texts, is %s; write key: \"value\" lines",
+                               "must be a map of strings, is %s; write key: \"value\" lines",
                                mr_tree_type_name(mr_tree_type(map)));
         int r = 0;
         for (size_t i = 0; i < mr_tree_size(map); i++) {

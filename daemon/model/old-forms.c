@@ -67,7 +67,7 @@ static char *listeners_text(const MrTree *listeners) {
         const MrTree *external = mr_tree_get(listeners, "external");
         MrBuf text = {};
 
-        mr_buf_puts(&text, "is a list since v1beta2; write it so:");
+        mr_buf_puts(&text, "is a list since v1beta2; write:");
         if (mr_tree_get(listeners, "plain"))
                 put_listener(mr_tree_get(listeners, "plain"), "plain", "internal", 9092, false,
                              &text);

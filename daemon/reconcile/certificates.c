@@ -170,7 +170,7 @@ static int lower_leaf(Lowering *lowering, const MrCertificate *certificate, MrMa
                 free(TAKE(reason));
         }
         if (!reason && requested)
-                reason = mr_strdup("asked for by the annotation " RENEW_ANNOTATION);
+                reason = mr_strdup("requested by the annotation " RENEW_ANNOTATION);
         terms.is_kept = reason && verdict.need == CERTIFICATE_COPY && !requested;
         terms.done = requested;
         if (!terms.is_kept && !manifest.pending)
@@ -232,13 +232,14 @@ static void choose_formers(Lowering *lowering, const Authority *authority,
 static const char *reason_to_tidy(const Loading *loading, const Authority *authority,
                                   const CertificateTerms *terms) {
         if (terms->formers.n < authority->formers.n)
-                return "nothing shows a certificate of a former key any more";
+                return "no node uses a certificate of a former key any more";
         if (terms->former_keys.n < authority->former_keys.n)
-                return "every node trusts the present key, so the former one signs no more";
+                return "every node trusts the current key, so the former one is dropped";
         if (authority_is_for_clients(loading, authority->name) &&
             !mr_streq(authority->handed_out,
                       authority_for_clients(loading, authority, &terms->formers)))
-                return "clients need the former certificate, too, while nodes show what it signed";
+                return "clients also need the former CA certificate while nodes use certificates "
+                       "that it signed";
         return NULL;
 }
 
@@ -280,11 +281,11 @@ static char *reason_to_issue(Lowering *lowering, const MrCertificate *certificat
         if (!authority->waits && requested->replacement) {
                 terms->has_new_key = true;
                 terms->done = requested->replacement;
-                return mr_strdup("asked for by the annotation " REPLACE_ANNOTATION);
+                return mr_strdup("requested by the annotation " REPLACE_ANNOTATION);
         }
         if (requested->renewal && !(terms->has_new_key && authority->waits)) {
                 terms->done_public = requested->renewal;
-                return mr_strdup("asked for by the annotation " RENEW_ANNOTATION);
+                return mr_strdup("requested by the annotation " RENEW_ANNOTATION);
         }
         if (reason && certificate->postponed)
                 warn_of_postponement(lowering, certificate, reason);

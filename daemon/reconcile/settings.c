@@ -97,7 +97,7 @@ static void lower_value(const Loading *loading, const MrSetting *setting, MrMani
         mr_manifests_add(found, manifest);
         manifest.body = describe(setting, setting->value);
         if (is_accepted(loading->facts, setting, manifest.name))
-                manifest.pending = "it was accepted, and is not in force everywhere yet";
+                manifest.pending = "it was accepted, but is not in effect on all nodes yet";
         mr_manifests_add(wanted, manifest);
 }
 

@@ -30,17 +30,17 @@ static void warn_of_grace(Lowering *lowering, const MrTrust *trust, const Author
                 return;
         const char *public = certificate_public_secret(lowering->arena, authority->name);
         const char *both = facts_is_written(lowering->facts, public)
-                                   ? "the present and the former certificate"
+                                   ? "the current and the former certificate"
                                    : mr_arena_strf(lowering->arena,
-                                                   "the present ca.crt of the Secret %s, which has "
+                                                   "the current ca.crt of the Secret %s, which has "
                                                    "the new and the former certificate",
                                                    public);
         mr_manifests_warn(
                 lowering->wanted, "CertificateGracePeriod",
                 "%s has a new key: from %s on, clients that know only the former ca.crt "
                 "cannot connect any more; before that, give all clients %s; the "
-                "annotation " GRACE_ANNOTATION " of %s changes the time: \"0\" goes on at "
-                "once, \"wait\" waits",
+                "annotation " GRACE_ANNOTATION
+                " of %s changes the time: \"0\" continues at once, \"wait\" waits",
                 authority->name, grace_time(lowering->arena, authority->grace_ends), both,
                 owner ? mr_arena_strf(lowering->arena, "%s %s", owner->kind->name, owner->name)
                       : "its owner");
@@ -61,7 +61,7 @@ static void warn_of_authority(Lowering *lowering, const MrTrust *trust,
             left < certificate_days_sec(trust->renewal_days, facts_day(lowering->facts)))
                 mr_manifests_warn(lowering->wanted, "CertificateRenewal",
                                   "the Secret %s, which a user supplied, %s; write a new one",
-                                  public, left > 0 ? "ends soon" : "has ended");
+                                  public, left > 0 ? "expires soon" : "has ended");
 }
 
 static void add_bundle(Lowering *lowering, const MrTrust *trust, Bundles *bundles) {

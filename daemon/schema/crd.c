@@ -210,7 +210,7 @@ static MrTree *status_schema(const MrKind *kind) {
 
         mr_tree_set_bool(schema, "x-kubernetes-preserve-unknown-fields", true);
         mr_tree_set_string(schema, "description",
-                           "What was found last. Written by millrace, never by hand.");
+                           "The last observed state. Only millrace writes it.");
         return schema;
 }
 
@@ -223,7 +223,7 @@ static MrTree *root_schema(const MrKind *kind) {
         mr_tree_set(properties, "apiVersion", typed("string"));
         mr_tree_set(properties, "kind", typed("string"));
         mr_tree_set(properties, "metadata", typed("object"));
-        mr_tree_set_string(spec, "description", "What is wanted.");
+        mr_tree_set_string(spec, "description", "The desired state.");
         mr_tree_set(properties, "spec", spec);
         mr_tree_set(properties, "status", status_schema(kind));
         return schema;

@@ -118,7 +118,7 @@ static void describe(const MrField *field, int indent, MrBuf *out) {
         if (field->flags & MR_OBSOLETE)
                 mr_buf_printf(out, "%*sObsolete: accepted, and without effect.\n", indent, "");
         if (field->flags & MR_CONCERNS)
-                mr_buf_printf(out, "%*sIgnored on platforms that have no such thing.\n", indent,
+                mr_buf_printf(out, "%*sIgnored on platforms where it does not apply.\n", indent,
                               "");
         if (field->flags & MR_DEPRECATED)
                 mr_buf_printf(out, "%*sDeprecated: it works, and is reported.\n", indent, "");
@@ -174,11 +174,11 @@ static const MrField *envelope(const MrKind *kind, MrField rows[6]) {
                             .type = MR_TYPE_OBJECT,
                             .fields = kind->spec,
                             .flags = MR_REQUIRED,
-                            .doc = "What is wanted."};
+                            .doc = "The desired state."};
         rows[4] = (MrField){.name = "status",
                             .type = MR_TYPE_TREE,
                             .fields = kind->status,
-                            .doc = "What was found last. Written by millrace, never by hand."};
+                            .doc = "The last observed state. Only millrace writes it."};
         rows[5] = (MrField){};
         return rows;
 }

@@ -101,12 +101,12 @@ void api_handle_restarts(Call *call) {
         if ((node != NULL) == (cluster != NULL))
                 return call_fail(call, 400, "name either a node or a cluster to restart");
         if (!api->ops->restart)
-                return call_fail(call, 501, "restarts cannot be asked for here");
+                return call_fail(call, 501, "restarts cannot be requested here");
         int r = api->ops->restart(api->userdata, call->ns, cluster, node,
                                   mr_tree_get_string(body, "reason"), &err);
         if (r < 0)
                 return call_fail_error(call, r, &err);
-        answer_success(call, 202, "the restart will be made under the usual rules of safety");
+        answer_success(call, 202, "the restart will follow the safety rules");
 }
 
 typedef int (*Asking)(void *userdata, const char *ns, const char *node, const char *reason,
@@ -204,8 +204,7 @@ void api_handle_view(Call *call) {
         if (!call_is(call, "GET"))
                 return call_refuse_method(call);
         if (!call->kind)
-                return call_fail(call, 404, "there is no kind of resources called %s",
-                                 call->plural);
+                return call_fail(call, 404, "there is no resource kind %s", call->plural);
         if (!view)
                 return call_fail(call, 501, "%s is not available here", call->sub);
         int r = store_get(api->store, call->kind->name, call->ns, call->name, &resource, &err);

@@ -47,8 +47,8 @@ static int read_validation(Call *call) {
 static int check_propagation(Call *call, const char *policy, bool is_orphaning) {
         if (is_orphaning || mr_streq(policy, "Orphan")) {
                 call_fail(call, 422,
-                          "propagationPolicy: Orphan is not possible here, because nothing would "
-                          "care for the nodes that stay; use Background or Foreground");
+                          "propagationPolicy: Orphan is not supported, because the remaining nodes "
+                          "would be unmanaged; use Background or Foreground");
                 return -EINVAL;
         }
         if (!policy || mr_streq(policy, "Background") || mr_streq(policy, "Foreground"))

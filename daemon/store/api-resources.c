@@ -357,8 +357,8 @@ static void handle_path(Call *call) {
 void api_handle_resource(Call *call) {
         call->kind = api_kind(call->api, call->group, call->plural);
         if (!call->kind || !api_kind_serves(call->kind, call->api_version))
-                return call_fail(call, 404, "there is no kind of resources called %s in %s/%s",
-                                 call->plural, call->group, call->api_version);
+                return call_fail(call, 404, "there is no resource kind %s in %s/%s", call->plural,
+                                 call->group, call->api_version);
         if (call->kind->is_global)
                 call->ns = "default";
         if (!call_is(call, "GET") && call_read_options(call) < 0)

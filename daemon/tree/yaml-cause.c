@@ -14,7 +14,7 @@
 #define FENCE "a fence of Markdown; remove the line of ``` around the text"
 #define SHELL "a line for the shell; remove it, here and at the end of the text"
 #define WEB_PAGE "this is a web page; download the file itself, which GitHub calls \"raw\""
-#define SEPARATOR "this does not part two documents; write a line of three hyphens: ---"
+#define SEPARATOR "this does not separate two documents; write a line of three hyphens: ---"
 
 /* Characters that look like others, each in UTF-8. */
 static const struct {

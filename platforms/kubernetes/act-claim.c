@@ -103,7 +103,8 @@ static void keep(Act *act) {
                               act->batch->actions[act->at].manifest->body);
         act_done(act,
                  mr_fail(&err, MR_CONFLICT, NULL,
-                         "claim %s has a disk, or is to get one with data, and stays as it is",
+                         "claim %s is bound, or will be bound to existing data, so it is left "
+                         "unchanged",
                          act->name),
                  &err);
 }

@@ -63,7 +63,7 @@ static bool is_of_unknown_kind(const Act *act) {
 static void finish_unknown(Act *act) {
         _cleanup_error_ MrError err = {};
         int r = mr_fail(&err, MR_TRANSIENT, NULL,
-                        "the cluster does not know the kind %s (%s); install what defines it",
+                        "the cluster does not know the kind %s (%s); install its CRD",
                         act->kind->kind, api_version(act->kind));
 
         act_done(act, r, &err);
@@ -356,7 +356,7 @@ static int scale(Act *act, int replicas, MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *patch = mr_tree_new_map();
 
         if (!set)
-                return mr_fail(err, MR_CONFLICT, NULL, "there is no set of this node");
+                return mr_fail(err, MR_CONFLICT, NULL, "this node has no StatefulSet");
         if (mr_tree_get_int(set->state, "replicas", 0) == replicas)
                 return 0;
         set_target(act, "StatefulSet", action->node);
@@ -478,6 +478,6 @@ int act_begin(Act *act, MrError *err) {
         case MR_VERB_RESTART:
                 return evict_pod(act);
         default:
-                return mr_fail(err, MR_BUG, NULL, "this cannot be done to a cluster");
+                return mr_fail(err, MR_BUG, NULL, "Kubernetes does not support this step");
         }
 }

@@ -28,7 +28,7 @@ static int read_token(const MrTree *status, Credential *credential, MrError *err
         for (const char *c = token; c && *c; c++)
                 if (*c <= ' ' || *c > '~')
                         return mr_fail(err, MR_INVALID, "status.token",
-                                       "there are characters in it that no token has");
+                                       "it contains characters that are invalid in a token");
         credential->token = mr_is_empty(token) ? NULL : mr_strdup(token);
         return 0;
 }

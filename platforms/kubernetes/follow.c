@@ -103,8 +103,8 @@ static void try_next_version(Followed *kind) {
         if (!is_absent)
                 return;
         int r = mr_fail(&err, MR_INVALID, NULL,
-                        "the API server does not know %s.%s; install what describes them: kubectl "
-                        "apply --server-side -f packaging/kubernetes/crds",
+                        "the API server does not know %s.%s; install the CRDs: kubectl apply "
+                        "--server-side -f packaging/kubernetes/crds",
                         kind->kind->plural, kind->kind->group);
         followed_report(kind, r, &err);
 }

@@ -105,7 +105,7 @@ static void read_output(Identity *identity) {
                 return;
         }
         _cleanup_free_ char *text = mr_error_text(&err),
-                            *what = mr_strf("what %s prints is not a credential: %s",
+                            *what = mr_strf("the output of %s is not a credential: %s",
                                             identity->exec->command, text);
         report_failure(identity, what,
                        "run it by hand, as the daemon's user, to see what it prints");

@@ -66,7 +66,7 @@ static int read_arguments(const MrTree *tree, KubeExec *exec, MrError *err) {
         for (size_t i = 0; i < n; i++) {
                 const char *text = mr_tree_string(mr_tree_at(args, i));
                 if (!text)
-                        return mr_fail(err, MR_INVALID, "args", "each of these must be a text");
+                        return mr_fail(err, MR_INVALID, "args", "each of these must be a string");
                 exec->arguments[i + 1] = mr_strdup(text);
         }
         return 0;
@@ -85,7 +85,7 @@ static int read_environment(const MrTree *tree, KubeExec *exec, MrError *err) {
                            *value = mr_tree_get_string(mr_tree_at(env, i), "value");
                 if (mr_is_empty(name) || strchr(name, '=') || !value)
                         return mr_fail(err, MR_INVALID, "env",
-                                       "each of these must have a name and a value, both texts");
+                                       "each of these must have a name and a value, both strings");
                 exec->environment[i] = mr_strf("%s=%s", name, value);
         }
         return 0;

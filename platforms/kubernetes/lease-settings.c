@@ -11,18 +11,20 @@
 #define PREFIX MR_VARIABLE_PREFIX "LEADER_ELECTION_"
 
 const MrField lease_fields[] = {
-        MR_STRING("namespace", LeaseSection, ns, .doc = "Where it is; our own namespace without."),
-        MR_STRING("name", LeaseSection, name, .fallback = "millrace", .doc = "What it is called."),
+        MR_STRING("namespace", LeaseSection, ns,
+                  .doc = "Namespace of the Lease; the daemon's own by default."),
+        MR_STRING("name", LeaseSection, name, .fallback = "millrace", .doc = "Name of the Lease."),
         MR_STRING("identity", LeaseSection, identity,
-                  .doc = "What this replica is called; as the host is, without."),
+                  .doc = "Name of this replica; the host name by default."),
         MR_INT("duration_seconds", LeaseSection, duration, .min = 1, .max = 3600, .fallback = "15",
-               .unit = "s", .doc = "Not renewed for so long, another replica may take it."),
+               .unit = "s",
+               .doc = "Time without a renewal after which another replica may take it."),
         MR_INT("renew_deadline_seconds", LeaseSection, deadline, .min = 1, .max = 3600,
                .fallback = "10", .unit = "s",
-               .doc = "Not renewed for so long, this replica leads no more; less than the "
-                      "duration."),
+               .doc = "Time without a renewal after which this replica stops leading; less than "
+                      "the duration."),
         MR_INT("retry_period_seconds", LeaseSection, retry, .min = 1, .max = 3600, .fallback = "2",
-               .unit = "s", .doc = "How often it is renewed or looked at."),
+               .unit = "s", .doc = "How often it is renewed or checked."),
         {},
 };
 
@@ -56,8 +58,8 @@ static int seconds_of(const char *name, int64_t written, int64_t *ret, MrError *
                 return 0;
         if (mr_parse_int(text, &msec) < 0 || msec < 1000)
                 return mr_fail(err, MR_INVALID, NULL,
-                               PREFIX "%s=%s is not a number of milliseconds from 1000 on", name,
-                               text);
+                               PREFIX "%s=%s is not a number of milliseconds of at least 1000",
+                               name, text);
         *ret = msec / 1000;
         return 0;
 }
@@ -74,12 +76,11 @@ static int check(const LeaseSettings *settings, MrError *err) {
                                "the namespace of the lease is not known; name it");
         if (settings->retry_sec < 1 || settings->retry_sec >= settings->deadline_sec ||
             settings->deadline_sec >= settings->duration_sec)
-                return mr_fail(
-                        err, MR_INVALID, "lease",
-                        "it must be renewed more often (every %lld s) than we give up (after "
-                        "%lld s), and that earlier than others may take it (after %lld s)",
-                        (long long) settings->retry_sec, (long long) settings->deadline_sec,
-                        (long long) settings->duration_sec);
+                return mr_fail(err, MR_INVALID, "lease",
+                               "the retry period (%lld s) must be shorter than the renew deadline "
+                               "(%lld s), and that shorter than the lease duration (%lld s)",
+                               (long long) settings->retry_sec, (long long) settings->deadline_sec,
+                               (long long) settings->duration_sec);
         return 1;
 }
 

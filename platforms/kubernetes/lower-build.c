@@ -55,12 +55,11 @@ static int check_job(const BuildJob *job, MrError *err) {
                                job->lowering->flavor->name);
         if (!mr_matches(job->base, MR_IMAGE_PATTERN))
                 return mr_fail(err, MR_INVALID, NULL,
-                               "the name of the nodes' image has characters that no image has; "
-                               "correct it in the spec or in the settings of the platform");
+                               "the name of the nodes' image has invalid characters; correct it in "
+                               "the spec or in the settings of the platform");
         if (mr_streq(job->base, job->output))
                 return mr_fail(err, MR_INVALID, "output.image",
-                               "%s is the image that the build begins with; choose another name",
-                               job->base);
+                               "%s is the base image of the build; choose another name", job->base);
         return 0;
 }
 

@@ -22,10 +22,10 @@ static const char *growing_claim(const Lowering *lowering, const char *node, int
 }
 
 static void wait_for_room(const Lowering *lowering, const MrWorkload *workload) {
-        mr_manifests_warn(lowering->out, "ResizeDeferred",
-                          "%s keeps the sizes it has until its machine has room for those it is to "
-                          "have",
-                          workload->node);
+        mr_manifests_warn(
+                lowering->out, "ResizeDeferred",
+                "%s keeps its current resources until its machine has room for the new ones",
+                workload->node);
 }
 
 /* The container's image if it was edited after the pod's creation and is wrong; else NULL. */
@@ -58,7 +58,7 @@ void lower_restart(const Lowering *lowering, const MrWorkload *workload, const M
         } else if (mr_streq(fact->unresized, "Deferred") && workload->waits_for_room)
                 wait_for_room(lowering, workload);
         else if (fact->unresized)
-                wanted->restart = mr_arena_strf(
-                        lowering->arena, "its machine does not give it the sizes it is to have: %s",
-                        fact->unresized);
+                wanted->restart =
+                        mr_arena_strf(lowering->arena, "its machine cannot resize it in place: %s",
+                                      fact->unresized);
 }

@@ -36,10 +36,11 @@ static const char *balancer_class(const Lowering *lowering, const MrService *ser
         if (!has || mr_streq(has, wanted ? wanted : ""))
                 return wanted;
         if (wanted)
-                mr_manifests_warn(lowering->out, "LoadBalancerClass",
-                                  "the load balancer of service %s was made without the class %s, "
-                                  "which cannot change; delete the service to have another one",
-                                  service->name, wanted);
+                mr_manifests_warn(
+                        lowering->out, "LoadBalancerClass",
+                        "the load balancer of service %s was created without the class %s, which "
+                        "cannot change; delete the service so that it is recreated",
+                        service->name, wanted);
         return mr_tree_get_string(found, "asked_class");
 }
 
@@ -73,8 +74,8 @@ static const char *policy_for_now(const Lowering *lowering, const char *service,
         if (mr_streq(mr_tree_string(mr_tree_at(wanted, 0)), first))
                 return is_single && mr_tree_size(has) > 1 ? "SingleStack" : policy;
         mr_manifests_warn(lowering->out, "IpFamilies",
-                          "the addresses of service %s are %s first, which cannot change; delete "
-                          "the service to have others",
+                          "the primary IP family of service %s is %s and cannot change; delete the "
+                          "service so that it is recreated",
                           service, first);
         /* SingleStack would drop the family that is wanted. */
         return is_single ? mr_tree_get_string(found, "asked_policy") : policy;
@@ -193,7 +194,7 @@ static void lower_routing(Lowering *lowering, const MrService *service) {
 
         if (service->routing == MR_ROUTING_ROUTE && !lowering->flavor->has_routes) {
                 mr_manifests_warn(lowering->out, "NoRoutes",
-                                  "%s is not reached from outside: %s has no routes; use a "
+                                  "%s cannot be reached from outside: %s has no routes; use a "
                                   "listener of another type",
                                   service->name, lowering->flavor->name);
                 return;

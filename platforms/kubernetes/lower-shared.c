@@ -60,10 +60,9 @@ void lower_account(Lowering *lowering, const MrAccount *account) {
         else
                 mr_manifests_warn(
                         lowering->out, "NoBinding",
-                        "nodes have to ask for the machine they are on, and the daemon may "
-                        "not let them: give it the rights of cluster-wide/machines.yaml, or "
-                        "bind the ClusterRole millrace-machine-reader to the ServiceAccount "
-                        "%s yourself",
+                        "pods must read their Node object, and the daemon may not grant that: give "
+                        "it the permissions of cluster-wide/machines.yaml, or bind the ClusterRole "
+                        "millrace-machine-reader to the ServiceAccount %s yourself",
                         account->name);
 }
 

@@ -87,13 +87,13 @@ static void warn_of_size(Lowering *lowering, const MrVolume *volume) {
 
         if (capacity == 0 || capacity >= volume->size)
                 return;
-        mr_manifests_warn(
-                lowering->out, "DiskTooSmall", "%s asks for %s, but its disk has %s; %s",
-                volume->claim, bytes_text(lowering->arena, volume->size),
-                bytes_text(lowering->arena, capacity),
-                is_refused ? "its storage class does not let it grow: ask for less, or say "
-                             "allowVolumeExpansion there and start the daemon again"
-                           : "it is to grow, and 'kubectl describe pvc' tells what that waits for");
+        mr_manifests_warn(lowering->out, "DiskTooSmall", "%s asks for %s, but its disk has %s; %s",
+                          volume->claim, bytes_text(lowering->arena, volume->size),
+                          bytes_text(lowering->arena, capacity),
+                          is_refused
+                                  ? "its storage class does not allow expansion: lower the size, "
+                                    "or set allowVolumeExpansion there and restart the daemon"
+                                  : "the expansion is pending; see 'kubectl describe pvc'");
 }
 
 /* A claim that lost its disk cannot be resized. Keep its size so that other changes proceed. */
@@ -139,7 +139,8 @@ static const MrTree *selector_for_now(Lowering *lowering, const MrVolume *volume
             mr_tree_size(has) + mr_tree_size(wanted) == 0)
                 return wanted;
         mr_manifests_warn(lowering->out, "StorageChange",
-                          "%s keeps the disk it has: what selects it cannot change", volume->claim);
+                          "%s keeps its disk: the selector of a bound claim cannot change",
+                          volume->claim);
         return has;
 }
 

@@ -131,7 +131,7 @@ typedef struct NodeFiles {
         {"brokerRackInitImage", false,                                                             \
          "pods get the rack of their machine, or the launcher's image finds it out"},              \
         {"clusterSecurity", false,                                                                 \
-         "links between nodes always have TLS and certificates, so there is nothing to tell"}
+         "connections between nodes always use mutual TLS"}
 /* clang-format on */
 extern const MrIgnored kubernetes_ignored[];
 

@@ -65,7 +65,7 @@ static void note_refusal(Recorder *recorder, int r, const MrError *err) {
                 return;
         recorder->is_refused = true;
         (void) mr_fail(&warning, mr_error_kind(err, r), NULL,
-                       "No Events are written, and all else goes on: %s", err->message);
+                       "Events cannot be written; nothing else is affected: %s", err->message);
         platform->warned(platform->userdata, &warning);
 }
 

@@ -93,7 +93,7 @@ static int fail_with_status(const Request *request, unsigned status, const MrTre
         const char *reason = mr_tree_get_string(answer, "reason");
 
         if (!message)
-                message = reason ? reason : "it does not say why";
+                message = reason ? reason : "it gave no reason";
         int r = mr_fail(err, kind_of(status), NULL, "%s%sthe API server answers %u: %s",
                         request->what ? request->what : "", request->what ? ": " : "", status,
                         message);

@@ -19,7 +19,7 @@ static int read_list(const char *name, const char *text, MrTree *versions, MrErr
                 char *sign = strchr(word, '=');
                 if (!sign || sign == word || !sign[1])
                         return mr_fail(err, MR_INVALID, NULL,
-                                       "%s: \"%s\" does not read VERSION=IMAGE", name, word);
+                                       "%s: \"%s\" is not of the form VERSION=IMAGE", name, word);
                 *sign = '\0';
                 mr_tree_set_string(versions, word, sign + 1);
                 text += n;

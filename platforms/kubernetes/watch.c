@@ -245,7 +245,7 @@ static Request *list(Watch *watch) {
 /* Our resourceVersion has expired (410 Gone). */
 static int fail_gone(Watch *watch, MrError *err) {
         require_list(watch);
-        return mr_fail(err, MR_CONFLICT, NULL, "the API server has forgotten what happened since");
+        return mr_fail(err, MR_CONFLICT, NULL, "the watch has expired");
 }
 
 static int on_event(void *userdata, MrTree *event, MrError *err) {
@@ -259,7 +259,7 @@ static int on_event(void *userdata, MrTree *event, MrError *err) {
                 return fail_gone(watch, err);
         if (watch->is_ended)
                 return mr_fail(err, MR_TRANSIENT, NULL, "the API server ends it: %s",
-                               message ? message : "it does not say why");
+                               message ? message : "it gave no reason");
         watch->failures = 0;
         if (mr_streq(type, "DELETED"))
                 drop(watch, object);

@@ -40,13 +40,11 @@ static void warn_of_hosts(const char *ns, const MrParts *parts, MrManifests *ret
                         continue;
                 size_t n = strlen(part->service.route) + strlen("-") + strlen(ns);
                 if (n > LABEL_MAX)
-                        mr_manifests_warn(
-                                ret, "HostTooLong",
-                                "the router would call the host of the route %s after it and its "
-                                "namespace, which is %zu characters, and a host name has room for "
-                                "%d between two dots; give the listener hosts of its own, or use "
-                                "shorter names",
-                                part->service.route, n, LABEL_MAX);
+                        mr_manifests_warn(ret, "HostTooLong",
+                                          "the default host of the route %s joins its name and "
+                                          "namespace to %zu characters, and the limit is %d; set "
+                                          "hosts in the listener, or use shorter names",
+                                          part->service.route, n, LABEL_MAX);
         }
 }
 

@@ -33,8 +33,7 @@ int reply_check(sd_bus_message *reply, MrError *err) {
                         return fail_with_path(error->message, kind, err);
         if (sd_bus_error_has_name(error, "org.freedesktop.systemd1.UnitMasked"))
                 return mr_fail(err, MR_TRANSIENT, NULL,
-                               "millrace-hostd is masked; 'systemctl unmask millrace-hostd' gives "
-                               "it back");
+                               "millrace-hostd is masked; run 'systemctl unmask millrace-hostd'");
         if (sd_bus_error_has_name(error, SD_BUS_ERROR_ACCESS_DENIED))
                 return mr_fail(err, MR_DENIED, NULL,
                                "millrace-hostd refuses this program: %s; it must run as root or as "
@@ -48,8 +47,7 @@ int reply_check(sd_bus_message *reply, MrError *err) {
 int reply_read(sd_bus_message *reply, char type, const char **ret, MrError *err) {
         int r = reply_check(reply, err);
         if (r >= 0 && sd_bus_message_read_basic(reply, type, ret) <= 0)
-                return mr_fail(err, MR_TRANSIENT, NULL,
-                               "the answer of millrace-hostd makes no sense");
+                return mr_fail(err, MR_TRANSIENT, NULL, "the answer of millrace-hostd is invalid");
         return r;
 }
 

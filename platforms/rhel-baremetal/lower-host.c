@@ -89,12 +89,12 @@ void lower_warn_of_growth(Lowering *lowering) {
                 uint64_t asked;
                 if (disk == 0 && (all == 0 || !lower_is_first_of_class(lowering, i, &asked)))
                         continue;
-                mr_manifests_warn(lowering->out, "DiskFilling",
-                                  "the disk of %s%s is full within %s if it goes on filling as it "
-                                  "does now, and nodes that cannot write end themselves: make it "
-                                  "larger, or let topics keep less",
-                                  disk > 0 ? "" : "storage class ",
-                                  disk > 0 ? volume->claim : lower_class_text(lowering, volume),
-                                  time_text(disk > 0 ? disk : all));
+                mr_manifests_warn(
+                        lowering->out, "DiskFilling",
+                        "the disk of %s%s is full within %s at the current rate, and a node exits "
+                        "when it cannot write: enlarge the disk, or lower the retention of topics",
+                        disk > 0 ? "" : "storage class ",
+                        disk > 0 ? volume->claim : lower_class_text(lowering, volume),
+                        time_text(disk > 0 ? disk : all));
         }
 }

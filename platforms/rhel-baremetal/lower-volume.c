@@ -17,8 +17,7 @@ static const char *text_of(const MrTree *claim, const char *key) {
 static const char *foreign(Lowering *lowering, const MrVolume *volume, const MrTree *found) {
         if (!text_of(found, "cluster_id"))
                 return mr_arena_strf(lowering->arena,
-                                     "nothing tells whose the data of %s is; move it away",
-                                     volume->claim);
+                                     "the data of %s has no identity; move it away", volume->claim);
         if (!mr_streq(text_of(found, "cluster"), mr_owner_short(volume->cluster)) ||
             !mr_streq(text_of(found, "cluster_id"), volume->cluster_id))
                 return mr_arena_strf(lowering->arena,
@@ -107,8 +106,8 @@ static bool is_nearly_full(uint64_t size, uint64_t free) {
 /* The message has no numbers, because each change would rewrite the status. */
 static void warn_of_full(Lowering *lowering, const char *whose) {
         mr_manifests_warn(lowering->out, "DiskFull",
-                          "the disk of %s is nearly full; nodes that cannot write end themselves: "
-                          "free space there, or make it larger",
+                          "the disk of %s is nearly full, and a node exits when it cannot write: "
+                          "free space there, or enlarge it",
                           whose);
 }
 
@@ -121,10 +120,11 @@ static void warn_of_claim(Lowering *lowering, const MrVolume *volume, const MrTr
         /* Allow 5% for file system overhead. */
         if (capacity == 0 || capacity + capacity / 20 >= volume->size)
                 return;
-        mr_manifests_warn(lowering->out, "DiskTooSmall",
-                          "%s asks for %s, but its disk has %s; use a larger one, or ask for less",
-                          volume->claim, size_text(lowering->arena, volume->size),
-                          size_text(lowering->arena, capacity));
+        mr_manifests_warn(
+                lowering->out, "DiskTooSmall",
+                "%s asks for %s, but its disk has %s; use a larger disk, or lower storage.size",
+                volume->claim, size_text(lowering->arena, volume->size),
+                size_text(lowering->arena, capacity));
 }
 
 /* All claims of a class of directories share one disk. */
@@ -154,16 +154,15 @@ static void warn_of_limit(Lowering *lowering, const MrVolume *volume, const MrTr
                 return;
         if (measured && mr_tree_type(measured) == MR_TREE_NULL)
                 mr_manifests_warn(lowering->out, "SizeLimitUnknown",
-                                  "%s holds more files than are counted, so there is no warning "
-                                  "when it exceeds its sizeLimit of %s; look at it yourself",
+                                  "%s has too many files to measure, so there is no warning when "
+                                  "it exceeds its sizeLimit of %s; monitor its size yourself",
                                   volume->claim, size_text(lowering->arena, volume->size));
         if (used > volume->size)
-                mr_manifests_warn(
-                        lowering->out, "SizeLimitExceeded",
-                        "%s holds %s, more than its sizeLimit of %s; hosts tell that, and "
-                        "do not enforce it: let the node keep less, or raise the limit",
-                        volume->claim, size_text(lowering->arena, used),
-                        size_text(lowering->arena, volume->size));
+                mr_manifests_warn(lowering->out, "SizeLimitExceeded",
+                                  "%s holds %s, more than its sizeLimit of %s; hosts do not "
+                                  "enforce the limit: lower the retention, or raise the limit",
+                                  volume->claim, size_text(lowering->arena, used),
+                                  size_text(lowering->arena, volume->size));
 }
 
 const char *lower_class_text(const Lowering *lowering, const MrVolume *volume) {

@@ -270,8 +270,8 @@ int observation_of_host(MrTree *take_observed, MrObservation *ret, MrError *err)
             mr_tree_type(claims) != MR_TREE_MAP ||
             mr_tree_type(mr_tree_get(observed, "host")) != MR_TREE_MAP)
                 return mr_fail(err, MR_TRANSIENT, NULL,
-                               "the answer of millrace-hostd is incomplete; nothing is done until "
-                               "it is whole");
+                               "the answer of millrace-hostd is incomplete; nothing is changed "
+                               "until a complete one arrives");
         *ret = (MrObservation){
                 .found = mr_manifests_new(),
                 .nodes = mr_tree_new_map(),

@@ -43,9 +43,10 @@ static const MrIgnored ignored[] = {
         MR_IGNORED_COMPANION,
         {MR_POD, "hosts run units, and neither pods nor containers"},
         {MR_SERVICE, "clients reach the nodes of a host directly"},
-        {MR_METADATA, "what is made on hosts carries no labels or annotations"},
+        {MR_METADATA, "objects on hosts have no labels or annotations"},
         {MR_BUDGET, "nodes of hosts stop one at a time"},
-        {MR_PROBE, "systemd restarts what ended, and a node is ready when the cluster says so"},
+        {MR_PROBE,
+         "systemd restarts a node that exits, and readiness comes from the cluster itself"},
         {MR_CHOICE,
          "a storage class of a host is one directory, and there is nothing to choose from"},
         {MR_CLASS, "storage classes of a host are in its hostd.yaml"},
@@ -53,8 +54,7 @@ static const MrIgnored ignored[] = {
 };
 
 static const MrExcept except[] = {
-        {"clusterSecurity", false,
-         "links between nodes always have TLS and certificates, so there is nothing to tell"},
+        {"clusterSecurity", false, "connections between nodes always use mutual TLS"},
         {},
 };
 

@@ -146,7 +146,7 @@ const char *cluster_renewal_postponed(const MrResource *resource, const MrFacts 
                         return NULL;
         }
         return mr_tree_size(windows) > 0
-                       ? "it is renewed in the next of spec.maintenanceTimeWindows"
+                       ? "it is renewed in the next window of spec.maintenanceTimeWindows"
                        : NULL;
 }
 

@@ -173,7 +173,7 @@ static int read_weekday(Reader *reader, Cron *cron) {
                 return fail(reader, "is not a value of this field");
         r = read_number(reader, &nth);
         if (r >= 0 && (nth < 1 || nth > 5))
-                return fail(reader, "has no week of a month from 1 to 5 behind '#'");
+                return fail(reader, "needs a week of the month from 1 to 5 after '#'");
         if (r >= 0)
                 set_bit(&cron->nth[nth], value);
         return r;
@@ -197,7 +197,7 @@ static int read_field(const char *text, size_t field, Cron *cron, bool *ret_is_o
         if (*text == '?') {
                 if ((field == DAYS || field == WEEKDAYS) && (text[1] == ' ' || !text[1]))
                         return 0;
-                return fail(&reader, "may not stand here");
+                return fail(&reader, "is not allowed here");
         }
         for (;;) {
                 int r = read_item(&reader, field, cron);

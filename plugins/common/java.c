@@ -66,10 +66,10 @@ int java_options_rule(const void *object, MrError *err) {
         }
         if (options->xms && options->xmx &&
             java_heap_bytes(options->xms) > java_heap_bytes(options->xmx))
-                return mr_fail(
-                        err, MR_INVALID, "-Xms",
-                        "the first heap size %s is more than -Xmx %s; lower one or raise the other",
-                        options->xms, options->xmx);
+                return mr_fail(err, MR_INVALID, "-Xms",
+                               "the initial heap size %s is more than -Xmx %s; lower one or raise "
+                               "the other",
+                               options->xms, options->xmx);
         return 0;
 }
 
@@ -95,20 +95,19 @@ static const MrField property_fields[] = {
 
 const MrField java_options_fields[] = {
         MR_STRING("-Xms", JavaOptions, xms, .pattern = HEAP_PATTERN, .form = HEAP_FORM,
-                  .doc = "Heap the process starts with, such as 512m; 128M when nothing is said."),
+                  .doc = "Initial heap size, such as 512m; 128M by default."),
         MR_STRING("-Xmx", JavaOptions, xmx, .pattern = HEAP_PATTERN, .form = HEAP_FORM,
-                  .doc = "Most heap the process may use. Without it a part of the memory limit is "
-                         "taken: half for Kafka, at most 5 GiB, three quarters for ZooKeeper, at "
-                         "most 2 GiB. Without a limit it is 1 GiB and 512 MiB on hosts, and in a "
-                         "container what java chooses."),
+                  .doc = "Maximum heap size. The default is a share of the memory limit: half for "
+                         "Kafka, at most 5 GiB, three quarters for ZooKeeper, at most 2 GiB. "
+                         "Without a limit it is 1 GiB and 512 MiB on hosts, and Java's default in "
+                         "a container."),
         MR_MAP("-XX", JavaOptions, xx,
-               .doc = "Flags of the virtual machine by name: true and false switch, other values "
-                      "are assigned. "
-                      "Flags given here replace the default choice of collector, and "
-                      "MaxRAMPercentage and InitialRAMPercentage what is chosen for -Xmx and "
-                      "-Xms."),
+               .doc = "Flags of the virtual machine by name: true and false turn a flag on and "
+                      "off, and other values are assigned. A collector given here replaces the "
+                      "default one. MaxRAMPercentage and InitialRAMPercentage replace the defaults "
+                      "of -Xmx and -Xms."),
         MR_BOOL("gcLoggingEnabled", JavaOptions, gc_logging, .fallback = "false",
-                .doc = "Writes what the garbage collector does to the log of the node."),
+                .doc = "Writes the garbage collector's log to the log of the node."),
         MR_LIST("javaSystemProperties", JavaOptions, properties, JavaProperty, property_fields,
                 .rule = property_rule, .doc = "More system properties of the process."),
         {},
@@ -121,15 +120,15 @@ static const MrField amounts_fields[] = {
         MR_TREE("ephemeral-storage", Amounts, not_yet, .flags = MR_POD,
                 .doc = "Scratch space on the node's disk."),
         MR_TREE("*", Amounts, not_yet, .flags = MR_POD,
-                .doc = "Anything else that machines have some of, such as hugepages-2Mi."),
+                .doc = "Other resources, such as hugepages-2Mi."),
         {},
 };
 
 const MrField resources_fields[] = {
         MR_OBJECT("limits", Resources, limits, Amounts, amounts_fields,
-                  .doc = "What one node may use at most. A change applies to the running process."),
+                  .doc = "The limits of one node. A change applies to the running process."),
         MR_OBJECT("requests", Resources, requests, Amounts, amounts_fields,
-                  .doc = "What one node is meant to have even when others want it too."),
+                  .doc = "The resources that are reserved for one node."),
         MR_TREE("claims", Resources, not_yet, .flags = MR_NOT_YET | MR_POD,
                 .doc = "Claims of dynamically allocated devices."),
         {},

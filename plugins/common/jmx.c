@@ -11,7 +11,7 @@ static const MrEnum types[] = {
 
 static const MrField authentication_fields[] = {
         MR_ENUM("type", JmxAuthentication, type, types, .flags = MR_REQUIRED,
-                .doc = "How clients of the JMX port show who they are."),
+                .doc = "How clients of the JMX port authenticate."),
         {},
 };
 

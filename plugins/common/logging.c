@@ -24,8 +24,8 @@ const MrField logging_fields[] = {
         MR_ENUM("type", Logging, type, types, .flags = MR_REQUIRED,
                 .doc = "Where the configuration of logging is: inline or external."),
         MR_MAP("loggers", Logging, loggers,
-               .doc = "With type inline: options of the logging library, laid over the defaults, "
-                      "such as log4j.logger.kafka.log: DEBUG before Kafka 4 and "
+               .doc = "With type inline: options of the logging library, which override the "
+                      "defaults, such as log4j.logger.kafka.log: DEBUG before Kafka 4 and "
                       "logger.log.name: kafka.log, logger.log.level: DEBUG from 4 on. Levels may "
                       "be written in either way."),
         MR_OBJECT("valueFrom", Logging, source, ConfigSource, config_source_fields,
@@ -245,7 +245,7 @@ static void warn_of_library(Making *making, const char *key) {
 
         mr_parts_warn(making->parts, "Logging",
                       "%s.loggers.%s has no effect: this release of Kafka logs with %s, whose "
-                      "options begin with %s; write it for that",
+                      "options begin with %s; rename the option",
                       making->request->where, key, is_1 ? "reload4j" : "log4j2",
                       is_1 ? "log4j." : "logger., rootLogger. or appender.");
 }
@@ -447,8 +447,8 @@ static bool carry_over(Making *making, const char *text) {
         for (size_t i = 0; i < levels.n; i++)
                 set_level_2(making, levels.items[i].key, levels.items[i].value);
         mr_parts_warn(making->parts, "Logging",
-                      "%s: the configuration is one for reload4j, and this release of Kafka logs "
-                      "with log4j2; of it only levels have an effect, write it for that",
+                      "%s: the configuration is for reload4j, but this Kafka release uses log4j2; "
+                      "only its levels have an effect, so convert it to log4j2",
                       making->request->where);
         return true;
 }

@@ -24,7 +24,7 @@ static const MrField values_fields[] = {
 /* clang-format off */
 #define EXPORTER_ROWS                                                                              \
         MR_ENUM("type", Metrics, type, types, .flags = MR_REQUIRED,                                \
-                .doc = "Who serves the metrics."),                                                 \
+                .doc = "The exporter that serves the metrics."),                                                 \
         MR_OBJECT("valueFrom", Metrics, source, ConfigSource, config_source_fields,                \
                   .doc = "Rules of the agent of Prometheus, in its format. A changed rule is "     \
                          "read again with the next scrape.")
@@ -85,8 +85,8 @@ static int check_rules(const MetricsRequest *request, const char *text, MrError 
         _cleanup_free_ char *path = mr_strf("%s.valueFrom.configMapKeyRef", request->where);
         if (r >= 0)
                 return mr_fail(err, MR_INVALID, path,
-                               "%s of the ConfigMap %s is %s, not the map with rules the agent "
-                               "reads; mend it there",
+                               "%s of the ConfigMap %s is %s, not a map of rules for the agent; "
+                               "correct it there",
                                key->key, key->name, mr_tree_type_name(mr_tree_type(rules)));
         return mr_fail(err, MR_INVALID, path, "%s of the ConfigMap %s is not YAML, line %u: %s",
                        key->key, key->name, local.line, local.message);

@@ -266,8 +266,7 @@ const char *pool_ids_problem(const MrResource *pool, MrArena *arena) {
                 NodeIds ids;
                 if (node_ids_parse(arena, mr_pairs_get(&pool->annotations, names[i]), &ids, &err) <
                     0)
-                        return mr_arena_strf(arena,
-                                             "annotation %s of pool %s is left out of account: %s",
+                        return mr_arena_strf(arena, "annotation %s of pool %s is ignored: %s",
                                              names[i], pool->name, err.message);
         }
         return NULL;

@@ -8,10 +8,10 @@
                .doc = (text))
 
 const MrField probe_fields[] = {
-        NUMBER("initialDelaySeconds", 0, "15", "Seconds after the start until the first look."),
-        NUMBER("timeoutSeconds", 1, "5", "Seconds one look may take."),
-        NUMBER("periodSeconds", 1, "10", "Seconds from one look to the next."),
-        NUMBER("successThreshold", 1, "1", "Looks that must succeed one after the other."),
-        NUMBER("failureThreshold", 1, "3", "Looks that must fail one after the other."),
+        NUMBER("initialDelaySeconds", 0, "15", "Seconds from the start to the first probe."),
+        NUMBER("timeoutSeconds", 1, "5", "Timeout of one probe, in seconds."),
+        NUMBER("periodSeconds", 1, "10", "Seconds between probes."),
+        NUMBER("successThreshold", 1, "1", "Consecutive successes that make the probe pass."),
+        NUMBER("failureThreshold", 1, "3", "Consecutive failures that make the probe fail."),
         {},
 };

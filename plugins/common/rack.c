@@ -3,18 +3,17 @@
 #include "str.h"
 
 static const MrEnum rack_types[] = {
-        {"topology-label", RACK_LABEL, "A label of the place where the node runs."},
+        {"topology-label", RACK_LABEL, "A label of the machine where the node runs."},
         {"environment-variable", RACK_ENVIRONMENT, "A variable in the environment of the node."},
         {},
 };
 
 const MrField rack_fields[] = {
         MR_ENUM("type", Rack, type, rack_types, .fallback = "topology-label",
-                .doc = "Where the rack is written down. A host has no environment for its nodes, "
-                       "so there both are a label of the host."),
+                .doc = "The source of the rack. On a host, both types read a label of the host."),
         MR_STRING("topologyKey", Rack, topology_key,
-                  .doc = "The label that says the rack or zone. "
-                         "Labels of a host are in its hostd.yaml."),
+                  .doc = "The label that holds the rack or zone. Labels of a host are in its "
+                         "hostd.yaml."),
         MR_STRING("envVarName", Rack, variable,
                   .doc = "With type environment-variable: the name of the variable."),
         {},
@@ -23,10 +22,10 @@ const MrField rack_fields[] = {
 const MrCheck rack_checks[] = {
         {"(has(self.type) && self.type != 'topology-label') || "
          "(has(self.topologyKey) && self.topologyKey != '')",
-         "topologyKey is missing; name the label that says the rack or zone"},
+         "topologyKey is missing; name the label that holds the rack or zone"},
         {"!has(self.type) || self.type != 'environment-variable' || "
          "(has(self.envVarName) && self.envVarName != '')",
-         "envVarName is missing; name the variable that says the rack"},
+         "envVarName is missing; name the variable that holds the rack"},
         {},
 };
 
@@ -38,8 +37,8 @@ int rack_rule(const void *object, MrError *err) {
 
         if (mr_is_empty(value))
                 return mr_fail(err, MR_INVALID, field, "is missing; %s",
-                               is_label ? "name the label that says the rack or zone"
-                                        : "name the variable that says the rack");
+                               is_label ? "name the label that holds the rack or zone"
+                                        : "name the variable that holds the rack");
         if (!mr_matches(value, "[A-Za-z0-9_][A-Za-z0-9._/-]*"))
                 return mr_fail(
                         err, MR_INVALID, field,

@@ -42,7 +42,7 @@ int trusted_certificate_rule(const void *object, MrError *err) {
 
         if (!trusted->certificate == !trusted->pattern)
                 return mr_fail(err, MR_INVALID, trusted->pattern ? "pattern" : "certificate",
-                               "which keys of the secret %s hold certificates is said once; use "
+                               "the secret %s needs exactly one of certificate and pattern; use "
                                "certificate for one key, or pattern for several",
                                trusted->secret);
         return 0;

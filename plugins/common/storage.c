@@ -40,8 +40,8 @@ static const MrField override_fields[] = {
                 MR_BYTES("size", Storage, size, .unit = "bytes",                                   \
                          .doc = "Size of a persistent claim, for example 100Gi."),                 \
                 MR_BYTES("sizeLimit", Storage, size_limit, .unit = "bytes",                        \
-                         .doc = "Most an ephemeral volume may hold. Where nothing enforces "       \
-                                "that, more is reported."),                                        \
+                         .doc = "Size limit of an ephemeral volume. Where it is not enforced, "    \
+                                "exceeding it gives a warning."),                                  \
                 MR_STRING(                                                                         \
                         "class", Storage, storage_class,                                           \
                         .doc = "Storage class of the claim; the platform's default when absent."), \
@@ -53,7 +53,7 @@ static const MrField override_fields[] = {
                                "several "                                                          \
                                "it is the first."),                                                \
                 MR_MAP("selector", Storage, selector, .flags = MR_CHOICE,                          \
-                       .doc = "Labels a volume must carry to be taken for the claim."),            \
+                       .doc = "Labels that a volume needs to be bound to the claim."),             \
                 MR_LIST("overrides", Storage, overrides, StorageOverride, override_fields,         \
                         .max = 1000, .flags = MR_DEPRECATED,                                       \
                         .doc = "Storage classes of single nodes; use pools for that."),            \

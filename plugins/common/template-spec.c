@@ -71,15 +71,15 @@ static const MrEnum media[] = {
 
 /* The legacy form of a size, with an amount and a format. */
 static const MrField size_limit_fields[] = {
-        TEXT("amount", "Amount of the size, as it was written once."),
-        TEXT("format", "Unit of the size, as it was written once."),
+        TEXT("amount", "The number of the size, in an older format."),
+        TEXT("format", "The unit of the size, in an older format."),
         {},
 };
 
 static const MrField empty_volume_fields[] = {
         MR_ENUM("medium", MrUnread, word, media, .doc = "Where the content is kept."),
         MR_TREE("sizeLimit", MrUnread, tree, .fields = size_limit_fields, .size = sizeof(MrUnread),
-                .doc = "Most it may hold, such as 1Gi."),
+                .doc = "Its size limit, such as 1Gi."),
         {},
 };
 
@@ -121,8 +121,9 @@ const MrField file_volume_fields[] = {FILE_SOURCES, {}};
 
 static const MrField volume_fields[] = {
         VOLUME_SOURCES,
-        OBJECT("emptyDir", empty_volume_fields, "Space that goes away with the pod."),
-        OBJECT("csi", driver_volume_fields, "What a storage driver gives to each pod."),
+        OBJECT("emptyDir", empty_volume_fields,
+               "A temporary directory that is deleted with the pod."),
+        OBJECT("csi", driver_volume_fields, "An ephemeral volume from a CSI driver."),
         OBJECT("image", image_volume_fields, "Content of an image."),
         {},
 };
@@ -130,8 +131,9 @@ static const MrField volume_fields[] = {
 static const MrField worker_volume_fields[] = {
         FILE_SOURCES,
         DETAIL("persistentVolumeClaim", claim_volume_fields, MR_POD, "A claim that exists."),
-        DETAIL("emptyDir", empty_volume_fields, MR_POD, "Space that goes away with the pod."),
-        DETAIL("csi", driver_volume_fields, MR_POD, "What a storage driver gives to each pod."),
+        DETAIL("emptyDir", empty_volume_fields, MR_POD,
+               "A temporary directory that is deleted with the pod."),
+        DETAIL("csi", driver_volume_fields, MR_POD, "An ephemeral volume from a CSI driver."),
         DETAIL("image", image_volume_fields, MR_POD, "Content of an image."),
         {},
 };
@@ -160,15 +162,13 @@ static const MrEnum dns_policies[] = {
                 FREE("securityContext", "Users, groups and privileges of the pod."),               \
                 MR_INT("terminationGracePeriodSeconds", MrUnread, integer, .min = 0,               \
                        .max = INT32_MAX, .unit = "seconds",                                        \
-                       .doc = "How long an orderly end may take before the node is killed."),      \
-                RULE("affinity", MR_ONLY_MAP,                                                      \
-                     "Near what, and far from what, the pod should run."),                         \
-                RULE("tolerations", MR_ONLY_LIST,                                                  \
-                     "Taints of machines that the pod puts up with."),                             \
+                       .doc = "How long a graceful shutdown may take before the node is killed."), \
+                RULE("affinity", MR_ONLY_MAP, "Affinity and anti-affinity rules of the pod."),     \
+                RULE("tolerations", MR_ONLY_LIST, "Taints that the pod tolerates."),               \
                 RULE("topologySpreadConstraints", MR_ONLY_LIST,                                    \
                      "How evenly pods spread over zones."),                                        \
-                TEXT("priorityClassName", "Which pods may make room for this one."),               \
-                TEXT("schedulerName", "Who places the pod."),                                      \
+                TEXT("priorityClassName", "The priority class of the pod."),                       \
+                TEXT("schedulerName", "The scheduler of the pod."),                                \
                 FREE_LIST("hostAliases", "Further lines of the pod's /etc/hosts."),                \
                 FLAG("enableServiceLinks", "Whether services become environment variables."),      \
                 FLAG("hostUsers", "Whether the pod shares the user ids of its machine."),          \
@@ -176,7 +176,7 @@ static const MrEnum dns_policies[] = {
                         .doc = "How the pod resolves names."),                                     \
                 FREE("dnsConfig", "Name servers and search domains of the pod."),                  \
                 MR_BYTES("tmpDirSizeLimit", MrUnread, quantity, .flags = CONCERN, .unit = "bytes", \
-                         .doc = "Most the directory for temporary files may hold.")
+                         .doc = "Size limit of the directory for temporary files.")
 #define VOLUMES LIST("volumes", volume_fields, "Further volumes, for mounting in containers.")
 #define TEMPLATED_VOLUMES                                                                          \
         LIST("templatedVolumes", templated_volume_fields,                                          \
@@ -218,7 +218,8 @@ static const MrField mount_fields[] = {
         TEXT("subPathExpr", "The same, where environment variables are replaced."),
         FLAG("readOnly", "Whether it is mounted for reading only."),
         TEXT("recursiveReadOnly", "Whether mounts below it are for reading only as well."),
-        TEXT("mountPropagation", "Whether later mounts are seen on both sides."),
+        TEXT("mountPropagation",
+             "How later mounts propagate between the machine and the container."),
         {},
 };
 
@@ -239,8 +240,8 @@ const MrField worker_container_template[] = {
 
 static const MrEnum family_policies[] = {
         {"SingleStack", 0, "One family of addresses."},
-        {"PreferDualStack", 1, "Both where the network has both."},
-        {"RequireDualStack", 2, "Both, or none at all."},
+        {"PreferDualStack", 1, "Both families, if the network has them."},
+        {"RequireDualStack", 2, "Both families are required."},
         {},
 };
 
@@ -283,6 +284,6 @@ static const MrEnum strategies[] = {
 const MrField deployment_template[] = {
         METADATA,
         MR_ENUM("deploymentStrategy", MrUnread, word, strategies,
-                .doc = "How a new version takes the place of the old one."),
+                .doc = "The deployment strategy."),
         {},
 };

@@ -58,9 +58,8 @@ static int check_text(const char *text, const char *what, const char *pattern, M
                 return 0;
         mr_text_quote(text, &quoted);
         return mr_fail(err, MR_INVALID, NULL,
-                       "no %s can be called %s; look for quotation marks, blanks and capitals that "
-                       "do not belong there",
-                       what, mr_buf_text(&quoted));
+                       "no %s can be called %s; check for stray quotes, spaces and capitals", what,
+                       mr_buf_text(&quoted));
 }
 
 static int check_name(const char *within, const char *field, const MrTree *value, MrError *err) {

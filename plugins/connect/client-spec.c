@@ -50,7 +50,7 @@ const MrField login_fields[] = {
         SECRET("accessToken", access_token, "a token that was obtained beforehand."),
         FLAG("accessTokenIsJwt", is_jwt, "true", "whether access tokens are JSON Web Tokens."),
         TEXT("accessTokenLocation", token_location, "file with an access token."),
-        TEXT("audience", audience, "audience that tokens are asked for."),
+        TEXT("audience", audience, "audience of the requested tokens."),
         SECRET("clientAssertion", assertion, "an assertion that replaces the client's secret."),
         TEXT("clientAssertionLocation", assertion_location, "file with that assertion."),
         TEXT("clientAssertionType", assertion_type, "type of that assertion."),
@@ -71,11 +71,11 @@ const MrField login_fields[] = {
         SECRET("refreshToken", refresh_token, "a token that is exchanged for access tokens."),
         MR_MAP("saslExtensions", Login, oauth.extensions,
                .doc = "OAuth: further values that are sent to the broker."),
-        TEXT("scope", scope, "scope that tokens are asked for."),
+        TEXT("scope", scope, "scope of the requested tokens."),
         MR_LIST("tlsTrustedCertificates", Login, oauth.trusted, TrustedCertificate,
                 trusted_certificate_fields, .rule = trusted_certificate_rule, .max = 100,
                 .doc = "OAuth: certificates trusted for the authorization server."),
-        TEXT("tokenEndpointUri", token_uri, "where tokens are given out."),
+        TEXT("tokenEndpointUri", token_uri, "the token endpoint."),
         {},
 };
 
@@ -95,8 +95,8 @@ static int oauth_rule(const Login *login, MrError *err) {
                                "the client cannot get a token without it; add it, or accessToken");
         return has_proof ? 0
                          : mr_fail(err, MR_INVALID, "clientSecret",
-                                   "the client cannot prove who it is; add it, or refreshToken, "
-                                   "clientAssertion, or username and passwordSecret");
+                                   "the client cannot authenticate without it; add it, or "
+                                   "refreshToken, clientAssertion, or username and passwordSecret");
 }
 
 static int custom_rule(const Login *login, MrError *err) {

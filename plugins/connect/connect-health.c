@@ -20,7 +20,7 @@ static MrNodeHealth health_of(const Workers *workers, const MrTree *view, const 
         if (!health.is_ready)
                 health.waits = waits ? mr_arena_strf(workers->arena,
                                                      "it has not joined the group: %s", waits)
-                                     : "it has not been looked at yet";
+                                     : "it has not been checked yet";
         return health;
 }
 

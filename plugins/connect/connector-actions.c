@@ -89,10 +89,10 @@ static const char *begin_altering(const Acting *acting, const char *what) {
         if (!name)
                 return "name a ConfigMap in alterOffsets.fromConfigMap";
         if (mr_tree_type(mr_tree_get(offsets, "offsets")) != MR_TREE_LIST)
-                return mr_arena_strf(
-                        connector->arena,
-                        "the ConfigMap %s needs the key %s, with JSON as a listing writes it", name,
-                        connector->offsets_key);
+                return mr_arena_strf(connector->arena,
+                                     "the ConfigMap %s needs the key %s, with JSON in the format "
+                                     "of an offset listing",
+                                     name, connector->offsets_key);
         if (begin(acting, what, "alter-offsets", "an annotation asks to alter its offsets"))
                 mr_tree_set(connector->wanted, "offsets", TAKE(offsets));
         return NULL;

@@ -44,8 +44,8 @@ bool workers_are_traced(const Workers *workers) {
 
         if (tracing && tracing->type == TRACING_JAEGER)
                 workers_warn(workers, "TracingUnavailable",
-                             "spec.tracing has no effect: the type jaeger is gone; use "
-                             "opentelemetry");
+                             "spec.tracing has no effect: the type jaeger is no longer supported; "
+                             "use opentelemetry");
         return tracing && tracing->type == TRACING_OPEN_TELEMETRY;
 }
 

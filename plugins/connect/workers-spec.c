@@ -11,7 +11,7 @@ const MrColumn workers_columns[] = {
 
 static const MrEnum tracing_types[] = {
         {"opentelemetry", TRACING_OPEN_TELEMETRY, "OpenTelemetry."},
-        {"jaeger", TRACING_JAEGER, "OpenTracing, which is gone. It has no effect."},
+        {"jaeger", TRACING_JAEGER, "OpenTracing, which is no longer supported. It has no effect."},
         {},
 };
 
@@ -54,12 +54,12 @@ static const MrField build_config_template[] = {
 #define CONNECT_DETAILS(build)                                                                     \
         WORKERS_DETAILS,                                                                           \
         SERVICE_DETAILS,                                                                           \
-        DETAIL("podSet", metadata_template, MR_POD, "The object that stands for a set of pods."),  \
+        DETAIL("podSet", metadata_template, MR_POD, "The StrimziPodSet."),  \
         DETAIL("deployment", deployment_template, MR_OBSOLETE,                                     \
                "The deployment of the workers; there is none any more."),                          \
         DETAIL("connectContainer", worker_container_template, 0, "The container of a worker."),    \
         DETAIL("headlessService", service_template, MR_SERVICE,                                    \
-               "The service that gives each worker a name."),                                      \
+               "The headless service that gives each worker a DNS name."),                                      \
         DETAIL("jmxSecret", metadata_template, MR_METADATA,                                        \
                "The Secret with the name and password for JMX."),                                  \
         DETAIL("buildConfig", build_config_template, build, "The BuildConfig of an image."),       \

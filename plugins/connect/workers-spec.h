@@ -66,7 +66,7 @@ extern const MrColumn workers_columns[];
 #define WORKERS_DETAILS                                                                            \
         DETAIL("pod", worker_pod_template, 0, "The pod of each node."),                            \
         DETAIL("podDisruptionBudget", budget_template, MR_BUDGET,                                  \
-               "How many nodes others may evict at once."),                                        \
+               "The PodDisruptionBudget."),                                        \
         DETAIL("serviceAccount", metadata_template, MR_POD, "The account the pods run under.")
 
 #define DEPLOYMENT_DETAIL                                                                          \

@@ -25,15 +25,15 @@ int authorization_rule(const void *object, MrError *err) {
         if (is_keycloak && (!authorization->token_uri || !authorization->client_id))
                 return mr_fail(err, MR_INVALID,
                                authorization->token_uri ? "clientId" : "tokenEndpointUri",
-                               "Keycloak is asked for permissions with it; add it");
+                               "is needed to get permissions from Keycloak; add it");
         if (authorization->type == AUTHORIZATION_OPA && !authorization->url)
                 return mr_fail(err, MR_INVALID, "url",
-                               "Open Policy Agent is asked for decisions there; add it");
+                               "is needed to reach Open Policy Agent; add it");
         /* The OPA plugin reads only Java key stores, not PEM text. */
         if (authorization->type == AUTHORIZATION_OPA && authorization->trusted.n > 0)
                 return mr_fail(err, MR_INVALID, "tlsTrustedCertificates",
-                               "Open Policy Agent's plugin cannot read them; let java trust the "
-                               "server's authority, or run the agent beside the broker");
+                               "Open Policy Agent's plugin cannot read them; add the server's CA "
+                               "to Java's truststore, or run the agent beside the broker");
         return 0;
 }
 

@@ -60,7 +60,7 @@ static const char *key_type(const KafkaCluster *cluster, MrParts *parts) {
                 return type;
         mr_parts_warn(parts, "UnknownKeyType",
                       "metadata.annotations." KEY_TYPE_ANNOTATION
-                      ": \"%s\" is not a kind of key; use EC, RSA or RSA-2048",
+                      ": \"%s\" is not a key type; use EC, RSA or RSA-2048",
                       type);
         return NULL;
 }

@@ -100,8 +100,8 @@ static int check_ensemble(const KafkaCluster *cluster, MrError *err) {
              (node = mr_facts_next_node(cluster->facts, cluster->resource->name, &i));)
                 if (mr_streq(node->role, "zookeeper") && mr_streq(node->owner, owner))
                         return mr_fail(err, MR_INVALID, "spec.zookeeper",
-                                       "%s is there, and a migration to KRaft is not supported "
-                                       "yet; remove the annotation " KRAFT_ANNOTATION,
+                                       "%s is set, and a migration to KRaft is not supported yet; "
+                                       "remove the annotation " KRAFT_ANNOTATION,
                                        node->node);
         return 0;
 }
@@ -154,11 +154,10 @@ static int check_roles(const KafkaCluster *cluster, MrError *err) {
                                                         : "there is no spec.zookeeper",
                                advice_for_role(cluster));
         if (controllers > CONTROLLERS_MAX)
-                return mr_fail(
-                        err, MR_INVALID, "spec",
-                        "the node pools ask for %zu controllers, more than %d; three or five "
-                        "do, and the others need only the role broker",
-                        controllers, CONTROLLERS_MAX);
+                return mr_fail(err, MR_INVALID, "spec",
+                               "the node pools ask for %zu controllers, more than %d; three or "
+                               "five are enough, and the other nodes need only the role broker",
+                               controllers, CONTROLLERS_MAX);
         if (kafka_brokers(cluster) == 0)
                 return mr_fail(err, MR_INVALID, "spec",
                                "no node pool with replicas has broker among its roles; %s",

@@ -26,32 +26,34 @@
         MR_INT(n, MrUnread, integer, .min = 1, .max = INT32_MAX, .unit = (u), .doc = (d))
 
 static const MrField probe_rows[] = {
-        COUNT("initialDelaySeconds", "seconds", "How long after its start it is asked first."),
-        AT_LEAST_ONCE("periodSeconds", "seconds", "How often it is asked."),
-        AT_LEAST_ONCE("timeoutSeconds", "seconds", "How long an answer may take."),
-        AT_LEAST_ONCE("successThreshold", "answers", "Good answers in a row that make it well."),
-        AT_LEAST_ONCE("failureThreshold", "answers", "Bad answers in a row that make it unwell."),
+        COUNT("initialDelaySeconds", "seconds", "Seconds from the start to the first probe."),
+        AT_LEAST_ONCE("periodSeconds", "seconds", "Seconds between probes."),
+        AT_LEAST_ONCE("timeoutSeconds", "seconds", "Timeout of one probe."),
+        AT_LEAST_ONCE("successThreshold", "answers",
+                      "Consecutive successes that make the probe pass."),
+        AT_LEAST_ONCE("failureThreshold", "answers",
+                      "Consecutive failures that make the probe fail."),
         {},
 };
 
 #define PROBES(f)                                                                                  \
         MR_OBJECT("livenessProbe", MrUnread, object, MrUnread, probe_rows, .flags = (f),           \
-                  .doc = "When it counts as dead and is started again."),                          \
+                  .doc = "The liveness probe."),                                                   \
                 MR_OBJECT("readinessProbe", MrUnread, object, MrUnread, probe_rows, .flags = (f),  \
-                          .doc = "When it counts as ready.")
+                          .doc = "The readiness probe.")
 
 #define LOGGING(f)                                                                                 \
         MR_UNREAD_OBJECT("logging", MrUnread, object, Logging, logging_fields, .flags = (f),       \
                          .rule = logging_rule, .doc = "Levels of the loggers.")
 
 static const MrEnum sidecar_levels[] = {
-        {"emerg", 0, "Only what ends it."},
-        {"alert", 1, "And what needs a hand at once."},
-        {"crit", 2, "And what is critical."},
+        {"emerg", 0, "Only fatal errors."},
+        {"alert", 1, "And alerts."},
+        {"crit", 2, "And critical errors."},
         {"err", 3, "And errors."},
         {"warning", 4, "And warnings."},
-        {"notice", 5, "And what is unusual."},
-        {"info", 6, "And what happens."},
+        {"notice", 5, "And notices."},
+        {"info", 6, "And information."},
         {"debug", 7, "Everything."},
         {},
 };
@@ -66,17 +68,17 @@ static const MrField sidecar_rows[] = {
 
 #define SIDECAR                                                                                    \
         MR_OBJECT("tlsSidecar", MrUnread, object, MrUnread, sidecar_rows, .flags = MR_OBSOLETE,    \
-                  .doc = "A container that once spoke TLS for the other one.")
+                  .doc = "The TLS sidecar of older Strimzi releases.")
 
 /* No operator runs beside a cluster, so rows about its process have no effect. */
 #define OPERATOR_ROWS                                                                              \
         MR_STRING("watchedNamespace", MrUnread, text,                                              \
-                  .doc = "One more namespace whose resources count, beside the cluster's own."),   \
+                  .doc = "One more namespace that is watched, beside the cluster's own."),         \
                 IMAGE(MR_COMPANION, "Container image of the operator."),                           \
                 MR_INT("reconciliationIntervalMs", MrUnread, integer, .min = 0, .max = INT32_MAX,  \
-                       .unit = "ms", .doc = "How often changes made in Kafka are looked for."),    \
+                       .unit = "ms", .doc = "How often Kafka is checked for changes."),            \
                 OBSOLETE("reconciliationIntervalSeconds",                                          \
-                         "The same in seconds; reconciliationIntervalMs took its place."),         \
+                         "The same in seconds; reconciliationIntervalMs replaces it."),            \
                 OBSOLETE("zookeeperSessionTimeoutSeconds",                                         \
                          "Session of the operator with ZooKeeper, which it no longer has."),       \
                 RESOURCES(MR_COMPANION), LOGGING(MR_COMPANION), JAVA(MR_COMPANION),                \
@@ -85,9 +87,8 @@ static const MrField sidecar_rows[] = {
 static const MrField topic_operator_rows[] = {
         OPERATOR_ROWS,
         MR_OBJECT("startupProbe", MrUnread, object, MrUnread, probe_rows, .flags = MR_COMPANION,
-                  .doc = "When it counts as started."),
-        OBSOLETE("topicMetadataMaxAttempts",
-                 "How often the metadata of a topic was asked for in vain."),
+                  .doc = "The startup probe."),
+        OBSOLETE("topicMetadataMaxAttempts", "Number of attempts to read a topic's metadata."),
         {},
 };
 
@@ -99,7 +100,7 @@ static const MrField user_operator_rows[] = {
 };
 
 static const MrField entity_template_rows[] = {
-        DETAIL("deployment", deployment_template, MR_POD, "The object that runs the operators."),
+        DETAIL("deployment", deployment_template, MR_POD, "The Deployment of the operators."),
         DETAIL("pod", pod_template, MR_POD, "The pod of the operators."),
         DETAIL("topicOperatorContainer", container_template, MR_POD,
                "The container of the topic operator."),
@@ -108,13 +109,12 @@ static const MrField entity_template_rows[] = {
         DETAIL("tlsSidecarContainer", container_template, MR_OBSOLETE,
                "The container of the sidecar."),
         DETAIL("serviceAccount", metadata_template, MR_POD, "The account the pod runs under."),
-        DETAIL("entityOperatorRole", metadata_template, MR_POD, "What the account may do."),
+        DETAIL("entityOperatorRole", metadata_template, MR_POD, "The Role of that account."),
         DETAIL("topicOperatorRoleBinding", metadata_template, MR_POD,
-               "What gives that role to the topic operator."),
+               "The RoleBinding of the Topic Operator."),
         DETAIL("userOperatorRoleBinding", metadata_template, MR_POD,
-               "What gives that role to the user operator."),
-        DETAIL("podDisruptionBudget", budget_template, MR_BUDGET,
-               "How many of the pods others may evict at once."),
+               "The RoleBinding of the User Operator."),
+        DETAIL("podDisruptionBudget", budget_template, MR_BUDGET, "The PodDisruptionBudget."),
         {},
 };
 
@@ -179,7 +179,7 @@ static const MrField api_user_rows[] = {
         MR_ENUM("type", MrUnread, word, user_types, .flags = MR_REQUIRED,
                 .doc = "How names and passwords are written."),
         MR_OBJECT("valueFrom", MrUnread, object, MrUnread, secret_source_rows, .flags = MR_REQUIRED,
-                  .doc = "Where they stand."),
+                  .doc = "Where they are stored."),
         {},
 };
 
@@ -196,13 +196,13 @@ static const MrField rebalance_template_rows[] = {
 
 static const MrField rebalance_rows[] = {
         MR_ENUM("mode", MrUnread, word, rebalance_modes, .flags = MR_REQUIRED,
-                .doc = "When partitions are moved without being asked."),
+                .doc = "When partitions are rebalanced automatically."),
         OBJECT("template", rebalance_template_rows, "Which goals it follows."),
         {},
 };
 
 static const MrField cruise_control_template_rows[] = {
-        DETAIL("deployment", deployment_template, MR_POD, "The object that runs Cruise Control."),
+        DETAIL("deployment", deployment_template, MR_POD, "The Deployment of Cruise Control."),
         DETAIL("pod", pod_template, MR_POD, "The pod of Cruise Control."),
         DETAIL("cruiseControlContainer", container_template, MR_POD,
                "The container of Cruise Control."),
@@ -210,18 +210,17 @@ static const MrField cruise_control_template_rows[] = {
                "The container of the sidecar."),
         DETAIL("apiService", service_template, MR_SERVICE, "The service of its interface."),
         DETAIL("serviceAccount", metadata_template, MR_POD, "The account the pod runs under."),
-        DETAIL("podDisruptionBudget", budget_template, MR_BUDGET,
-               "How many of the pods others may evict at once."),
+        DETAIL("podDisruptionBudget", budget_template, MR_BUDGET, "The PodDisruptionBudget."),
         {},
 };
 
 const MrField cruise_control_fields[] = {
         IMAGE(MR_POD | MR_NOT_YET, "Container image of Cruise Control."),
         MR_MAP("config", MrUnread, pairs, .doc = "Options of Cruise Control."),
-        OBJECT("brokerCapacity", capacity_rows, "What brokers can bear."),
+        OBJECT("brokerCapacity", capacity_rows, "The capacity of the brokers."),
         OBJECT("apiUsers", api_user_rows, "Further users of its interface."),
         MR_LIST("autoRebalance", MrUnread, list, MrUnread, rebalance_rows, .min = 1, .max = 2,
-                .doc = "When partitions are moved without being asked."),
+                .doc = "When partitions are rebalanced automatically."),
         RESOURCES(MR_NOT_YET),
         JAVA(MR_NOT_YET),
         LOGGING(MR_NOT_YET),
@@ -235,13 +234,12 @@ const MrField cruise_control_fields[] = {
 };
 
 static const MrField exporter_template_rows[] = {
-        DETAIL("deployment", deployment_template, MR_POD, "The object that runs the exporter."),
+        DETAIL("deployment", deployment_template, MR_POD, "The Deployment of the exporter."),
         DETAIL("pod", pod_template, MR_POD, "The pod of the exporter."),
         DETAIL("container", container_template, MR_POD, "The container of the exporter."),
         DETAIL("service", service_template, MR_SERVICE, "The service of the exporter."),
         DETAIL("serviceAccount", metadata_template, MR_POD, "The account the pod runs under."),
-        DETAIL("podDisruptionBudget", budget_template, MR_BUDGET,
-               "How many of the pods others may evict at once."),
+        DETAIL("podDisruptionBudget", budget_template, MR_BUDGET, "The PodDisruptionBudget."),
         {},
 };
 
@@ -290,7 +288,7 @@ static const MrField jmx_query_rows[] = {
 };
 
 static const MrField jmx_trans_template_rows[] = {
-        DETAIL("deployment", deployment_template, MR_POD, "The object that ran JmxTrans."),
+        DETAIL("deployment", deployment_template, MR_POD, "The Deployment of JmxTrans."),
         DETAIL("pod", pod_template, MR_POD, "The pod of JmxTrans."),
         DETAIL("container", container_template, MR_POD, "The container of JmxTrans."),
         DETAIL("serviceAccount", metadata_template, MR_POD, "The account the pod ran under."),

@@ -246,10 +246,9 @@ static int check_name(const MrResource *resource, MrError *err) {
 
         if (strlen(resource->name) <= most || resource->is_deleted)
                 return 0;
-        return mr_fail(
-                err, MR_INVALID, "metadata.name",
-                "certificates have room for %zu characters of a cluster's name; use a shorter one",
-                most);
+        return mr_fail(err, MR_INVALID, "metadata.name",
+                       "certificates limit a cluster's name to %zu characters; use a shorter one",
+                       most);
 }
 
 static int add_parts(KafkaCluster *cluster, MrParts *parts, MrError *err) {

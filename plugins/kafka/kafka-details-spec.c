@@ -5,11 +5,11 @@
 #include "template-spec.h"
 
 #define NODE_DETAILS                                                                               \
-        DETAIL("podSet", metadata_template, MR_POD, "The object that stands for a set of pods."),  \
+        DETAIL("podSet", metadata_template, MR_POD, "The StrimziPodSet."),                         \
                 DETAIL("pod", node_pod_template, 0, "The pod of each node."),                      \
                 DETAIL("kafkaContainer", container_template, MR_POD, "The container of Kafka."),   \
                 DETAIL("initContainer", container_template, MR_POD,                                \
-                       "The container that finds out rack and addresses first."),                  \
+                       "The init container that reads the rack and addresses."),                   \
                 DETAIL("perPodService", service_template, MR_SERVICE,                              \
                        "The service of each broker for clients from outside."),                    \
                 DETAIL("perPodIngress", metadata_template, MR_SERVICE,                             \
@@ -23,22 +23,19 @@ const MrField kafka_template_fields[] = {
         DETAIL("statefulset", set_template, MR_OBSOLETE,
                "The stateful set of the brokers; there are none any more."),
         DETAIL("bootstrapService", service_template, MR_SERVICE,
-               "The service for the first contact from inside."),
+               "The bootstrap service for internal clients."),
         DETAIL("brokersService", service_template, MR_SERVICE,
-               "The service that gives each node a name."),
+               "The headless service that gives each node a DNS name."),
         DETAIL("externalBootstrapService", service_template, MR_SERVICE,
-               "The service for the first contact from outside."),
-        DETAIL("externalBootstrapIngress", metadata_template, MR_SERVICE,
-               "The ingress for the first contact."),
-        DETAIL("externalBootstrapRoute", metadata_template, MR_SERVICE,
-               "The route for the first contact."),
-        DETAIL("podDisruptionBudget", budget_template, MR_BUDGET,
-               "How many nodes others may evict at once."),
+               "The bootstrap service for external clients."),
+        DETAIL("externalBootstrapIngress", metadata_template, MR_SERVICE, "The bootstrap ingress."),
+        DETAIL("externalBootstrapRoute", metadata_template, MR_SERVICE, "The bootstrap route."),
+        DETAIL("podDisruptionBudget", budget_template, MR_BUDGET, "The PodDisruptionBudget."),
         DETAIL("serviceAccount", metadata_template, MR_POD, "The account the pods run under."),
         DETAIL("clusterRoleBinding", metadata_template, MR_POD,
-               "What lets that account read the racks of machines."),
+               "The ClusterRoleBinding that lets pods read their Node."),
         DETAIL("clusterCaCert", metadata_template, MR_METADATA,
-               "The Secret with the certificate of the cluster's authority."),
+               "The Secret with the certificate of the cluster CA."),
         DETAIL("jmxSecret", metadata_template, MR_METADATA,
                "The Secret with the name and password for JMX."),
         {},

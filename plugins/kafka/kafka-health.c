@@ -45,7 +45,7 @@ static const char *waits_of_controller(const KafkaLook *look, const KafkaNode *n
         /* A joining controller is unready too: the quorum is smaller than planned until it votes.
          */
         if (!mr_tree_get(look_voters(look), kafka_id_text(look->cluster, node->id)))
-                return node->joins ? "does not vote among the controllers yet"
+                return node->joins ? "is not a voter of the controller quorum yet"
                                    : "is not in the quorum of controllers yet";
         if (!has_followed(look, node))
                 return "has not caught up with the other controllers yet";

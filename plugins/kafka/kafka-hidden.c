@@ -38,8 +38,8 @@ static void note_pool(KafkaCluster *cluster, const MrResource *pool) {
                         add_hidden(own, mr_tree_find(server, whole[i], false), "", &hidden);
                 if (hidden.size > 0)
                         kafka_note(cluster, "HiddenByPool",
-                                   "spec.%s of the pool %s takes the place of spec.kafka.%s, whose "
-                                   "%s has no effect on its nodes; repeat there what they need",
+                                   "spec.%s of the pool %s replaces spec.kafka.%s, whose %s has no "
+                                   "effect on its nodes; repeat it in the pool",
                                    whole[i], pool->name, whole[i], mr_buf_text(&hidden));
         }
 }
@@ -51,8 +51,8 @@ void kafka_note_hidden(KafkaCluster *cluster) {
         if (n > 0 &&
             (cluster->spec->kafka->replicas != MR_INT_UNSET || cluster->spec->kafka->storage))
                 kafka_note(cluster, "HiddenByPool",
-                           "spec.kafka.replicas and spec.kafka.storage have no effect: the nodes "
-                           "are those of node pools");
+                           "spec.kafka.replicas and spec.kafka.storage have no effect, because "
+                           "node pools define the nodes");
         for (size_t i = 0; i < n; i++)
                 note_pool(cluster, pools[i]);
 }

@@ -53,5 +53,5 @@ const char *kafka_missing(const char *name, const MrFacts *facts, const char *ns
                                         : kafka->name;
         return mr_arena_strf(arena, "there is no Kafka %s in this namespace yet%s%s%s", name,
                              others ? ", only " : "", others ? others : "",
-                             others ? "; the label " CLUSTER_LABEL " says which is meant" : "");
+                             others ? "; the label " CLUSTER_LABEL " names the cluster" : "");
 }

@@ -102,7 +102,7 @@ static int check_secret_name(const KafkaCluster *cluster, const char *secret, Mr
             !mr_streq(secret, mr_arena_strf(cluster->arena, "%s-clients-ca", name)))
                 return 0;
         return mr_fail(err, MR_INVALID, "secretName",
-                       "%s holds the key of an authority; use a Secret of your own", secret);
+                       "%s holds the key of a CA; use a Secret of your own", secret);
 }
 
 static int fail_pem(const KeyPairSecret *pair, const char *field, const char *found, MrError *err) {
@@ -114,7 +114,7 @@ static int fail_pem(const KeyPairSecret *pair, const char *field, const char *fo
                                name, pair->secret);
         if (strstr(found, " PRIVATE KEY-----"))
                 return mr_fail(err, MR_INVALID, field,
-                               "%s of the secret %s is not what Kafka reads, a key in PKCS#8; "
+                               "%s of the secret %s is not a PKCS#8 key, which Kafka needs; "
                                "convert it with \"openssl pkcs8 -topk8 -nocrypt\"",
                                name, pair->secret);
         return mr_fail(err, MR_INVALID, field,
@@ -213,8 +213,8 @@ static void warn_of_brokers(const KafkaCluster *cluster, size_t i, MrParts *part
                         (const ListenerBroker *) configuration->brokers.items + k;
                 if (!is_broker(cluster, broker->id))
                         mr_parts_warn(parts, "UnusedBroker",
-                                      "spec.kafka.listeners[%zu].configuration.brokers[%zu] is "
-                                      "about broker %" PRId64 ", and there is none with this id",
+                                      "spec.kafka.listeners[%zu].configuration.brokers[%zu] names "
+                                      "broker %" PRId64 ", which does not exist",
                                       i, k, broker->id);
         }
 }
@@ -235,7 +235,7 @@ static void warn_of_bootstrap(const KafkaCluster *cluster, size_t i, MrParts *pa
         mr_parts_warn(parts, "UnusedPort",
                       "spec.kafka.listeners[%zu].configuration.bootstrap.nodePort: every broker "
                       "has a nodePort of its own, so nothing listens on %" PRId64
-                      "; clients begin with any of the brokers",
+                      "; clients can bootstrap from any broker",
                       i, bootstrap->node_port);
 }
 
@@ -268,7 +268,7 @@ static void warn_of_super_users(const KafkaCluster *cluster, MrParts *parts) {
                 if (mr_starts_with(authorization->super_users.items[i], "User:"))
                         mr_parts_warn(parts, "SuperUser",
                                       "spec.kafka.authorization.superUsers[%zu] begins with User:, "
-                                      "which is put before every name; write it without",
+                                      "which millrace adds itself; remove that prefix",
                                       i);
 }
 

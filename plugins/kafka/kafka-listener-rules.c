@@ -100,8 +100,8 @@ static int check_options(const Listener *listener, const Option *options, const 
                 if ((options->types & (1U << listener->type)) || !field || !is_set(field, object))
                         continue;
                 return mr_fail(err, MR_INVALID, options->name,
-                               "a listener of type %s has none, only one of type %s; remove it, or "
-                               "change the type",
+                               "does not apply to a listener of type %s, only to type %s; remove "
+                               "it, or change the type",
                                type_name(listener->type), types_text(options->types, &types));
         }
         return 0;
@@ -132,7 +132,7 @@ static int check_broker_pair(const ListenerBroker *broker, const ListenerBroker 
                              size_t other_index, MrError *err) {
         if (broker->id == other->id)
                 return mr_fail(err, MR_INVALID, "broker",
-                               "brokers[%zu] is about broker %" PRId64 " too; make one of the two",
+                               "brokers[%zu] names broker %" PRId64 " too; merge the two",
                                other_index, broker->id);
         if (broker->node_port != MR_INT_UNSET && broker->node_port == other->node_port)
                 return mr_fail(err, MR_INVALID, "nodePort",
@@ -161,11 +161,11 @@ static int check_configuration(const Listener *listener, MrError *err) {
 
         if (configuration->key_pair && !listener->tls)
                 return mr_fail(err, MR_INVALID, "brokerCertChainAndKey",
-                               "a listener without TLS shows no certificate; set tls to true, or "
+                               "a listener without TLS uses no certificate; set tls to true, or "
                                "remove it");
         if (configuration->creates_bootstrap == 0 && listener->type != LISTENER_LOAD_BALANCER)
                 return mr_fail(err, MR_INVALID, "createBootstrapService",
-                               "only a listener of type loadbalancer can do without; remove it");
+                               "applies only to a listener of type loadbalancer; remove it");
         int r = check_options(listener, configuration_options, listener_configuration_fields,
                               configuration, err);
         if (r >= 0 && configuration->bootstrap) {
@@ -186,8 +186,7 @@ static int check_names(const Listener *listener, MrError *err) {
 
         if (!configuration || !configuration->bootstrap || !configuration->bootstrap->host)
                 return mr_fail(err, MR_INVALID, "configuration.bootstrap.host",
-                               "a listener of type %s needs the name of the first contact; add it",
-                               type);
+                               "a listener of type %s needs a bootstrap host; add it", type);
         if (!configuration->host_template && configuration->brokers.n == 0)
                 return mr_fail(err, MR_INVALID, "configuration.brokers",
                                "a listener of type %s needs a host for each broker; add them, or a "
@@ -226,10 +225,8 @@ static bool is_network(const char *text) {
 static int check_network(const char *text, const char *field, MrError *err) {
         if (is_network(text))
                 return 0;
-        return mr_fail(
-                err, MR_INVALID, field,
-                "%s is not a network; write an address and a number of bits, as in 10.0.0.0/8",
-                text);
+        return mr_fail(err, MR_INVALID, field,
+                       "%s is not a network; write it in CIDR notation, as in 10.0.0.0/8", text);
 }
 
 static int check_peer(const ListenerPeer *peer, MrError *err) {
@@ -241,7 +238,7 @@ static int check_peer(const ListenerPeer *peer, MrError *err) {
                         "this peer selects nothing; set ipBlock, podSelector or namespaceSelector");
         if (network && (peer->namespaces || peer->pods))
                 return mr_fail(err, MR_INVALID, "ipBlock",
-                               "a peer is a network or pods; make two peers of it");
+                               "a peer selects either a network or pods; split it into two peers");
         int r = network ? check_network(network->cidr, "ipBlock.cidr", err) : 0;
         for (size_t i = 0; network && i < network->except.n && r >= 0; i++)
                 r = check_network(network->except.items[i], "ipBlock.except", err);

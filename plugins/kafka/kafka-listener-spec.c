@@ -15,7 +15,7 @@
 #define TEMPLATE_FORM                                                                              \
         "a host with {nodeId} or {nodePodName} in it, such as broker-{nodeId}.example.com"
 #define ALTERNATIVE_FORM "a host name, which may begin with '*.', or an address"
-#define NETWORK_FORM "an address and a number of bits, such as 10.0.0.0/8"
+#define NETWORK_FORM "a network in CIDR notation, such as 10.0.0.0/8"
 #define ADDRESS_FORM "an IP address"
 
 const MrEnum listener_types[] = {
@@ -50,11 +50,11 @@ static const MrEnum address_types[] = {
 
 const MrField listener_bootstrap_fields[] = {
         MR_STRING("host", ListenerBootstrap, host, .pattern = HOST, .form = HOST_FORM,
-                  .doc = "Name of the first contact, of a route, tlsroute or ingress. It gets into "
-                         "the certificates and the status."),
+                  .doc = "Bootstrap host of a route, tlsroute or ingress. It is added to the "
+                         "certificates and the status."),
         MR_INT("nodePort", ListenerBootstrap, node_port, .min = 1, .max = 65535,
-               .doc = "Port of the first contact on every machine. On hosts, brokers without a "
-                      "nodePort of their own listen on it."),
+               .doc = "Bootstrap port on every machine. On hosts, brokers without a nodePort of "
+                      "their own listen on it."),
         MR_STRINGS("alternativeNames", ListenerBootstrap, alternative_names, .max = 100,
                    .pattern = ALTERNATIVE, .form = ALTERNATIVE_FORM,
                    .doc = "Further names and addresses in the certificates of the brokers."),
@@ -65,9 +65,9 @@ const MrField listener_bootstrap_fields[] = {
                    .form = ADDRESS_FORM, .flags = MR_SERVICE,
                    .doc = "Addresses from which traffic is taken to the service."),
         MR_MAP("annotations", ListenerBootstrap, annotations, .flags = MR_METADATA | MR_STRICT,
-               .doc = "Annotations of the service, route or ingress of the first contact."),
+               .doc = "Annotations of the bootstrap service, route or ingress."),
         MR_MAP("labels", ListenerBootstrap, labels, .flags = MR_METADATA | MR_STRICT,
-               .doc = "Labels of the service, route or ingress of the first contact."),
+               .doc = "Labels of the bootstrap service, route or ingress."),
         {},
 };
 
@@ -111,8 +111,8 @@ static const MrField parent_fields[] = {
 const MrField listener_configuration_fields[] = {
         MR_OBJECT("brokerCertChainAndKey", ListenerConfiguration, key_pair, KeyPairSecret,
                   key_pair_fields,
-                  .doc = "A certificate of your own for this listener. Without it brokers show "
-                         "that of the cluster's authority."),
+                  .doc = "A certificate of your own for this listener. Without it, brokers use one "
+                         "signed by the cluster CA."),
         MR_INT("maxConnections", ListenerConfiguration, max_connections, .min = 1, .max = INT32_MAX,
                .doc = "Most connections this listener of a broker accepts. Changes without a "
                       "restart."),
@@ -121,7 +121,7 @@ const MrField listener_configuration_fields[] = {
                .doc = "Most new connections this listener of a broker accepts in a second. Changes "
                       "without a restart."),
         MR_OBJECT("bootstrap", ListenerConfiguration, bootstrap, ListenerBootstrap,
-                  listener_bootstrap_fields, .doc = "Names and ports of the first contact."),
+                  listener_bootstrap_fields, .doc = "The bootstrap names and ports."),
         MR_LIST("brokers", ListenerConfiguration, brokers, ListenerBroker, listener_broker_fields,
                 .max = 1000, .doc = "Names and ports of single brokers."),
         MR_STRING("hostTemplate", ListenerConfiguration, host_template, .pattern = HOST_TEMPLATE,
@@ -150,8 +150,7 @@ const MrField listener_configuration_fields[] = {
         MR_STRINGS("ipFamilies", ListenerConfiguration, families, .max = 2, .pattern = "^IPv[46]$",
                    .form = "IPv4 or IPv6", .flags = MR_SERVICE, .doc = "Families of IP addresses."),
         MR_BOOL("createBootstrapService", ListenerConfiguration, creates_bootstrap,
-                .flags = MR_SERVICE,
-                .doc = "Whether there is a load balancer for the first contact."),
+                .flags = MR_SERVICE, .doc = "Whether there is a bootstrap load balancer."),
         MR_STRINGS("finalizers", ListenerConfiguration, finalizers, .max = 100, .flags = MR_SERVICE,
                    .doc = "Finalizers of the load balancers."),
         MR_BOOL("useServiceDnsDomain", ListenerConfiguration, uses_service_domain,
@@ -185,7 +184,8 @@ static const MrField network_fields[] = {
 static const MrField expression_fields[] = {
         MR_STRING("key", PeerExpression, key, .doc = "Name of the label."),
         MR_STRING("operator", PeerExpression, operator, .doc = "How it is compared."),
-        MR_STRINGS("values", PeerExpression, values, .max = 1000, .doc = "With what."),
+        MR_STRINGS("values", PeerExpression, values, .max = 1000,
+                   .doc = "The values to compare with."),
         {},
 };
 
@@ -221,7 +221,7 @@ const MrField listener_fields[] = {
                 .doc = "Whether the listener speaks TLS."),
         MR_OBJECT("authentication", Listener, authentication, ListenerAuthentication,
                   listener_authentication_fields,
-                  .doc = "How clients prove who they are. Without it they need not."),
+                  .doc = "How clients authenticate. Without it they are anonymous."),
         MR_OBJECT("configuration", Listener, configuration, ListenerConfiguration,
                   listener_configuration_fields, .doc = "Details of the listener."),
         MR_LIST("networkPolicyPeers", Listener, peers, ListenerPeer, peer_fields, .max = 1000,

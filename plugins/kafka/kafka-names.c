@@ -16,15 +16,14 @@ static int check_name(const char *what, const char *name, size_t most, MrError *
         size_t n = strlen(name);
 
         if (n > most)
-                return mr_fail(
-                        err, MR_INVALID, "metadata.name",
-                        "%s would be called %s, which is %zu characters, and there is room "
-                        "for %zu; use shorter names for the cluster, its pools and listeners",
-                        what, name, n, most);
+                return mr_fail(err, MR_INVALID, "metadata.name",
+                               "%s would be called %s, which has %zu characters, and the limit is "
+                               "%zu; use shorter names for the cluster, its pools and listeners",
+                               what, name, n, most);
         if (strchr(name, '.'))
                 return mr_fail(err, MR_INVALID, "metadata.name",
-                               "%s would be called %s, and such names have no dots; use another "
-                               "name for the cluster",
+                               "%s would be called %s, and that name may not contain dots; use "
+                               "another name for the cluster",
                                what, name);
         return 0;
 }

@@ -96,8 +96,9 @@ static void note_resizing(KafkaCluster *cluster, const MrResource *resource) {
 
         if (value && strcasecmp(value, "true") != 0)
                 kafka_note(cluster, "InPlaceResizing",
-                           "annotation " RESIZING_ANNOTATION ": %s of %s %s has no effect: what a "
-                           "node may use changes while it runs wherever that is possible",
+                           "annotation " RESIZING_ANNOTATION
+                           ": %s of %s %s has no effect: resources always change in place where "
+                           "that is possible",
                            value, resource->kind->name, resource->name);
 }
 
@@ -109,8 +110,8 @@ static void note_annotations(KafkaCluster *cluster) {
         /* With this annotation Strimzi 0.45 ignored the pools and used spec.kafka. */
         if (switched && strcasecmp(switched, "enabled") != 0)
                 kafka_note(cluster, "NodePools",
-                           "metadata.annotations.\"" POOLS_ANNOTATION "\": %s has no effect: there "
-                           "are node pools, and the nodes are theirs",
+                           "metadata.annotations.\"" POOLS_ANNOTATION
+                           "\": %s has no effect: existing node pools are always used",
                            switched);
         note_resizing(cluster, cluster->resource);
         for (size_t i = 0; i < n; i++) {
@@ -147,7 +148,7 @@ const char *kafka_stray_pool(const KafkaCluster *cluster) {
                 if (!mr_streq(pool->ns, ns) && mr_streq(label, name))
                         why = mr_arena_strf(cluster->arena,
                                             "the pool %s is in the namespace %s, the cluster in "
-                                            "%s; name the same namespace in both, or say -n %s",
+                                            "%s; name the same namespace in both, or use -n %s",
                                             pool->name, pool->ns, ns, ns);
                 else if (mr_streq(pool->ns, ns) &&
                          !mr_facts_resource(cluster->facts, "Kafka", label))
@@ -168,8 +169,8 @@ static int fail_without_nodes(const KafkaCluster *cluster, MrError *err) {
         if (cluster->spec->zookeeper)
                 return mr_fail(err, MR_INVALID, "spec.kafka",
                                "the cluster has no nodes: the annotation " KRAFT_ANNOTATION
-                               ": enabled makes it one without ZooKeeper; remove the annotation, "
-                               "or add a KafkaNodePool with the label " CLUSTER_LABEL ": %s",
+                               ": enabled turns ZooKeeper off; remove the annotation, or add a "
+                               "KafkaNodePool with the label " CLUSTER_LABEL ": %s",
                                cluster->resource->name);
         return mr_fail(err, MR_INVALID, "spec.kafka",
                        "the cluster has no nodes; add a KafkaNodePool with the label " CLUSTER_LABEL

@@ -44,23 +44,23 @@ static int check_keys(const OAuth *oauth, MrError *err) {
                             "use introspectionEndpointUri");
         if (expiry < refresh + EXPIRY_MARGIN)
                 return fail(err, "jwksExpirySeconds",
-                            "keys would end before new ones are fetched; let it be 60 seconds "
-                            "longer than jwksRefreshSeconds");
+                            "keys would expire before new ones are fetched; make it at least 60 "
+                            "seconds longer than jwksRefreshSeconds");
         return 0;
 }
 
 static int check_introspection(const OAuth *oauth, MrError *err) {
         if (oauth->introspection_uri && (!oauth->client_id || !oauth->client_secret))
                 return fail(err, oauth->client_id ? "clientSecret" : "clientId",
-                            "the broker has to say who it is at introspectionEndpointUri; add "
+                            "the broker must authenticate at introspectionEndpointUri; add "
                             "clientId and clientSecret");
         if (!oauth->introspection_uri && (oauth->user_info_uri || oauth->valid_token_type))
                 return fail(err, oauth->user_info_uri ? "userInfoEndpointUri" : "validTokenType",
-                            "it counts only together with introspectionEndpointUri; add that");
+                            "it has an effect only with introspectionEndpointUri; add that");
         if (!oauth->checks_type && (oauth->introspection_uri || !oauth->is_jwt))
                 return fail(err, "checkAccessTokenType",
-                            "only JSON Web Tokens that the broker checks itself can do without; "
-                            "set it to true");
+                            "it can be false only for JSON Web Tokens that the broker checks "
+                            "itself; set it to true");
         return 0;
 }
 
@@ -70,11 +70,11 @@ int oauth_rule(const OAuth *oauth, MrError *err) {
                             "no client could connect; set it or enablePlain to true");
         if (!oauth->keys_uri && !oauth->introspection_uri)
                 return fail(err, "jwksEndpointUri",
-                            "nothing says whether a token is good; add it, or "
+                            "tokens cannot be validated without it; add it, or "
                             "introspectionEndpointUri");
         if (!oauth->issuer && oauth->checks_issuer)
                 return fail(err, "validIssuerUri",
-                            "tokens of any issuer would be good; add it, or set checkIssuer to "
+                            "tokens of any issuer would be accepted; add it, or set checkIssuer to "
                             "false");
         if (oauth->checks_audience && !oauth->client_id)
                 return fail(err, "clientId", "checkAudience looks for it in the tokens; add it");

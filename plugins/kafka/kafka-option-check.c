@@ -152,10 +152,9 @@ static int check_version(const char *value, MrError *err) {
 
         if (kafka_protocol_exists(value))
                 return 0;
-        return mr_fail(
-                err, MR_INVALID, NULL,
-                "\"%s\" is not a version Kafka ever had; write that of a release, such as %s",
-                value, kafka_protocol_exists(release) ? release : "3.9");
+        return mr_fail(err, MR_INVALID, NULL,
+                       "\"%s\" is not a Kafka version; write that of a release, such as %s", value,
+                       kafka_protocol_exists(release) ? release : "3.9");
 }
 
 static int check_value(const Option *option, const char *value, MrError *err) {
@@ -220,7 +219,7 @@ static int check_protocol(const MrResource *resource, const KafkaServer *server,
             kafka_metadata(asked))
                 return 0;
         return mr_fail(err, MR_INVALID, "[\"inter.broker.protocol.version\"]",
-                       "%s is of a Kafka that needs ZooKeeper; remove it, a cluster without has "
+                       "%s applies only with ZooKeeper; remove it, and use "
                        "spec.kafka.metadataVersion instead",
                        asked);
 }

@@ -73,8 +73,8 @@ const MrKind pool_kind = {
         .columns = columns,
         .status = pool_status_fields,
         .scale = {"spec.replicas", "status.replicas", "status.labelSelector"},
-        .doc = "A group of like nodes of a Kafka cluster; the label strimzi.io/cluster names the "
-               "cluster.",
+        .doc = "A group of identical nodes of a Kafka cluster; the label strimzi.io/cluster names "
+               "the cluster.",
 };
 
 int pool_status(const MrResource *resource, const PoolSpec *spec, const MrFacts *facts,

@@ -251,9 +251,9 @@ static bool may_be_made(KafkaCluster *cluster, KafkaNode *node, const char *vote
 static void leave_out(KafkaCluster *cluster, const KafkaNode *node) {
         mr_strings_add(cluster->arena, &cluster->left_out, node->name);
         kafka_note(cluster, "ControllerScaling",
-                   cluster->is_dynamic ? "%s is not made: it is not known yet who votes"
-                                       : "%s is not made: the number of controllers cannot be "
-                                         "changed yet",
+                   cluster->is_dynamic
+                           ? "%s is not created: the voters are not known yet"
+                           : "%s is not created: the number of controllers cannot be changed yet",
                    node->name);
 }
 
@@ -271,10 +271,9 @@ void kafka_roles_settle(KafkaCluster *cluster) {
                         continue;
                 }
                 if (node->joins)
-                        kafka_note(
-                                cluster, "ControllerScaling",
-                                "%s does not vote yet: it gets a vote once it follows the others",
-                                node->name);
+                        kafka_note(cluster, "ControllerScaling",
+                                   "%s does not vote yet: it becomes a voter once it has caught up",
+                                   node->name);
                 cluster->nodes[n++] = *node;
         }
         cluster->n_nodes = n;

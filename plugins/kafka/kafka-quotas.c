@@ -24,7 +24,7 @@ static const MrEnum types[] = {
 
 const MrField quotas_fields[] = {
         MR_ENUM("type", Quotas, type, types, .flags = MR_REQUIRED,
-                .doc = "Who enforces the limits: kafka or strimzi."),
+                .doc = "What enforces the limits: kafka or strimzi."),
         MR_INT("producerByteRate", Quotas, producer_byte_rate, .max = MOST, .unit = "bytes/s",
                .doc = "What producers may send: each user with type kafka, all of them together "
                       "to one broker with type strimzi."),
@@ -41,7 +41,7 @@ const MrField quotas_fields[] = {
                   .doc = "With type strimzi: producers stop when a smaller part of a volume than "
                          "this is free."),
         MR_STRINGS("excludedPrincipals", Quotas, excluded,
-                   .doc = "With type strimzi: users whom the limits do not concern, such as "
+                   .doc = "With type strimzi: users that are exempt from the limits, such as "
                           "User:my-user."),
         {},
 };
@@ -54,13 +54,13 @@ int quotas_rule(const void *object, MrError *err) {
                                "a rate cannot be negative; use 0 or more");
         if (!isnan(quotas->min_available_ratio) &&
             (quotas->min_available_ratio < 0 || quotas->min_available_ratio > 1))
-                return mr_fail(err, MR_INVALID, "minAvailableRatioPerVolume",
-                               "the free part of a volume lies between 0 and 1; use for example "
-                               "0.1");
+                return mr_fail(
+                        err, MR_INVALID, "minAvailableRatioPerVolume",
+                        "the free share of a volume must be between 0 and 1; use for example 0.1");
         if (!isnan(quotas->min_available_ratio) && quotas->min_available_bytes != MR_INT_UNSET)
                 return mr_fail(err, MR_INVALID, "minAvailableRatioPerVolume",
-                               "minAvailableBytesPerVolume says the same in bytes; keep one of "
-                               "them");
+                               "minAvailableBytesPerVolume sets the same limit in bytes; keep one "
+                               "of them");
         for (size_t i = 0; i < quotas->excluded.n; i++)
                 if (strchr(quotas->excluded.items[i], ';'))
                         return mr_fail(err, MR_INVALID, "excludedPrincipals",
@@ -102,8 +102,8 @@ int quotas_admit(const MrResource *resource, const Quotas *quotas, MrError *err)
         for (size_t i = 0; i < LIMITS; i++)
                 if (limits[i].value <= 0)
                         return mr_fail(err, MR_INVALID, limits[i].field,
-                                       "Kafka takes no quota of 0; use more than that, or leave it "
-                                       "out for no limit");
+                                       "Kafka refuses a quota of 0; use a larger value, or leave "
+                                       "it out for no limit");
         return 0;
 }
 
@@ -124,8 +124,9 @@ void quotas_warn(const KafkaCluster *cluster, MrParts *parts) {
                 return;
         _cleanup_error_ MrError err = MR_ERROR_INIT;
         if (quotas_admit(cluster->resource, quotas, &err) < 0)
-                mr_parts_warn(parts, "InvalidQuota", "%s.%s: %s; what was in force stays", where,
-                              err.path, err.message);
+                mr_parts_warn(parts, "InvalidQuota",
+                              "%s.%s: %s; the previous quota stays in effect", where, err.path,
+                              err.message);
         if (quotas->type == QUOTAS_STRIMZI && !has_plugin(cluster))
                 mr_parts_warn(parts, "QuotasUnavailable",
                               "%s has no effect: the distribution of Kafka %s has no " PLUGIN_JAR

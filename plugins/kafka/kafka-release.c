@@ -136,10 +136,10 @@ static int check_metadata(KafkaCluster *cluster, MrError *err) {
                                "read; use a version that can",
                                kafka_metadata_name(cluster->arena, level), cluster->version->name);
         if (wanted->level < oldest->level)
-                return mr_fail(err, MR_INVALID, "spec.kafka.metadataVersion",
-                               "Kafka %s has left metadata version %s behind; use %s or a newer "
-                               "one",
-                               cluster->version->name, asked, oldest->name);
+                return mr_fail(
+                        err, MR_INVALID, "spec.kafka.metadataVersion",
+                        "Kafka %s no longer supports metadata version %s; use %s or a newer one",
+                        cluster->version->name, asked, oldest->name);
         cluster->metadata_version = wanted->name;
         if (asked && level > wanted->level) {
                 kafka_note(cluster, "MetadataVersion",

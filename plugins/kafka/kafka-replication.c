@@ -15,7 +15,7 @@ typedef struct Topics {
 
 static const Topics all_topics[] = {
         {"default.replication.factor", "min.insync.replicas", 1, 1,
-         "topics that do not say how many replicas they want cannot be made",
+         "topics without their own replication factor cannot be created",
          "writes with acks=all fail"},
         {"offsets.topic.replication.factor", "min.insync.replicas", USUAL_FACTOR, 1,
          "consumer groups fail", "consumer groups fail"},
@@ -72,16 +72,15 @@ static void warn_of_missing(const KafkaCluster *cluster, int64_t brokers, MrPart
 
         if (brokers > 1 && !mr_pairs_get(config, "default.replication.factor"))
                 mr_parts_warn(parts, "Replication",
-                              "spec.kafka.config has no default.replication.factor: topics that do "
-                              "not say otherwise have one replica, and are away while its broker "
+                              "spec.kafka.config has no default.replication.factor: new topics "
+                              "have one replica by default, and are offline while its broker "
                               "restarts; set it to %d",
                               brokers < USUAL_FACTOR ? (int) brokers : USUAL_FACTOR);
         else if (brokers > 2 && !mr_pairs_get(config, "min.insync.replicas"))
                 mr_parts_warn(
                         parts, "Replication",
-                        "spec.kafka.config has no min.insync.replicas: while one replica alone "
-                        "is in sync, a message that only this broker has counts as written, "
-                        "and is lost with it; set it to 2");
+                        "spec.kafka.config has no min.insync.replicas: if only one replica is in "
+                        "sync, acknowledged messages are lost with that broker; set it to 2");
 }
 
 void kafka_warn_of_replication(const KafkaCluster *cluster, MrParts *parts) {

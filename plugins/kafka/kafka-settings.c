@@ -226,8 +226,8 @@ static void warn_of_remains(const KafkaCluster *cluster, const MrPairs *wanted,
         }
         if (list)
                 mr_parts_warn(parts, "RestartForgets",
-                              "%s goes on with %s, which the spec does not have any more, until it "
-                              "restarts; ask for a restart where that matters",
+                              "%s keeps using %s, which was removed from the spec, until it "
+                              "restarts; request a restart if that matters",
                               node->name, list);
 }
 

@@ -37,9 +37,10 @@ static const MrField server_fields[] = {
                       "warning."),
         MR_OBJECT("storage", KafkaServer, storage, Storage, storage_fields, .rule = storage_rule,
                   .doc = "Where a broker keeps its data, where no node pools are used."),
-        MR_OBJECT("authorization", KafkaServer, authorization, Authorization, authorization_fields,
-                  .rule = authorization_rule,
-                  .doc = "Who may do what. Without it every client may do everything."),
+        MR_OBJECT(
+                "authorization", KafkaServer, authorization, Authorization, authorization_fields,
+                .rule = authorization_rule,
+                .doc = "The authorization of clients. Without it every client may do everything."),
         MR_OBJECT("jvmOptions", KafkaServer, jvm, JavaOptions, java_options_fields,
                   .rule = java_options_rule,
                   .doc = "Options of the Java virtual machine; a pool can have its own."),
@@ -56,16 +57,15 @@ static const MrField server_fields[] = {
         MR_STRING("brokerRackInitImage", KafkaServer, unread.text, .flags = MR_POD,
                   .doc = "Container image that finds out the rack."),
         MR_OBJECT("livenessProbe", KafkaServer, unread.object, MrUnread, probe_fields,
-                  .flags = MR_PROBE, .doc = "When a broker counts as dead."),
+                  .flags = MR_PROBE, .doc = "The liveness probe of a broker."),
         MR_OBJECT("readinessProbe", KafkaServer, unread.object, MrUnread, probe_fields,
-                  .flags = MR_PROBE, .doc = "When a broker counts as ready."),
+                  .flags = MR_PROBE, .doc = "The readiness probe of a broker."),
         MR_OBJECT("jmxOptions", KafkaServer, jmx, Jmx, jmx_fields,
                   .doc = "Opens the JMX port of each node. Its users are in the secret "
                          "NAME-kafka-jmx."),
         MR_OBJECT("metricsConfig", KafkaServer, metrics, Metrics, metrics_fields,
                   .rule = metrics_rule, .checks = metrics_checks,
-                  .doc = "Metrics for Prometheus on port 9404 of each node: by which means, and "
-                         "which."),
+                  .doc = "Metrics for Prometheus on port 9404 of each node."),
         MR_OBJECT("logging", KafkaServer, logging, Logging, logging_fields, .rule = logging_rule,
                   .doc = "Levels of the loggers. Changed without a restart where Kafka can."),
         MR_OBJECT("template", KafkaServer, unread.object, MrUnread, kafka_template_fields,
@@ -80,30 +80,30 @@ static const MrField server_fields[] = {
 
 static const MrEnum expiration_policies[] = {
         {"renew-certificate", EXPIRATION_RENEW_CERTIFICATE,
-         "The authority keeps its key; what it has signed stays valid."},
+         "The CA keeps its key, so its certificates stay valid."},
         {"replace-key", EXPIRATION_REPLACE_KEY,
-         "The authority gets a new key, and everything it has signed is issued again."},
+         "The CA gets a new key, and all its certificates are issued again."},
         {},
 };
 
 static const MrField authority_fields[] = {
         MR_BOOL("generateCertificateAuthority", CertificateAuthority, generate, .fallback = "true",
-                .doc = "Whether millrace makes the authority. With false its two secrets must "
-                       "exist before the cluster."),
+                .doc = "Whether millrace creates the CA. With false its two Secrets must exist "
+                       "before the cluster."),
         MR_INT("validityDays", CertificateAuthority, validity_days, .min = 1, .max = 36500,
                .fallback = "365", .unit = "days",
-               .doc = "How long certificates of this authority are valid."),
+               .doc = "How long certificates of this CA are valid."),
         MR_INT("renewalDays", CertificateAuthority, renewal_days, .min = 1, .max = 36500,
                .unit = "days",
-               .doc = "How long before their end certificates are renewed; 30 days when nothing is "
-                      "said, and half of validityDays where that is less."),
+               .doc = "How long before they expire certificates are renewed. The default is 30 "
+                      "days, or half of validityDays if that is less."),
         MR_BOOL("generateSecretOwnerReference", CertificateAuthority, goes_with_cluster,
                 .fallback = "true",
-                .doc = "Whether the authority's secrets go away with the cluster. With false the "
-                       "next cluster of its name has the same authority."),
+                .doc = "Whether the CA's Secrets are deleted with the cluster. With false the next "
+                       "cluster of its name reuses the CA."),
         MR_ENUM("certificateExpirationPolicy", CertificateAuthority, expiration_policy,
                 expiration_policies, .fallback = "renew-certificate",
-                .doc = "Whether renewal keeps the authority's key or makes a new one."),
+                .doc = "Whether renewal keeps the CA's key or creates a new one."),
         {},
 };
 
@@ -130,10 +130,9 @@ static const MrField kafka_fields[] = {
                        "its nodes come from node pools."),
         MR_OBJECT("clusterCa", KafkaSpec, cluster_ca, CertificateAuthority, authority_fields,
                   .rule = authority_rule,
-                  .doc = "The authority that signs the certificates of all nodes."),
+                  .doc = "The CA that signs the certificates of all nodes."),
         MR_OBJECT("clientsCa", KafkaSpec, clients_ca, CertificateAuthority, authority_fields,
-                  .rule = authority_rule,
-                  .doc = "The authority that signs the certificates of users."),
+                  .rule = authority_rule, .doc = "The CA that signs the certificates of users."),
         MR_OBJECT("entityOperator", KafkaSpec, unread.object, MrUnread, entity_operator_fields,
                   .doc = "Topics and users as resources of their own."),
         MR_OBJECT("cruiseControl", KafkaSpec, unread.object, MrUnread, cruise_control_fields,
@@ -144,9 +143,9 @@ static const MrField kafka_fields[] = {
         MR_OBJECT("jmxTrans", KafkaSpec, unread.object, MrUnread, jmx_trans_fields,
                   .flags = MR_OBSOLETE, .doc = "JmxTrans, which carried metrics elsewhere."),
         MR_STRINGS("maintenanceTimeWindows", KafkaSpec, maintenance_windows,
-                   .doc = "When certificates that end soon may be renewed, as cron expressions of "
-                          "Quartz in UTC, such as \"* * 2-4 ? * SUN\". At any time when absent; an "
-                          "unusable certificate is replaced at once."),
+                   .doc = "When certificates that expire soon may be renewed, as cron expressions "
+                          "of Quartz in UTC, such as \"* * 2-4 ? * SUN\". At any time when absent; "
+                          "an unusable certificate is replaced at once."),
         {},
 };
 
@@ -186,11 +185,11 @@ static const MrField address_fields[] = {
 static const MrField listener_status_fields[] = {
         MR_STRING("name", MrUnread, text, .doc = "Name of the listener."),
         MR_STRING("type", MrUnread, text, .flags = MR_OBSOLETE,
-                  .doc = "Former place of the name of the listener."),
+                  .doc = "The former field for the name of the listener."),
         MR_LIST("addresses", MrUnread, list, MrUnread, address_fields,
                 .doc = "Where it is reached."),
         MR_STRING("bootstrapServers", MrUnread, text,
-                  .doc = "The same as clients want it for bootstrap.servers."),
+                  .doc = "The addresses as a value for bootstrap.servers."),
         MR_STRINGS("certificates", MrUnread, texts, .doc = "Certificates to trust, as PEM."),
         {},
 };
@@ -217,8 +216,8 @@ static const MrField rebalance_status_fields[] = {
 static const MrField request_fields[] = {
         MR_STRING("action", MrUnread, text, .doc = "hold, restart, discard or renew."),
         MR_STRING("node", MrUnread, text, .doc = "Name of the node."),
-        MR_STRING("reason", MrUnread, text, .doc = "Why, in the words of who asked."),
-        MR_STRING("run", MrUnread, text, .doc = "Which pod it was asked of."),
+        MR_STRING("reason", MrUnread, text, .doc = "The reason that the user gave."),
+        MR_STRING("run", MrUnread, text, .doc = "The pod that the request applies to."),
         {},
 };
 
@@ -233,7 +232,7 @@ static const MrField kafka_status_fields[] = {
         MR_STRING("operatorLastSuccessfulVersion", MrUnread, text,
                   .doc = "Version of millrace that last found or made the cluster ready."),
         MR_LIST("requests", MrUnread, list, MrUnread, request_fields,
-                .doc = "What was asked for and is not done yet, and which nodes are held."),
+                .doc = "Pending requests and held nodes."),
         MR_STRING("kafkaVersion", MrUnread, text,
                   .doc = "Version of Kafka that runs: the former one until every node has the "
                          "new one."),
@@ -242,7 +241,7 @@ static const MrField kafka_status_fields[] = {
         MR_OBJECT("autoRebalance", MrUnread, object, MrUnread, rebalance_status_fields,
                   .flags = MR_NOT_YET, .doc = "How partitions move when brokers come or go."),
         MR_TREE("clusterSecurity", MrUnread, tree, .flags = MR_ONLY_MAP,
-                .doc = "How nodes of the cluster protect what they tell each other."),
+                .doc = "How traffic between the nodes is secured."),
         {},
 };
 

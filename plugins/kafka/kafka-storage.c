@@ -227,12 +227,11 @@ static void settle_form(Settling *s) {
 
         if (!former_storage(s, &former))
                 return;
-        kafka_note(
-                s->cluster, REASON,
-                "the storage of %s stays %s, because its data is there; to have it otherwise, add "
-                "a node pool and move the partitions",
-                s->node->name,
-                former.type == STORAGE_JBOD ? "a jbod" : "a single volume and no jbod");
+        kafka_note(s->cluster, REASON,
+                   "the storage of %s stays %s, because its data is there; to change it, add a "
+                   "node pool and move the partitions",
+                   s->node->name,
+                   former.type == STORAGE_JBOD ? "a jbod" : "a single volume and no jbod");
         *s->storage = former;
 }
 

@@ -52,14 +52,14 @@ static const MrField quota_fields[] = {
 
 static const MrField authentication_fields[] = {
         MR_ENUM("type", UserAuthentication, type, authentication_types, .flags = MR_REQUIRED,
-                .doc = "How the user proves who it is."),
+                .doc = "How the user authenticates."),
         MR_INT("validityDays", UserAuthentication, validity_days, .min = 1, .max = 36500,
                .unit = "days",
-               .doc = "How long the certificate is valid; as long as the clients' authority says "
-                      "when absent."),
+               .doc = "How long the certificate is valid; the validity of the clients CA when "
+                      "absent."),
         MR_INT("renewalDays", UserAuthentication, renewal_days, .min = 1, .max = 36500,
                .unit = "days",
-               .doc = "How long before its end the certificate is renewed; given together with "
+               .doc = "How long before it expires the certificate is renewed; given together with "
                       "validityDays."),
         MR_OBJECT("password", UserAuthentication, password, MrUnread, password_fields,
                   .flags = MR_SECRET,
@@ -86,14 +86,13 @@ static const MrField template_fields[] = {
 static const MrField user_fields[] = {
         MR_OBJECT("authentication", UserSpec, authentication, UserAuthentication,
                   authentication_fields, .checks = authentication_checks,
-                  .doc = "How the user proves who it is. Without it no credentials are made."),
+                  .doc = "How the user authenticates. Without it no credentials are made."),
         MR_OBJECT("authorization", UserSpec, authorization, UserAuthorization,
                   user_authorization_fields, .doc = "What the user may do."),
         MR_OBJECT("quotas", UserSpec, quotas, MrUnread, quota_fields,
                   .doc = "How much the user may use."),
         MR_OBJECT("template", UserSpec, unread.object, MrUnread, template_fields,
-                  .flags = MR_METADATA,
-                  .doc = "Labels and annotations of what is made for the user."),
+                  .flags = MR_METADATA, .doc = "Labels and annotations of the user's Secret."),
         {},
 };
 
@@ -120,7 +119,7 @@ static int user_rule(const void *object, MrError *err) {
 
 static const MrField user_status_fields[] = {
         MR_STRING(MR_TENANT_CLUSTER, MrUnread, text, .doc = "Namespace and name of its Kafka."),
-        MR_STRING("username", MrUnread, text, .doc = "What brokers know the user as."),
+        MR_STRING("username", MrUnread, text, .doc = "The user's name in Kafka."),
         MR_STRING("secret", MrUnread, text, .doc = "Secret that holds the credentials."),
         MR_MAP("manages", MrUnread, pairs,
                .doc = "What the resource manages in Kafka (acls, scram, quotas), and under which "

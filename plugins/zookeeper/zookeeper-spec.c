@@ -8,18 +8,17 @@
 #define NOT_YET(n, ...) MR_TREE(n, ZooKeeperSpec, not_yet, .flags = MR_NOT_YET, __VA_ARGS__)
 
 static const MrField template_fields[] = {
-        DETAIL("podSet", metadata_template, MR_POD, "The object that stands for a set of pods."),
+        DETAIL("podSet", metadata_template, MR_POD, "The StrimziPodSet."),
         DETAIL("statefulset", set_template, MR_OBSOLETE,
                "The stateful set of the members; there are none any more."),
         DETAIL("pod", pod_template, 0, "The pod of each member."),
         DETAIL("zookeeperContainer", container_template, MR_POD, "The container of ZooKeeper."),
         DETAIL("clientService", service_template, MR_SERVICE, "The service for the brokers."),
         DETAIL("nodesService", service_template, MR_SERVICE,
-               "The service that gives each member a name."),
+               "The headless service that gives each member a DNS name."),
         DETAIL("persistentVolumeClaim", metadata_template, MR_METADATA,
                "The claims of the members."),
-        DETAIL("podDisruptionBudget", budget_template, MR_BUDGET,
-               "How many members others may evict at once."),
+        DETAIL("podDisruptionBudget", budget_template, MR_BUDGET, "The PodDisruptionBudget."),
         DETAIL("serviceAccount", metadata_template, MR_POD, "The account the pods run under."),
         DETAIL("jmxSecret", metadata_template, MR_METADATA,
                "The Secret with the name and password for JMX."),
@@ -43,9 +42,9 @@ static const MrField zookeeper_fields[] = {
         MR_STRING("image", ZooKeeperSpec, unread.text, .flags = MR_POD,
                   .doc = "Container image of the members."),
         MR_OBJECT("livenessProbe", ZooKeeperSpec, unread.object, MrUnread, probe_fields,
-                  .flags = MR_PROBE, .doc = "When a member counts as dead."),
+                  .flags = MR_PROBE, .doc = "The liveness probe of a member."),
         MR_OBJECT("readinessProbe", ZooKeeperSpec, unread.object, MrUnread, probe_fields,
-                  .flags = MR_PROBE, .doc = "When a member counts as ready."),
+                  .flags = MR_PROBE, .doc = "The readiness probe of a member."),
         MR_OBJECT("jmxOptions", ZooKeeperSpec, jmx, Jmx, jmx_fields,
                   .doc = "Opens the JMX port of each member. Its users are in the secret "
                          "NAME-zookeeper-jmx."),

@@ -128,11 +128,11 @@ ours | jq -S . >"$scratch/before"
 edited() { kubectl get "$1" -o json | contains "$2"; }
 spoiled() { merge "cm/$1" '{"data":{"server.properties":"broker.id=7"}}' && wait_for 20 "the file" fails edited "cm/$1" broker.id=7; } # NODE
 check "what is edited meanwhile is put right" spoiled "$set_of"
-check "what is missing is said" wait_for 20 "the log" is_logged "No Events are written, and all else goes on"
+check "what is missing is said" wait_for 20 "the log" is_logged "Events cannot be written"
 check "and what" is_logged 'resource \"events\" in API group'
 check "more is edited, and put right" spoiled filed-of-file-0
 sleep 3
-check "it is said once" same 1 "$(grep -c "No Events are written" "$scratch/log")"
+check "it is said once" same 1 "$(grep -c "Events cannot be written" "$scratch/log")"
 check "nothing was written" same "$(cat "$scratch/before")" "$(ours | jq -S .)"
 check "no pass has failed" eval '! tail -n "+$told" "$scratch/log" | grep "a step failed" | grep -v ImagePull'
 check "with the rights" rights "$all_rights"

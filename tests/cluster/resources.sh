@@ -30,7 +30,7 @@ check "the controllers run" "$kube/kube" manage "$MILLRACE_STACK"
 daemon_config "$KUBECONFIG"
 : >"$scratch/log"
 check "the daemon begins" daemon_up
-check "kinds that are missing are told with what to do" wait_for 10 "the log" is_logged "does not know kafkas.kafka.strimzi.io; install what describes them: kubectl apply"
+check "kinds that are missing are told with what to do" wait_for 10 "the log" is_logged "does not know kafkas.kafka.strimzi.io; install the CRDs: kubectl apply"
 sleep 11
 check "once" same 1 "$(grep -c 'does not know kafkas' "$scratch/log")"
 check "and are found when they are there" eval 'established "$crds"/*.yaml && wait_for 20 "the log" is_logged "Resources of kind KafkaUser are followed"'
@@ -189,7 +189,7 @@ check "a node that is to be rolled" kubectl annotate sts "$set_of" strimzi.io/ma
 check "is remembered, and the annotation goes" wait_for 10 "the set" fails asks "sts/$set_of" manual-rolling-update
 check "the daemon logs the request" is_logged "manual-rolling-update of StatefulSet default/$set_of was accepted"
 check "data that is not there" kubectl annotate pod "$set_of-0" strimzi.io/delete-pod-and-pvc=true
-check "is not given up" wait_for 10 "the log" is_logged "has no effect: no storage with data"
+check "is not given up" wait_for 10 "the log" is_logged "has data, so there is nothing to discard"
 
 # --- the API server goes away
 

@@ -73,7 +73,7 @@ check "a running daemon is in the way" refused "systemctl stop millraced" ctl re
 h1 systemctl stop millraced
 h1 sh -c "rm -rf $state/* $state/.[!.]*"
 phrase "incorrect horse"
-check "another passphrase is refused" refused "the passphrase is another one" ctl restore /root/backup --passphrase-file /root/phrase
+check "another passphrase is refused" refused "the passphrase is wrong" ctl restore /root/backup --passphrase-file /root/phrase
 h1 sh -c "head -c 2000 /root/backup >/root/cut"
 phrase "correct horse battery"
 check "a cut file is refused" refused "the file was changed" ctl restore /root/cut --passphrase-file /root/phrase

@@ -179,7 +179,7 @@ test_due() {
         calm "the terms as they were"
 }
 
-replaced="update secret my-cluster-cluster-ca: asked for by the annotation"
+replaced="update secret my-cluster-cluster-ca: requested by the annotation"
 trusted_too="update secret my-cluster-trustbundle: .* must be trusted, too"
 signed_anew="update secret my-cluster-[a-z]*-[0-9]: its CA has a new key"
 needless="update secret my-cluster-trustbundle: nothing needs to trust .* any more"
@@ -220,7 +220,7 @@ test_window() {
         local before user
         before=$(all_pids) user=$(value my-user user.crt)
         check "certificates of clients are due, outside of the maintenance window" terms "* * * * * ? 2199"
-        check "that is told" wait_for 60 "the warning" warning "it is renewed in the next of spec.maintenanceTimeWindows"
+        check "that is told" wait_for 60 "the warning" warning "it is renewed in the next window of spec.maintenanceTimeWindows"
         calm "it is waited for"
         check "the authority is the same" same "clients-ca v0" "$(trusted clients)"
         check "and so is the user's certificate" same "$user" "$(value my-user user.crt)"

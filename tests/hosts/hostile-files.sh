@@ -11,7 +11,7 @@ refused() { # FILE TEXT...: with its content from stdin
         shift
         mark
         put "$file"
-        says "$file" "$@" "What the file held before stays in force" && nothing_harmed && same "$kinds" "$(kinds)" &&
+        says "$file" "$@" "Its previous content stays in effect" && nothing_harmed && same "$kinds" "$(kinds)" &&
                 fails said_text "create " && gone "$file"
 }
 kinds() { ctl get kafka -o json | jq -c '[.items[] | .metadata.name + .metadata.resourceVersion]'; }
@@ -189,7 +189,7 @@ check "once it is complete it is taken" wait_for 20 "the file" file_has log.rete
 example kafka-single >"$(resources)/cluster.yaml"
 mark
 example kafka-single | head -n 8 >"$(resources)/cluster.yaml"
-check "half a file that was left behind is refused" says "cluster.yaml:" "What the file held before stays in force"
+check "half a file that was left behind is refused" says "cluster.yaml:" "Its previous content stays in effect"
 : >"$(resources)/cluster.yaml"
 check "an emptied file takes nothing down" says "remove the file, otherwise write it again"
 example kafka-single >"$(resources)/cluster.yaml"

@@ -68,7 +68,7 @@ check "nothing was harmed" lives_on
 mark
 h1 systemctl mask --now millrace-hostd 2>/dev/null
 drift
-check "a masked host service is told, with the way out" error_says "'systemctl unmask millrace-hostd' gives it back"
+check "a masked host service is told, with the way out" error_says "run 'systemctl unmask millrace-hostd'"
 check "readiness says no" refuses
 check "the cluster runs" nothing_harmed
 h1 systemctl unmask millrace-hostd 2>/dev/null
@@ -126,7 +126,7 @@ h1 dd if=/dev/zero of=/var/lib/millrace-data/fill bs=64k 2>/dev/null
 h1 systemctl kill -s KILL kafka@my-cluster-kafka-0
 check "a broker whose disk is full is told" shows my-cluster "my-cluster-kafka-0: " 60
 check "and what to do about it" wait_for 30 "the warning" eval \
-        'ctl get kafka my-cluster -o json | contains "the disk of storage class directory is nearly full; nodes that cannot write end themselves: free space there"'
+        'ctl get kafka my-cluster -o json | contains "the disk of storage class directory is nearly full, and a node exits when it cannot write: free space there"'
 h1 rm /var/lib/millrace-data/fill
 check "with space it comes back by itself" ready my-cluster 120
 check "with every message" kept

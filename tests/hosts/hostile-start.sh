@@ -66,7 +66,7 @@ h1 mount -t tmpfs -o size=200m,mode=755 data /var/lib/millrace-data
 h1 systemctl restart millraced
 check "a plugin that is none is told" says "The plugin $plugins/text.so is not used: $plugins/text.so is not a shared object of this machine"
 check "so is half of one" says "The plugin $plugins/half.so is not used: "
-check "and one that others can write" says "others than its owner can write $plugins/open.so; run 'chmod go-w $plugins/open.so'"
+check "and one that others can write" says "other users can write $plugins/open.so; run 'chmod go-w $plugins/open.so'"
 check "and one under another name" says "a plugin is named like its file"
 check "the daemon goes on without them" says "is ready, on rhel-baremetal"
 mark
@@ -111,7 +111,7 @@ check "preflight says the same" contains "FAIL  there is no /nowhere/java; insta
 archive /srv/kafka.tgz "$sum" "java: /opt/java-11/bin/java"
 check "a java that is too old is told" shows my-cluster "is java 11, and 17 is needed; install a Java 17 runtime" 60
 archive /srv/kafka.tgz "$sum" "java: /bin/true"
-check "a java that is none is told" shows my-cluster "its own messages say why" 60
+check "a java that is none is told" shows my-cluster "see its log" 60
 squat
 archive /srv/kafka.tgz "$sum"
 check "with java it goes on by itself, to a port that is taken" shows my-cluster "port 9092 is taken by another process; find it with: ss -ltnp" 120

@@ -68,7 +68,7 @@ test_reboot_alone() {
         calm "the daemon enabled again"
         check "it restarted nothing" kept_running "$before"
         check "it tells what happened while it was away" tells \
-                "Warning Repaired my-cluster-kafka-1: my-cluster-kafka-1 ended by itself and was started again: *while millraced did not run; see the log of kafka@my-cluster-kafka-1.service"
+                "Warning Repaired my-cluster-kafka-1: my-cluster-kafka-1 ended by itself and was started again: *while millraced was not running; see the log of kafka@my-cluster-kafka-1.service"
 }
 
 grace=6

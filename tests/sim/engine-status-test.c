@@ -44,7 +44,7 @@ static void what_ended_while_the_daemon_was_away_is_told(void **state) {
         sim_crash(sim);
         assert_true(sim_settle(sim, 300));
         assert_true(is_told(sim, "Repaired", "c-kafka-1 ended by itself and was started again"));
-        assert_true(is_told(sim, "Repaired", "while millraced did not run; see the log of "));
+        assert_true(is_told(sim, "Repaired", "while millraced was not running; see the log of "));
         assert_false(is_told(sim, "Repaired", "c-kafka-0"));
         sim_crash(sim);
         assert_true(sim_settle(sim, 300));

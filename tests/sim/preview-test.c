@@ -169,7 +169,7 @@ static void a_new_authority_is_previewed(void **state) {
 
         assert_string_equal(mr_tree_get_string(step, "subject"), "secret c-cluster-ca");
         assert_string_equal(mr_tree_get_string(step, "reason"),
-                            "asked for by the annotation strimzi.io/force-replace");
+                            "requested by the annotation strimzi.io/force-replace");
 }
 
 #define OWN_CERTIFICATE                                                                            \

@@ -94,7 +94,8 @@ static bool is_told_to_wait(Sim *sim) {
         _cleanup_buf_ MrBuf text = {};
 
         mr_json_write(status, 0, &text);
-        return strstr(mr_buf_text(&text), "it is renewed in the next of spec.maintenanceTime");
+        return strstr(mr_buf_text(&text),
+                      "it is renewed in the next window of spec.maintenanceTime");
 }
 
 static void what_is_due_waits_for_its_window(void **state _unused_) {

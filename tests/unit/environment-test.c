@@ -68,13 +68,14 @@ static void what_a_platform_reads_is_left_to_it(void **state _unused_) {
 
 static void what_has_no_effect_is_told(void **state _unused_) {
         assert_settings(VARIABLES(timeout), "{}", "{}",
-                        "[\"STRIMZI_OPERATION_TIMEOUT_MS has no effect here: no operation is "
-                        "waited for; each pass begins with what is there.\"]");
+                        "[\"STRIMZI_OPERATION_TIMEOUT_MS has no effect here: no pass waits for an "
+                        "operation; each continues from the current state.\"]");
         assert_settings(VARIABLES(no_stores), "{}", "{}",
                         "[\"STRIMZI_PKCS12_KEYSTORE_GENERATION has no effect here: this version "
-                        "does not know how.\"]");
-        assert_settings(VARIABLES(fips), "{}", "{}",
-                        "[\"FIPS_MODE has no effect here: java follows the machine it runs on.\"]");
+                        "does not support it.\"]");
+        assert_settings(
+                VARIABLES(fips), "{}", "{}",
+                "[\"FIPS_MODE has no effect here: Java takes this setting from the machine.\"]");
         assert_settings(VARIABLES(connect_images), "{}", "{}",
                         "[\"STRIMZI_KAFKA_CONNECT_IMAGES has no effect here: workers run the "
                         "images of STRIMZI_KAFKA_IMAGES, or that of spec.image.\"]");

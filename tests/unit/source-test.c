@@ -130,7 +130,7 @@ static void what_is_for_others_is_told_once(void **state) {
         _cleanup_free_ char *first = said_of(w, NAMESPACE NAMESPACE FISH("a", "{}")),
                             *again = said_of(w, NAMESPACE NAMESPACE FISH("a", "{}"));
 
-        assert_non_null(strstr(first, "f.yaml: passed over: 2 Namespace.\n"));
+        assert_non_null(strstr(first, "f.yaml: skipped: 2 Namespace.\n"));
         assert_string_equal(again, "");
         assert_true(is_there(w, "a"));
         assert_int_equal(source_errors(w->source), 0);
@@ -141,7 +141,7 @@ static void what_holds_nothing_is_told_and_no_error(void **state) {
         _cleanup_free_ char *none = said_of(w, "# later\n"), *other = said_of(w, NAMESPACE);
 
         assert_non_null(strstr(none, "f.yaml: there is nothing in it.\n"));
-        assert_non_null(strstr(other, "f.yaml: passed over: 1 Namespace.\n"));
+        assert_non_null(strstr(other, "f.yaml: skipped: 1 Namespace.\n"));
         assert_int_equal(source_errors(w->source), 0);
 }
 
@@ -162,9 +162,9 @@ static void each_error_has_its_entry(void **state) {
 
         assert_non_null(strstr(said, "f.yaml:4:14: spec.fins: must be an integer, is a string "
                                      "(\"x\"); write a number.\n"));
-        assert_non_null(strstr(said, "f.yaml:4:23: spec.eyes: must be an integer, is a string "
-                                     "(\"z\"); write a number. What the file held "
-                                     "before stays in force.\n"));
+        assert_non_null(strstr(said,
+                               "f.yaml:4:23: spec.eyes: must be an integer, is a string (\"z\"); "
+                               "write a number. Its previous content stays in effect.\n"));
         assert_int_equal(source_errors(w->source), 1);
 }
 

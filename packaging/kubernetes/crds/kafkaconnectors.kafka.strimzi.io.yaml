@@ -53,7 +53,7 @@ spec:
           metadata:
             type: object
           spec:
-            description: What is wanted.
+            description: The desired state.
             properties:
               alterOffsets:
                 description: Where new offsets come from.
@@ -124,7 +124,7 @@ spec:
             - class
             type: object
           status:
-            description: What was found last. Written by millrace, never by hand.
+            description: The last observed state. Only millrace writes it.
             properties:
               autoRestart:
                 description: Automatic restarts since the connector last ran without failure.
@@ -141,23 +141,23 @@ spec:
                     type: string
                 type: object
               conditions:
-                description: What is the case now.
+                description: The current conditions.
                 items:
                   properties:
                     lastTransitionTime:
-                      description: When the condition came to be, in UTC.
+                      description: When the condition last changed, in UTC.
                       type: string
                     message:
-                      description: Why, in sentences.
+                      description: The reason, as a message.
                       type: string
                     reason:
-                      description: Why, in one word.
+                      description: The reason, in one word.
                       type: string
                     status:
                       description: True, False or Unknown.
                       type: string
                     type:
-                      description: What the condition is about.
+                      description: The type of the condition.
                       type: string
                   type: object
                 type: array
@@ -226,7 +226,7 @@ spec:
           metadata:
             type: object
           spec:
-            description: What is wanted.
+            description: The desired state.
             properties:
               alterOffsets:
                 description: Where new offsets come from.
@@ -297,7 +297,7 @@ spec:
             - class
             type: object
           status:
-            description: What was found last. Written by millrace, never by hand.
+            description: The last observed state. Only millrace writes it.
             properties:
               autoRestart:
                 description: Automatic restarts since the connector last ran without failure.
@@ -314,23 +314,23 @@ spec:
                     type: string
                 type: object
               conditions:
-                description: What is the case now.
+                description: The current conditions.
                 items:
                   properties:
                     lastTransitionTime:
-                      description: When the condition came to be, in UTC.
+                      description: When the condition last changed, in UTC.
                       type: string
                     message:
-                      description: Why, in sentences.
+                      description: The reason, as a message.
                       type: string
                     reason:
-                      description: Why, in one word.
+                      description: The reason, in one word.
                       type: string
                     status:
                       description: True, False or Unknown.
                       type: string
                     type:
-                      description: What the condition is about.
+                      description: The type of the condition.
                       type: string
                   type: object
                 type: array

@@ -46,7 +46,7 @@ spec:
           metadata:
             type: object
           spec:
-            description: What is wanted.
+            description: The desired state.
             properties:
               authentication:
                 description: How the client proves who it is.
@@ -73,7 +73,7 @@ spec:
                     description: 'OAuth: file with an access token.'
                     type: string
                   audience:
-                    description: 'OAuth: audience that tokens are asked for.'
+                    description: 'OAuth: audience of the requested tokens.'
                     type: string
                   certificateAndKey:
                     description: 'With type tls: the client''s certificate and key.'
@@ -215,7 +215,7 @@ spec:
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   scope:
-                    description: 'OAuth: scope that tokens are asked for.'
+                    description: 'OAuth: scope of the requested tokens.'
                     type: string
                   tlsTrustedCertificates:
                     description: 'OAuth: certificates trusted for the authorization server.'
@@ -240,7 +240,7 @@ spec:
                     minItems: 0
                     type: array
                   tokenEndpointUri:
-                    description: 'OAuth: where tokens are given out.'
+                    description: 'OAuth: the token endpoint.'
                     type: string
                   type:
                     description: 'The kind of authentication. tls: A client certificate. scram-sha-256: A password, with SCRAM-SHA-256. scram-sha-512: A password, with SCRAM-SHA-512. plain: A password, sent as it is. oauth: A token of an authorization server. custom: The options in config.'
@@ -398,7 +398,7 @@ spec:
                         description: Claims of dynamically allocated devices. Accepted and kept, but without effect yet.
                         x-kubernetes-preserve-unknown-fields: true
                       limits:
-                        description: What one node may use at most. A change applies to the running process.
+                        description: The limits of one node. A change applies to the running process.
                         properties:
                           cpu:
                             description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -412,7 +412,7 @@ spec:
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       requests:
-                        description: What one node is meant to have even when others want it too.
+                        description: The resources that are reserved for one node.
                         properties:
                           cpu:
                             description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -577,7 +577,7 @@ spec:
                     description: Who may use the JMX port. Without it every user on the host of the node may, and no remote client.
                     properties:
                       type:
-                        description: 'How clients of the JMX port show who they are. password: A user and a password, in a secret.'
+                        description: 'How clients of the JMX port authenticate. password: A user and a password, in a secret.'
                         enum:
                         - password
                         type: string
@@ -589,19 +589,19 @@ spec:
                 description: Options of the Java virtual machine.
                 properties:
                   -XX:
-                    description: 'Flags of the virtual machine by name: true and false switch, other values are assigned. Flags given here replace the default choice of collector, and MaxRAMPercentage and InitialRAMPercentage what is chosen for -Xmx and -Xms.'
+                    description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. A collector given here replaces the default one. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms.'
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   -Xms:
-                    description: Heap the process starts with, such as 512m; 128M when nothing is said.
+                    description: Initial heap size, such as 512m; 128M by default.
                     pattern: ^[0-9]+[mMgG]?$
                     type: string
                   -Xmx:
-                    description: 'Most heap the process may use. Without it a part of the memory limit is taken: half for Kafka, at most 5 GiB, three quarters for ZooKeeper, at most 2 GiB. Without a limit it is 1 GiB and 512 MiB on hosts, and in a container what java chooses.'
+                    description: 'Maximum heap size. The default is a share of the memory limit: half for Kafka, at most 5 GiB, three quarters for ZooKeeper, at most 2 GiB. Without a limit it is 1 GiB and 512 MiB on hosts, and Java''s default in a container.'
                     pattern: ^[0-9]+[mMgG]?$
                     type: string
                   gcLoggingEnabled:
-                    description: 'Writes what the garbage collector does to the log of the node. Default: false.'
+                    description: 'Writes the garbage collector''s log to the log of the node. Default: false.'
                     type: boolean
                   javaSystemProperties:
                     description: More system properties of the process.
@@ -623,31 +623,31 @@ spec:
                 description: When a node counts as dead.
                 properties:
                   failureThreshold:
-                    description: 'Looks that must fail one after the other. Default: 3.'
+                    description: 'Consecutive failures that make the probe fail. Default: 3.'
                     format: int64
                     maximum: 86400
                     minimum: 1
                     type: integer
                   initialDelaySeconds:
-                    description: 'Seconds after the start until the first look. Default: 15.'
+                    description: 'Seconds from the start to the first probe. Default: 15.'
                     format: int64
                     maximum: 86400
                     minimum: 0
                     type: integer
                   periodSeconds:
-                    description: 'Seconds from one look to the next. Default: 10.'
+                    description: 'Seconds between probes. Default: 10.'
                     format: int64
                     maximum: 86400
                     minimum: 1
                     type: integer
                   successThreshold:
-                    description: 'Looks that must succeed one after the other. Default: 1.'
+                    description: 'Consecutive successes that make the probe pass. Default: 1.'
                     format: int64
                     maximum: 86400
                     minimum: 1
                     type: integer
                   timeoutSeconds:
-                    description: 'Seconds one look may take. Default: 5.'
+                    description: 'Timeout of one probe, in seconds. Default: 5.'
                     format: int64
                     maximum: 86400
                     minimum: 1
@@ -657,7 +657,7 @@ spec:
                 description: Levels of the loggers. Before Kafka 4 a change restarts the nodes.
                 properties:
                   loggers:
-                    description: 'With type inline: options of the logging library, laid over the defaults, such as log4j.logger.kafka.log: DEBUG before Kafka 4 and logger.log.name: kafka.log, logger.log.level: DEBUG from 4 on. Levels may be written in either way.'
+                    description: 'With type inline: options of the logging library, which override the defaults, such as log4j.logger.kafka.log: DEBUG before Kafka 4 and logger.log.name: kafka.log, logger.log.level: DEBUG from 4 on. Levels may be written in either way.'
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   type:
@@ -693,7 +693,7 @@ spec:
                 description: Metrics of each node for Prometheus.
                 properties:
                   type:
-                    description: 'Who serves the metrics. jmxPrometheusExporter: The Java agent of Prometheus. strimziMetricsReporter: Strimzi''s reporter inside Kafka.'
+                    description: 'The exporter that serves the metrics. jmxPrometheusExporter: The Java agent of Prometheus. strimziMetricsReporter: Strimzi''s reporter inside Kafka.'
                     enum:
                     - jmxPrometheusExporter
                     - strimziMetricsReporter
@@ -782,49 +782,49 @@ spec:
                     description: 'With type environment-variable: the name of the variable.'
                     type: string
                   topologyKey:
-                    description: The label that says the rack or zone. Labels of a host are in its hostd.yaml.
+                    description: The label that holds the rack or zone. Labels of a host are in its hostd.yaml.
                     type: string
                   type:
-                    description: 'Where the rack is written down. A host has no environment for its nodes, so there both are a label of the host. topology-label: A label of the place where the node runs. environment-variable: A variable in the environment of the node. Default: topology-label.'
+                    description: 'The source of the rack. On a host, both types read a label of the host. topology-label: A label of the machine where the node runs. environment-variable: A variable in the environment of the node. Default: topology-label.'
                     enum:
                     - topology-label
                     - environment-variable
                     type: string
                 type: object
                 x-kubernetes-validations:
-                - message: topologyKey is missing; name the label that says the rack or zone
+                - message: topologyKey is missing; name the label that holds the rack or zone
                   rule: (has(self.type) && self.type != 'topology-label') || (has(self.topologyKey) && self.topologyKey != '')
-                - message: envVarName is missing; name the variable that says the rack
+                - message: envVarName is missing; name the variable that holds the rack
                   rule: '!has(self.type) || self.type != ''environment-variable'' || (has(self.envVarName) && self.envVarName != '''')'
               readinessProbe:
                 description: When a node counts as ready.
                 properties:
                   failureThreshold:
-                    description: 'Looks that must fail one after the other. Default: 3.'
+                    description: 'Consecutive failures that make the probe fail. Default: 3.'
                     format: int64
                     maximum: 86400
                     minimum: 1
                     type: integer
                   initialDelaySeconds:
-                    description: 'Seconds after the start until the first look. Default: 15.'
+                    description: 'Seconds from the start to the first probe. Default: 15.'
                     format: int64
                     maximum: 86400
                     minimum: 0
                     type: integer
                   periodSeconds:
-                    description: 'Seconds from one look to the next. Default: 10.'
+                    description: 'Seconds between probes. Default: 10.'
                     format: int64
                     maximum: 86400
                     minimum: 1
                     type: integer
                   successThreshold:
-                    description: 'Looks that must succeed one after the other. Default: 1.'
+                    description: 'Consecutive successes that make the probe pass. Default: 1.'
                     format: int64
                     maximum: 86400
                     minimum: 1
                     type: integer
                   timeoutSeconds:
-                    description: 'Seconds one look may take. Default: 5.'
+                    description: 'Timeout of one probe, in seconds. Default: 5.'
                     format: int64
                     maximum: 86400
                     minimum: 1
@@ -843,7 +843,7 @@ spec:
                     description: Claims of dynamically allocated devices. Accepted and kept, but without effect yet.
                     x-kubernetes-preserve-unknown-fields: true
                   limits:
-                    description: What one node may use at most. A change applies to the running process.
+                    description: The limits of one node. A change applies to the running process.
                     properties:
                       cpu:
                         description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -857,7 +857,7 @@ spec:
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   requests:
-                    description: What one node is meant to have even when others want it too.
+                    description: The resources that are reserved for one node.
                     properties:
                       cpu:
                         description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -888,7 +888,7 @@ spec:
                           type: string
                         type: array
                       ipFamilyPolicy:
-                        description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both where the network has both. RequireDualStack: Both, or none at all.'
+                        description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both families, if the network has them. RequireDualStack: Both families are required.'
                         enum:
                         - SingleStack
                         - PreferDualStack
@@ -987,7 +987,7 @@ spec:
                               description: Where in the container it appears.
                               type: string
                             mountPropagation:
-                              description: Whether later mounts are seen on both sides.
+                              description: How later mounts propagate between the machine and the container.
                               type: string
                             name:
                               description: Name of the volume.
@@ -1011,7 +1011,7 @@ spec:
                     description: The pod that builds an image.
                     properties:
                       affinity:
-                        description: Near what, and far from what, the pod should run.
+                        description: Affinity and anti-affinity rules of the pod.
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       dnsConfig:
@@ -1061,26 +1061,26 @@ spec:
                             type: object
                         type: object
                       priorityClassName:
-                        description: Which pods may make room for this one.
+                        description: The priority class of the pod.
                         type: string
                       schedulerName:
-                        description: Who places the pod.
+                        description: The scheduler of the pod.
                         type: string
                       securityContext:
                         description: Users, groups and privileges of the pod.
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       terminationGracePeriodSeconds:
-                        description: 'How long an orderly end may take before the node is killed. Unit: seconds.'
+                        description: 'How long a graceful shutdown may take before the node is killed. Unit: seconds.'
                         format: int64
                         maximum: 2147483647
                         minimum: 0
                         type: integer
                       tmpDirSizeLimit:
-                        description: 'Most the directory for temporary files may hold. Unit: bytes.'
+                        description: 'Size limit of the directory for temporary files. Unit: bytes.'
                         x-kubernetes-int-or-string: true
                       tolerations:
-                        description: Taints of machines that the pod puts up with.
+                        description: Taints that the pod tolerates.
                         items:
                           x-kubernetes-preserve-unknown-fields: true
                         type: array
@@ -1128,7 +1128,7 @@ spec:
                                   type: boolean
                               type: object
                             csi:
-                              description: What a storage driver gives to each pod.
+                              description: An ephemeral volume from a CSI driver.
                               properties:
                                 driver:
                                   description: Name of the storage driver.
@@ -1153,7 +1153,7 @@ spec:
                                   type: object
                               type: object
                             emptyDir:
-                              description: Space that goes away with the pod.
+                              description: A temporary directory that is deleted with the pod.
                               properties:
                                 medium:
                                   description: 'Where the content is kept. Memory: In memory. "": On the disk of the machine.'
@@ -1162,7 +1162,7 @@ spec:
                                   - ""
                                   type: string
                                 sizeLimit:
-                                  description: Most it may hold, such as 1Gi.
+                                  description: Its size limit, such as 1Gi.
                                   x-kubernetes-preserve-unknown-fields: true
                               type: object
                             image:
@@ -1322,7 +1322,7 @@ spec:
                               description: Where in the container it appears.
                               type: string
                             mountPropagation:
-                              description: Whether later mounts are seen on both sides.
+                              description: How later mounts propagate between the machine and the container.
                               type: string
                             name:
                               description: Name of the volume.
@@ -1346,7 +1346,7 @@ spec:
                     description: 'The deployment of the workers; there is none any more. Obsolete: accepted, and without effect.'
                     properties:
                       deploymentStrategy:
-                        description: 'How a new version takes the place of the old one. RollingUpdate: The new pod first. Recreate: The old pod goes first.'
+                        description: 'The deployment strategy. RollingUpdate: The new pod first. Recreate: The old pod goes first.'
                         enum:
                         - RollingUpdate
                         - Recreate
@@ -1367,7 +1367,7 @@ spec:
                         type: object
                     type: object
                   headlessService:
-                    description: The service that gives each worker a name.
+                    description: The headless service that gives each worker a DNS name.
                     properties:
                       ipFamilies:
                         description: Families of addresses, the preferred one first.
@@ -1376,7 +1376,7 @@ spec:
                           type: string
                         type: array
                       ipFamilyPolicy:
-                        description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both where the network has both. RequireDualStack: Both, or none at all.'
+                        description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both families, if the network has them. RequireDualStack: Both families are required.'
                         enum:
                         - SingleStack
                         - PreferDualStack
@@ -1454,7 +1454,7 @@ spec:
                               description: Where in the container it appears.
                               type: string
                             mountPropagation:
-                              description: Whether later mounts are seen on both sides.
+                              description: How later mounts propagate between the machine and the container.
                               type: string
                             name:
                               description: Name of the volume.
@@ -1496,7 +1496,7 @@ spec:
                     description: The pod of each node.
                     properties:
                       affinity:
-                        description: Near what, and far from what, the pod should run.
+                        description: Affinity and anti-affinity rules of the pod.
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       dnsConfig:
@@ -1546,10 +1546,10 @@ spec:
                             type: object
                         type: object
                       priorityClassName:
-                        description: Which pods may make room for this one.
+                        description: The priority class of the pod.
                         type: string
                       schedulerName:
-                        description: Who places the pod.
+                        description: The scheduler of the pod.
                         type: string
                       securityContext:
                         description: Users, groups and privileges of the pod.
@@ -1643,16 +1643,16 @@ spec:
                           type: object
                         type: array
                       terminationGracePeriodSeconds:
-                        description: 'How long an orderly end may take before the node is killed. Unit: seconds.'
+                        description: 'How long a graceful shutdown may take before the node is killed. Unit: seconds.'
                         format: int64
                         maximum: 2147483647
                         minimum: 0
                         type: integer
                       tmpDirSizeLimit:
-                        description: 'Most the directory for temporary files may hold. Unit: bytes.'
+                        description: 'Size limit of the directory for temporary files. Unit: bytes.'
                         x-kubernetes-int-or-string: true
                       tolerations:
-                        description: Taints of machines that the pod puts up with.
+                        description: Taints that the pod tolerates.
                         items:
                           x-kubernetes-preserve-unknown-fields: true
                         type: array
@@ -1700,7 +1700,7 @@ spec:
                                   type: boolean
                               type: object
                             csi:
-                              description: What a storage driver gives to each pod.
+                              description: An ephemeral volume from a CSI driver.
                               properties:
                                 driver:
                                   description: Name of the storage driver.
@@ -1725,7 +1725,7 @@ spec:
                                   type: object
                               type: object
                             emptyDir:
-                              description: Space that goes away with the pod.
+                              description: A temporary directory that is deleted with the pod.
                               properties:
                                 medium:
                                   description: 'Where the content is kept. Memory: In memory. "": On the disk of the machine.'
@@ -1734,7 +1734,7 @@ spec:
                                   - ""
                                   type: string
                                 sizeLimit:
-                                  description: Most it may hold, such as 1Gi.
+                                  description: Its size limit, such as 1Gi.
                                   x-kubernetes-preserve-unknown-fields: true
                               type: object
                             image:
@@ -1802,7 +1802,7 @@ spec:
                         type: array
                     type: object
                   podDisruptionBudget:
-                    description: How many nodes others may evict at once.
+                    description: The PodDisruptionBudget.
                     properties:
                       maxUnavailable:
                         description: 'How many pods may be evicted at once. Default: 1.'
@@ -1826,7 +1826,7 @@ spec:
                         type: object
                     type: object
                   podSet:
-                    description: The object that stands for a set of pods.
+                    description: The StrimziPodSet.
                     properties:
                       metadata:
                         description: Labels and annotations of the object.
@@ -1892,7 +1892,7 @@ spec:
                 description: Traces messages. It needs Strimzi's jars for tracing.
                 properties:
                   type:
-                    description: 'The tracing system. opentelemetry: OpenTelemetry. jaeger: OpenTracing, which is gone. It has no effect.'
+                    description: 'The tracing system. opentelemetry: OpenTelemetry. jaeger: OpenTracing, which is no longer supported. It has no effect.'
                     enum:
                     - opentelemetry
                     - jaeger
@@ -1908,26 +1908,26 @@ spec:
             - bootstrapServers
             type: object
           status:
-            description: What was found last. Written by millrace, never by hand.
+            description: The last observed state. Only millrace writes it.
             properties:
               conditions:
-                description: What is the case now.
+                description: The current conditions.
                 items:
                   properties:
                     lastTransitionTime:
-                      description: When the condition came to be, in UTC.
+                      description: When the condition last changed, in UTC.
                       type: string
                     message:
-                      description: Why, in sentences.
+                      description: The reason, as a message.
                       type: string
                     reason:
-                      description: Why, in one word.
+                      description: The reason, in one word.
                       type: string
                     status:
                       description: True, False or Unknown.
                       type: string
                     type:
-                      description: What the condition is about.
+                      description: The type of the condition.
                       type: string
                   type: object
                 type: array
@@ -1998,7 +1998,7 @@ spec:
           metadata:
             type: object
           spec:
-            description: What is wanted.
+            description: The desired state.
             properties:
               authentication:
                 description: How the client proves who it is.
@@ -2025,7 +2025,7 @@ spec:
                     description: 'OAuth: file with an access token.'
                     type: string
                   audience:
-                    description: 'OAuth: audience that tokens are asked for.'
+                    description: 'OAuth: audience of the requested tokens.'
                     type: string
                   certificateAndKey:
                     description: 'With type tls: the client''s certificate and key.'
@@ -2167,7 +2167,7 @@ spec:
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   scope:
-                    description: 'OAuth: scope that tokens are asked for.'
+                    description: 'OAuth: scope of the requested tokens.'
                     type: string
                   tlsTrustedCertificates:
                     description: 'OAuth: certificates trusted for the authorization server.'
@@ -2192,7 +2192,7 @@ spec:
                     minItems: 0
                     type: array
                   tokenEndpointUri:
-                    description: 'OAuth: where tokens are given out.'
+                    description: 'OAuth: the token endpoint.'
                     type: string
                   type:
                     description: 'The kind of authentication. tls: A client certificate. scram-sha-256: A password, with SCRAM-SHA-256. scram-sha-512: A password, with SCRAM-SHA-512. plain: A password, sent as it is. oauth: A token of an authorization server. custom: The options in config.'
@@ -2350,7 +2350,7 @@ spec:
                         description: Claims of dynamically allocated devices. Accepted and kept, but without effect yet.
                         x-kubernetes-preserve-unknown-fields: true
                       limits:
-                        description: What one node may use at most. A change applies to the running process.
+                        description: The limits of one node. A change applies to the running process.
                         properties:
                           cpu:
                             description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -2364,7 +2364,7 @@ spec:
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       requests:
-                        description: What one node is meant to have even when others want it too.
+                        description: The resources that are reserved for one node.
                         properties:
                           cpu:
                             description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -2529,7 +2529,7 @@ spec:
                     description: Who may use the JMX port. Without it every user on the host of the node may, and no remote client.
                     properties:
                       type:
-                        description: 'How clients of the JMX port show who they are. password: A user and a password, in a secret.'
+                        description: 'How clients of the JMX port authenticate. password: A user and a password, in a secret.'
                         enum:
                         - password
                         type: string
@@ -2541,19 +2541,19 @@ spec:
                 description: Options of the Java virtual machine.
                 properties:
                   -XX:
-                    description: 'Flags of the virtual machine by name: true and false switch, other values are assigned. Flags given here replace the default choice of collector, and MaxRAMPercentage and InitialRAMPercentage what is chosen for -Xmx and -Xms.'
+                    description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. A collector given here replaces the default one. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms.'
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   -Xms:
-                    description: Heap the process starts with, such as 512m; 128M when nothing is said.
+                    description: Initial heap size, such as 512m; 128M by default.
                     pattern: ^[0-9]+[mMgG]?$
                     type: string
                   -Xmx:
-                    description: 'Most heap the process may use. Without it a part of the memory limit is taken: half for Kafka, at most 5 GiB, three quarters for ZooKeeper, at most 2 GiB. Without a limit it is 1 GiB and 512 MiB on hosts, and in a container what java chooses.'
+                    description: 'Maximum heap size. The default is a share of the memory limit: half for Kafka, at most 5 GiB, three quarters for ZooKeeper, at most 2 GiB. Without a limit it is 1 GiB and 512 MiB on hosts, and Java''s default in a container.'
                     pattern: ^[0-9]+[mMgG]?$
                     type: string
                   gcLoggingEnabled:
-                    description: 'Writes what the garbage collector does to the log of the node. Default: false.'
+                    description: 'Writes the garbage collector''s log to the log of the node. Default: false.'
                     type: boolean
                   javaSystemProperties:
                     description: More system properties of the process.
@@ -2575,31 +2575,31 @@ spec:
                 description: When a node counts as dead.
                 properties:
                   failureThreshold:
-                    description: 'Looks that must fail one after the other. Default: 3.'
+                    description: 'Consecutive failures that make the probe fail. Default: 3.'
                     format: int64
                     maximum: 86400
                     minimum: 1
                     type: integer
                   initialDelaySeconds:
-                    description: 'Seconds after the start until the first look. Default: 15.'
+                    description: 'Seconds from the start to the first probe. Default: 15.'
                     format: int64
                     maximum: 86400
                     minimum: 0
                     type: integer
                   periodSeconds:
-                    description: 'Seconds from one look to the next. Default: 10.'
+                    description: 'Seconds between probes. Default: 10.'
                     format: int64
                     maximum: 86400
                     minimum: 1
                     type: integer
                   successThreshold:
-                    description: 'Looks that must succeed one after the other. Default: 1.'
+                    description: 'Consecutive successes that make the probe pass. Default: 1.'
                     format: int64
                     maximum: 86400
                     minimum: 1
                     type: integer
                   timeoutSeconds:
-                    description: 'Seconds one look may take. Default: 5.'
+                    description: 'Timeout of one probe, in seconds. Default: 5.'
                     format: int64
                     maximum: 86400
                     minimum: 1
@@ -2609,7 +2609,7 @@ spec:
                 description: Levels of the loggers. Before Kafka 4 a change restarts the nodes.
                 properties:
                   loggers:
-                    description: 'With type inline: options of the logging library, laid over the defaults, such as log4j.logger.kafka.log: DEBUG before Kafka 4 and logger.log.name: kafka.log, logger.log.level: DEBUG from 4 on. Levels may be written in either way.'
+                    description: 'With type inline: options of the logging library, which override the defaults, such as log4j.logger.kafka.log: DEBUG before Kafka 4 and logger.log.name: kafka.log, logger.log.level: DEBUG from 4 on. Levels may be written in either way.'
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   type:
@@ -2645,7 +2645,7 @@ spec:
                 description: Metrics of each node for Prometheus.
                 properties:
                   type:
-                    description: 'Who serves the metrics. jmxPrometheusExporter: The Java agent of Prometheus. strimziMetricsReporter: Strimzi''s reporter inside Kafka.'
+                    description: 'The exporter that serves the metrics. jmxPrometheusExporter: The Java agent of Prometheus. strimziMetricsReporter: Strimzi''s reporter inside Kafka.'
                     enum:
                     - jmxPrometheusExporter
                     - strimziMetricsReporter
@@ -2734,49 +2734,49 @@ spec:
                     description: 'With type environment-variable: the name of the variable.'
                     type: string
                   topologyKey:
-                    description: The label that says the rack or zone. Labels of a host are in its hostd.yaml.
+                    description: The label that holds the rack or zone. Labels of a host are in its hostd.yaml.
                     type: string
                   type:
-                    description: 'Where the rack is written down. A host has no environment for its nodes, so there both are a label of the host. topology-label: A label of the place where the node runs. environment-variable: A variable in the environment of the node. Default: topology-label.'
+                    description: 'The source of the rack. On a host, both types read a label of the host. topology-label: A label of the machine where the node runs. environment-variable: A variable in the environment of the node. Default: topology-label.'
                     enum:
                     - topology-label
                     - environment-variable
                     type: string
                 type: object
                 x-kubernetes-validations:
-                - message: topologyKey is missing; name the label that says the rack or zone
+                - message: topologyKey is missing; name the label that holds the rack or zone
                   rule: (has(self.type) && self.type != 'topology-label') || (has(self.topologyKey) && self.topologyKey != '')
-                - message: envVarName is missing; name the variable that says the rack
+                - message: envVarName is missing; name the variable that holds the rack
                   rule: '!has(self.type) || self.type != ''environment-variable'' || (has(self.envVarName) && self.envVarName != '''')'
               readinessProbe:
                 description: When a node counts as ready.
                 properties:
                   failureThreshold:
-                    description: 'Looks that must fail one after the other. Default: 3.'
+                    description: 'Consecutive failures that make the probe fail. Default: 3.'
                     format: int64
                     maximum: 86400
                     minimum: 1
                     type: integer
                   initialDelaySeconds:
-                    description: 'Seconds after the start until the first look. Default: 15.'
+                    description: 'Seconds from the start to the first probe. Default: 15.'
                     format: int64
                     maximum: 86400
                     minimum: 0
                     type: integer
                   periodSeconds:
-                    description: 'Seconds from one look to the next. Default: 10.'
+                    description: 'Seconds between probes. Default: 10.'
                     format: int64
                     maximum: 86400
                     minimum: 1
                     type: integer
                   successThreshold:
-                    description: 'Looks that must succeed one after the other. Default: 1.'
+                    description: 'Consecutive successes that make the probe pass. Default: 1.'
                     format: int64
                     maximum: 86400
                     minimum: 1
                     type: integer
                   timeoutSeconds:
-                    description: 'Seconds one look may take. Default: 5.'
+                    description: 'Timeout of one probe, in seconds. Default: 5.'
                     format: int64
                     maximum: 86400
                     minimum: 1
@@ -2795,7 +2795,7 @@ spec:
                     description: Claims of dynamically allocated devices. Accepted and kept, but without effect yet.
                     x-kubernetes-preserve-unknown-fields: true
                   limits:
-                    description: What one node may use at most. A change applies to the running process.
+                    description: The limits of one node. A change applies to the running process.
                     properties:
                       cpu:
                         description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -2809,7 +2809,7 @@ spec:
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   requests:
-                    description: What one node is meant to have even when others want it too.
+                    description: The resources that are reserved for one node.
                     properties:
                       cpu:
                         description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -2840,7 +2840,7 @@ spec:
                           type: string
                         type: array
                       ipFamilyPolicy:
-                        description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both where the network has both. RequireDualStack: Both, or none at all.'
+                        description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both families, if the network has them. RequireDualStack: Both families are required.'
                         enum:
                         - SingleStack
                         - PreferDualStack
@@ -2939,7 +2939,7 @@ spec:
                               description: Where in the container it appears.
                               type: string
                             mountPropagation:
-                              description: Whether later mounts are seen on both sides.
+                              description: How later mounts propagate between the machine and the container.
                               type: string
                             name:
                               description: Name of the volume.
@@ -2963,7 +2963,7 @@ spec:
                     description: The pod that builds an image.
                     properties:
                       affinity:
-                        description: Near what, and far from what, the pod should run.
+                        description: Affinity and anti-affinity rules of the pod.
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       dnsConfig:
@@ -3013,26 +3013,26 @@ spec:
                             type: object
                         type: object
                       priorityClassName:
-                        description: Which pods may make room for this one.
+                        description: The priority class of the pod.
                         type: string
                       schedulerName:
-                        description: Who places the pod.
+                        description: The scheduler of the pod.
                         type: string
                       securityContext:
                         description: Users, groups and privileges of the pod.
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       terminationGracePeriodSeconds:
-                        description: 'How long an orderly end may take before the node is killed. Unit: seconds.'
+                        description: 'How long a graceful shutdown may take before the node is killed. Unit: seconds.'
                         format: int64
                         maximum: 2147483647
                         minimum: 0
                         type: integer
                       tmpDirSizeLimit:
-                        description: 'Most the directory for temporary files may hold. Unit: bytes.'
+                        description: 'Size limit of the directory for temporary files. Unit: bytes.'
                         x-kubernetes-int-or-string: true
                       tolerations:
-                        description: Taints of machines that the pod puts up with.
+                        description: Taints that the pod tolerates.
                         items:
                           x-kubernetes-preserve-unknown-fields: true
                         type: array
@@ -3080,7 +3080,7 @@ spec:
                                   type: boolean
                               type: object
                             csi:
-                              description: What a storage driver gives to each pod.
+                              description: An ephemeral volume from a CSI driver.
                               properties:
                                 driver:
                                   description: Name of the storage driver.
@@ -3105,7 +3105,7 @@ spec:
                                   type: object
                               type: object
                             emptyDir:
-                              description: Space that goes away with the pod.
+                              description: A temporary directory that is deleted with the pod.
                               properties:
                                 medium:
                                   description: 'Where the content is kept. Memory: In memory. "": On the disk of the machine.'
@@ -3114,7 +3114,7 @@ spec:
                                   - ""
                                   type: string
                                 sizeLimit:
-                                  description: Most it may hold, such as 1Gi.
+                                  description: Its size limit, such as 1Gi.
                                   x-kubernetes-preserve-unknown-fields: true
                               type: object
                             image:
@@ -3274,7 +3274,7 @@ spec:
                               description: Where in the container it appears.
                               type: string
                             mountPropagation:
-                              description: Whether later mounts are seen on both sides.
+                              description: How later mounts propagate between the machine and the container.
                               type: string
                             name:
                               description: Name of the volume.
@@ -3298,7 +3298,7 @@ spec:
                     description: 'The deployment of the workers; there is none any more. Obsolete: accepted, and without effect.'
                     properties:
                       deploymentStrategy:
-                        description: 'How a new version takes the place of the old one. RollingUpdate: The new pod first. Recreate: The old pod goes first.'
+                        description: 'The deployment strategy. RollingUpdate: The new pod first. Recreate: The old pod goes first.'
                         enum:
                         - RollingUpdate
                         - Recreate
@@ -3319,7 +3319,7 @@ spec:
                         type: object
                     type: object
                   headlessService:
-                    description: The service that gives each worker a name.
+                    description: The headless service that gives each worker a DNS name.
                     properties:
                       ipFamilies:
                         description: Families of addresses, the preferred one first.
@@ -3328,7 +3328,7 @@ spec:
                           type: string
                         type: array
                       ipFamilyPolicy:
-                        description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both where the network has both. RequireDualStack: Both, or none at all.'
+                        description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both families, if the network has them. RequireDualStack: Both families are required.'
                         enum:
                         - SingleStack
                         - PreferDualStack
@@ -3406,7 +3406,7 @@ spec:
                               description: Where in the container it appears.
                               type: string
                             mountPropagation:
-                              description: Whether later mounts are seen on both sides.
+                              description: How later mounts propagate between the machine and the container.
                               type: string
                             name:
                               description: Name of the volume.
@@ -3448,7 +3448,7 @@ spec:
                     description: The pod of each node.
                     properties:
                       affinity:
-                        description: Near what, and far from what, the pod should run.
+                        description: Affinity and anti-affinity rules of the pod.
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       dnsConfig:
@@ -3498,10 +3498,10 @@ spec:
                             type: object
                         type: object
                       priorityClassName:
-                        description: Which pods may make room for this one.
+                        description: The priority class of the pod.
                         type: string
                       schedulerName:
-                        description: Who places the pod.
+                        description: The scheduler of the pod.
                         type: string
                       securityContext:
                         description: Users, groups and privileges of the pod.
@@ -3595,16 +3595,16 @@ spec:
                           type: object
                         type: array
                       terminationGracePeriodSeconds:
-                        description: 'How long an orderly end may take before the node is killed. Unit: seconds.'
+                        description: 'How long a graceful shutdown may take before the node is killed. Unit: seconds.'
                         format: int64
                         maximum: 2147483647
                         minimum: 0
                         type: integer
                       tmpDirSizeLimit:
-                        description: 'Most the directory for temporary files may hold. Unit: bytes.'
+                        description: 'Size limit of the directory for temporary files. Unit: bytes.'
                         x-kubernetes-int-or-string: true
                       tolerations:
-                        description: Taints of machines that the pod puts up with.
+                        description: Taints that the pod tolerates.
                         items:
                           x-kubernetes-preserve-unknown-fields: true
                         type: array
@@ -3652,7 +3652,7 @@ spec:
                                   type: boolean
                               type: object
                             csi:
-                              description: What a storage driver gives to each pod.
+                              description: An ephemeral volume from a CSI driver.
                               properties:
                                 driver:
                                   description: Name of the storage driver.
@@ -3677,7 +3677,7 @@ spec:
                                   type: object
                               type: object
                             emptyDir:
-                              description: Space that goes away with the pod.
+                              description: A temporary directory that is deleted with the pod.
                               properties:
                                 medium:
                                   description: 'Where the content is kept. Memory: In memory. "": On the disk of the machine.'
@@ -3686,7 +3686,7 @@ spec:
                                   - ""
                                   type: string
                                 sizeLimit:
-                                  description: Most it may hold, such as 1Gi.
+                                  description: Its size limit, such as 1Gi.
                                   x-kubernetes-preserve-unknown-fields: true
                               type: object
                             image:
@@ -3754,7 +3754,7 @@ spec:
                         type: array
                     type: object
                   podDisruptionBudget:
-                    description: How many nodes others may evict at once.
+                    description: The PodDisruptionBudget.
                     properties:
                       maxUnavailable:
                         description: 'How many pods may be evicted at once. Default: 1.'
@@ -3778,7 +3778,7 @@ spec:
                         type: object
                     type: object
                   podSet:
-                    description: The object that stands for a set of pods.
+                    description: The StrimziPodSet.
                     properties:
                       metadata:
                         description: Labels and annotations of the object.
@@ -3844,7 +3844,7 @@ spec:
                 description: Traces messages. It needs Strimzi's jars for tracing.
                 properties:
                   type:
-                    description: 'The tracing system. opentelemetry: OpenTelemetry. jaeger: OpenTracing, which is gone. It has no effect.'
+                    description: 'The tracing system. opentelemetry: OpenTelemetry. jaeger: OpenTracing, which is no longer supported. It has no effect.'
                     enum:
                     - opentelemetry
                     - jaeger
@@ -3860,26 +3860,26 @@ spec:
             - bootstrapServers
             type: object
           status:
-            description: What was found last. Written by millrace, never by hand.
+            description: The last observed state. Only millrace writes it.
             properties:
               conditions:
-                description: What is the case now.
+                description: The current conditions.
                 items:
                   properties:
                     lastTransitionTime:
-                      description: When the condition came to be, in UTC.
+                      description: When the condition last changed, in UTC.
                       type: string
                     message:
-                      description: Why, in sentences.
+                      description: The reason, as a message.
                       type: string
                     reason:
-                      description: Why, in one word.
+                      description: The reason, in one word.
                       type: string
                     status:
                       description: True, False or Unknown.
                       type: string
                     type:
-                      description: What the condition is about.
+                      description: The type of the condition.
                       type: string
                   type: object
                 type: array

@@ -46,7 +46,7 @@ spec:
           metadata:
             type: object
           spec:
-            description: What is wanted.
+            description: The desired state.
             properties:
               clientRackInitImage:
                 description: 'Has no effect: the launcher''s image finds out the rack. Obsolete: accepted, and without effect.'
@@ -84,7 +84,7 @@ spec:
                           description: 'OAuth: file with an access token.'
                           type: string
                         audience:
-                          description: 'OAuth: audience that tokens are asked for.'
+                          description: 'OAuth: audience of the requested tokens.'
                           type: string
                         certificateAndKey:
                           description: 'With type tls: the client''s certificate and key.'
@@ -226,7 +226,7 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         scope:
-                          description: 'OAuth: scope that tokens are asked for.'
+                          description: 'OAuth: scope of the requested tokens.'
                           type: string
                         tlsTrustedCertificates:
                           description: 'OAuth: certificates trusted for the authorization server.'
@@ -251,7 +251,7 @@ spec:
                           minItems: 0
                           type: array
                         tokenEndpointUri:
-                          description: 'OAuth: where tokens are given out.'
+                          description: 'OAuth: the token endpoint.'
                           type: string
                         type:
                           description: 'The kind of authentication. tls: A client certificate. scram-sha-256: A password, with SCRAM-SHA-256. scram-sha-512: A password, with SCRAM-SHA-512. plain: A password, sent as it is. oauth: A token of an authorization server. custom: The options in config.'
@@ -448,7 +448,7 @@ spec:
                     description: Who may use the JMX port. Without it every user on the host of the node may, and no remote client.
                     properties:
                       type:
-                        description: 'How clients of the JMX port show who they are. password: A user and a password, in a secret.'
+                        description: 'How clients of the JMX port authenticate. password: A user and a password, in a secret.'
                         enum:
                         - password
                         type: string
@@ -460,19 +460,19 @@ spec:
                 description: Options of the Java virtual machine.
                 properties:
                   -XX:
-                    description: 'Flags of the virtual machine by name: true and false switch, other values are assigned. Flags given here replace the default choice of collector, and MaxRAMPercentage and InitialRAMPercentage what is chosen for -Xmx and -Xms.'
+                    description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. A collector given here replaces the default one. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms.'
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   -Xms:
-                    description: Heap the process starts with, such as 512m; 128M when nothing is said.
+                    description: Initial heap size, such as 512m; 128M by default.
                     pattern: ^[0-9]+[mMgG]?$
                     type: string
                   -Xmx:
-                    description: 'Most heap the process may use. Without it a part of the memory limit is taken: half for Kafka, at most 5 GiB, three quarters for ZooKeeper, at most 2 GiB. Without a limit it is 1 GiB and 512 MiB on hosts, and in a container what java chooses.'
+                    description: 'Maximum heap size. The default is a share of the memory limit: half for Kafka, at most 5 GiB, three quarters for ZooKeeper, at most 2 GiB. Without a limit it is 1 GiB and 512 MiB on hosts, and Java''s default in a container.'
                     pattern: ^[0-9]+[mMgG]?$
                     type: string
                   gcLoggingEnabled:
-                    description: 'Writes what the garbage collector does to the log of the node. Default: false.'
+                    description: 'Writes the garbage collector''s log to the log of the node. Default: false.'
                     type: boolean
                   javaSystemProperties:
                     description: More system properties of the process.
@@ -494,31 +494,31 @@ spec:
                 description: When a node counts as dead.
                 properties:
                   failureThreshold:
-                    description: 'Looks that must fail one after the other. Default: 3.'
+                    description: 'Consecutive failures that make the probe fail. Default: 3.'
                     format: int64
                     maximum: 86400
                     minimum: 1
                     type: integer
                   initialDelaySeconds:
-                    description: 'Seconds after the start until the first look. Default: 15.'
+                    description: 'Seconds from the start to the first probe. Default: 15.'
                     format: int64
                     maximum: 86400
                     minimum: 0
                     type: integer
                   periodSeconds:
-                    description: 'Seconds from one look to the next. Default: 10.'
+                    description: 'Seconds between probes. Default: 10.'
                     format: int64
                     maximum: 86400
                     minimum: 1
                     type: integer
                   successThreshold:
-                    description: 'Looks that must succeed one after the other. Default: 1.'
+                    description: 'Consecutive successes that make the probe pass. Default: 1.'
                     format: int64
                     maximum: 86400
                     minimum: 1
                     type: integer
                   timeoutSeconds:
-                    description: 'Seconds one look may take. Default: 5.'
+                    description: 'Timeout of one probe, in seconds. Default: 5.'
                     format: int64
                     maximum: 86400
                     minimum: 1
@@ -528,7 +528,7 @@ spec:
                 description: Levels of the loggers. Before Kafka 4 a change restarts the nodes.
                 properties:
                   loggers:
-                    description: 'With type inline: options of the logging library, laid over the defaults, such as log4j.logger.kafka.log: DEBUG before Kafka 4 and logger.log.name: kafka.log, logger.log.level: DEBUG from 4 on. Levels may be written in either way.'
+                    description: 'With type inline: options of the logging library, which override the defaults, such as log4j.logger.kafka.log: DEBUG before Kafka 4 and logger.log.name: kafka.log, logger.log.level: DEBUG from 4 on. Levels may be written in either way.'
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   type:
@@ -564,7 +564,7 @@ spec:
                 description: Metrics of each node for Prometheus.
                 properties:
                   type:
-                    description: 'Who serves the metrics. jmxPrometheusExporter: The Java agent of Prometheus. strimziMetricsReporter: Strimzi''s reporter inside Kafka.'
+                    description: 'The exporter that serves the metrics. jmxPrometheusExporter: The Java agent of Prometheus. strimziMetricsReporter: Strimzi''s reporter inside Kafka.'
                     enum:
                     - jmxPrometheusExporter
                     - strimziMetricsReporter
@@ -781,7 +781,7 @@ spec:
                               description: 'OAuth: file with an access token.'
                               type: string
                             audience:
-                              description: 'OAuth: audience that tokens are asked for.'
+                              description: 'OAuth: audience of the requested tokens.'
                               type: string
                             certificateAndKey:
                               description: 'With type tls: the client''s certificate and key.'
@@ -923,7 +923,7 @@ spec:
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             scope:
-                              description: 'OAuth: scope that tokens are asked for.'
+                              description: 'OAuth: scope of the requested tokens.'
                               type: string
                             tlsTrustedCertificates:
                               description: 'OAuth: certificates trusted for the authorization server.'
@@ -948,7 +948,7 @@ spec:
                               minItems: 0
                               type: array
                             tokenEndpointUri:
-                              description: 'OAuth: where tokens are given out.'
+                              description: 'OAuth: the token endpoint.'
                               type: string
                             type:
                               description: 'The kind of authentication. tls: A client certificate. scram-sha-256: A password, with SCRAM-SHA-256. scram-sha-512: A password, with SCRAM-SHA-512. plain: A password, sent as it is. oauth: A token of an authorization server. custom: The options in config.'
@@ -1099,49 +1099,49 @@ spec:
                     description: 'With type environment-variable: the name of the variable.'
                     type: string
                   topologyKey:
-                    description: The label that says the rack or zone. Labels of a host are in its hostd.yaml.
+                    description: The label that holds the rack or zone. Labels of a host are in its hostd.yaml.
                     type: string
                   type:
-                    description: 'Where the rack is written down. A host has no environment for its nodes, so there both are a label of the host. topology-label: A label of the place where the node runs. environment-variable: A variable in the environment of the node. Default: topology-label.'
+                    description: 'The source of the rack. On a host, both types read a label of the host. topology-label: A label of the machine where the node runs. environment-variable: A variable in the environment of the node. Default: topology-label.'
                     enum:
                     - topology-label
                     - environment-variable
                     type: string
                 type: object
                 x-kubernetes-validations:
-                - message: topologyKey is missing; name the label that says the rack or zone
+                - message: topologyKey is missing; name the label that holds the rack or zone
                   rule: (has(self.type) && self.type != 'topology-label') || (has(self.topologyKey) && self.topologyKey != '')
-                - message: envVarName is missing; name the variable that says the rack
+                - message: envVarName is missing; name the variable that holds the rack
                   rule: '!has(self.type) || self.type != ''environment-variable'' || (has(self.envVarName) && self.envVarName != '''')'
               readinessProbe:
                 description: When a node counts as ready.
                 properties:
                   failureThreshold:
-                    description: 'Looks that must fail one after the other. Default: 3.'
+                    description: 'Consecutive failures that make the probe fail. Default: 3.'
                     format: int64
                     maximum: 86400
                     minimum: 1
                     type: integer
                   initialDelaySeconds:
-                    description: 'Seconds after the start until the first look. Default: 15.'
+                    description: 'Seconds from the start to the first probe. Default: 15.'
                     format: int64
                     maximum: 86400
                     minimum: 0
                     type: integer
                   periodSeconds:
-                    description: 'Seconds from one look to the next. Default: 10.'
+                    description: 'Seconds between probes. Default: 10.'
                     format: int64
                     maximum: 86400
                     minimum: 1
                     type: integer
                   successThreshold:
-                    description: 'Looks that must succeed one after the other. Default: 1.'
+                    description: 'Consecutive successes that make the probe pass. Default: 1.'
                     format: int64
                     maximum: 86400
                     minimum: 1
                     type: integer
                   timeoutSeconds:
-                    description: 'Seconds one look may take. Default: 5.'
+                    description: 'Timeout of one probe, in seconds. Default: 5.'
                     format: int64
                     maximum: 86400
                     minimum: 1
@@ -1160,7 +1160,7 @@ spec:
                     description: Claims of dynamically allocated devices. Accepted and kept, but without effect yet.
                     x-kubernetes-preserve-unknown-fields: true
                   limits:
-                    description: What one node may use at most. A change applies to the running process.
+                    description: The limits of one node. A change applies to the running process.
                     properties:
                       cpu:
                         description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -1174,7 +1174,7 @@ spec:
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   requests:
-                    description: What one node is meant to have even when others want it too.
+                    description: The resources that are reserved for one node.
                     properties:
                       cpu:
                         description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -1220,7 +1220,7 @@ spec:
                         description: 'OAuth: file with an access token.'
                         type: string
                       audience:
-                        description: 'OAuth: audience that tokens are asked for.'
+                        description: 'OAuth: audience of the requested tokens.'
                         type: string
                       certificateAndKey:
                         description: 'With type tls: the client''s certificate and key.'
@@ -1362,7 +1362,7 @@ spec:
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       scope:
-                        description: 'OAuth: scope that tokens are asked for.'
+                        description: 'OAuth: scope of the requested tokens.'
                         type: string
                       tlsTrustedCertificates:
                         description: 'OAuth: certificates trusted for the authorization server.'
@@ -1387,7 +1387,7 @@ spec:
                         minItems: 0
                         type: array
                       tokenEndpointUri:
-                        description: 'OAuth: where tokens are given out.'
+                        description: 'OAuth: the token endpoint.'
                         type: string
                       type:
                         description: 'The kind of authentication. tls: A client certificate. scram-sha-256: A password, with SCRAM-SHA-256. scram-sha-512: A password, with SCRAM-SHA-512. plain: A password, sent as it is. oauth: A token of an authorization server. custom: The options in config.'
@@ -1473,7 +1473,7 @@ spec:
                           type: string
                         type: array
                       ipFamilyPolicy:
-                        description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both where the network has both. RequireDualStack: Both, or none at all.'
+                        description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both families, if the network has them. RequireDualStack: Both families are required.'
                         enum:
                         - SingleStack
                         - PreferDualStack
@@ -1616,7 +1616,7 @@ spec:
                               description: Where in the container it appears.
                               type: string
                             mountPropagation:
-                              description: Whether later mounts are seen on both sides.
+                              description: How later mounts propagate between the machine and the container.
                               type: string
                             name:
                               description: Name of the volume.
@@ -1640,7 +1640,7 @@ spec:
                     description: 'The deployment of the workers; there is none any more. Obsolete: accepted, and without effect.'
                     properties:
                       deploymentStrategy:
-                        description: 'How a new version takes the place of the old one. RollingUpdate: The new pod first. Recreate: The old pod goes first.'
+                        description: 'The deployment strategy. RollingUpdate: The new pod first. Recreate: The old pod goes first.'
                         enum:
                         - RollingUpdate
                         - Recreate
@@ -1661,7 +1661,7 @@ spec:
                         type: object
                     type: object
                   headlessService:
-                    description: The service that gives each worker a name.
+                    description: The headless service that gives each worker a DNS name.
                     properties:
                       ipFamilies:
                         description: Families of addresses, the preferred one first.
@@ -1670,7 +1670,7 @@ spec:
                           type: string
                         type: array
                       ipFamilyPolicy:
-                        description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both where the network has both. RequireDualStack: Both, or none at all.'
+                        description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both families, if the network has them. RequireDualStack: Both families are required.'
                         enum:
                         - SingleStack
                         - PreferDualStack
@@ -1748,7 +1748,7 @@ spec:
                               description: Where in the container it appears.
                               type: string
                             mountPropagation:
-                              description: Whether later mounts are seen on both sides.
+                              description: How later mounts propagate between the machine and the container.
                               type: string
                             name:
                               description: Name of the volume.
@@ -1790,7 +1790,7 @@ spec:
                     description: The pod of each node.
                     properties:
                       affinity:
-                        description: Near what, and far from what, the pod should run.
+                        description: Affinity and anti-affinity rules of the pod.
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       dnsConfig:
@@ -1840,10 +1840,10 @@ spec:
                             type: object
                         type: object
                       priorityClassName:
-                        description: Which pods may make room for this one.
+                        description: The priority class of the pod.
                         type: string
                       schedulerName:
-                        description: Who places the pod.
+                        description: The scheduler of the pod.
                         type: string
                       securityContext:
                         description: Users, groups and privileges of the pod.
@@ -1937,16 +1937,16 @@ spec:
                           type: object
                         type: array
                       terminationGracePeriodSeconds:
-                        description: 'How long an orderly end may take before the node is killed. Unit: seconds.'
+                        description: 'How long a graceful shutdown may take before the node is killed. Unit: seconds.'
                         format: int64
                         maximum: 2147483647
                         minimum: 0
                         type: integer
                       tmpDirSizeLimit:
-                        description: 'Most the directory for temporary files may hold. Unit: bytes.'
+                        description: 'Size limit of the directory for temporary files. Unit: bytes.'
                         x-kubernetes-int-or-string: true
                       tolerations:
-                        description: Taints of machines that the pod puts up with.
+                        description: Taints that the pod tolerates.
                         items:
                           x-kubernetes-preserve-unknown-fields: true
                         type: array
@@ -1994,7 +1994,7 @@ spec:
                                   type: boolean
                               type: object
                             csi:
-                              description: What a storage driver gives to each pod.
+                              description: An ephemeral volume from a CSI driver.
                               properties:
                                 driver:
                                   description: Name of the storage driver.
@@ -2019,7 +2019,7 @@ spec:
                                   type: object
                               type: object
                             emptyDir:
-                              description: Space that goes away with the pod.
+                              description: A temporary directory that is deleted with the pod.
                               properties:
                                 medium:
                                   description: 'Where the content is kept. Memory: In memory. "": On the disk of the machine.'
@@ -2028,7 +2028,7 @@ spec:
                                   - ""
                                   type: string
                                 sizeLimit:
-                                  description: Most it may hold, such as 1Gi.
+                                  description: Its size limit, such as 1Gi.
                                   x-kubernetes-preserve-unknown-fields: true
                               type: object
                             image:
@@ -2096,7 +2096,7 @@ spec:
                         type: array
                     type: object
                   podDisruptionBudget:
-                    description: How many nodes others may evict at once.
+                    description: The PodDisruptionBudget.
                     properties:
                       maxUnavailable:
                         description: 'How many pods may be evicted at once. Default: 1.'
@@ -2120,7 +2120,7 @@ spec:
                         type: object
                     type: object
                   podSet:
-                    description: The object that stands for a set of pods.
+                    description: The StrimziPodSet.
                     properties:
                       metadata:
                         description: Labels and annotations of the object.
@@ -2160,7 +2160,7 @@ spec:
                 description: Traces messages. It needs Strimzi's jars for tracing.
                 properties:
                   type:
-                    description: 'The tracing system. opentelemetry: OpenTelemetry. jaeger: OpenTracing, which is gone. It has no effect.'
+                    description: 'The tracing system. opentelemetry: OpenTelemetry. jaeger: OpenTracing, which is no longer supported. It has no effect.'
                     enum:
                     - opentelemetry
                     - jaeger
@@ -2174,7 +2174,7 @@ spec:
                 type: string
             type: object
           status:
-            description: What was found last. Written by millrace, never by hand.
+            description: The last observed state. Only millrace writes it.
             properties:
               autoRestartStatuses:
                 description: Automatic restarts of each connector.
@@ -2193,23 +2193,23 @@ spec:
                   type: object
                 type: array
               conditions:
-                description: What is the case now.
+                description: The current conditions.
                 items:
                   properties:
                     lastTransitionTime:
-                      description: When the condition came to be, in UTC.
+                      description: When the condition last changed, in UTC.
                       type: string
                     message:
-                      description: Why, in sentences.
+                      description: The reason, as a message.
                       type: string
                     reason:
-                      description: Why, in one word.
+                      description: The reason, in one word.
                       type: string
                     status:
                       description: True, False or Unknown.
                       type: string
                     type:
-                      description: What the condition is about.
+                      description: The type of the condition.
                       type: string
                   type: object
                 type: array
@@ -2289,7 +2289,7 @@ spec:
           metadata:
             type: object
           spec:
-            description: What is wanted.
+            description: The desired state.
             properties:
               clientRackInitImage:
                 description: 'Has no effect: the launcher''s image finds out the rack. Obsolete: accepted, and without effect.'
@@ -2327,7 +2327,7 @@ spec:
                           description: 'OAuth: file with an access token.'
                           type: string
                         audience:
-                          description: 'OAuth: audience that tokens are asked for.'
+                          description: 'OAuth: audience of the requested tokens.'
                           type: string
                         certificateAndKey:
                           description: 'With type tls: the client''s certificate and key.'
@@ -2469,7 +2469,7 @@ spec:
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         scope:
-                          description: 'OAuth: scope that tokens are asked for.'
+                          description: 'OAuth: scope of the requested tokens.'
                           type: string
                         tlsTrustedCertificates:
                           description: 'OAuth: certificates trusted for the authorization server.'
@@ -2494,7 +2494,7 @@ spec:
                           minItems: 0
                           type: array
                         tokenEndpointUri:
-                          description: 'OAuth: where tokens are given out.'
+                          description: 'OAuth: the token endpoint.'
                           type: string
                         type:
                           description: 'The kind of authentication. tls: A client certificate. scram-sha-256: A password, with SCRAM-SHA-256. scram-sha-512: A password, with SCRAM-SHA-512. plain: A password, sent as it is. oauth: A token of an authorization server. custom: The options in config.'
@@ -2691,7 +2691,7 @@ spec:
                     description: Who may use the JMX port. Without it every user on the host of the node may, and no remote client.
                     properties:
                       type:
-                        description: 'How clients of the JMX port show who they are. password: A user and a password, in a secret.'
+                        description: 'How clients of the JMX port authenticate. password: A user and a password, in a secret.'
                         enum:
                         - password
                         type: string
@@ -2703,19 +2703,19 @@ spec:
                 description: Options of the Java virtual machine.
                 properties:
                   -XX:
-                    description: 'Flags of the virtual machine by name: true and false switch, other values are assigned. Flags given here replace the default choice of collector, and MaxRAMPercentage and InitialRAMPercentage what is chosen for -Xmx and -Xms.'
+                    description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. A collector given here replaces the default one. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms.'
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   -Xms:
-                    description: Heap the process starts with, such as 512m; 128M when nothing is said.
+                    description: Initial heap size, such as 512m; 128M by default.
                     pattern: ^[0-9]+[mMgG]?$
                     type: string
                   -Xmx:
-                    description: 'Most heap the process may use. Without it a part of the memory limit is taken: half for Kafka, at most 5 GiB, three quarters for ZooKeeper, at most 2 GiB. Without a limit it is 1 GiB and 512 MiB on hosts, and in a container what java chooses.'
+                    description: 'Maximum heap size. The default is a share of the memory limit: half for Kafka, at most 5 GiB, three quarters for ZooKeeper, at most 2 GiB. Without a limit it is 1 GiB and 512 MiB on hosts, and Java''s default in a container.'
                     pattern: ^[0-9]+[mMgG]?$
                     type: string
                   gcLoggingEnabled:
-                    description: 'Writes what the garbage collector does to the log of the node. Default: false.'
+                    description: 'Writes the garbage collector''s log to the log of the node. Default: false.'
                     type: boolean
                   javaSystemProperties:
                     description: More system properties of the process.
@@ -2737,31 +2737,31 @@ spec:
                 description: When a node counts as dead.
                 properties:
                   failureThreshold:
-                    description: 'Looks that must fail one after the other. Default: 3.'
+                    description: 'Consecutive failures that make the probe fail. Default: 3.'
                     format: int64
                     maximum: 86400
                     minimum: 1
                     type: integer
                   initialDelaySeconds:
-                    description: 'Seconds after the start until the first look. Default: 15.'
+                    description: 'Seconds from the start to the first probe. Default: 15.'
                     format: int64
                     maximum: 86400
                     minimum: 0
                     type: integer
                   periodSeconds:
-                    description: 'Seconds from one look to the next. Default: 10.'
+                    description: 'Seconds between probes. Default: 10.'
                     format: int64
                     maximum: 86400
                     minimum: 1
                     type: integer
                   successThreshold:
-                    description: 'Looks that must succeed one after the other. Default: 1.'
+                    description: 'Consecutive successes that make the probe pass. Default: 1.'
                     format: int64
                     maximum: 86400
                     minimum: 1
                     type: integer
                   timeoutSeconds:
-                    description: 'Seconds one look may take. Default: 5.'
+                    description: 'Timeout of one probe, in seconds. Default: 5.'
                     format: int64
                     maximum: 86400
                     minimum: 1
@@ -2771,7 +2771,7 @@ spec:
                 description: Levels of the loggers. Before Kafka 4 a change restarts the nodes.
                 properties:
                   loggers:
-                    description: 'With type inline: options of the logging library, laid over the defaults, such as log4j.logger.kafka.log: DEBUG before Kafka 4 and logger.log.name: kafka.log, logger.log.level: DEBUG from 4 on. Levels may be written in either way.'
+                    description: 'With type inline: options of the logging library, which override the defaults, such as log4j.logger.kafka.log: DEBUG before Kafka 4 and logger.log.name: kafka.log, logger.log.level: DEBUG from 4 on. Levels may be written in either way.'
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   type:
@@ -2807,7 +2807,7 @@ spec:
                 description: Metrics of each node for Prometheus.
                 properties:
                   type:
-                    description: 'Who serves the metrics. jmxPrometheusExporter: The Java agent of Prometheus. strimziMetricsReporter: Strimzi''s reporter inside Kafka.'
+                    description: 'The exporter that serves the metrics. jmxPrometheusExporter: The Java agent of Prometheus. strimziMetricsReporter: Strimzi''s reporter inside Kafka.'
                     enum:
                     - jmxPrometheusExporter
                     - strimziMetricsReporter
@@ -3024,7 +3024,7 @@ spec:
                               description: 'OAuth: file with an access token.'
                               type: string
                             audience:
-                              description: 'OAuth: audience that tokens are asked for.'
+                              description: 'OAuth: audience of the requested tokens.'
                               type: string
                             certificateAndKey:
                               description: 'With type tls: the client''s certificate and key.'
@@ -3166,7 +3166,7 @@ spec:
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             scope:
-                              description: 'OAuth: scope that tokens are asked for.'
+                              description: 'OAuth: scope of the requested tokens.'
                               type: string
                             tlsTrustedCertificates:
                               description: 'OAuth: certificates trusted for the authorization server.'
@@ -3191,7 +3191,7 @@ spec:
                               minItems: 0
                               type: array
                             tokenEndpointUri:
-                              description: 'OAuth: where tokens are given out.'
+                              description: 'OAuth: the token endpoint.'
                               type: string
                             type:
                               description: 'The kind of authentication. tls: A client certificate. scram-sha-256: A password, with SCRAM-SHA-256. scram-sha-512: A password, with SCRAM-SHA-512. plain: A password, sent as it is. oauth: A token of an authorization server. custom: The options in config.'
@@ -3342,49 +3342,49 @@ spec:
                     description: 'With type environment-variable: the name of the variable.'
                     type: string
                   topologyKey:
-                    description: The label that says the rack or zone. Labels of a host are in its hostd.yaml.
+                    description: The label that holds the rack or zone. Labels of a host are in its hostd.yaml.
                     type: string
                   type:
-                    description: 'Where the rack is written down. A host has no environment for its nodes, so there both are a label of the host. topology-label: A label of the place where the node runs. environment-variable: A variable in the environment of the node. Default: topology-label.'
+                    description: 'The source of the rack. On a host, both types read a label of the host. topology-label: A label of the machine where the node runs. environment-variable: A variable in the environment of the node. Default: topology-label.'
                     enum:
                     - topology-label
                     - environment-variable
                     type: string
                 type: object
                 x-kubernetes-validations:
-                - message: topologyKey is missing; name the label that says the rack or zone
+                - message: topologyKey is missing; name the label that holds the rack or zone
                   rule: (has(self.type) && self.type != 'topology-label') || (has(self.topologyKey) && self.topologyKey != '')
-                - message: envVarName is missing; name the variable that says the rack
+                - message: envVarName is missing; name the variable that holds the rack
                   rule: '!has(self.type) || self.type != ''environment-variable'' || (has(self.envVarName) && self.envVarName != '''')'
               readinessProbe:
                 description: When a node counts as ready.
                 properties:
                   failureThreshold:
-                    description: 'Looks that must fail one after the other. Default: 3.'
+                    description: 'Consecutive failures that make the probe fail. Default: 3.'
                     format: int64
                     maximum: 86400
                     minimum: 1
                     type: integer
                   initialDelaySeconds:
-                    description: 'Seconds after the start until the first look. Default: 15.'
+                    description: 'Seconds from the start to the first probe. Default: 15.'
                     format: int64
                     maximum: 86400
                     minimum: 0
                     type: integer
                   periodSeconds:
-                    description: 'Seconds from one look to the next. Default: 10.'
+                    description: 'Seconds between probes. Default: 10.'
                     format: int64
                     maximum: 86400
                     minimum: 1
                     type: integer
                   successThreshold:
-                    description: 'Looks that must succeed one after the other. Default: 1.'
+                    description: 'Consecutive successes that make the probe pass. Default: 1.'
                     format: int64
                     maximum: 86400
                     minimum: 1
                     type: integer
                   timeoutSeconds:
-                    description: 'Seconds one look may take. Default: 5.'
+                    description: 'Timeout of one probe, in seconds. Default: 5.'
                     format: int64
                     maximum: 86400
                     minimum: 1
@@ -3403,7 +3403,7 @@ spec:
                     description: Claims of dynamically allocated devices. Accepted and kept, but without effect yet.
                     x-kubernetes-preserve-unknown-fields: true
                   limits:
-                    description: What one node may use at most. A change applies to the running process.
+                    description: The limits of one node. A change applies to the running process.
                     properties:
                       cpu:
                         description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -3417,7 +3417,7 @@ spec:
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   requests:
-                    description: What one node is meant to have even when others want it too.
+                    description: The resources that are reserved for one node.
                     properties:
                       cpu:
                         description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -3463,7 +3463,7 @@ spec:
                         description: 'OAuth: file with an access token.'
                         type: string
                       audience:
-                        description: 'OAuth: audience that tokens are asked for.'
+                        description: 'OAuth: audience of the requested tokens.'
                         type: string
                       certificateAndKey:
                         description: 'With type tls: the client''s certificate and key.'
@@ -3605,7 +3605,7 @@ spec:
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       scope:
-                        description: 'OAuth: scope that tokens are asked for.'
+                        description: 'OAuth: scope of the requested tokens.'
                         type: string
                       tlsTrustedCertificates:
                         description: 'OAuth: certificates trusted for the authorization server.'
@@ -3630,7 +3630,7 @@ spec:
                         minItems: 0
                         type: array
                       tokenEndpointUri:
-                        description: 'OAuth: where tokens are given out.'
+                        description: 'OAuth: the token endpoint.'
                         type: string
                       type:
                         description: 'The kind of authentication. tls: A client certificate. scram-sha-256: A password, with SCRAM-SHA-256. scram-sha-512: A password, with SCRAM-SHA-512. plain: A password, sent as it is. oauth: A token of an authorization server. custom: The options in config.'
@@ -3716,7 +3716,7 @@ spec:
                           type: string
                         type: array
                       ipFamilyPolicy:
-                        description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both where the network has both. RequireDualStack: Both, or none at all.'
+                        description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both families, if the network has them. RequireDualStack: Both families are required.'
                         enum:
                         - SingleStack
                         - PreferDualStack
@@ -3859,7 +3859,7 @@ spec:
                               description: Where in the container it appears.
                               type: string
                             mountPropagation:
-                              description: Whether later mounts are seen on both sides.
+                              description: How later mounts propagate between the machine and the container.
                               type: string
                             name:
                               description: Name of the volume.
@@ -3883,7 +3883,7 @@ spec:
                     description: 'The deployment of the workers; there is none any more. Obsolete: accepted, and without effect.'
                     properties:
                       deploymentStrategy:
-                        description: 'How a new version takes the place of the old one. RollingUpdate: The new pod first. Recreate: The old pod goes first.'
+                        description: 'The deployment strategy. RollingUpdate: The new pod first. Recreate: The old pod goes first.'
                         enum:
                         - RollingUpdate
                         - Recreate
@@ -3904,7 +3904,7 @@ spec:
                         type: object
                     type: object
                   headlessService:
-                    description: The service that gives each worker a name.
+                    description: The headless service that gives each worker a DNS name.
                     properties:
                       ipFamilies:
                         description: Families of addresses, the preferred one first.
@@ -3913,7 +3913,7 @@ spec:
                           type: string
                         type: array
                       ipFamilyPolicy:
-                        description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both where the network has both. RequireDualStack: Both, or none at all.'
+                        description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both families, if the network has them. RequireDualStack: Both families are required.'
                         enum:
                         - SingleStack
                         - PreferDualStack
@@ -3991,7 +3991,7 @@ spec:
                               description: Where in the container it appears.
                               type: string
                             mountPropagation:
-                              description: Whether later mounts are seen on both sides.
+                              description: How later mounts propagate between the machine and the container.
                               type: string
                             name:
                               description: Name of the volume.
@@ -4033,7 +4033,7 @@ spec:
                     description: The pod of each node.
                     properties:
                       affinity:
-                        description: Near what, and far from what, the pod should run.
+                        description: Affinity and anti-affinity rules of the pod.
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       dnsConfig:
@@ -4083,10 +4083,10 @@ spec:
                             type: object
                         type: object
                       priorityClassName:
-                        description: Which pods may make room for this one.
+                        description: The priority class of the pod.
                         type: string
                       schedulerName:
-                        description: Who places the pod.
+                        description: The scheduler of the pod.
                         type: string
                       securityContext:
                         description: Users, groups and privileges of the pod.
@@ -4180,16 +4180,16 @@ spec:
                           type: object
                         type: array
                       terminationGracePeriodSeconds:
-                        description: 'How long an orderly end may take before the node is killed. Unit: seconds.'
+                        description: 'How long a graceful shutdown may take before the node is killed. Unit: seconds.'
                         format: int64
                         maximum: 2147483647
                         minimum: 0
                         type: integer
                       tmpDirSizeLimit:
-                        description: 'Most the directory for temporary files may hold. Unit: bytes.'
+                        description: 'Size limit of the directory for temporary files. Unit: bytes.'
                         x-kubernetes-int-or-string: true
                       tolerations:
-                        description: Taints of machines that the pod puts up with.
+                        description: Taints that the pod tolerates.
                         items:
                           x-kubernetes-preserve-unknown-fields: true
                         type: array
@@ -4237,7 +4237,7 @@ spec:
                                   type: boolean
                               type: object
                             csi:
-                              description: What a storage driver gives to each pod.
+                              description: An ephemeral volume from a CSI driver.
                               properties:
                                 driver:
                                   description: Name of the storage driver.
@@ -4262,7 +4262,7 @@ spec:
                                   type: object
                               type: object
                             emptyDir:
-                              description: Space that goes away with the pod.
+                              description: A temporary directory that is deleted with the pod.
                               properties:
                                 medium:
                                   description: 'Where the content is kept. Memory: In memory. "": On the disk of the machine.'
@@ -4271,7 +4271,7 @@ spec:
                                   - ""
                                   type: string
                                 sizeLimit:
-                                  description: Most it may hold, such as 1Gi.
+                                  description: Its size limit, such as 1Gi.
                                   x-kubernetes-preserve-unknown-fields: true
                               type: object
                             image:
@@ -4339,7 +4339,7 @@ spec:
                         type: array
                     type: object
                   podDisruptionBudget:
-                    description: How many nodes others may evict at once.
+                    description: The PodDisruptionBudget.
                     properties:
                       maxUnavailable:
                         description: 'How many pods may be evicted at once. Default: 1.'
@@ -4363,7 +4363,7 @@ spec:
                         type: object
                     type: object
                   podSet:
-                    description: The object that stands for a set of pods.
+                    description: The StrimziPodSet.
                     properties:
                       metadata:
                         description: Labels and annotations of the object.
@@ -4403,7 +4403,7 @@ spec:
                 description: Traces messages. It needs Strimzi's jars for tracing.
                 properties:
                   type:
-                    description: 'The tracing system. opentelemetry: OpenTelemetry. jaeger: OpenTracing, which is gone. It has no effect.'
+                    description: 'The tracing system. opentelemetry: OpenTelemetry. jaeger: OpenTracing, which is no longer supported. It has no effect.'
                     enum:
                     - opentelemetry
                     - jaeger
@@ -4417,7 +4417,7 @@ spec:
                 type: string
             type: object
           status:
-            description: What was found last. Written by millrace, never by hand.
+            description: The last observed state. Only millrace writes it.
             properties:
               autoRestartStatuses:
                 description: Automatic restarts of each connector.
@@ -4436,23 +4436,23 @@ spec:
                   type: object
                 type: array
               conditions:
-                description: What is the case now.
+                description: The current conditions.
                 items:
                   properties:
                     lastTransitionTime:
-                      description: When the condition came to be, in UTC.
+                      description: When the condition last changed, in UTC.
                       type: string
                     message:
-                      description: Why, in sentences.
+                      description: The reason, as a message.
                       type: string
                     reason:
-                      description: Why, in one word.
+                      description: The reason, in one word.
                       type: string
                     status:
                       description: True, False or Unknown.
                       type: string
                     type:
-                      description: What the condition is about.
+                      description: The type of the condition.
                       type: string
                   type: object
                 type: array

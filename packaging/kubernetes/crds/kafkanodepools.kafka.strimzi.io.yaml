@@ -37,7 +37,7 @@ spec:
     name: v1beta2
     schema:
       openAPIV3Schema:
-        description: A group of like nodes of a Kafka cluster; the label strimzi.io/cluster names the cluster.
+        description: A group of identical nodes of a Kafka cluster; the label strimzi.io/cluster names the cluster.
         properties:
           apiVersion:
             type: string
@@ -46,25 +46,25 @@ spec:
           metadata:
             type: object
           spec:
-            description: What is wanted.
+            description: The desired state.
             properties:
               jvmOptions:
                 description: Options of the Java virtual machine; those of the cluster when absent.
                 properties:
                   -XX:
-                    description: 'Flags of the virtual machine by name: true and false switch, other values are assigned. Flags given here replace the default choice of collector, and MaxRAMPercentage and InitialRAMPercentage what is chosen for -Xmx and -Xms.'
+                    description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. A collector given here replaces the default one. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms.'
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   -Xms:
-                    description: Heap the process starts with, such as 512m; 128M when nothing is said.
+                    description: Initial heap size, such as 512m; 128M by default.
                     pattern: ^[0-9]+[mMgG]?$
                     type: string
                   -Xmx:
-                    description: 'Most heap the process may use. Without it a part of the memory limit is taken: half for Kafka, at most 5 GiB, three quarters for ZooKeeper, at most 2 GiB. Without a limit it is 1 GiB and 512 MiB on hosts, and in a container what java chooses.'
+                    description: 'Maximum heap size. The default is a share of the memory limit: half for Kafka, at most 5 GiB, three quarters for ZooKeeper, at most 2 GiB. Without a limit it is 1 GiB and 512 MiB on hosts, and Java''s default in a container.'
                     pattern: ^[0-9]+[mMgG]?$
                     type: string
                   gcLoggingEnabled:
-                    description: 'Writes what the garbage collector does to the log of the node. Default: false.'
+                    description: 'Writes the garbage collector''s log to the log of the node. Default: false.'
                     type: boolean
                   javaSystemProperties:
                     description: More system properties of the process.
@@ -95,7 +95,7 @@ spec:
                     description: Claims of dynamically allocated devices. Accepted and kept, but without effect yet.
                     x-kubernetes-preserve-unknown-fields: true
                   limits:
-                    description: What one node may use at most. A change applies to the running process.
+                    description: The limits of one node. A change applies to the running process.
                     properties:
                       cpu:
                         description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -109,7 +109,7 @@ spec:
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   requests:
-                    description: What one node is meant to have even when others want it too.
+                    description: The resources that are reserved for one node.
                     properties:
                       cpu:
                         description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -167,14 +167,14 @@ spec:
                     minItems: 0
                     type: array
                   selector:
-                    description: Labels a volume must carry to be taken for the claim.
+                    description: Labels that a volume needs to be bound to the claim.
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   size:
                     description: 'Size of a persistent claim, for example 100Gi. Unit: bytes.'
                     x-kubernetes-int-or-string: true
                   sizeLimit:
-                    description: 'Most an ephemeral volume may hold. Where nothing enforces that, more is reported. Unit: bytes.'
+                    description: 'Size limit of an ephemeral volume. Where it is not enforced, exceeding it gives a warning. Unit: bytes.'
                     x-kubernetes-int-or-string: true
                   type:
                     description: 'Kind of storage each node gets. ephemeral: Empty whenever the node is created again. persistent-claim: Survives the node; found again by its name and identity. jbod: Several disks, each with its own log directory.'
@@ -225,14 +225,14 @@ spec:
                           minItems: 0
                           type: array
                         selector:
-                          description: Labels a volume must carry to be taken for the claim.
+                          description: Labels that a volume needs to be bound to the claim.
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         size:
                           description: 'Size of a persistent claim, for example 100Gi. Unit: bytes.'
                           x-kubernetes-int-or-string: true
                         sizeLimit:
-                          description: 'Most an ephemeral volume may hold. Where nothing enforces that, more is reported. Unit: bytes.'
+                          description: 'Size limit of an ephemeral volume. Where it is not enforced, exceeding it gives a warning. Unit: bytes.'
                           x-kubernetes-int-or-string: true
                         type:
                           description: 'Kind of this disk. ephemeral: Empty whenever the node is created again. persistent-claim: Survives the node; found again by its name and identity.'
@@ -254,7 +254,7 @@ spec:
                 description: Labels, annotations and details of the generated objects.
                 properties:
                   initContainer:
-                    description: The container that finds out rack and addresses first.
+                    description: The init container that reads the rack and addresses.
                     properties:
                       env:
                         description: Environment variables of the container.
@@ -310,7 +310,7 @@ spec:
                               description: Where in the container it appears.
                               type: string
                             mountPropagation:
-                              description: Whether later mounts are seen on both sides.
+                              description: How later mounts propagate between the machine and the container.
                               type: string
                             name:
                               description: Name of the volume.
@@ -387,7 +387,7 @@ spec:
                               description: Where in the container it appears.
                               type: string
                             mountPropagation:
-                              description: Whether later mounts are seen on both sides.
+                              description: How later mounts propagate between the machine and the container.
                               type: string
                             name:
                               description: Name of the volume.
@@ -453,7 +453,7 @@ spec:
                           type: string
                         type: array
                       ipFamilyPolicy:
-                        description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both where the network has both. RequireDualStack: Both, or none at all.'
+                        description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both families, if the network has them. RequireDualStack: Both families are required.'
                         enum:
                         - SingleStack
                         - PreferDualStack
@@ -496,7 +496,7 @@ spec:
                     description: The pod of each node.
                     properties:
                       affinity:
-                        description: Near what, and far from what, the pod should run.
+                        description: Affinity and anti-affinity rules of the pod.
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       dnsConfig:
@@ -546,10 +546,10 @@ spec:
                             type: object
                         type: object
                       priorityClassName:
-                        description: Which pods may make room for this one.
+                        description: The priority class of the pod.
                         type: string
                       schedulerName:
-                        description: Who places the pod.
+                        description: The scheduler of the pod.
                         type: string
                       securityContext:
                         description: Users, groups and privileges of the pod.
@@ -643,16 +643,16 @@ spec:
                           type: object
                         type: array
                       terminationGracePeriodSeconds:
-                        description: 'How long an orderly end may take before the node is killed. Unit: seconds.'
+                        description: 'How long a graceful shutdown may take before the node is killed. Unit: seconds.'
                         format: int64
                         maximum: 2147483647
                         minimum: 0
                         type: integer
                       tmpDirSizeLimit:
-                        description: 'Most the directory for temporary files may hold. Unit: bytes.'
+                        description: 'Size limit of the directory for temporary files. Unit: bytes.'
                         x-kubernetes-int-or-string: true
                       tolerations:
-                        description: Taints of machines that the pod puts up with.
+                        description: Taints that the pod tolerates.
                         items:
                           x-kubernetes-preserve-unknown-fields: true
                         type: array
@@ -700,7 +700,7 @@ spec:
                                   type: boolean
                               type: object
                             csi:
-                              description: What a storage driver gives to each pod.
+                              description: An ephemeral volume from a CSI driver.
                               properties:
                                 driver:
                                   description: Name of the storage driver.
@@ -725,7 +725,7 @@ spec:
                                   type: object
                               type: object
                             emptyDir:
-                              description: Space that goes away with the pod.
+                              description: A temporary directory that is deleted with the pod.
                               properties:
                                 medium:
                                   description: 'Where the content is kept. Memory: In memory. "": On the disk of the machine.'
@@ -734,7 +734,7 @@ spec:
                                   - ""
                                   type: string
                                 sizeLimit:
-                                  description: Most it may hold, such as 1Gi.
+                                  description: Its size limit, such as 1Gi.
                                   x-kubernetes-preserve-unknown-fields: true
                               type: object
                             image:
@@ -802,7 +802,7 @@ spec:
                         type: array
                     type: object
                   podSet:
-                    description: The object that stands for a set of pods.
+                    description: The StrimziPodSet.
                     properties:
                       metadata:
                         description: Labels and annotations of the object.
@@ -826,29 +826,29 @@ spec:
             - storage
             type: object
           status:
-            description: What was found last. Written by millrace, never by hand.
+            description: The last observed state. Only millrace writes it.
             properties:
               clusterId:
                 description: Id of the cluster the pool belongs to.
                 type: string
               conditions:
-                description: What is the case now.
+                description: The current conditions.
                 items:
                   properties:
                     lastTransitionTime:
-                      description: When the condition came to be, in UTC.
+                      description: When the condition last changed, in UTC.
                       type: string
                     message:
-                      description: Why, in sentences.
+                      description: The reason, as a message.
                       type: string
                     reason:
-                      description: Why, in one word.
+                      description: The reason, in one word.
                       type: string
                     status:
                       description: True, False or Unknown.
                       type: string
                     type:
-                      description: What the condition is about.
+                      description: The type of the condition.
                       type: string
                   type: object
                 type: array
@@ -903,7 +903,7 @@ spec:
     name: v1
     schema:
       openAPIV3Schema:
-        description: A group of like nodes of a Kafka cluster; the label strimzi.io/cluster names the cluster.
+        description: A group of identical nodes of a Kafka cluster; the label strimzi.io/cluster names the cluster.
         properties:
           apiVersion:
             type: string
@@ -912,25 +912,25 @@ spec:
           metadata:
             type: object
           spec:
-            description: What is wanted.
+            description: The desired state.
             properties:
               jvmOptions:
                 description: Options of the Java virtual machine; those of the cluster when absent.
                 properties:
                   -XX:
-                    description: 'Flags of the virtual machine by name: true and false switch, other values are assigned. Flags given here replace the default choice of collector, and MaxRAMPercentage and InitialRAMPercentage what is chosen for -Xmx and -Xms.'
+                    description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. A collector given here replaces the default one. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms.'
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   -Xms:
-                    description: Heap the process starts with, such as 512m; 128M when nothing is said.
+                    description: Initial heap size, such as 512m; 128M by default.
                     pattern: ^[0-9]+[mMgG]?$
                     type: string
                   -Xmx:
-                    description: 'Most heap the process may use. Without it a part of the memory limit is taken: half for Kafka, at most 5 GiB, three quarters for ZooKeeper, at most 2 GiB. Without a limit it is 1 GiB and 512 MiB on hosts, and in a container what java chooses.'
+                    description: 'Maximum heap size. The default is a share of the memory limit: half for Kafka, at most 5 GiB, three quarters for ZooKeeper, at most 2 GiB. Without a limit it is 1 GiB and 512 MiB on hosts, and Java''s default in a container.'
                     pattern: ^[0-9]+[mMgG]?$
                     type: string
                   gcLoggingEnabled:
-                    description: 'Writes what the garbage collector does to the log of the node. Default: false.'
+                    description: 'Writes the garbage collector''s log to the log of the node. Default: false.'
                     type: boolean
                   javaSystemProperties:
                     description: More system properties of the process.
@@ -961,7 +961,7 @@ spec:
                     description: Claims of dynamically allocated devices. Accepted and kept, but without effect yet.
                     x-kubernetes-preserve-unknown-fields: true
                   limits:
-                    description: What one node may use at most. A change applies to the running process.
+                    description: The limits of one node. A change applies to the running process.
                     properties:
                       cpu:
                         description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -975,7 +975,7 @@ spec:
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   requests:
-                    description: What one node is meant to have even when others want it too.
+                    description: The resources that are reserved for one node.
                     properties:
                       cpu:
                         description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -1033,14 +1033,14 @@ spec:
                     minItems: 0
                     type: array
                   selector:
-                    description: Labels a volume must carry to be taken for the claim.
+                    description: Labels that a volume needs to be bound to the claim.
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   size:
                     description: 'Size of a persistent claim, for example 100Gi. Unit: bytes.'
                     x-kubernetes-int-or-string: true
                   sizeLimit:
-                    description: 'Most an ephemeral volume may hold. Where nothing enforces that, more is reported. Unit: bytes.'
+                    description: 'Size limit of an ephemeral volume. Where it is not enforced, exceeding it gives a warning. Unit: bytes.'
                     x-kubernetes-int-or-string: true
                   type:
                     description: 'Kind of storage each node gets. ephemeral: Empty whenever the node is created again. persistent-claim: Survives the node; found again by its name and identity. jbod: Several disks, each with its own log directory.'
@@ -1091,14 +1091,14 @@ spec:
                           minItems: 0
                           type: array
                         selector:
-                          description: Labels a volume must carry to be taken for the claim.
+                          description: Labels that a volume needs to be bound to the claim.
                           type: object
                           x-kubernetes-preserve-unknown-fields: true
                         size:
                           description: 'Size of a persistent claim, for example 100Gi. Unit: bytes.'
                           x-kubernetes-int-or-string: true
                         sizeLimit:
-                          description: 'Most an ephemeral volume may hold. Where nothing enforces that, more is reported. Unit: bytes.'
+                          description: 'Size limit of an ephemeral volume. Where it is not enforced, exceeding it gives a warning. Unit: bytes.'
                           x-kubernetes-int-or-string: true
                         type:
                           description: 'Kind of this disk. ephemeral: Empty whenever the node is created again. persistent-claim: Survives the node; found again by its name and identity.'
@@ -1120,7 +1120,7 @@ spec:
                 description: Labels, annotations and details of the generated objects.
                 properties:
                   initContainer:
-                    description: The container that finds out rack and addresses first.
+                    description: The init container that reads the rack and addresses.
                     properties:
                       env:
                         description: Environment variables of the container.
@@ -1176,7 +1176,7 @@ spec:
                               description: Where in the container it appears.
                               type: string
                             mountPropagation:
-                              description: Whether later mounts are seen on both sides.
+                              description: How later mounts propagate between the machine and the container.
                               type: string
                             name:
                               description: Name of the volume.
@@ -1253,7 +1253,7 @@ spec:
                               description: Where in the container it appears.
                               type: string
                             mountPropagation:
-                              description: Whether later mounts are seen on both sides.
+                              description: How later mounts propagate between the machine and the container.
                               type: string
                             name:
                               description: Name of the volume.
@@ -1319,7 +1319,7 @@ spec:
                           type: string
                         type: array
                       ipFamilyPolicy:
-                        description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both where the network has both. RequireDualStack: Both, or none at all.'
+                        description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both families, if the network has them. RequireDualStack: Both families are required.'
                         enum:
                         - SingleStack
                         - PreferDualStack
@@ -1362,7 +1362,7 @@ spec:
                     description: The pod of each node.
                     properties:
                       affinity:
-                        description: Near what, and far from what, the pod should run.
+                        description: Affinity and anti-affinity rules of the pod.
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       dnsConfig:
@@ -1412,10 +1412,10 @@ spec:
                             type: object
                         type: object
                       priorityClassName:
-                        description: Which pods may make room for this one.
+                        description: The priority class of the pod.
                         type: string
                       schedulerName:
-                        description: Who places the pod.
+                        description: The scheduler of the pod.
                         type: string
                       securityContext:
                         description: Users, groups and privileges of the pod.
@@ -1509,16 +1509,16 @@ spec:
                           type: object
                         type: array
                       terminationGracePeriodSeconds:
-                        description: 'How long an orderly end may take before the node is killed. Unit: seconds.'
+                        description: 'How long a graceful shutdown may take before the node is killed. Unit: seconds.'
                         format: int64
                         maximum: 2147483647
                         minimum: 0
                         type: integer
                       tmpDirSizeLimit:
-                        description: 'Most the directory for temporary files may hold. Unit: bytes.'
+                        description: 'Size limit of the directory for temporary files. Unit: bytes.'
                         x-kubernetes-int-or-string: true
                       tolerations:
-                        description: Taints of machines that the pod puts up with.
+                        description: Taints that the pod tolerates.
                         items:
                           x-kubernetes-preserve-unknown-fields: true
                         type: array
@@ -1566,7 +1566,7 @@ spec:
                                   type: boolean
                               type: object
                             csi:
-                              description: What a storage driver gives to each pod.
+                              description: An ephemeral volume from a CSI driver.
                               properties:
                                 driver:
                                   description: Name of the storage driver.
@@ -1591,7 +1591,7 @@ spec:
                                   type: object
                               type: object
                             emptyDir:
-                              description: Space that goes away with the pod.
+                              description: A temporary directory that is deleted with the pod.
                               properties:
                                 medium:
                                   description: 'Where the content is kept. Memory: In memory. "": On the disk of the machine.'
@@ -1600,7 +1600,7 @@ spec:
                                   - ""
                                   type: string
                                 sizeLimit:
-                                  description: Most it may hold, such as 1Gi.
+                                  description: Its size limit, such as 1Gi.
                                   x-kubernetes-preserve-unknown-fields: true
                               type: object
                             image:
@@ -1668,7 +1668,7 @@ spec:
                         type: array
                     type: object
                   podSet:
-                    description: The object that stands for a set of pods.
+                    description: The StrimziPodSet.
                     properties:
                       metadata:
                         description: Labels and annotations of the object.
@@ -1692,29 +1692,29 @@ spec:
             - storage
             type: object
           status:
-            description: What was found last. Written by millrace, never by hand.
+            description: The last observed state. Only millrace writes it.
             properties:
               clusterId:
                 description: Id of the cluster the pool belongs to.
                 type: string
               conditions:
-                description: What is the case now.
+                description: The current conditions.
                 items:
                   properties:
                     lastTransitionTime:
-                      description: When the condition came to be, in UTC.
+                      description: When the condition last changed, in UTC.
                       type: string
                     message:
-                      description: Why, in sentences.
+                      description: The reason, as a message.
                       type: string
                     reason:
-                      description: Why, in one word.
+                      description: The reason, in one word.
                       type: string
                     status:
                       description: True, False or Unknown.
                       type: string
                     type:
-                      description: What the condition is about.
+                      description: The type of the condition.
                       type: string
                   type: object
                 type: array

@@ -64,59 +64,59 @@ spec:
           metadata:
             type: object
           spec:
-            description: What is wanted.
+            description: The desired state.
             properties:
               clientsCa:
-                description: The authority that signs the certificates of users.
+                description: The CA that signs the certificates of users.
                 properties:
                   certificateExpirationPolicy:
-                    description: 'Whether renewal keeps the authority''s key or makes a new one. renew-certificate: The authority keeps its key; what it has signed stays valid. replace-key: The authority gets a new key, and everything it has signed is issued again. Default: renew-certificate.'
+                    description: 'Whether renewal keeps the CA''s key or creates a new one. renew-certificate: The CA keeps its key, so its certificates stay valid. replace-key: The CA gets a new key, and all its certificates are issued again. Default: renew-certificate.'
                     enum:
                     - renew-certificate
                     - replace-key
                     type: string
                   generateCertificateAuthority:
-                    description: 'Whether millrace makes the authority. With false its two secrets must exist before the cluster. Default: true.'
+                    description: 'Whether millrace creates the CA. With false its two Secrets must exist before the cluster. Default: true.'
                     type: boolean
                   generateSecretOwnerReference:
-                    description: 'Whether the authority''s secrets go away with the cluster. With false the next cluster of its name has the same authority. Default: true.'
+                    description: 'Whether the CA''s Secrets are deleted with the cluster. With false the next cluster of its name reuses the CA. Default: true.'
                     type: boolean
                   renewalDays:
-                    description: 'How long before their end certificates are renewed; 30 days when nothing is said, and half of validityDays where that is less. Unit: days.'
+                    description: 'How long before they expire certificates are renewed. The default is 30 days, or half of validityDays if that is less. Unit: days.'
                     format: int64
                     maximum: 36500
                     minimum: 1
                     type: integer
                   validityDays:
-                    description: 'How long certificates of this authority are valid. Unit: days. Default: 365.'
+                    description: 'How long certificates of this CA are valid. Unit: days. Default: 365.'
                     format: int64
                     maximum: 36500
                     minimum: 1
                     type: integer
                 type: object
               clusterCa:
-                description: The authority that signs the certificates of all nodes.
+                description: The CA that signs the certificates of all nodes.
                 properties:
                   certificateExpirationPolicy:
-                    description: 'Whether renewal keeps the authority''s key or makes a new one. renew-certificate: The authority keeps its key; what it has signed stays valid. replace-key: The authority gets a new key, and everything it has signed is issued again. Default: renew-certificate.'
+                    description: 'Whether renewal keeps the CA''s key or creates a new one. renew-certificate: The CA keeps its key, so its certificates stay valid. replace-key: The CA gets a new key, and all its certificates are issued again. Default: renew-certificate.'
                     enum:
                     - renew-certificate
                     - replace-key
                     type: string
                   generateCertificateAuthority:
-                    description: 'Whether millrace makes the authority. With false its two secrets must exist before the cluster. Default: true.'
+                    description: 'Whether millrace creates the CA. With false its two Secrets must exist before the cluster. Default: true.'
                     type: boolean
                   generateSecretOwnerReference:
-                    description: 'Whether the authority''s secrets go away with the cluster. With false the next cluster of its name has the same authority. Default: true.'
+                    description: 'Whether the CA''s Secrets are deleted with the cluster. With false the next cluster of its name reuses the CA. Default: true.'
                     type: boolean
                   renewalDays:
-                    description: 'How long before their end certificates are renewed; 30 days when nothing is said, and half of validityDays where that is less. Unit: days.'
+                    description: 'How long before they expire certificates are renewed. The default is 30 days, or half of validityDays if that is less. Unit: days.'
                     format: int64
                     maximum: 36500
                     minimum: 1
                     type: integer
                   validityDays:
-                    description: 'How long certificates of this authority are valid. Unit: days. Default: 365.'
+                    description: 'How long certificates of this CA are valid. Unit: days. Default: 365.'
                     format: int64
                     maximum: 36500
                     minimum: 1
@@ -134,7 +134,7 @@ spec:
                         - hashLoginService
                         type: string
                       valueFrom:
-                        description: Where they stand.
+                        description: Where they are stored.
                         properties:
                           secretKeyRef:
                             description: A key of a Secret.
@@ -155,11 +155,11 @@ spec:
                     - valueFrom
                     type: object
                   autoRebalance:
-                    description: When partitions are moved without being asked.
+                    description: When partitions are rebalanced automatically.
                     items:
                       properties:
                         mode:
-                          description: 'When partitions are moved without being asked. add-brokers: After brokers were added. remove-brokers: Before brokers are removed.'
+                          description: 'When partitions are rebalanced automatically. add-brokers: After brokers were added. remove-brokers: Before brokers are removed.'
                           enum:
                           - add-brokers
                           - remove-brokers
@@ -178,7 +178,7 @@ spec:
                     minItems: 1
                     type: array
                   brokerCapacity:
-                    description: What brokers can bear.
+                    description: The capacity of the brokers.
                     properties:
                       cpu:
                         description: Processor time of a broker, such as 2 or 1500m.
@@ -242,19 +242,19 @@ spec:
                     description: Options of the Java virtual machine. Accepted and kept, but without effect yet.
                     properties:
                       -XX:
-                        description: 'Flags of the virtual machine by name: true and false switch, other values are assigned. Flags given here replace the default choice of collector, and MaxRAMPercentage and InitialRAMPercentage what is chosen for -Xmx and -Xms.'
+                        description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. A collector given here replaces the default one. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms.'
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       -Xms:
-                        description: Heap the process starts with, such as 512m; 128M when nothing is said.
+                        description: Initial heap size, such as 512m; 128M by default.
                         pattern: ^[0-9]+[mMgG]?$
                         type: string
                       -Xmx:
-                        description: 'Most heap the process may use. Without it a part of the memory limit is taken: half for Kafka, at most 5 GiB, three quarters for ZooKeeper, at most 2 GiB. Without a limit it is 1 GiB and 512 MiB on hosts, and in a container what java chooses.'
+                        description: 'Maximum heap size. The default is a share of the memory limit: half for Kafka, at most 5 GiB, three quarters for ZooKeeper, at most 2 GiB. Without a limit it is 1 GiB and 512 MiB on hosts, and Java''s default in a container.'
                         pattern: ^[0-9]+[mMgG]?$
                         type: string
                       gcLoggingEnabled:
-                        description: 'Writes what the garbage collector does to the log of the node. Default: false.'
+                        description: 'Writes the garbage collector''s log to the log of the node. Default: false.'
                         type: boolean
                       javaSystemProperties:
                         description: More system properties of the process.
@@ -273,34 +273,34 @@ spec:
                         type: array
                     type: object
                   livenessProbe:
-                    description: When it counts as dead and is started again. Accepted and kept, but without effect yet.
+                    description: The liveness probe. Accepted and kept, but without effect yet.
                     properties:
                       failureThreshold:
-                        description: 'Bad answers in a row that make it unwell. Unit: answers.'
+                        description: 'Consecutive failures that make the probe fail. Unit: answers.'
                         format: int64
                         maximum: 2147483647
                         minimum: 1
                         type: integer
                       initialDelaySeconds:
-                        description: 'How long after its start it is asked first. Unit: seconds. Accepted and kept, but without effect yet.'
+                        description: 'Seconds from the start to the first probe. Unit: seconds. Accepted and kept, but without effect yet.'
                         format: int64
                         maximum: 2147483647
                         minimum: 0
                         type: integer
                       periodSeconds:
-                        description: 'How often it is asked. Unit: seconds.'
+                        description: 'Seconds between probes. Unit: seconds.'
                         format: int64
                         maximum: 2147483647
                         minimum: 1
                         type: integer
                       successThreshold:
-                        description: 'Good answers in a row that make it well. Unit: answers.'
+                        description: 'Consecutive successes that make the probe pass. Unit: answers.'
                         format: int64
                         maximum: 2147483647
                         minimum: 1
                         type: integer
                       timeoutSeconds:
-                        description: 'How long an answer may take. Unit: seconds.'
+                        description: 'Timeout of one probe. Unit: seconds.'
                         format: int64
                         maximum: 2147483647
                         minimum: 1
@@ -310,7 +310,7 @@ spec:
                     description: Levels of the loggers. Accepted and kept, but without effect yet.
                     properties:
                       loggers:
-                        description: 'With type inline: options of the logging library, laid over the defaults, such as log4j.logger.kafka.log: DEBUG before Kafka 4 and logger.log.name: kafka.log, logger.log.level: DEBUG from 4 on. Levels may be written in either way.'
+                        description: 'With type inline: options of the logging library, which override the defaults, such as log4j.logger.kafka.log: DEBUG before Kafka 4 and logger.log.name: kafka.log, logger.log.level: DEBUG from 4 on. Levels may be written in either way.'
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       type:
@@ -346,7 +346,7 @@ spec:
                     description: Which metrics are exported.
                     properties:
                       type:
-                        description: 'Who serves the metrics. jmxPrometheusExporter: The Java agent of Prometheus. strimziMetricsReporter: Strimzi''s reporter inside Kafka.'
+                        description: 'The exporter that serves the metrics. jmxPrometheusExporter: The Java agent of Prometheus. strimziMetricsReporter: Strimzi''s reporter inside Kafka.'
                         enum:
                         - jmxPrometheusExporter
                         - strimziMetricsReporter
@@ -389,34 +389,34 @@ spec:
                     - message: strimziMetricsReporter runs only inside Kafka; use jmxPrometheusExporter here
                       rule: self.type != 'strimziMetricsReporter'
                   readinessProbe:
-                    description: When it counts as ready. Accepted and kept, but without effect yet.
+                    description: The readiness probe. Accepted and kept, but without effect yet.
                     properties:
                       failureThreshold:
-                        description: 'Bad answers in a row that make it unwell. Unit: answers.'
+                        description: 'Consecutive failures that make the probe fail. Unit: answers.'
                         format: int64
                         maximum: 2147483647
                         minimum: 1
                         type: integer
                       initialDelaySeconds:
-                        description: 'How long after its start it is asked first. Unit: seconds. Accepted and kept, but without effect yet.'
+                        description: 'Seconds from the start to the first probe. Unit: seconds. Accepted and kept, but without effect yet.'
                         format: int64
                         maximum: 2147483647
                         minimum: 0
                         type: integer
                       periodSeconds:
-                        description: 'How often it is asked. Unit: seconds.'
+                        description: 'Seconds between probes. Unit: seconds.'
                         format: int64
                         maximum: 2147483647
                         minimum: 1
                         type: integer
                       successThreshold:
-                        description: 'Good answers in a row that make it well. Unit: answers.'
+                        description: 'Consecutive successes that make the probe pass. Unit: answers.'
                         format: int64
                         maximum: 2147483647
                         minimum: 1
                         type: integer
                       timeoutSeconds:
-                        description: 'How long an answer may take. Unit: seconds.'
+                        description: 'Timeout of one probe. Unit: seconds.'
                         format: int64
                         maximum: 2147483647
                         minimum: 1
@@ -429,7 +429,7 @@ spec:
                         description: Claims of dynamically allocated devices. Accepted and kept, but without effect yet.
                         x-kubernetes-preserve-unknown-fields: true
                       limits:
-                        description: What one node may use at most. A change applies to the running process.
+                        description: The limits of one node. A change applies to the running process.
                         properties:
                           cpu:
                             description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -443,7 +443,7 @@ spec:
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       requests:
-                        description: What one node is meant to have even when others want it too.
+                        description: The resources that are reserved for one node.
                         properties:
                           cpu:
                             description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -470,7 +470,7 @@ spec:
                               type: string
                             type: array
                           ipFamilyPolicy:
-                            description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both where the network has both. RequireDualStack: Both, or none at all.'
+                            description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both families, if the network has them. RequireDualStack: Both families are required.'
                             enum:
                             - SingleStack
                             - PreferDualStack
@@ -548,7 +548,7 @@ spec:
                                   description: Where in the container it appears.
                                   type: string
                                 mountPropagation:
-                                  description: Whether later mounts are seen on both sides.
+                                  description: How later mounts propagate between the machine and the container.
                                   type: string
                                 name:
                                   description: Name of the volume.
@@ -569,10 +569,10 @@ spec:
                             type: array
                         type: object
                       deployment:
-                        description: The object that runs Cruise Control.
+                        description: The Deployment of Cruise Control.
                         properties:
                           deploymentStrategy:
-                            description: 'How a new version takes the place of the old one. RollingUpdate: The new pod first. Recreate: The old pod goes first.'
+                            description: 'The deployment strategy. RollingUpdate: The new pod first. Recreate: The old pod goes first.'
                             enum:
                             - RollingUpdate
                             - Recreate
@@ -596,7 +596,7 @@ spec:
                         description: The pod of Cruise Control.
                         properties:
                           affinity:
-                            description: Near what, and far from what, the pod should run.
+                            description: Affinity and anti-affinity rules of the pod.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           dnsConfig:
@@ -646,26 +646,26 @@ spec:
                                 type: object
                             type: object
                           priorityClassName:
-                            description: Which pods may make room for this one.
+                            description: The priority class of the pod.
                             type: string
                           schedulerName:
-                            description: Who places the pod.
+                            description: The scheduler of the pod.
                             type: string
                           securityContext:
                             description: Users, groups and privileges of the pod.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           terminationGracePeriodSeconds:
-                            description: 'How long an orderly end may take before the node is killed. Unit: seconds.'
+                            description: 'How long a graceful shutdown may take before the node is killed. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 0
                             type: integer
                           tmpDirSizeLimit:
-                            description: 'Most the directory for temporary files may hold. Unit: bytes.'
+                            description: 'Size limit of the directory for temporary files. Unit: bytes.'
                             x-kubernetes-int-or-string: true
                           tolerations:
-                            description: Taints of machines that the pod puts up with.
+                            description: Taints that the pod tolerates.
                             items:
                               x-kubernetes-preserve-unknown-fields: true
                             type: array
@@ -713,7 +713,7 @@ spec:
                                       type: boolean
                                   type: object
                                 csi:
-                                  description: What a storage driver gives to each pod.
+                                  description: An ephemeral volume from a CSI driver.
                                   properties:
                                     driver:
                                       description: Name of the storage driver.
@@ -738,7 +738,7 @@ spec:
                                       type: object
                                   type: object
                                 emptyDir:
-                                  description: Space that goes away with the pod.
+                                  description: A temporary directory that is deleted with the pod.
                                   properties:
                                     medium:
                                       description: 'Where the content is kept. Memory: In memory. "": On the disk of the machine.'
@@ -747,7 +747,7 @@ spec:
                                       - ""
                                       type: string
                                     sizeLimit:
-                                      description: Most it may hold, such as 1Gi.
+                                      description: Its size limit, such as 1Gi.
                                       x-kubernetes-preserve-unknown-fields: true
                                   type: object
                                 image:
@@ -815,7 +815,7 @@ spec:
                             type: array
                         type: object
                       podDisruptionBudget:
-                        description: How many of the pods others may evict at once.
+                        description: The PodDisruptionBudget.
                         properties:
                           maxUnavailable:
                             description: 'How many pods may be evicted at once. Default: 1.'
@@ -913,7 +913,7 @@ spec:
                                   description: Where in the container it appears.
                                   type: string
                                 mountPropagation:
-                                  description: Whether later mounts are seen on both sides.
+                                  description: How later mounts propagate between the machine and the container.
                                   type: string
                                 name:
                                   description: Name of the volume.
@@ -935,47 +935,47 @@ spec:
                         type: object
                     type: object
                   tlsSidecar:
-                    description: 'A container that once spoke TLS for the other one. Obsolete: accepted, and without effect.'
+                    description: 'The TLS sidecar of older Strimzi releases. Obsolete: accepted, and without effect.'
                     properties:
                       image:
                         description: Container image of the sidecar. Accepted and kept, but without effect yet.
                         type: string
                       livenessProbe:
-                        description: When it counts as dead and is started again. Accepted and kept, but without effect yet.
+                        description: The liveness probe. Accepted and kept, but without effect yet.
                         properties:
                           failureThreshold:
-                            description: 'Bad answers in a row that make it unwell. Unit: answers.'
+                            description: 'Consecutive failures that make the probe fail. Unit: answers.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           initialDelaySeconds:
-                            description: 'How long after its start it is asked first. Unit: seconds. Accepted and kept, but without effect yet.'
+                            description: 'Seconds from the start to the first probe. Unit: seconds. Accepted and kept, but without effect yet.'
                             format: int64
                             maximum: 2147483647
                             minimum: 0
                             type: integer
                           periodSeconds:
-                            description: 'How often it is asked. Unit: seconds.'
+                            description: 'Seconds between probes. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           successThreshold:
-                            description: 'Good answers in a row that make it well. Unit: answers.'
+                            description: 'Consecutive successes that make the probe pass. Unit: answers.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           timeoutSeconds:
-                            description: 'How long an answer may take. Unit: seconds.'
+                            description: 'Timeout of one probe. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                         type: object
                       logLevel:
-                        description: 'How much it logs. emerg: Only what ends it. alert: And what needs a hand at once. crit: And what is critical. err: And errors. warning: And warnings. notice: And what is unusual. info: And what happens. debug: Everything.'
+                        description: 'How much it logs. emerg: Only fatal errors. alert: And alerts. crit: And critical errors. err: And errors. warning: And warnings. notice: And notices. info: And information. debug: Everything.'
                         enum:
                         - emerg
                         - alert
@@ -987,34 +987,34 @@ spec:
                         - debug
                         type: string
                       readinessProbe:
-                        description: When it counts as ready. Accepted and kept, but without effect yet.
+                        description: The readiness probe. Accepted and kept, but without effect yet.
                         properties:
                           failureThreshold:
-                            description: 'Bad answers in a row that make it unwell. Unit: answers.'
+                            description: 'Consecutive failures that make the probe fail. Unit: answers.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           initialDelaySeconds:
-                            description: 'How long after its start it is asked first. Unit: seconds. Accepted and kept, but without effect yet.'
+                            description: 'Seconds from the start to the first probe. Unit: seconds. Accepted and kept, but without effect yet.'
                             format: int64
                             maximum: 2147483647
                             minimum: 0
                             type: integer
                           periodSeconds:
-                            description: 'How often it is asked. Unit: seconds.'
+                            description: 'Seconds between probes. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           successThreshold:
-                            description: 'Good answers in a row that make it well. Unit: answers.'
+                            description: 'Consecutive successes that make the probe pass. Unit: answers.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           timeoutSeconds:
-                            description: 'How long an answer may take. Unit: seconds.'
+                            description: 'Timeout of one probe. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
@@ -1027,7 +1027,7 @@ spec:
                             description: Claims of dynamically allocated devices. Accepted and kept, but without effect yet.
                             x-kubernetes-preserve-unknown-fields: true
                           limits:
-                            description: What one node may use at most. A change applies to the running process.
+                            description: The limits of one node. A change applies to the running process.
                             properties:
                               cpu:
                                 description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -1041,7 +1041,7 @@ spec:
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           requests:
-                            description: What one node is meant to have even when others want it too.
+                            description: The resources that are reserved for one node.
                             properties:
                               cpu:
                                 description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -1064,10 +1064,10 @@ spec:
                     description: Details of the generated objects.
                     properties:
                       deployment:
-                        description: The object that runs the operators.
+                        description: The Deployment of the operators.
                         properties:
                           deploymentStrategy:
-                            description: 'How a new version takes the place of the old one. RollingUpdate: The new pod first. Recreate: The old pod goes first.'
+                            description: 'The deployment strategy. RollingUpdate: The new pod first. Recreate: The old pod goes first.'
                             enum:
                             - RollingUpdate
                             - Recreate
@@ -1088,7 +1088,7 @@ spec:
                             type: object
                         type: object
                       entityOperatorRole:
-                        description: What the account may do.
+                        description: The Role of that account.
                         properties:
                           metadata:
                             description: Labels and annotations of the object.
@@ -1109,7 +1109,7 @@ spec:
                         description: The pod of the operators.
                         properties:
                           affinity:
-                            description: Near what, and far from what, the pod should run.
+                            description: Affinity and anti-affinity rules of the pod.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           dnsConfig:
@@ -1159,26 +1159,26 @@ spec:
                                 type: object
                             type: object
                           priorityClassName:
-                            description: Which pods may make room for this one.
+                            description: The priority class of the pod.
                             type: string
                           schedulerName:
-                            description: Who places the pod.
+                            description: The scheduler of the pod.
                             type: string
                           securityContext:
                             description: Users, groups and privileges of the pod.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           terminationGracePeriodSeconds:
-                            description: 'How long an orderly end may take before the node is killed. Unit: seconds.'
+                            description: 'How long a graceful shutdown may take before the node is killed. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 0
                             type: integer
                           tmpDirSizeLimit:
-                            description: 'Most the directory for temporary files may hold. Unit: bytes.'
+                            description: 'Size limit of the directory for temporary files. Unit: bytes.'
                             x-kubernetes-int-or-string: true
                           tolerations:
-                            description: Taints of machines that the pod puts up with.
+                            description: Taints that the pod tolerates.
                             items:
                               x-kubernetes-preserve-unknown-fields: true
                             type: array
@@ -1226,7 +1226,7 @@ spec:
                                       type: boolean
                                   type: object
                                 csi:
-                                  description: What a storage driver gives to each pod.
+                                  description: An ephemeral volume from a CSI driver.
                                   properties:
                                     driver:
                                       description: Name of the storage driver.
@@ -1251,7 +1251,7 @@ spec:
                                       type: object
                                   type: object
                                 emptyDir:
-                                  description: Space that goes away with the pod.
+                                  description: A temporary directory that is deleted with the pod.
                                   properties:
                                     medium:
                                       description: 'Where the content is kept. Memory: In memory. "": On the disk of the machine.'
@@ -1260,7 +1260,7 @@ spec:
                                       - ""
                                       type: string
                                     sizeLimit:
-                                      description: Most it may hold, such as 1Gi.
+                                      description: Its size limit, such as 1Gi.
                                       x-kubernetes-preserve-unknown-fields: true
                                   type: object
                                 image:
@@ -1328,7 +1328,7 @@ spec:
                             type: array
                         type: object
                       podDisruptionBudget:
-                        description: How many of the pods others may evict at once.
+                        description: The PodDisruptionBudget.
                         properties:
                           maxUnavailable:
                             description: 'How many pods may be evicted at once. Default: 1.'
@@ -1426,7 +1426,7 @@ spec:
                                   description: Where in the container it appears.
                                   type: string
                                 mountPropagation:
-                                  description: Whether later mounts are seen on both sides.
+                                  description: How later mounts propagate between the machine and the container.
                                   type: string
                                 name:
                                   description: Name of the volume.
@@ -1503,7 +1503,7 @@ spec:
                                   description: Where in the container it appears.
                                   type: string
                                 mountPropagation:
-                                  description: Whether later mounts are seen on both sides.
+                                  description: How later mounts propagate between the machine and the container.
                                   type: string
                                 name:
                                   description: Name of the volume.
@@ -1524,7 +1524,7 @@ spec:
                             type: array
                         type: object
                       topicOperatorRoleBinding:
-                        description: What gives that role to the topic operator.
+                        description: The RoleBinding of the Topic Operator.
                         properties:
                           metadata:
                             description: Labels and annotations of the object.
@@ -1598,7 +1598,7 @@ spec:
                                   description: Where in the container it appears.
                                   type: string
                                 mountPropagation:
-                                  description: Whether later mounts are seen on both sides.
+                                  description: How later mounts propagate between the machine and the container.
                                   type: string
                                 name:
                                   description: Name of the volume.
@@ -1619,7 +1619,7 @@ spec:
                             type: array
                         type: object
                       userOperatorRoleBinding:
-                        description: What gives that role to the user operator.
+                        description: The RoleBinding of the User Operator.
                         properties:
                           metadata:
                             description: Labels and annotations of the object.
@@ -1638,47 +1638,47 @@ spec:
                         type: object
                     type: object
                   tlsSidecar:
-                    description: 'A container that once spoke TLS for the other one. Obsolete: accepted, and without effect.'
+                    description: 'The TLS sidecar of older Strimzi releases. Obsolete: accepted, and without effect.'
                     properties:
                       image:
                         description: Container image of the sidecar. Accepted and kept, but without effect yet.
                         type: string
                       livenessProbe:
-                        description: When it counts as dead and is started again. Accepted and kept, but without effect yet.
+                        description: The liveness probe. Accepted and kept, but without effect yet.
                         properties:
                           failureThreshold:
-                            description: 'Bad answers in a row that make it unwell. Unit: answers.'
+                            description: 'Consecutive failures that make the probe fail. Unit: answers.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           initialDelaySeconds:
-                            description: 'How long after its start it is asked first. Unit: seconds. Accepted and kept, but without effect yet.'
+                            description: 'Seconds from the start to the first probe. Unit: seconds. Accepted and kept, but without effect yet.'
                             format: int64
                             maximum: 2147483647
                             minimum: 0
                             type: integer
                           periodSeconds:
-                            description: 'How often it is asked. Unit: seconds.'
+                            description: 'Seconds between probes. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           successThreshold:
-                            description: 'Good answers in a row that make it well. Unit: answers.'
+                            description: 'Consecutive successes that make the probe pass. Unit: answers.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           timeoutSeconds:
-                            description: 'How long an answer may take. Unit: seconds.'
+                            description: 'Timeout of one probe. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                         type: object
                       logLevel:
-                        description: 'How much it logs. emerg: Only what ends it. alert: And what needs a hand at once. crit: And what is critical. err: And errors. warning: And warnings. notice: And what is unusual. info: And what happens. debug: Everything.'
+                        description: 'How much it logs. emerg: Only fatal errors. alert: And alerts. crit: And critical errors. err: And errors. warning: And warnings. notice: And notices. info: And information. debug: Everything.'
                         enum:
                         - emerg
                         - alert
@@ -1690,34 +1690,34 @@ spec:
                         - debug
                         type: string
                       readinessProbe:
-                        description: When it counts as ready. Accepted and kept, but without effect yet.
+                        description: The readiness probe. Accepted and kept, but without effect yet.
                         properties:
                           failureThreshold:
-                            description: 'Bad answers in a row that make it unwell. Unit: answers.'
+                            description: 'Consecutive failures that make the probe fail. Unit: answers.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           initialDelaySeconds:
-                            description: 'How long after its start it is asked first. Unit: seconds. Accepted and kept, but without effect yet.'
+                            description: 'Seconds from the start to the first probe. Unit: seconds. Accepted and kept, but without effect yet.'
                             format: int64
                             maximum: 2147483647
                             minimum: 0
                             type: integer
                           periodSeconds:
-                            description: 'How often it is asked. Unit: seconds.'
+                            description: 'Seconds between probes. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           successThreshold:
-                            description: 'Good answers in a row that make it well. Unit: answers.'
+                            description: 'Consecutive successes that make the probe pass. Unit: answers.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           timeoutSeconds:
-                            description: 'How long an answer may take. Unit: seconds.'
+                            description: 'Timeout of one probe. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
@@ -1730,7 +1730,7 @@ spec:
                             description: Claims of dynamically allocated devices. Accepted and kept, but without effect yet.
                             x-kubernetes-preserve-unknown-fields: true
                           limits:
-                            description: What one node may use at most. A change applies to the running process.
+                            description: The limits of one node. A change applies to the running process.
                             properties:
                               cpu:
                                 description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -1744,7 +1744,7 @@ spec:
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           requests:
-                            description: What one node is meant to have even when others want it too.
+                            description: The resources that are reserved for one node.
                             properties:
                               cpu:
                                 description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -1769,19 +1769,19 @@ spec:
                         description: Options of the Java virtual machine.
                         properties:
                           -XX:
-                            description: 'Flags of the virtual machine by name: true and false switch, other values are assigned. Flags given here replace the default choice of collector, and MaxRAMPercentage and InitialRAMPercentage what is chosen for -Xmx and -Xms.'
+                            description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. A collector given here replaces the default one. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms.'
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           -Xms:
-                            description: Heap the process starts with, such as 512m; 128M when nothing is said.
+                            description: Initial heap size, such as 512m; 128M by default.
                             pattern: ^[0-9]+[mMgG]?$
                             type: string
                           -Xmx:
-                            description: 'Most heap the process may use. Without it a part of the memory limit is taken: half for Kafka, at most 5 GiB, three quarters for ZooKeeper, at most 2 GiB. Without a limit it is 1 GiB and 512 MiB on hosts, and in a container what java chooses.'
+                            description: 'Maximum heap size. The default is a share of the memory limit: half for Kafka, at most 5 GiB, three quarters for ZooKeeper, at most 2 GiB. Without a limit it is 1 GiB and 512 MiB on hosts, and Java''s default in a container.'
                             pattern: ^[0-9]+[mMgG]?$
                             type: string
                           gcLoggingEnabled:
-                            description: 'Writes what the garbage collector does to the log of the node. Default: false.'
+                            description: 'Writes the garbage collector''s log to the log of the node. Default: false.'
                             type: boolean
                           javaSystemProperties:
                             description: More system properties of the process.
@@ -1800,34 +1800,34 @@ spec:
                             type: array
                         type: object
                       livenessProbe:
-                        description: When it counts as dead and is started again.
+                        description: The liveness probe.
                         properties:
                           failureThreshold:
-                            description: 'Bad answers in a row that make it unwell. Unit: answers.'
+                            description: 'Consecutive failures that make the probe fail. Unit: answers.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           initialDelaySeconds:
-                            description: 'How long after its start it is asked first. Unit: seconds. Accepted and kept, but without effect yet.'
+                            description: 'Seconds from the start to the first probe. Unit: seconds. Accepted and kept, but without effect yet.'
                             format: int64
                             maximum: 2147483647
                             minimum: 0
                             type: integer
                           periodSeconds:
-                            description: 'How often it is asked. Unit: seconds.'
+                            description: 'Seconds between probes. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           successThreshold:
-                            description: 'Good answers in a row that make it well. Unit: answers.'
+                            description: 'Consecutive successes that make the probe pass. Unit: answers.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           timeoutSeconds:
-                            description: 'How long an answer may take. Unit: seconds.'
+                            description: 'Timeout of one probe. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
@@ -1837,7 +1837,7 @@ spec:
                         description: Levels of the loggers.
                         properties:
                           loggers:
-                            description: 'With type inline: options of the logging library, laid over the defaults, such as log4j.logger.kafka.log: DEBUG before Kafka 4 and logger.log.name: kafka.log, logger.log.level: DEBUG from 4 on. Levels may be written in either way.'
+                            description: 'With type inline: options of the logging library, which override the defaults, such as log4j.logger.kafka.log: DEBUG before Kafka 4 and logger.log.name: kafka.log, logger.log.level: DEBUG from 4 on. Levels may be written in either way.'
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           type:
@@ -1870,47 +1870,47 @@ spec:
                         - type
                         type: object
                       readinessProbe:
-                        description: When it counts as ready.
+                        description: The readiness probe.
                         properties:
                           failureThreshold:
-                            description: 'Bad answers in a row that make it unwell. Unit: answers.'
+                            description: 'Consecutive failures that make the probe fail. Unit: answers.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           initialDelaySeconds:
-                            description: 'How long after its start it is asked first. Unit: seconds. Accepted and kept, but without effect yet.'
+                            description: 'Seconds from the start to the first probe. Unit: seconds. Accepted and kept, but without effect yet.'
                             format: int64
                             maximum: 2147483647
                             minimum: 0
                             type: integer
                           periodSeconds:
-                            description: 'How often it is asked. Unit: seconds.'
+                            description: 'Seconds between probes. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           successThreshold:
-                            description: 'Good answers in a row that make it well. Unit: answers.'
+                            description: 'Consecutive successes that make the probe pass. Unit: answers.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           timeoutSeconds:
-                            description: 'How long an answer may take. Unit: seconds.'
+                            description: 'Timeout of one probe. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                         type: object
                       reconciliationIntervalMs:
-                        description: 'How often changes made in Kafka are looked for. Unit: ms.'
+                        description: 'How often Kafka is checked for changes. Unit: ms.'
                         format: int64
                         maximum: 2147483647
                         minimum: 0
                         type: integer
                       reconciliationIntervalSeconds:
-                        description: 'The same in seconds; reconciliationIntervalMs took its place. Obsolete: accepted, and without effect.'
+                        description: 'The same in seconds; reconciliationIntervalMs replaces it. Obsolete: accepted, and without effect.'
                         format: int64
                         maximum: 2147483647
                         minimum: 0
@@ -1922,7 +1922,7 @@ spec:
                             description: Claims of dynamically allocated devices. Accepted and kept, but without effect yet.
                             x-kubernetes-preserve-unknown-fields: true
                           limits:
-                            description: What one node may use at most. A change applies to the running process.
+                            description: The limits of one node. A change applies to the running process.
                             properties:
                               cpu:
                                 description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -1936,7 +1936,7 @@ spec:
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           requests:
-                            description: What one node is meant to have even when others want it too.
+                            description: The resources that are reserved for one node.
                             properties:
                               cpu:
                                 description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -1951,47 +1951,47 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                         type: object
                       startupProbe:
-                        description: When it counts as started.
+                        description: The startup probe.
                         properties:
                           failureThreshold:
-                            description: 'Bad answers in a row that make it unwell. Unit: answers.'
+                            description: 'Consecutive failures that make the probe fail. Unit: answers.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           initialDelaySeconds:
-                            description: 'How long after its start it is asked first. Unit: seconds. Accepted and kept, but without effect yet.'
+                            description: 'Seconds from the start to the first probe. Unit: seconds. Accepted and kept, but without effect yet.'
                             format: int64
                             maximum: 2147483647
                             minimum: 0
                             type: integer
                           periodSeconds:
-                            description: 'How often it is asked. Unit: seconds.'
+                            description: 'Seconds between probes. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           successThreshold:
-                            description: 'Good answers in a row that make it well. Unit: answers.'
+                            description: 'Consecutive successes that make the probe pass. Unit: answers.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           timeoutSeconds:
-                            description: 'How long an answer may take. Unit: seconds.'
+                            description: 'Timeout of one probe. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                         type: object
                       topicMetadataMaxAttempts:
-                        description: 'How often the metadata of a topic was asked for in vain. Obsolete: accepted, and without effect.'
+                        description: 'Number of attempts to read a topic''s metadata. Obsolete: accepted, and without effect.'
                         format: int64
                         maximum: 2147483647
                         minimum: 0
                         type: integer
                       watchedNamespace:
-                        description: One more namespace whose resources count, beside the cluster's own.
+                        description: One more namespace that is watched, beside the cluster's own.
                         type: string
                       zookeeperSessionTimeoutSeconds:
                         description: 'Session of the operator with ZooKeeper, which it no longer has. Obsolete: accepted, and without effect.'
@@ -2010,19 +2010,19 @@ spec:
                         description: Options of the Java virtual machine.
                         properties:
                           -XX:
-                            description: 'Flags of the virtual machine by name: true and false switch, other values are assigned. Flags given here replace the default choice of collector, and MaxRAMPercentage and InitialRAMPercentage what is chosen for -Xmx and -Xms.'
+                            description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. A collector given here replaces the default one. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms.'
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           -Xms:
-                            description: Heap the process starts with, such as 512m; 128M when nothing is said.
+                            description: Initial heap size, such as 512m; 128M by default.
                             pattern: ^[0-9]+[mMgG]?$
                             type: string
                           -Xmx:
-                            description: 'Most heap the process may use. Without it a part of the memory limit is taken: half for Kafka, at most 5 GiB, three quarters for ZooKeeper, at most 2 GiB. Without a limit it is 1 GiB and 512 MiB on hosts, and in a container what java chooses.'
+                            description: 'Maximum heap size. The default is a share of the memory limit: half for Kafka, at most 5 GiB, three quarters for ZooKeeper, at most 2 GiB. Without a limit it is 1 GiB and 512 MiB on hosts, and Java''s default in a container.'
                             pattern: ^[0-9]+[mMgG]?$
                             type: string
                           gcLoggingEnabled:
-                            description: 'Writes what the garbage collector does to the log of the node. Default: false.'
+                            description: 'Writes the garbage collector''s log to the log of the node. Default: false.'
                             type: boolean
                           javaSystemProperties:
                             description: More system properties of the process.
@@ -2041,34 +2041,34 @@ spec:
                             type: array
                         type: object
                       livenessProbe:
-                        description: When it counts as dead and is started again.
+                        description: The liveness probe.
                         properties:
                           failureThreshold:
-                            description: 'Bad answers in a row that make it unwell. Unit: answers.'
+                            description: 'Consecutive failures that make the probe fail. Unit: answers.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           initialDelaySeconds:
-                            description: 'How long after its start it is asked first. Unit: seconds. Accepted and kept, but without effect yet.'
+                            description: 'Seconds from the start to the first probe. Unit: seconds. Accepted and kept, but without effect yet.'
                             format: int64
                             maximum: 2147483647
                             minimum: 0
                             type: integer
                           periodSeconds:
-                            description: 'How often it is asked. Unit: seconds.'
+                            description: 'Seconds between probes. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           successThreshold:
-                            description: 'Good answers in a row that make it well. Unit: answers.'
+                            description: 'Consecutive successes that make the probe pass. Unit: answers.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           timeoutSeconds:
-                            description: 'How long an answer may take. Unit: seconds.'
+                            description: 'Timeout of one probe. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
@@ -2078,7 +2078,7 @@ spec:
                         description: Levels of the loggers.
                         properties:
                           loggers:
-                            description: 'With type inline: options of the logging library, laid over the defaults, such as log4j.logger.kafka.log: DEBUG before Kafka 4 and logger.log.name: kafka.log, logger.log.level: DEBUG from 4 on. Levels may be written in either way.'
+                            description: 'With type inline: options of the logging library, which override the defaults, such as log4j.logger.kafka.log: DEBUG before Kafka 4 and logger.log.name: kafka.log, logger.log.level: DEBUG from 4 on. Levels may be written in either way.'
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           type:
@@ -2111,47 +2111,47 @@ spec:
                         - type
                         type: object
                       readinessProbe:
-                        description: When it counts as ready.
+                        description: The readiness probe.
                         properties:
                           failureThreshold:
-                            description: 'Bad answers in a row that make it unwell. Unit: answers.'
+                            description: 'Consecutive failures that make the probe fail. Unit: answers.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           initialDelaySeconds:
-                            description: 'How long after its start it is asked first. Unit: seconds. Accepted and kept, but without effect yet.'
+                            description: 'Seconds from the start to the first probe. Unit: seconds. Accepted and kept, but without effect yet.'
                             format: int64
                             maximum: 2147483647
                             minimum: 0
                             type: integer
                           periodSeconds:
-                            description: 'How often it is asked. Unit: seconds.'
+                            description: 'Seconds between probes. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           successThreshold:
-                            description: 'Good answers in a row that make it well. Unit: answers.'
+                            description: 'Consecutive successes that make the probe pass. Unit: answers.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           timeoutSeconds:
-                            description: 'How long an answer may take. Unit: seconds.'
+                            description: 'Timeout of one probe. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                         type: object
                       reconciliationIntervalMs:
-                        description: 'How often changes made in Kafka are looked for. Unit: ms.'
+                        description: 'How often Kafka is checked for changes. Unit: ms.'
                         format: int64
                         maximum: 2147483647
                         minimum: 0
                         type: integer
                       reconciliationIntervalSeconds:
-                        description: 'The same in seconds; reconciliationIntervalMs took its place. Obsolete: accepted, and without effect.'
+                        description: 'The same in seconds; reconciliationIntervalMs replaces it. Obsolete: accepted, and without effect.'
                         format: int64
                         maximum: 2147483647
                         minimum: 0
@@ -2163,7 +2163,7 @@ spec:
                             description: Claims of dynamically allocated devices. Accepted and kept, but without effect yet.
                             x-kubernetes-preserve-unknown-fields: true
                           limits:
-                            description: What one node may use at most. A change applies to the running process.
+                            description: The limits of one node. A change applies to the running process.
                             properties:
                               cpu:
                                 description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -2177,7 +2177,7 @@ spec:
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           requests:
-                            description: What one node is meant to have even when others want it too.
+                            description: The resources that are reserved for one node.
                             properties:
                               cpu:
                                 description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -2195,7 +2195,7 @@ spec:
                         description: What the names of users' Secrets begin with.
                         type: string
                       watchedNamespace:
-                        description: One more namespace whose resources count, beside the cluster's own.
+                        description: One more namespace that is watched, beside the cluster's own.
                         type: string
                       zookeeperSessionTimeoutSeconds:
                         description: 'Session of the operator with ZooKeeper, which it no longer has. Obsolete: accepted, and without effect.'
@@ -2279,7 +2279,7 @@ spec:
                         description: Claims of dynamically allocated devices. Accepted and kept, but without effect yet.
                         x-kubernetes-preserve-unknown-fields: true
                       limits:
-                        description: What one node may use at most. A change applies to the running process.
+                        description: The limits of one node. A change applies to the running process.
                         properties:
                           cpu:
                             description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -2293,7 +2293,7 @@ spec:
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       requests:
-                        description: What one node is meant to have even when others want it too.
+                        description: The resources that are reserved for one node.
                         properties:
                           cpu:
                             description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -2367,7 +2367,7 @@ spec:
                                   description: Where in the container it appears.
                                   type: string
                                 mountPropagation:
-                                  description: Whether later mounts are seen on both sides.
+                                  description: How later mounts propagate between the machine and the container.
                                   type: string
                                 name:
                                   description: Name of the volume.
@@ -2388,10 +2388,10 @@ spec:
                             type: array
                         type: object
                       deployment:
-                        description: The object that ran JmxTrans.
+                        description: The Deployment of JmxTrans.
                         properties:
                           deploymentStrategy:
-                            description: 'How a new version takes the place of the old one. RollingUpdate: The new pod first. Recreate: The old pod goes first.'
+                            description: 'The deployment strategy. RollingUpdate: The new pod first. Recreate: The old pod goes first.'
                             enum:
                             - RollingUpdate
                             - Recreate
@@ -2415,7 +2415,7 @@ spec:
                         description: The pod of JmxTrans.
                         properties:
                           affinity:
-                            description: Near what, and far from what, the pod should run.
+                            description: Affinity and anti-affinity rules of the pod.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           dnsConfig:
@@ -2465,26 +2465,26 @@ spec:
                                 type: object
                             type: object
                           priorityClassName:
-                            description: Which pods may make room for this one.
+                            description: The priority class of the pod.
                             type: string
                           schedulerName:
-                            description: Who places the pod.
+                            description: The scheduler of the pod.
                             type: string
                           securityContext:
                             description: Users, groups and privileges of the pod.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           terminationGracePeriodSeconds:
-                            description: 'How long an orderly end may take before the node is killed. Unit: seconds.'
+                            description: 'How long a graceful shutdown may take before the node is killed. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 0
                             type: integer
                           tmpDirSizeLimit:
-                            description: 'Most the directory for temporary files may hold. Unit: bytes.'
+                            description: 'Size limit of the directory for temporary files. Unit: bytes.'
                             x-kubernetes-int-or-string: true
                           tolerations:
-                            description: Taints of machines that the pod puts up with.
+                            description: Taints that the pod tolerates.
                             items:
                               x-kubernetes-preserve-unknown-fields: true
                             type: array
@@ -2532,7 +2532,7 @@ spec:
                                       type: boolean
                                   type: object
                                 csi:
-                                  description: What a storage driver gives to each pod.
+                                  description: An ephemeral volume from a CSI driver.
                                   properties:
                                     driver:
                                       description: Name of the storage driver.
@@ -2557,7 +2557,7 @@ spec:
                                       type: object
                                   type: object
                                 emptyDir:
-                                  description: Space that goes away with the pod.
+                                  description: A temporary directory that is deleted with the pod.
                                   properties:
                                     medium:
                                       description: 'Where the content is kept. Memory: In memory. "": On the disk of the machine.'
@@ -2566,7 +2566,7 @@ spec:
                                       - ""
                                       type: string
                                     sizeLimit:
-                                      description: Most it may hold, such as 1Gi.
+                                      description: Its size limit, such as 1Gi.
                                       x-kubernetes-preserve-unknown-fields: true
                                   type: object
                                 image:
@@ -2660,7 +2660,7 @@ spec:
                 description: The brokers.
                 properties:
                   authorization:
-                    description: Who may do what. Without it every client may do everything.
+                    description: The authorization of clients. Without it every client may do everything.
                     properties:
                       allowOnError:
                         description: 'Open Policy Agent: whether requests pass when it fails. Default: false.'
@@ -2679,7 +2679,7 @@ spec:
                         minimum: 1
                         type: integer
                       delegateToKafkaAcls:
-                        description: 'Keycloak: whether Kafka''s own lists are asked next. Default: false.'
+                        description: 'Keycloak: whether Kafka''s ACLs decide when Keycloak denies. Default: false.'
                         type: boolean
                       disableTlsHostnameVerification:
                         description: 'Keycloak: whether its name goes unchecked. Default: false.'
@@ -2781,10 +2781,10 @@ spec:
                         minItems: 0
                         type: array
                       tokenEndpointUri:
-                        description: 'Keycloak: where tokens are given out.'
+                        description: 'Keycloak: the token endpoint.'
                         type: string
                       type:
-                        description: 'Who decides what is allowed. simple: Kafka''s own access control lists. custom: A class of your own, named by authorizerClass. opa: Open Policy Agent. keycloak: Keycloak''s authorization services.'
+                        description: 'The authorizer. simple: Kafka''s own access control lists. custom: A class of your own, named by authorizerClass. opa: Open Policy Agent. keycloak: Keycloak''s authorization services.'
                         enum:
                         - simple
                         - custom
@@ -2792,7 +2792,7 @@ spec:
                         - keycloak
                         type: string
                       url:
-                        description: 'Open Policy Agent: where decisions are asked for.'
+                        description: 'Open Policy Agent: the URL of the policy.'
                         type: string
                     required:
                     - type
@@ -2814,7 +2814,7 @@ spec:
                         description: Who may use the JMX port. Without it every user on the host of the node may, and no remote client.
                         properties:
                           type:
-                            description: 'How clients of the JMX port show who they are. password: A user and a password, in a secret.'
+                            description: 'How clients of the JMX port authenticate. password: A user and a password, in a secret.'
                             enum:
                             - password
                             type: string
@@ -2826,19 +2826,19 @@ spec:
                     description: Options of the Java virtual machine; a pool can have its own.
                     properties:
                       -XX:
-                        description: 'Flags of the virtual machine by name: true and false switch, other values are assigned. Flags given here replace the default choice of collector, and MaxRAMPercentage and InitialRAMPercentage what is chosen for -Xmx and -Xms.'
+                        description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. A collector given here replaces the default one. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms.'
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       -Xms:
-                        description: Heap the process starts with, such as 512m; 128M when nothing is said.
+                        description: Initial heap size, such as 512m; 128M by default.
                         pattern: ^[0-9]+[mMgG]?$
                         type: string
                       -Xmx:
-                        description: 'Most heap the process may use. Without it a part of the memory limit is taken: half for Kafka, at most 5 GiB, three quarters for ZooKeeper, at most 2 GiB. Without a limit it is 1 GiB and 512 MiB on hosts, and in a container what java chooses.'
+                        description: 'Maximum heap size. The default is a share of the memory limit: half for Kafka, at most 5 GiB, three quarters for ZooKeeper, at most 2 GiB. Without a limit it is 1 GiB and 512 MiB on hosts, and Java''s default in a container.'
                         pattern: ^[0-9]+[mMgG]?$
                         type: string
                       gcLoggingEnabled:
-                        description: 'Writes what the garbage collector does to the log of the node. Default: false.'
+                        description: 'Writes the garbage collector''s log to the log of the node. Default: false.'
                         type: boolean
                       javaSystemProperties:
                         description: More system properties of the process.
@@ -2861,7 +2861,7 @@ spec:
                     items:
                       properties:
                         authentication:
-                          description: How clients prove who they are. Without it they need not.
+                          description: How clients authenticate. Without it they are anonymous.
                           properties:
                             accessTokenIsJwt:
                               description: 'OAuth: whether access tokens are JSON Web Tokens. Default: true.'
@@ -2918,13 +2918,13 @@ spec:
                               description: 'OAuth: whether metrics are collected. Default: false.'
                               type: boolean
                             enableOauthBearer:
-                              description: 'OAuth: whether tokens are taken over OAUTHBEARER. Default: true.'
+                              description: 'OAuth: whether tokens are accepted with OAUTHBEARER. Default: true.'
                               type: boolean
                             enablePlain:
-                              description: 'OAuth: whether tokens are taken over PLAIN. Default: false.'
+                              description: 'OAuth: whether tokens are accepted with PLAIN. Default: false.'
                               type: boolean
                             failFast:
-                              description: 'OAuth: whether a broker ends when the authorization server fails at start. Default: true.'
+                              description: 'OAuth: whether a broker exits when the authorization server fails at start. Default: true.'
                               type: boolean
                             fallbackUserNameClaim:
                               description: 'OAuth: claim with the user''s name when the first has none.'
@@ -2936,7 +2936,7 @@ spec:
                               description: 'OAuth: JSON path of the user''s groups.'
                               type: string
                             groupsClaimDelimiter:
-                              description: 'OAuth: what separates groups in one text.'
+                              description: 'OAuth: the separator of groups in a string claim.'
                               type: string
                             httpRetries:
                               description: 'OAuth: how often a failed request is tried again.'
@@ -2957,7 +2957,7 @@ spec:
                               description: 'OAuth: where opaque tokens are checked.'
                               type: string
                             jwksEndpointUri:
-                              description: 'OAuth: where the keys of signatures are found.'
+                              description: 'OAuth: the JWKS endpoint with the signing keys.'
                               type: string
                             jwksExpirySeconds:
                               description: 'OAuth: how long keys are trusted without asking again. Unit: seconds.'
@@ -3019,7 +3019,7 @@ spec:
                               minItems: 0
                               type: array
                             serverBearerTokenLocation:
-                              description: 'OAuth: file with the token the broker itself shows.'
+                              description: 'OAuth: file with the broker''s own token.'
                               type: string
                             tlsTrustedCertificates:
                               description: 'OAuth: certificates trusted for the authorization server.'
@@ -3044,10 +3044,10 @@ spec:
                               minItems: 0
                               type: array
                             tokenEndpointUri:
-                              description: 'OAuth: where tokens are given out.'
+                              description: 'OAuth: the token endpoint.'
                               type: string
                             type:
-                              description: 'How clients prove who they are. tls: Clients show a certificate signed by the clients'' authority. scram-sha-512: Clients prove that they know a password. oauth: Clients show a token, which an authorization server knows. custom: Whatever listenerConfig configures.'
+                              description: 'How clients authenticate. tls: Clients present a certificate signed by the clients CA. scram-sha-512: Clients log in with a password. oauth: Clients present a token from an authorization server. custom: Whatever listenerConfig configures.'
                               enum:
                               - tls
                               - scram-sha-512
@@ -3055,7 +3055,7 @@ spec:
                               - custom
                               type: string
                             userInfoEndpointUri:
-                              description: 'OAuth: where the name of a user is asked for.'
+                              description: 'OAuth: the user info endpoint.'
                               type: string
                             userNameClaim:
                               description: 'OAuth: claim with the user''s name.'
@@ -3087,7 +3087,7 @@ spec:
                               description: Whether load balancers take node ports.
                               type: boolean
                             bootstrap:
-                              description: Names and ports of the first contact.
+                              description: The bootstrap names and ports.
                               properties:
                                 alternativeNames:
                                   description: Further names and addresses in the certificates of the brokers.
@@ -3100,7 +3100,7 @@ spec:
                                 annotations:
                                   additionalProperties:
                                     type: string
-                                  description: Annotations of the service, route or ingress of the first contact.
+                                  description: Annotations of the bootstrap service, route or ingress.
                                   type: object
                                 externalIPs:
                                   description: Addresses from which traffic is taken to the service.
@@ -3111,27 +3111,27 @@ spec:
                                   minItems: 0
                                   type: array
                                 host:
-                                  description: Name of the first contact, of a route, tlsroute or ingress. It gets into the certificates and the status.
+                                  description: Bootstrap host of a route, tlsroute or ingress. It is added to the certificates and the status.
                                   pattern: ^(^(\[[0-9A-Fa-f:.]{2,45}\]|[0-9A-Fa-f.]*:[0-9A-Fa-f.]*:[0-9A-Fa-f:.]*|[A-Za-z0-9._-]{1,253})$)$
                                   type: string
                                 labels:
                                   additionalProperties:
                                     type: string
-                                  description: Labels of the service, route or ingress of the first contact.
+                                  description: Labels of the bootstrap service, route or ingress.
                                   type: object
                                 loadBalancerIP:
                                   description: Address the load balancer asks for.
                                   pattern: ^[0-9A-Fa-f.:]{2,45}$
                                   type: string
                                 nodePort:
-                                  description: Port of the first contact on every machine. On hosts, brokers without a nodePort of their own listen on it.
+                                  description: Bootstrap port on every machine. On hosts, brokers without a nodePort of their own listen on it.
                                   format: int64
                                   maximum: 65535
                                   minimum: 1
                                   type: integer
                               type: object
                             brokerCertChainAndKey:
-                              description: A certificate of your own for this listener. Without it brokers show that of the cluster's authority.
+                              description: A certificate of your own for this listener. Without it, brokers use one signed by the cluster CA.
                               properties:
                                 certificate:
                                   description: Key in the Secret with the certificate, followed by those of its authorities, as PEM.
@@ -3212,7 +3212,7 @@ spec:
                               description: Class of load balancer or ingress.
                               type: string
                             createBootstrapService:
-                              description: Whether there is a load balancer for the first contact.
+                              description: Whether there is a bootstrap load balancer.
                               type: boolean
                             externalTrafficPolicy:
                               description: 'Whether traffic may take a second hop inside the cluster. Cluster: Traffic may take a second hop. Local: Traffic goes only to brokers of the machine it reached.'
@@ -3361,7 +3361,7 @@ spec:
                                           description: How it is compared.
                                           type: string
                                         values:
-                                          description: With what.
+                                          description: The values to compare with.
                                           items:
                                             type: string
                                           maxItems: 1000
@@ -3391,7 +3391,7 @@ spec:
                                           description: How it is compared.
                                           type: string
                                         values:
-                                          description: With what.
+                                          description: The values to compare with.
                                           items:
                                             type: string
                                           maxItems: 1000
@@ -3441,34 +3441,34 @@ spec:
                     minItems: 1
                     type: array
                   livenessProbe:
-                    description: When a broker counts as dead.
+                    description: The liveness probe of a broker.
                     properties:
                       failureThreshold:
-                        description: 'Looks that must fail one after the other. Default: 3.'
+                        description: 'Consecutive failures that make the probe fail. Default: 3.'
                         format: int64
                         maximum: 86400
                         minimum: 1
                         type: integer
                       initialDelaySeconds:
-                        description: 'Seconds after the start until the first look. Default: 15.'
+                        description: 'Seconds from the start to the first probe. Default: 15.'
                         format: int64
                         maximum: 86400
                         minimum: 0
                         type: integer
                       periodSeconds:
-                        description: 'Seconds from one look to the next. Default: 10.'
+                        description: 'Seconds between probes. Default: 10.'
                         format: int64
                         maximum: 86400
                         minimum: 1
                         type: integer
                       successThreshold:
-                        description: 'Looks that must succeed one after the other. Default: 1.'
+                        description: 'Consecutive successes that make the probe pass. Default: 1.'
                         format: int64
                         maximum: 86400
                         minimum: 1
                         type: integer
                       timeoutSeconds:
-                        description: 'Seconds one look may take. Default: 5.'
+                        description: 'Timeout of one probe, in seconds. Default: 5.'
                         format: int64
                         maximum: 86400
                         minimum: 1
@@ -3478,7 +3478,7 @@ spec:
                     description: Levels of the loggers. Changed without a restart where Kafka can.
                     properties:
                       loggers:
-                        description: 'With type inline: options of the logging library, laid over the defaults, such as log4j.logger.kafka.log: DEBUG before Kafka 4 and logger.log.name: kafka.log, logger.log.level: DEBUG from 4 on. Levels may be written in either way.'
+                        description: 'With type inline: options of the logging library, which override the defaults, such as log4j.logger.kafka.log: DEBUG before Kafka 4 and logger.log.name: kafka.log, logger.log.level: DEBUG from 4 on. Levels may be written in either way.'
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       type:
@@ -3515,10 +3515,10 @@ spec:
                     pattern: ^[0-9]+\.[0-9]+(\.[0-9]+)*(-IV[0-9]+)?$
                     type: string
                   metricsConfig:
-                    description: 'Metrics for Prometheus on port 9404 of each node: by which means, and which.'
+                    description: Metrics for Prometheus on port 9404 of each node.
                     properties:
                       type:
-                        description: 'Who serves the metrics. jmxPrometheusExporter: The Java agent of Prometheus. strimziMetricsReporter: Strimzi''s reporter inside Kafka.'
+                        description: 'The exporter that serves the metrics. jmxPrometheusExporter: The Java agent of Prometheus. strimziMetricsReporter: Strimzi''s reporter inside Kafka.'
                         enum:
                         - jmxPrometheusExporter
                         - strimziMetricsReporter
@@ -3571,7 +3571,7 @@ spec:
                         description: 'With type kafka: partitions each user may create or delete. Unit: mutations/s.'
                         type: number
                       excludedPrincipals:
-                        description: 'With type strimzi: users whom the limits do not concern, such as User:my-user.'
+                        description: 'With type strimzi: users that are exempt from the limits, such as User:my-user.'
                         items:
                           type: string
                         type: array
@@ -3597,7 +3597,7 @@ spec:
                         minimum: 0
                         type: integer
                       type:
-                        description: 'Who enforces the limits: kafka or strimzi. kafka: Kafka''s own quotas, for each user. strimzi: Strimzi''s plugin: for all clients of a broker together.'
+                        description: 'What enforces the limits: kafka or strimzi. kafka: Kafka''s own quotas, for each user. strimzi: Strimzi''s plugin: for all clients of a broker together.'
                         enum:
                         - kafka
                         - strimzi
@@ -3612,49 +3612,49 @@ spec:
                         description: 'With type environment-variable: the name of the variable.'
                         type: string
                       topologyKey:
-                        description: The label that says the rack or zone. Labels of a host are in its hostd.yaml.
+                        description: The label that holds the rack or zone. Labels of a host are in its hostd.yaml.
                         type: string
                       type:
-                        description: 'Where the rack is written down. A host has no environment for its nodes, so there both are a label of the host. topology-label: A label of the place where the node runs. environment-variable: A variable in the environment of the node. Default: topology-label.'
+                        description: 'The source of the rack. On a host, both types read a label of the host. topology-label: A label of the machine where the node runs. environment-variable: A variable in the environment of the node. Default: topology-label.'
                         enum:
                         - topology-label
                         - environment-variable
                         type: string
                     type: object
                     x-kubernetes-validations:
-                    - message: topologyKey is missing; name the label that says the rack or zone
+                    - message: topologyKey is missing; name the label that holds the rack or zone
                       rule: (has(self.type) && self.type != 'topology-label') || (has(self.topologyKey) && self.topologyKey != '')
-                    - message: envVarName is missing; name the variable that says the rack
+                    - message: envVarName is missing; name the variable that holds the rack
                       rule: '!has(self.type) || self.type != ''environment-variable'' || (has(self.envVarName) && self.envVarName != '''')'
                   readinessProbe:
-                    description: When a broker counts as ready.
+                    description: The readiness probe of a broker.
                     properties:
                       failureThreshold:
-                        description: 'Looks that must fail one after the other. Default: 3.'
+                        description: 'Consecutive failures that make the probe fail. Default: 3.'
                         format: int64
                         maximum: 86400
                         minimum: 1
                         type: integer
                       initialDelaySeconds:
-                        description: 'Seconds after the start until the first look. Default: 15.'
+                        description: 'Seconds from the start to the first probe. Default: 15.'
                         format: int64
                         maximum: 86400
                         minimum: 0
                         type: integer
                       periodSeconds:
-                        description: 'Seconds from one look to the next. Default: 10.'
+                        description: 'Seconds between probes. Default: 10.'
                         format: int64
                         maximum: 86400
                         minimum: 1
                         type: integer
                       successThreshold:
-                        description: 'Looks that must succeed one after the other. Default: 1.'
+                        description: 'Consecutive successes that make the probe pass. Default: 1.'
                         format: int64
                         maximum: 86400
                         minimum: 1
                         type: integer
                       timeoutSeconds:
-                        description: 'Seconds one look may take. Default: 5.'
+                        description: 'Timeout of one probe, in seconds. Default: 5.'
                         format: int64
                         maximum: 86400
                         minimum: 1
@@ -3673,7 +3673,7 @@ spec:
                         description: Claims of dynamically allocated devices. Accepted and kept, but without effect yet.
                         x-kubernetes-preserve-unknown-fields: true
                       limits:
-                        description: What one node may use at most. A change applies to the running process.
+                        description: The limits of one node. A change applies to the running process.
                         properties:
                           cpu:
                             description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -3687,7 +3687,7 @@ spec:
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       requests:
-                        description: What one node is meant to have even when others want it too.
+                        description: The resources that are reserved for one node.
                         properties:
                           cpu:
                             description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -3739,14 +3739,14 @@ spec:
                         minItems: 0
                         type: array
                       selector:
-                        description: Labels a volume must carry to be taken for the claim.
+                        description: Labels that a volume needs to be bound to the claim.
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       size:
                         description: 'Size of a persistent claim, for example 100Gi. Unit: bytes.'
                         x-kubernetes-int-or-string: true
                       sizeLimit:
-                        description: 'Most an ephemeral volume may hold. Where nothing enforces that, more is reported. Unit: bytes.'
+                        description: 'Size limit of an ephemeral volume. Where it is not enforced, exceeding it gives a warning. Unit: bytes.'
                         x-kubernetes-int-or-string: true
                       type:
                         description: 'Kind of storage each node gets. ephemeral: Empty whenever the node is created again. persistent-claim: Survives the node; found again by its name and identity. jbod: Several disks, each with its own log directory.'
@@ -3797,14 +3797,14 @@ spec:
                               minItems: 0
                               type: array
                             selector:
-                              description: Labels a volume must carry to be taken for the claim.
+                              description: Labels that a volume needs to be bound to the claim.
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             size:
                               description: 'Size of a persistent claim, for example 100Gi. Unit: bytes.'
                               x-kubernetes-int-or-string: true
                             sizeLimit:
-                              description: 'Most an ephemeral volume may hold. Where nothing enforces that, more is reported. Unit: bytes.'
+                              description: 'Size limit of an ephemeral volume. Where it is not enforced, exceeding it gives a warning. Unit: bytes.'
                               x-kubernetes-int-or-string: true
                             type:
                               description: 'Kind of this disk. ephemeral: Empty whenever the node is created again. persistent-claim: Survives the node; found again by its name and identity.'
@@ -3826,7 +3826,7 @@ spec:
                     description: Labels, annotations and details of the generated objects.
                     properties:
                       bootstrapService:
-                        description: The service for the first contact from inside.
+                        description: The bootstrap service for internal clients.
                         properties:
                           ipFamilies:
                             description: Families of addresses, the preferred one first.
@@ -3835,7 +3835,7 @@ spec:
                               type: string
                             type: array
                           ipFamilyPolicy:
-                            description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both where the network has both. RequireDualStack: Both, or none at all.'
+                            description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both families, if the network has them. RequireDualStack: Both families are required.'
                             enum:
                             - SingleStack
                             - PreferDualStack
@@ -3857,7 +3857,7 @@ spec:
                             type: object
                         type: object
                       brokersService:
-                        description: The service that gives each node a name.
+                        description: The headless service that gives each node a DNS name.
                         properties:
                           ipFamilies:
                             description: Families of addresses, the preferred one first.
@@ -3866,7 +3866,7 @@ spec:
                               type: string
                             type: array
                           ipFamilyPolicy:
-                            description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both where the network has both. RequireDualStack: Both, or none at all.'
+                            description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both families, if the network has them. RequireDualStack: Both families are required.'
                             enum:
                             - SingleStack
                             - PreferDualStack
@@ -3888,7 +3888,7 @@ spec:
                             type: object
                         type: object
                       clusterCaCert:
-                        description: The Secret with the certificate of the cluster's authority.
+                        description: The Secret with the certificate of the cluster CA.
                         properties:
                           metadata:
                             description: Labels and annotations of the object.
@@ -3906,7 +3906,7 @@ spec:
                             type: object
                         type: object
                       clusterRoleBinding:
-                        description: What lets that account read the racks of machines.
+                        description: The ClusterRoleBinding that lets pods read their Node.
                         properties:
                           metadata:
                             description: Labels and annotations of the object.
@@ -3924,7 +3924,7 @@ spec:
                             type: object
                         type: object
                       externalBootstrapIngress:
-                        description: The ingress for the first contact.
+                        description: The bootstrap ingress.
                         properties:
                           metadata:
                             description: Labels and annotations of the object.
@@ -3942,7 +3942,7 @@ spec:
                             type: object
                         type: object
                       externalBootstrapRoute:
-                        description: The route for the first contact.
+                        description: The bootstrap route.
                         properties:
                           metadata:
                             description: Labels and annotations of the object.
@@ -3960,7 +3960,7 @@ spec:
                             type: object
                         type: object
                       externalBootstrapService:
-                        description: The service for the first contact from outside.
+                        description: The bootstrap service for external clients.
                         properties:
                           ipFamilies:
                             description: Families of addresses, the preferred one first.
@@ -3969,7 +3969,7 @@ spec:
                               type: string
                             type: array
                           ipFamilyPolicy:
-                            description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both where the network has both. RequireDualStack: Both, or none at all.'
+                            description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both families, if the network has them. RequireDualStack: Both families are required.'
                             enum:
                             - SingleStack
                             - PreferDualStack
@@ -3991,7 +3991,7 @@ spec:
                             type: object
                         type: object
                       initContainer:
-                        description: The container that finds out rack and addresses first.
+                        description: The init container that reads the rack and addresses.
                         properties:
                           env:
                             description: Environment variables of the container.
@@ -4047,7 +4047,7 @@ spec:
                                   description: Where in the container it appears.
                                   type: string
                                 mountPropagation:
-                                  description: Whether later mounts are seen on both sides.
+                                  description: How later mounts propagate between the machine and the container.
                                   type: string
                                 name:
                                   description: Name of the volume.
@@ -4142,7 +4142,7 @@ spec:
                                   description: Where in the container it appears.
                                   type: string
                                 mountPropagation:
-                                  description: Whether later mounts are seen on both sides.
+                                  description: How later mounts propagate between the machine and the container.
                                   type: string
                                 name:
                                   description: Name of the volume.
@@ -4208,7 +4208,7 @@ spec:
                               type: string
                             type: array
                           ipFamilyPolicy:
-                            description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both where the network has both. RequireDualStack: Both, or none at all.'
+                            description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both families, if the network has them. RequireDualStack: Both families are required.'
                             enum:
                             - SingleStack
                             - PreferDualStack
@@ -4251,7 +4251,7 @@ spec:
                         description: The pod of each node.
                         properties:
                           affinity:
-                            description: Near what, and far from what, the pod should run.
+                            description: Affinity and anti-affinity rules of the pod.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           dnsConfig:
@@ -4301,10 +4301,10 @@ spec:
                                 type: object
                             type: object
                           priorityClassName:
-                            description: Which pods may make room for this one.
+                            description: The priority class of the pod.
                             type: string
                           schedulerName:
-                            description: Who places the pod.
+                            description: The scheduler of the pod.
                             type: string
                           securityContext:
                             description: Users, groups and privileges of the pod.
@@ -4398,16 +4398,16 @@ spec:
                               type: object
                             type: array
                           terminationGracePeriodSeconds:
-                            description: 'How long an orderly end may take before the node is killed. Unit: seconds.'
+                            description: 'How long a graceful shutdown may take before the node is killed. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 0
                             type: integer
                           tmpDirSizeLimit:
-                            description: 'Most the directory for temporary files may hold. Unit: bytes.'
+                            description: 'Size limit of the directory for temporary files. Unit: bytes.'
                             x-kubernetes-int-or-string: true
                           tolerations:
-                            description: Taints of machines that the pod puts up with.
+                            description: Taints that the pod tolerates.
                             items:
                               x-kubernetes-preserve-unknown-fields: true
                             type: array
@@ -4455,7 +4455,7 @@ spec:
                                       type: boolean
                                   type: object
                                 csi:
-                                  description: What a storage driver gives to each pod.
+                                  description: An ephemeral volume from a CSI driver.
                                   properties:
                                     driver:
                                       description: Name of the storage driver.
@@ -4480,7 +4480,7 @@ spec:
                                       type: object
                                   type: object
                                 emptyDir:
-                                  description: Space that goes away with the pod.
+                                  description: A temporary directory that is deleted with the pod.
                                   properties:
                                     medium:
                                       description: 'Where the content is kept. Memory: In memory. "": On the disk of the machine.'
@@ -4489,7 +4489,7 @@ spec:
                                       - ""
                                       type: string
                                     sizeLimit:
-                                      description: Most it may hold, such as 1Gi.
+                                      description: Its size limit, such as 1Gi.
                                       x-kubernetes-preserve-unknown-fields: true
                                   type: object
                                 image:
@@ -4557,7 +4557,7 @@ spec:
                             type: array
                         type: object
                       podDisruptionBudget:
-                        description: How many nodes others may evict at once.
+                        description: The PodDisruptionBudget.
                         properties:
                           maxUnavailable:
                             description: 'How many pods may be evicted at once. Default: 1.'
@@ -4581,7 +4581,7 @@ spec:
                             type: object
                         type: object
                       podSet:
-                        description: The object that stands for a set of pods.
+                        description: The StrimziPodSet.
                         properties:
                           metadata:
                             description: Labels and annotations of the object.
@@ -4690,34 +4690,34 @@ spec:
                     description: Container image of the exporter.
                     type: string
                   livenessProbe:
-                    description: When it counts as dead and is started again.
+                    description: The liveness probe.
                     properties:
                       failureThreshold:
-                        description: 'Bad answers in a row that make it unwell. Unit: answers.'
+                        description: 'Consecutive failures that make the probe fail. Unit: answers.'
                         format: int64
                         maximum: 2147483647
                         minimum: 1
                         type: integer
                       initialDelaySeconds:
-                        description: 'How long after its start it is asked first. Unit: seconds. Accepted and kept, but without effect yet.'
+                        description: 'Seconds from the start to the first probe. Unit: seconds. Accepted and kept, but without effect yet.'
                         format: int64
                         maximum: 2147483647
                         minimum: 0
                         type: integer
                       periodSeconds:
-                        description: 'How often it is asked. Unit: seconds.'
+                        description: 'Seconds between probes. Unit: seconds.'
                         format: int64
                         maximum: 2147483647
                         minimum: 1
                         type: integer
                       successThreshold:
-                        description: 'Good answers in a row that make it well. Unit: answers.'
+                        description: 'Consecutive successes that make the probe pass. Unit: answers.'
                         format: int64
                         maximum: 2147483647
                         minimum: 1
                         type: integer
                       timeoutSeconds:
-                        description: 'How long an answer may take. Unit: seconds.'
+                        description: 'Timeout of one probe. Unit: seconds.'
                         format: int64
                         maximum: 2147483647
                         minimum: 1
@@ -4727,34 +4727,34 @@ spec:
                     description: 'How much the exporter logs. Default: info.'
                     type: string
                   readinessProbe:
-                    description: When it counts as ready.
+                    description: The readiness probe.
                     properties:
                       failureThreshold:
-                        description: 'Bad answers in a row that make it unwell. Unit: answers.'
+                        description: 'Consecutive failures that make the probe fail. Unit: answers.'
                         format: int64
                         maximum: 2147483647
                         minimum: 1
                         type: integer
                       initialDelaySeconds:
-                        description: 'How long after its start it is asked first. Unit: seconds. Accepted and kept, but without effect yet.'
+                        description: 'Seconds from the start to the first probe. Unit: seconds. Accepted and kept, but without effect yet.'
                         format: int64
                         maximum: 2147483647
                         minimum: 0
                         type: integer
                       periodSeconds:
-                        description: 'How often it is asked. Unit: seconds.'
+                        description: 'Seconds between probes. Unit: seconds.'
                         format: int64
                         maximum: 2147483647
                         minimum: 1
                         type: integer
                       successThreshold:
-                        description: 'Good answers in a row that make it well. Unit: answers.'
+                        description: 'Consecutive successes that make the probe pass. Unit: answers.'
                         format: int64
                         maximum: 2147483647
                         minimum: 1
                         type: integer
                       timeoutSeconds:
-                        description: 'How long an answer may take. Unit: seconds.'
+                        description: 'Timeout of one probe. Unit: seconds.'
                         format: int64
                         maximum: 2147483647
                         minimum: 1
@@ -4767,7 +4767,7 @@ spec:
                         description: Claims of dynamically allocated devices. Accepted and kept, but without effect yet.
                         x-kubernetes-preserve-unknown-fields: true
                       limits:
-                        description: What one node may use at most. A change applies to the running process.
+                        description: The limits of one node. A change applies to the running process.
                         properties:
                           cpu:
                             description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -4781,7 +4781,7 @@ spec:
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       requests:
-                        description: What one node is meant to have even when others want it too.
+                        description: The resources that are reserved for one node.
                         properties:
                           cpu:
                             description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -4858,7 +4858,7 @@ spec:
                                   description: Where in the container it appears.
                                   type: string
                                 mountPropagation:
-                                  description: Whether later mounts are seen on both sides.
+                                  description: How later mounts propagate between the machine and the container.
                                   type: string
                                 name:
                                   description: Name of the volume.
@@ -4879,10 +4879,10 @@ spec:
                             type: array
                         type: object
                       deployment:
-                        description: The object that runs the exporter.
+                        description: The Deployment of the exporter.
                         properties:
                           deploymentStrategy:
-                            description: 'How a new version takes the place of the old one. RollingUpdate: The new pod first. Recreate: The old pod goes first.'
+                            description: 'The deployment strategy. RollingUpdate: The new pod first. Recreate: The old pod goes first.'
                             enum:
                             - RollingUpdate
                             - Recreate
@@ -4906,7 +4906,7 @@ spec:
                         description: The pod of the exporter.
                         properties:
                           affinity:
-                            description: Near what, and far from what, the pod should run.
+                            description: Affinity and anti-affinity rules of the pod.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           dnsConfig:
@@ -4956,26 +4956,26 @@ spec:
                                 type: object
                             type: object
                           priorityClassName:
-                            description: Which pods may make room for this one.
+                            description: The priority class of the pod.
                             type: string
                           schedulerName:
-                            description: Who places the pod.
+                            description: The scheduler of the pod.
                             type: string
                           securityContext:
                             description: Users, groups and privileges of the pod.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           terminationGracePeriodSeconds:
-                            description: 'How long an orderly end may take before the node is killed. Unit: seconds.'
+                            description: 'How long a graceful shutdown may take before the node is killed. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 0
                             type: integer
                           tmpDirSizeLimit:
-                            description: 'Most the directory for temporary files may hold. Unit: bytes.'
+                            description: 'Size limit of the directory for temporary files. Unit: bytes.'
                             x-kubernetes-int-or-string: true
                           tolerations:
-                            description: Taints of machines that the pod puts up with.
+                            description: Taints that the pod tolerates.
                             items:
                               x-kubernetes-preserve-unknown-fields: true
                             type: array
@@ -5023,7 +5023,7 @@ spec:
                                       type: boolean
                                   type: object
                                 csi:
-                                  description: What a storage driver gives to each pod.
+                                  description: An ephemeral volume from a CSI driver.
                                   properties:
                                     driver:
                                       description: Name of the storage driver.
@@ -5048,7 +5048,7 @@ spec:
                                       type: object
                                   type: object
                                 emptyDir:
-                                  description: Space that goes away with the pod.
+                                  description: A temporary directory that is deleted with the pod.
                                   properties:
                                     medium:
                                       description: 'Where the content is kept. Memory: In memory. "": On the disk of the machine.'
@@ -5057,7 +5057,7 @@ spec:
                                       - ""
                                       type: string
                                     sizeLimit:
-                                      description: Most it may hold, such as 1Gi.
+                                      description: Its size limit, such as 1Gi.
                                       x-kubernetes-preserve-unknown-fields: true
                                   type: object
                                 image:
@@ -5125,7 +5125,7 @@ spec:
                             type: array
                         type: object
                       podDisruptionBudget:
-                        description: How many of the pods others may evict at once.
+                        description: The PodDisruptionBudget.
                         properties:
                           maxUnavailable:
                             description: 'How many pods may be evicted at once. Default: 1.'
@@ -5158,7 +5158,7 @@ spec:
                               type: string
                             type: array
                           ipFamilyPolicy:
-                            description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both where the network has both. RequireDualStack: Both, or none at all.'
+                            description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both families, if the network has them. RequireDualStack: Both families are required.'
                             enum:
                             - SingleStack
                             - PreferDualStack
@@ -5206,7 +5206,7 @@ spec:
                     type: string
                 type: object
               maintenanceTimeWindows:
-                description: When certificates that end soon may be renewed, as cron expressions of Quartz in UTC, such as "* * 2-4 ? * SUN". At any time when absent; an unusable certificate is replaced at once.
+                description: When certificates that expire soon may be renewed, as cron expressions of Quartz in UTC, such as "* * 2-4 ? * SUN". At any time when absent; an unusable certificate is replaced at once.
                 items:
                   type: string
                 type: array
@@ -5227,7 +5227,7 @@ spec:
                         description: Who may use the JMX port. Without it every user on the host of the node may, and no remote client.
                         properties:
                           type:
-                            description: 'How clients of the JMX port show who they are. password: A user and a password, in a secret.'
+                            description: 'How clients of the JMX port authenticate. password: A user and a password, in a secret.'
                             enum:
                             - password
                             type: string
@@ -5239,19 +5239,19 @@ spec:
                     description: Options of the Java virtual machine.
                     properties:
                       -XX:
-                        description: 'Flags of the virtual machine by name: true and false switch, other values are assigned. Flags given here replace the default choice of collector, and MaxRAMPercentage and InitialRAMPercentage what is chosen for -Xmx and -Xms.'
+                        description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. A collector given here replaces the default one. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms.'
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       -Xms:
-                        description: Heap the process starts with, such as 512m; 128M when nothing is said.
+                        description: Initial heap size, such as 512m; 128M by default.
                         pattern: ^[0-9]+[mMgG]?$
                         type: string
                       -Xmx:
-                        description: 'Most heap the process may use. Without it a part of the memory limit is taken: half for Kafka, at most 5 GiB, three quarters for ZooKeeper, at most 2 GiB. Without a limit it is 1 GiB and 512 MiB on hosts, and in a container what java chooses.'
+                        description: 'Maximum heap size. The default is a share of the memory limit: half for Kafka, at most 5 GiB, three quarters for ZooKeeper, at most 2 GiB. Without a limit it is 1 GiB and 512 MiB on hosts, and Java''s default in a container.'
                         pattern: ^[0-9]+[mMgG]?$
                         type: string
                       gcLoggingEnabled:
-                        description: 'Writes what the garbage collector does to the log of the node. Default: false.'
+                        description: 'Writes the garbage collector''s log to the log of the node. Default: false.'
                         type: boolean
                       javaSystemProperties:
                         description: More system properties of the process.
@@ -5270,34 +5270,34 @@ spec:
                         type: array
                     type: object
                   livenessProbe:
-                    description: When a member counts as dead.
+                    description: The liveness probe of a member.
                     properties:
                       failureThreshold:
-                        description: 'Looks that must fail one after the other. Default: 3.'
+                        description: 'Consecutive failures that make the probe fail. Default: 3.'
                         format: int64
                         maximum: 86400
                         minimum: 1
                         type: integer
                       initialDelaySeconds:
-                        description: 'Seconds after the start until the first look. Default: 15.'
+                        description: 'Seconds from the start to the first probe. Default: 15.'
                         format: int64
                         maximum: 86400
                         minimum: 0
                         type: integer
                       periodSeconds:
-                        description: 'Seconds from one look to the next. Default: 10.'
+                        description: 'Seconds between probes. Default: 10.'
                         format: int64
                         maximum: 86400
                         minimum: 1
                         type: integer
                       successThreshold:
-                        description: 'Looks that must succeed one after the other. Default: 1.'
+                        description: 'Consecutive successes that make the probe pass. Default: 1.'
                         format: int64
                         maximum: 86400
                         minimum: 1
                         type: integer
                       timeoutSeconds:
-                        description: 'Seconds one look may take. Default: 5.'
+                        description: 'Timeout of one probe, in seconds. Default: 5.'
                         format: int64
                         maximum: 86400
                         minimum: 1
@@ -5307,7 +5307,7 @@ spec:
                     description: Levels of the loggers. ZooKeeper reads them when it starts, so a change restarts the members one by one.
                     properties:
                       loggers:
-                        description: 'With type inline: options of the logging library, laid over the defaults, such as log4j.logger.kafka.log: DEBUG before Kafka 4 and logger.log.name: kafka.log, logger.log.level: DEBUG from 4 on. Levels may be written in either way.'
+                        description: 'With type inline: options of the logging library, which override the defaults, such as log4j.logger.kafka.log: DEBUG before Kafka 4 and logger.log.name: kafka.log, logger.log.level: DEBUG from 4 on. Levels may be written in either way.'
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       type:
@@ -5343,7 +5343,7 @@ spec:
                     description: Metrics for Prometheus on port 9404 of each member.
                     properties:
                       type:
-                        description: 'Who serves the metrics. jmxPrometheusExporter: The Java agent of Prometheus. strimziMetricsReporter: Strimzi''s reporter inside Kafka.'
+                        description: 'The exporter that serves the metrics. jmxPrometheusExporter: The Java agent of Prometheus. strimziMetricsReporter: Strimzi''s reporter inside Kafka.'
                         enum:
                         - jmxPrometheusExporter
                         - strimziMetricsReporter
@@ -5377,34 +5377,34 @@ spec:
                     - message: strimziMetricsReporter runs only inside Kafka; use jmxPrometheusExporter here
                       rule: self.type != 'strimziMetricsReporter'
                   readinessProbe:
-                    description: When a member counts as ready.
+                    description: The readiness probe of a member.
                     properties:
                       failureThreshold:
-                        description: 'Looks that must fail one after the other. Default: 3.'
+                        description: 'Consecutive failures that make the probe fail. Default: 3.'
                         format: int64
                         maximum: 86400
                         minimum: 1
                         type: integer
                       initialDelaySeconds:
-                        description: 'Seconds after the start until the first look. Default: 15.'
+                        description: 'Seconds from the start to the first probe. Default: 15.'
                         format: int64
                         maximum: 86400
                         minimum: 0
                         type: integer
                       periodSeconds:
-                        description: 'Seconds from one look to the next. Default: 10.'
+                        description: 'Seconds between probes. Default: 10.'
                         format: int64
                         maximum: 86400
                         minimum: 1
                         type: integer
                       successThreshold:
-                        description: 'Looks that must succeed one after the other. Default: 1.'
+                        description: 'Consecutive successes that make the probe pass. Default: 1.'
                         format: int64
                         maximum: 86400
                         minimum: 1
                         type: integer
                       timeoutSeconds:
-                        description: 'Seconds one look may take. Default: 5.'
+                        description: 'Timeout of one probe, in seconds. Default: 5.'
                         format: int64
                         maximum: 86400
                         minimum: 1
@@ -5423,7 +5423,7 @@ spec:
                         description: Claims of dynamically allocated devices. Accepted and kept, but without effect yet.
                         x-kubernetes-preserve-unknown-fields: true
                       limits:
-                        description: What one node may use at most. A change applies to the running process.
+                        description: The limits of one node. A change applies to the running process.
                         properties:
                           cpu:
                             description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -5437,7 +5437,7 @@ spec:
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       requests:
-                        description: What one node is meant to have even when others want it too.
+                        description: The resources that are reserved for one node.
                         properties:
                           cpu:
                             description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -5489,14 +5489,14 @@ spec:
                         minItems: 0
                         type: array
                       selector:
-                        description: Labels a volume must carry to be taken for the claim.
+                        description: Labels that a volume needs to be bound to the claim.
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       size:
                         description: 'Size of a persistent claim, for example 100Gi. Unit: bytes.'
                         x-kubernetes-int-or-string: true
                       sizeLimit:
-                        description: 'Most an ephemeral volume may hold. Where nothing enforces that, more is reported. Unit: bytes.'
+                        description: 'Size limit of an ephemeral volume. Where it is not enforced, exceeding it gives a warning. Unit: bytes.'
                         x-kubernetes-int-or-string: true
                       type:
                         description: 'Kind of storage each node gets. ephemeral: Empty whenever the node is created again. persistent-claim: Survives the node; found again by its name and identity.'
@@ -5523,7 +5523,7 @@ spec:
                               type: string
                             type: array
                           ipFamilyPolicy:
-                            description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both where the network has both. RequireDualStack: Both, or none at all.'
+                            description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both families, if the network has them. RequireDualStack: Both families are required.'
                             enum:
                             - SingleStack
                             - PreferDualStack
@@ -5563,7 +5563,7 @@ spec:
                             type: object
                         type: object
                       nodesService:
-                        description: The service that gives each member a name.
+                        description: The headless service that gives each member a DNS name.
                         properties:
                           ipFamilies:
                             description: Families of addresses, the preferred one first.
@@ -5572,7 +5572,7 @@ spec:
                               type: string
                             type: array
                           ipFamilyPolicy:
-                            description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both where the network has both. RequireDualStack: Both, or none at all.'
+                            description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both families, if the network has them. RequireDualStack: Both families are required.'
                             enum:
                             - SingleStack
                             - PreferDualStack
@@ -5615,7 +5615,7 @@ spec:
                         description: The pod of each member.
                         properties:
                           affinity:
-                            description: Near what, and far from what, the pod should run.
+                            description: Affinity and anti-affinity rules of the pod.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           dnsConfig:
@@ -5665,26 +5665,26 @@ spec:
                                 type: object
                             type: object
                           priorityClassName:
-                            description: Which pods may make room for this one.
+                            description: The priority class of the pod.
                             type: string
                           schedulerName:
-                            description: Who places the pod.
+                            description: The scheduler of the pod.
                             type: string
                           securityContext:
                             description: Users, groups and privileges of the pod.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           terminationGracePeriodSeconds:
-                            description: 'How long an orderly end may take before the node is killed. Unit: seconds.'
+                            description: 'How long a graceful shutdown may take before the node is killed. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 0
                             type: integer
                           tmpDirSizeLimit:
-                            description: 'Most the directory for temporary files may hold. Unit: bytes.'
+                            description: 'Size limit of the directory for temporary files. Unit: bytes.'
                             x-kubernetes-int-or-string: true
                           tolerations:
-                            description: Taints of machines that the pod puts up with.
+                            description: Taints that the pod tolerates.
                             items:
                               x-kubernetes-preserve-unknown-fields: true
                             type: array
@@ -5732,7 +5732,7 @@ spec:
                                       type: boolean
                                   type: object
                                 csi:
-                                  description: What a storage driver gives to each pod.
+                                  description: An ephemeral volume from a CSI driver.
                                   properties:
                                     driver:
                                       description: Name of the storage driver.
@@ -5757,7 +5757,7 @@ spec:
                                       type: object
                                   type: object
                                 emptyDir:
-                                  description: Space that goes away with the pod.
+                                  description: A temporary directory that is deleted with the pod.
                                   properties:
                                     medium:
                                       description: 'Where the content is kept. Memory: In memory. "": On the disk of the machine.'
@@ -5766,7 +5766,7 @@ spec:
                                       - ""
                                       type: string
                                     sizeLimit:
-                                      description: Most it may hold, such as 1Gi.
+                                      description: Its size limit, such as 1Gi.
                                       x-kubernetes-preserve-unknown-fields: true
                                   type: object
                                 image:
@@ -5834,7 +5834,7 @@ spec:
                             type: array
                         type: object
                       podDisruptionBudget:
-                        description: How many members others may evict at once.
+                        description: The PodDisruptionBudget.
                         properties:
                           maxUnavailable:
                             description: 'How many pods may be evicted at once. Default: 1.'
@@ -5858,7 +5858,7 @@ spec:
                             type: object
                         type: object
                       podSet:
-                        description: The object that stands for a set of pods.
+                        description: The StrimziPodSet.
                         properties:
                           metadata:
                             description: Labels and annotations of the object.
@@ -5974,7 +5974,7 @@ spec:
                                   description: Where in the container it appears.
                                   type: string
                                 mountPropagation:
-                                  description: Whether later mounts are seen on both sides.
+                                  description: How later mounts propagate between the machine and the container.
                                   type: string
                                 name:
                                   description: Name of the volume.
@@ -6003,7 +6003,7 @@ spec:
             - kafka
             type: object
           status:
-            description: What was found last. Written by millrace, never by hand.
+            description: The last observed state. Only millrace writes it.
             properties:
               autoRebalance:
                 description: How partitions move when brokers come or go. Accepted and kept, but without effect yet.
@@ -6034,27 +6034,27 @@ spec:
                 description: Id the cluster gave itself.
                 type: string
               clusterSecurity:
-                description: How nodes of the cluster protect what they tell each other.
+                description: How traffic between the nodes is secured.
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               conditions:
-                description: What is the case now.
+                description: The current conditions.
                 items:
                   properties:
                     lastTransitionTime:
-                      description: When the condition came to be, in UTC.
+                      description: When the condition last changed, in UTC.
                       type: string
                     message:
-                      description: Why, in sentences.
+                      description: The reason, as a message.
                       type: string
                     reason:
-                      description: Why, in one word.
+                      description: The reason, in one word.
                       type: string
                     status:
                       description: True, False or Unknown.
                       type: string
                     type:
-                      description: What the condition is about.
+                      description: The type of the condition.
                       type: string
                   type: object
                 type: array
@@ -6094,7 +6094,7 @@ spec:
                         type: object
                       type: array
                     bootstrapServers:
-                      description: The same as clients want it for bootstrap.servers.
+                      description: The addresses as a value for bootstrap.servers.
                       type: string
                     certificates:
                       description: Certificates to trust, as PEM.
@@ -6105,7 +6105,7 @@ spec:
                       description: Name of the listener.
                       type: string
                     type:
-                      description: 'Former place of the name of the listener. Obsolete: accepted, and without effect.'
+                      description: 'The former field for the name of the listener. Obsolete: accepted, and without effect.'
                       type: string
                   type: object
                 type: array
@@ -6123,7 +6123,7 @@ spec:
                   type: integer
                 type: array
               requests:
-                description: What was asked for and is not done yet, and which nodes are held.
+                description: Pending requests and held nodes.
                 items:
                   properties:
                     action:
@@ -6133,10 +6133,10 @@ spec:
                       description: Name of the node.
                       type: string
                     reason:
-                      description: Why, in the words of who asked.
+                      description: The reason that the user gave.
                       type: string
                     run:
-                      description: Which pod it was asked of.
+                      description: The pod that the request applies to.
                       type: string
                   type: object
                 type: array
@@ -6192,59 +6192,59 @@ spec:
           metadata:
             type: object
           spec:
-            description: What is wanted.
+            description: The desired state.
             properties:
               clientsCa:
-                description: The authority that signs the certificates of users.
+                description: The CA that signs the certificates of users.
                 properties:
                   certificateExpirationPolicy:
-                    description: 'Whether renewal keeps the authority''s key or makes a new one. renew-certificate: The authority keeps its key; what it has signed stays valid. replace-key: The authority gets a new key, and everything it has signed is issued again. Default: renew-certificate.'
+                    description: 'Whether renewal keeps the CA''s key or creates a new one. renew-certificate: The CA keeps its key, so its certificates stay valid. replace-key: The CA gets a new key, and all its certificates are issued again. Default: renew-certificate.'
                     enum:
                     - renew-certificate
                     - replace-key
                     type: string
                   generateCertificateAuthority:
-                    description: 'Whether millrace makes the authority. With false its two secrets must exist before the cluster. Default: true.'
+                    description: 'Whether millrace creates the CA. With false its two Secrets must exist before the cluster. Default: true.'
                     type: boolean
                   generateSecretOwnerReference:
-                    description: 'Whether the authority''s secrets go away with the cluster. With false the next cluster of its name has the same authority. Default: true.'
+                    description: 'Whether the CA''s Secrets are deleted with the cluster. With false the next cluster of its name reuses the CA. Default: true.'
                     type: boolean
                   renewalDays:
-                    description: 'How long before their end certificates are renewed; 30 days when nothing is said, and half of validityDays where that is less. Unit: days.'
+                    description: 'How long before they expire certificates are renewed. The default is 30 days, or half of validityDays if that is less. Unit: days.'
                     format: int64
                     maximum: 36500
                     minimum: 1
                     type: integer
                   validityDays:
-                    description: 'How long certificates of this authority are valid. Unit: days. Default: 365.'
+                    description: 'How long certificates of this CA are valid. Unit: days. Default: 365.'
                     format: int64
                     maximum: 36500
                     minimum: 1
                     type: integer
                 type: object
               clusterCa:
-                description: The authority that signs the certificates of all nodes.
+                description: The CA that signs the certificates of all nodes.
                 properties:
                   certificateExpirationPolicy:
-                    description: 'Whether renewal keeps the authority''s key or makes a new one. renew-certificate: The authority keeps its key; what it has signed stays valid. replace-key: The authority gets a new key, and everything it has signed is issued again. Default: renew-certificate.'
+                    description: 'Whether renewal keeps the CA''s key or creates a new one. renew-certificate: The CA keeps its key, so its certificates stay valid. replace-key: The CA gets a new key, and all its certificates are issued again. Default: renew-certificate.'
                     enum:
                     - renew-certificate
                     - replace-key
                     type: string
                   generateCertificateAuthority:
-                    description: 'Whether millrace makes the authority. With false its two secrets must exist before the cluster. Default: true.'
+                    description: 'Whether millrace creates the CA. With false its two Secrets must exist before the cluster. Default: true.'
                     type: boolean
                   generateSecretOwnerReference:
-                    description: 'Whether the authority''s secrets go away with the cluster. With false the next cluster of its name has the same authority. Default: true.'
+                    description: 'Whether the CA''s Secrets are deleted with the cluster. With false the next cluster of its name reuses the CA. Default: true.'
                     type: boolean
                   renewalDays:
-                    description: 'How long before their end certificates are renewed; 30 days when nothing is said, and half of validityDays where that is less. Unit: days.'
+                    description: 'How long before they expire certificates are renewed. The default is 30 days, or half of validityDays if that is less. Unit: days.'
                     format: int64
                     maximum: 36500
                     minimum: 1
                     type: integer
                   validityDays:
-                    description: 'How long certificates of this authority are valid. Unit: days. Default: 365.'
+                    description: 'How long certificates of this CA are valid. Unit: days. Default: 365.'
                     format: int64
                     maximum: 36500
                     minimum: 1
@@ -6262,7 +6262,7 @@ spec:
                         - hashLoginService
                         type: string
                       valueFrom:
-                        description: Where they stand.
+                        description: Where they are stored.
                         properties:
                           secretKeyRef:
                             description: A key of a Secret.
@@ -6283,11 +6283,11 @@ spec:
                     - valueFrom
                     type: object
                   autoRebalance:
-                    description: When partitions are moved without being asked.
+                    description: When partitions are rebalanced automatically.
                     items:
                       properties:
                         mode:
-                          description: 'When partitions are moved without being asked. add-brokers: After brokers were added. remove-brokers: Before brokers are removed.'
+                          description: 'When partitions are rebalanced automatically. add-brokers: After brokers were added. remove-brokers: Before brokers are removed.'
                           enum:
                           - add-brokers
                           - remove-brokers
@@ -6306,7 +6306,7 @@ spec:
                     minItems: 1
                     type: array
                   brokerCapacity:
-                    description: What brokers can bear.
+                    description: The capacity of the brokers.
                     properties:
                       cpu:
                         description: Processor time of a broker, such as 2 or 1500m.
@@ -6370,19 +6370,19 @@ spec:
                     description: Options of the Java virtual machine. Accepted and kept, but without effect yet.
                     properties:
                       -XX:
-                        description: 'Flags of the virtual machine by name: true and false switch, other values are assigned. Flags given here replace the default choice of collector, and MaxRAMPercentage and InitialRAMPercentage what is chosen for -Xmx and -Xms.'
+                        description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. A collector given here replaces the default one. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms.'
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       -Xms:
-                        description: Heap the process starts with, such as 512m; 128M when nothing is said.
+                        description: Initial heap size, such as 512m; 128M by default.
                         pattern: ^[0-9]+[mMgG]?$
                         type: string
                       -Xmx:
-                        description: 'Most heap the process may use. Without it a part of the memory limit is taken: half for Kafka, at most 5 GiB, three quarters for ZooKeeper, at most 2 GiB. Without a limit it is 1 GiB and 512 MiB on hosts, and in a container what java chooses.'
+                        description: 'Maximum heap size. The default is a share of the memory limit: half for Kafka, at most 5 GiB, three quarters for ZooKeeper, at most 2 GiB. Without a limit it is 1 GiB and 512 MiB on hosts, and Java''s default in a container.'
                         pattern: ^[0-9]+[mMgG]?$
                         type: string
                       gcLoggingEnabled:
-                        description: 'Writes what the garbage collector does to the log of the node. Default: false.'
+                        description: 'Writes the garbage collector''s log to the log of the node. Default: false.'
                         type: boolean
                       javaSystemProperties:
                         description: More system properties of the process.
@@ -6401,34 +6401,34 @@ spec:
                         type: array
                     type: object
                   livenessProbe:
-                    description: When it counts as dead and is started again. Accepted and kept, but without effect yet.
+                    description: The liveness probe. Accepted and kept, but without effect yet.
                     properties:
                       failureThreshold:
-                        description: 'Bad answers in a row that make it unwell. Unit: answers.'
+                        description: 'Consecutive failures that make the probe fail. Unit: answers.'
                         format: int64
                         maximum: 2147483647
                         minimum: 1
                         type: integer
                       initialDelaySeconds:
-                        description: 'How long after its start it is asked first. Unit: seconds. Accepted and kept, but without effect yet.'
+                        description: 'Seconds from the start to the first probe. Unit: seconds. Accepted and kept, but without effect yet.'
                         format: int64
                         maximum: 2147483647
                         minimum: 0
                         type: integer
                       periodSeconds:
-                        description: 'How often it is asked. Unit: seconds.'
+                        description: 'Seconds between probes. Unit: seconds.'
                         format: int64
                         maximum: 2147483647
                         minimum: 1
                         type: integer
                       successThreshold:
-                        description: 'Good answers in a row that make it well. Unit: answers.'
+                        description: 'Consecutive successes that make the probe pass. Unit: answers.'
                         format: int64
                         maximum: 2147483647
                         minimum: 1
                         type: integer
                       timeoutSeconds:
-                        description: 'How long an answer may take. Unit: seconds.'
+                        description: 'Timeout of one probe. Unit: seconds.'
                         format: int64
                         maximum: 2147483647
                         minimum: 1
@@ -6438,7 +6438,7 @@ spec:
                     description: Levels of the loggers. Accepted and kept, but without effect yet.
                     properties:
                       loggers:
-                        description: 'With type inline: options of the logging library, laid over the defaults, such as log4j.logger.kafka.log: DEBUG before Kafka 4 and logger.log.name: kafka.log, logger.log.level: DEBUG from 4 on. Levels may be written in either way.'
+                        description: 'With type inline: options of the logging library, which override the defaults, such as log4j.logger.kafka.log: DEBUG before Kafka 4 and logger.log.name: kafka.log, logger.log.level: DEBUG from 4 on. Levels may be written in either way.'
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       type:
@@ -6474,7 +6474,7 @@ spec:
                     description: Which metrics are exported.
                     properties:
                       type:
-                        description: 'Who serves the metrics. jmxPrometheusExporter: The Java agent of Prometheus. strimziMetricsReporter: Strimzi''s reporter inside Kafka.'
+                        description: 'The exporter that serves the metrics. jmxPrometheusExporter: The Java agent of Prometheus. strimziMetricsReporter: Strimzi''s reporter inside Kafka.'
                         enum:
                         - jmxPrometheusExporter
                         - strimziMetricsReporter
@@ -6517,34 +6517,34 @@ spec:
                     - message: strimziMetricsReporter runs only inside Kafka; use jmxPrometheusExporter here
                       rule: self.type != 'strimziMetricsReporter'
                   readinessProbe:
-                    description: When it counts as ready. Accepted and kept, but without effect yet.
+                    description: The readiness probe. Accepted and kept, but without effect yet.
                     properties:
                       failureThreshold:
-                        description: 'Bad answers in a row that make it unwell. Unit: answers.'
+                        description: 'Consecutive failures that make the probe fail. Unit: answers.'
                         format: int64
                         maximum: 2147483647
                         minimum: 1
                         type: integer
                       initialDelaySeconds:
-                        description: 'How long after its start it is asked first. Unit: seconds. Accepted and kept, but without effect yet.'
+                        description: 'Seconds from the start to the first probe. Unit: seconds. Accepted and kept, but without effect yet.'
                         format: int64
                         maximum: 2147483647
                         minimum: 0
                         type: integer
                       periodSeconds:
-                        description: 'How often it is asked. Unit: seconds.'
+                        description: 'Seconds between probes. Unit: seconds.'
                         format: int64
                         maximum: 2147483647
                         minimum: 1
                         type: integer
                       successThreshold:
-                        description: 'Good answers in a row that make it well. Unit: answers.'
+                        description: 'Consecutive successes that make the probe pass. Unit: answers.'
                         format: int64
                         maximum: 2147483647
                         minimum: 1
                         type: integer
                       timeoutSeconds:
-                        description: 'How long an answer may take. Unit: seconds.'
+                        description: 'Timeout of one probe. Unit: seconds.'
                         format: int64
                         maximum: 2147483647
                         minimum: 1
@@ -6557,7 +6557,7 @@ spec:
                         description: Claims of dynamically allocated devices. Accepted and kept, but without effect yet.
                         x-kubernetes-preserve-unknown-fields: true
                       limits:
-                        description: What one node may use at most. A change applies to the running process.
+                        description: The limits of one node. A change applies to the running process.
                         properties:
                           cpu:
                             description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -6571,7 +6571,7 @@ spec:
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       requests:
-                        description: What one node is meant to have even when others want it too.
+                        description: The resources that are reserved for one node.
                         properties:
                           cpu:
                             description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -6598,7 +6598,7 @@ spec:
                               type: string
                             type: array
                           ipFamilyPolicy:
-                            description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both where the network has both. RequireDualStack: Both, or none at all.'
+                            description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both families, if the network has them. RequireDualStack: Both families are required.'
                             enum:
                             - SingleStack
                             - PreferDualStack
@@ -6676,7 +6676,7 @@ spec:
                                   description: Where in the container it appears.
                                   type: string
                                 mountPropagation:
-                                  description: Whether later mounts are seen on both sides.
+                                  description: How later mounts propagate between the machine and the container.
                                   type: string
                                 name:
                                   description: Name of the volume.
@@ -6697,10 +6697,10 @@ spec:
                             type: array
                         type: object
                       deployment:
-                        description: The object that runs Cruise Control.
+                        description: The Deployment of Cruise Control.
                         properties:
                           deploymentStrategy:
-                            description: 'How a new version takes the place of the old one. RollingUpdate: The new pod first. Recreate: The old pod goes first.'
+                            description: 'The deployment strategy. RollingUpdate: The new pod first. Recreate: The old pod goes first.'
                             enum:
                             - RollingUpdate
                             - Recreate
@@ -6724,7 +6724,7 @@ spec:
                         description: The pod of Cruise Control.
                         properties:
                           affinity:
-                            description: Near what, and far from what, the pod should run.
+                            description: Affinity and anti-affinity rules of the pod.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           dnsConfig:
@@ -6774,26 +6774,26 @@ spec:
                                 type: object
                             type: object
                           priorityClassName:
-                            description: Which pods may make room for this one.
+                            description: The priority class of the pod.
                             type: string
                           schedulerName:
-                            description: Who places the pod.
+                            description: The scheduler of the pod.
                             type: string
                           securityContext:
                             description: Users, groups and privileges of the pod.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           terminationGracePeriodSeconds:
-                            description: 'How long an orderly end may take before the node is killed. Unit: seconds.'
+                            description: 'How long a graceful shutdown may take before the node is killed. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 0
                             type: integer
                           tmpDirSizeLimit:
-                            description: 'Most the directory for temporary files may hold. Unit: bytes.'
+                            description: 'Size limit of the directory for temporary files. Unit: bytes.'
                             x-kubernetes-int-or-string: true
                           tolerations:
-                            description: Taints of machines that the pod puts up with.
+                            description: Taints that the pod tolerates.
                             items:
                               x-kubernetes-preserve-unknown-fields: true
                             type: array
@@ -6841,7 +6841,7 @@ spec:
                                       type: boolean
                                   type: object
                                 csi:
-                                  description: What a storage driver gives to each pod.
+                                  description: An ephemeral volume from a CSI driver.
                                   properties:
                                     driver:
                                       description: Name of the storage driver.
@@ -6866,7 +6866,7 @@ spec:
                                       type: object
                                   type: object
                                 emptyDir:
-                                  description: Space that goes away with the pod.
+                                  description: A temporary directory that is deleted with the pod.
                                   properties:
                                     medium:
                                       description: 'Where the content is kept. Memory: In memory. "": On the disk of the machine.'
@@ -6875,7 +6875,7 @@ spec:
                                       - ""
                                       type: string
                                     sizeLimit:
-                                      description: Most it may hold, such as 1Gi.
+                                      description: Its size limit, such as 1Gi.
                                       x-kubernetes-preserve-unknown-fields: true
                                   type: object
                                 image:
@@ -6943,7 +6943,7 @@ spec:
                             type: array
                         type: object
                       podDisruptionBudget:
-                        description: How many of the pods others may evict at once.
+                        description: The PodDisruptionBudget.
                         properties:
                           maxUnavailable:
                             description: 'How many pods may be evicted at once. Default: 1.'
@@ -7041,7 +7041,7 @@ spec:
                                   description: Where in the container it appears.
                                   type: string
                                 mountPropagation:
-                                  description: Whether later mounts are seen on both sides.
+                                  description: How later mounts propagate between the machine and the container.
                                   type: string
                                 name:
                                   description: Name of the volume.
@@ -7063,47 +7063,47 @@ spec:
                         type: object
                     type: object
                   tlsSidecar:
-                    description: 'A container that once spoke TLS for the other one. Obsolete: accepted, and without effect.'
+                    description: 'The TLS sidecar of older Strimzi releases. Obsolete: accepted, and without effect.'
                     properties:
                       image:
                         description: Container image of the sidecar. Accepted and kept, but without effect yet.
                         type: string
                       livenessProbe:
-                        description: When it counts as dead and is started again. Accepted and kept, but without effect yet.
+                        description: The liveness probe. Accepted and kept, but without effect yet.
                         properties:
                           failureThreshold:
-                            description: 'Bad answers in a row that make it unwell. Unit: answers.'
+                            description: 'Consecutive failures that make the probe fail. Unit: answers.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           initialDelaySeconds:
-                            description: 'How long after its start it is asked first. Unit: seconds. Accepted and kept, but without effect yet.'
+                            description: 'Seconds from the start to the first probe. Unit: seconds. Accepted and kept, but without effect yet.'
                             format: int64
                             maximum: 2147483647
                             minimum: 0
                             type: integer
                           periodSeconds:
-                            description: 'How often it is asked. Unit: seconds.'
+                            description: 'Seconds between probes. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           successThreshold:
-                            description: 'Good answers in a row that make it well. Unit: answers.'
+                            description: 'Consecutive successes that make the probe pass. Unit: answers.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           timeoutSeconds:
-                            description: 'How long an answer may take. Unit: seconds.'
+                            description: 'Timeout of one probe. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                         type: object
                       logLevel:
-                        description: 'How much it logs. emerg: Only what ends it. alert: And what needs a hand at once. crit: And what is critical. err: And errors. warning: And warnings. notice: And what is unusual. info: And what happens. debug: Everything.'
+                        description: 'How much it logs. emerg: Only fatal errors. alert: And alerts. crit: And critical errors. err: And errors. warning: And warnings. notice: And notices. info: And information. debug: Everything.'
                         enum:
                         - emerg
                         - alert
@@ -7115,34 +7115,34 @@ spec:
                         - debug
                         type: string
                       readinessProbe:
-                        description: When it counts as ready. Accepted and kept, but without effect yet.
+                        description: The readiness probe. Accepted and kept, but without effect yet.
                         properties:
                           failureThreshold:
-                            description: 'Bad answers in a row that make it unwell. Unit: answers.'
+                            description: 'Consecutive failures that make the probe fail. Unit: answers.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           initialDelaySeconds:
-                            description: 'How long after its start it is asked first. Unit: seconds. Accepted and kept, but without effect yet.'
+                            description: 'Seconds from the start to the first probe. Unit: seconds. Accepted and kept, but without effect yet.'
                             format: int64
                             maximum: 2147483647
                             minimum: 0
                             type: integer
                           periodSeconds:
-                            description: 'How often it is asked. Unit: seconds.'
+                            description: 'Seconds between probes. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           successThreshold:
-                            description: 'Good answers in a row that make it well. Unit: answers.'
+                            description: 'Consecutive successes that make the probe pass. Unit: answers.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           timeoutSeconds:
-                            description: 'How long an answer may take. Unit: seconds.'
+                            description: 'Timeout of one probe. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
@@ -7155,7 +7155,7 @@ spec:
                             description: Claims of dynamically allocated devices. Accepted and kept, but without effect yet.
                             x-kubernetes-preserve-unknown-fields: true
                           limits:
-                            description: What one node may use at most. A change applies to the running process.
+                            description: The limits of one node. A change applies to the running process.
                             properties:
                               cpu:
                                 description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -7169,7 +7169,7 @@ spec:
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           requests:
-                            description: What one node is meant to have even when others want it too.
+                            description: The resources that are reserved for one node.
                             properties:
                               cpu:
                                 description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -7192,10 +7192,10 @@ spec:
                     description: Details of the generated objects.
                     properties:
                       deployment:
-                        description: The object that runs the operators.
+                        description: The Deployment of the operators.
                         properties:
                           deploymentStrategy:
-                            description: 'How a new version takes the place of the old one. RollingUpdate: The new pod first. Recreate: The old pod goes first.'
+                            description: 'The deployment strategy. RollingUpdate: The new pod first. Recreate: The old pod goes first.'
                             enum:
                             - RollingUpdate
                             - Recreate
@@ -7216,7 +7216,7 @@ spec:
                             type: object
                         type: object
                       entityOperatorRole:
-                        description: What the account may do.
+                        description: The Role of that account.
                         properties:
                           metadata:
                             description: Labels and annotations of the object.
@@ -7237,7 +7237,7 @@ spec:
                         description: The pod of the operators.
                         properties:
                           affinity:
-                            description: Near what, and far from what, the pod should run.
+                            description: Affinity and anti-affinity rules of the pod.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           dnsConfig:
@@ -7287,26 +7287,26 @@ spec:
                                 type: object
                             type: object
                           priorityClassName:
-                            description: Which pods may make room for this one.
+                            description: The priority class of the pod.
                             type: string
                           schedulerName:
-                            description: Who places the pod.
+                            description: The scheduler of the pod.
                             type: string
                           securityContext:
                             description: Users, groups and privileges of the pod.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           terminationGracePeriodSeconds:
-                            description: 'How long an orderly end may take before the node is killed. Unit: seconds.'
+                            description: 'How long a graceful shutdown may take before the node is killed. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 0
                             type: integer
                           tmpDirSizeLimit:
-                            description: 'Most the directory for temporary files may hold. Unit: bytes.'
+                            description: 'Size limit of the directory for temporary files. Unit: bytes.'
                             x-kubernetes-int-or-string: true
                           tolerations:
-                            description: Taints of machines that the pod puts up with.
+                            description: Taints that the pod tolerates.
                             items:
                               x-kubernetes-preserve-unknown-fields: true
                             type: array
@@ -7354,7 +7354,7 @@ spec:
                                       type: boolean
                                   type: object
                                 csi:
-                                  description: What a storage driver gives to each pod.
+                                  description: An ephemeral volume from a CSI driver.
                                   properties:
                                     driver:
                                       description: Name of the storage driver.
@@ -7379,7 +7379,7 @@ spec:
                                       type: object
                                   type: object
                                 emptyDir:
-                                  description: Space that goes away with the pod.
+                                  description: A temporary directory that is deleted with the pod.
                                   properties:
                                     medium:
                                       description: 'Where the content is kept. Memory: In memory. "": On the disk of the machine.'
@@ -7388,7 +7388,7 @@ spec:
                                       - ""
                                       type: string
                                     sizeLimit:
-                                      description: Most it may hold, such as 1Gi.
+                                      description: Its size limit, such as 1Gi.
                                       x-kubernetes-preserve-unknown-fields: true
                                   type: object
                                 image:
@@ -7456,7 +7456,7 @@ spec:
                             type: array
                         type: object
                       podDisruptionBudget:
-                        description: How many of the pods others may evict at once.
+                        description: The PodDisruptionBudget.
                         properties:
                           maxUnavailable:
                             description: 'How many pods may be evicted at once. Default: 1.'
@@ -7554,7 +7554,7 @@ spec:
                                   description: Where in the container it appears.
                                   type: string
                                 mountPropagation:
-                                  description: Whether later mounts are seen on both sides.
+                                  description: How later mounts propagate between the machine and the container.
                                   type: string
                                 name:
                                   description: Name of the volume.
@@ -7631,7 +7631,7 @@ spec:
                                   description: Where in the container it appears.
                                   type: string
                                 mountPropagation:
-                                  description: Whether later mounts are seen on both sides.
+                                  description: How later mounts propagate between the machine and the container.
                                   type: string
                                 name:
                                   description: Name of the volume.
@@ -7652,7 +7652,7 @@ spec:
                             type: array
                         type: object
                       topicOperatorRoleBinding:
-                        description: What gives that role to the topic operator.
+                        description: The RoleBinding of the Topic Operator.
                         properties:
                           metadata:
                             description: Labels and annotations of the object.
@@ -7726,7 +7726,7 @@ spec:
                                   description: Where in the container it appears.
                                   type: string
                                 mountPropagation:
-                                  description: Whether later mounts are seen on both sides.
+                                  description: How later mounts propagate between the machine and the container.
                                   type: string
                                 name:
                                   description: Name of the volume.
@@ -7747,7 +7747,7 @@ spec:
                             type: array
                         type: object
                       userOperatorRoleBinding:
-                        description: What gives that role to the user operator.
+                        description: The RoleBinding of the User Operator.
                         properties:
                           metadata:
                             description: Labels and annotations of the object.
@@ -7766,47 +7766,47 @@ spec:
                         type: object
                     type: object
                   tlsSidecar:
-                    description: 'A container that once spoke TLS for the other one. Obsolete: accepted, and without effect.'
+                    description: 'The TLS sidecar of older Strimzi releases. Obsolete: accepted, and without effect.'
                     properties:
                       image:
                         description: Container image of the sidecar. Accepted and kept, but without effect yet.
                         type: string
                       livenessProbe:
-                        description: When it counts as dead and is started again. Accepted and kept, but without effect yet.
+                        description: The liveness probe. Accepted and kept, but without effect yet.
                         properties:
                           failureThreshold:
-                            description: 'Bad answers in a row that make it unwell. Unit: answers.'
+                            description: 'Consecutive failures that make the probe fail. Unit: answers.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           initialDelaySeconds:
-                            description: 'How long after its start it is asked first. Unit: seconds. Accepted and kept, but without effect yet.'
+                            description: 'Seconds from the start to the first probe. Unit: seconds. Accepted and kept, but without effect yet.'
                             format: int64
                             maximum: 2147483647
                             minimum: 0
                             type: integer
                           periodSeconds:
-                            description: 'How often it is asked. Unit: seconds.'
+                            description: 'Seconds between probes. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           successThreshold:
-                            description: 'Good answers in a row that make it well. Unit: answers.'
+                            description: 'Consecutive successes that make the probe pass. Unit: answers.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           timeoutSeconds:
-                            description: 'How long an answer may take. Unit: seconds.'
+                            description: 'Timeout of one probe. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                         type: object
                       logLevel:
-                        description: 'How much it logs. emerg: Only what ends it. alert: And what needs a hand at once. crit: And what is critical. err: And errors. warning: And warnings. notice: And what is unusual. info: And what happens. debug: Everything.'
+                        description: 'How much it logs. emerg: Only fatal errors. alert: And alerts. crit: And critical errors. err: And errors. warning: And warnings. notice: And notices. info: And information. debug: Everything.'
                         enum:
                         - emerg
                         - alert
@@ -7818,34 +7818,34 @@ spec:
                         - debug
                         type: string
                       readinessProbe:
-                        description: When it counts as ready. Accepted and kept, but without effect yet.
+                        description: The readiness probe. Accepted and kept, but without effect yet.
                         properties:
                           failureThreshold:
-                            description: 'Bad answers in a row that make it unwell. Unit: answers.'
+                            description: 'Consecutive failures that make the probe fail. Unit: answers.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           initialDelaySeconds:
-                            description: 'How long after its start it is asked first. Unit: seconds. Accepted and kept, but without effect yet.'
+                            description: 'Seconds from the start to the first probe. Unit: seconds. Accepted and kept, but without effect yet.'
                             format: int64
                             maximum: 2147483647
                             minimum: 0
                             type: integer
                           periodSeconds:
-                            description: 'How often it is asked. Unit: seconds.'
+                            description: 'Seconds between probes. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           successThreshold:
-                            description: 'Good answers in a row that make it well. Unit: answers.'
+                            description: 'Consecutive successes that make the probe pass. Unit: answers.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           timeoutSeconds:
-                            description: 'How long an answer may take. Unit: seconds.'
+                            description: 'Timeout of one probe. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
@@ -7858,7 +7858,7 @@ spec:
                             description: Claims of dynamically allocated devices. Accepted and kept, but without effect yet.
                             x-kubernetes-preserve-unknown-fields: true
                           limits:
-                            description: What one node may use at most. A change applies to the running process.
+                            description: The limits of one node. A change applies to the running process.
                             properties:
                               cpu:
                                 description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -7872,7 +7872,7 @@ spec:
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           requests:
-                            description: What one node is meant to have even when others want it too.
+                            description: The resources that are reserved for one node.
                             properties:
                               cpu:
                                 description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -7897,19 +7897,19 @@ spec:
                         description: Options of the Java virtual machine.
                         properties:
                           -XX:
-                            description: 'Flags of the virtual machine by name: true and false switch, other values are assigned. Flags given here replace the default choice of collector, and MaxRAMPercentage and InitialRAMPercentage what is chosen for -Xmx and -Xms.'
+                            description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. A collector given here replaces the default one. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms.'
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           -Xms:
-                            description: Heap the process starts with, such as 512m; 128M when nothing is said.
+                            description: Initial heap size, such as 512m; 128M by default.
                             pattern: ^[0-9]+[mMgG]?$
                             type: string
                           -Xmx:
-                            description: 'Most heap the process may use. Without it a part of the memory limit is taken: half for Kafka, at most 5 GiB, three quarters for ZooKeeper, at most 2 GiB. Without a limit it is 1 GiB and 512 MiB on hosts, and in a container what java chooses.'
+                            description: 'Maximum heap size. The default is a share of the memory limit: half for Kafka, at most 5 GiB, three quarters for ZooKeeper, at most 2 GiB. Without a limit it is 1 GiB and 512 MiB on hosts, and Java''s default in a container.'
                             pattern: ^[0-9]+[mMgG]?$
                             type: string
                           gcLoggingEnabled:
-                            description: 'Writes what the garbage collector does to the log of the node. Default: false.'
+                            description: 'Writes the garbage collector''s log to the log of the node. Default: false.'
                             type: boolean
                           javaSystemProperties:
                             description: More system properties of the process.
@@ -7928,34 +7928,34 @@ spec:
                             type: array
                         type: object
                       livenessProbe:
-                        description: When it counts as dead and is started again.
+                        description: The liveness probe.
                         properties:
                           failureThreshold:
-                            description: 'Bad answers in a row that make it unwell. Unit: answers.'
+                            description: 'Consecutive failures that make the probe fail. Unit: answers.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           initialDelaySeconds:
-                            description: 'How long after its start it is asked first. Unit: seconds. Accepted and kept, but without effect yet.'
+                            description: 'Seconds from the start to the first probe. Unit: seconds. Accepted and kept, but without effect yet.'
                             format: int64
                             maximum: 2147483647
                             minimum: 0
                             type: integer
                           periodSeconds:
-                            description: 'How often it is asked. Unit: seconds.'
+                            description: 'Seconds between probes. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           successThreshold:
-                            description: 'Good answers in a row that make it well. Unit: answers.'
+                            description: 'Consecutive successes that make the probe pass. Unit: answers.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           timeoutSeconds:
-                            description: 'How long an answer may take. Unit: seconds.'
+                            description: 'Timeout of one probe. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
@@ -7965,7 +7965,7 @@ spec:
                         description: Levels of the loggers.
                         properties:
                           loggers:
-                            description: 'With type inline: options of the logging library, laid over the defaults, such as log4j.logger.kafka.log: DEBUG before Kafka 4 and logger.log.name: kafka.log, logger.log.level: DEBUG from 4 on. Levels may be written in either way.'
+                            description: 'With type inline: options of the logging library, which override the defaults, such as log4j.logger.kafka.log: DEBUG before Kafka 4 and logger.log.name: kafka.log, logger.log.level: DEBUG from 4 on. Levels may be written in either way.'
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           type:
@@ -7998,47 +7998,47 @@ spec:
                         - type
                         type: object
                       readinessProbe:
-                        description: When it counts as ready.
+                        description: The readiness probe.
                         properties:
                           failureThreshold:
-                            description: 'Bad answers in a row that make it unwell. Unit: answers.'
+                            description: 'Consecutive failures that make the probe fail. Unit: answers.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           initialDelaySeconds:
-                            description: 'How long after its start it is asked first. Unit: seconds. Accepted and kept, but without effect yet.'
+                            description: 'Seconds from the start to the first probe. Unit: seconds. Accepted and kept, but without effect yet.'
                             format: int64
                             maximum: 2147483647
                             minimum: 0
                             type: integer
                           periodSeconds:
-                            description: 'How often it is asked. Unit: seconds.'
+                            description: 'Seconds between probes. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           successThreshold:
-                            description: 'Good answers in a row that make it well. Unit: answers.'
+                            description: 'Consecutive successes that make the probe pass. Unit: answers.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           timeoutSeconds:
-                            description: 'How long an answer may take. Unit: seconds.'
+                            description: 'Timeout of one probe. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                         type: object
                       reconciliationIntervalMs:
-                        description: 'How often changes made in Kafka are looked for. Unit: ms.'
+                        description: 'How often Kafka is checked for changes. Unit: ms.'
                         format: int64
                         maximum: 2147483647
                         minimum: 0
                         type: integer
                       reconciliationIntervalSeconds:
-                        description: 'The same in seconds; reconciliationIntervalMs took its place. Obsolete: accepted, and without effect.'
+                        description: 'The same in seconds; reconciliationIntervalMs replaces it. Obsolete: accepted, and without effect.'
                         format: int64
                         maximum: 2147483647
                         minimum: 0
@@ -8050,7 +8050,7 @@ spec:
                             description: Claims of dynamically allocated devices. Accepted and kept, but without effect yet.
                             x-kubernetes-preserve-unknown-fields: true
                           limits:
-                            description: What one node may use at most. A change applies to the running process.
+                            description: The limits of one node. A change applies to the running process.
                             properties:
                               cpu:
                                 description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -8064,7 +8064,7 @@ spec:
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           requests:
-                            description: What one node is meant to have even when others want it too.
+                            description: The resources that are reserved for one node.
                             properties:
                               cpu:
                                 description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -8079,47 +8079,47 @@ spec:
                             x-kubernetes-preserve-unknown-fields: true
                         type: object
                       startupProbe:
-                        description: When it counts as started.
+                        description: The startup probe.
                         properties:
                           failureThreshold:
-                            description: 'Bad answers in a row that make it unwell. Unit: answers.'
+                            description: 'Consecutive failures that make the probe fail. Unit: answers.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           initialDelaySeconds:
-                            description: 'How long after its start it is asked first. Unit: seconds. Accepted and kept, but without effect yet.'
+                            description: 'Seconds from the start to the first probe. Unit: seconds. Accepted and kept, but without effect yet.'
                             format: int64
                             maximum: 2147483647
                             minimum: 0
                             type: integer
                           periodSeconds:
-                            description: 'How often it is asked. Unit: seconds.'
+                            description: 'Seconds between probes. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           successThreshold:
-                            description: 'Good answers in a row that make it well. Unit: answers.'
+                            description: 'Consecutive successes that make the probe pass. Unit: answers.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           timeoutSeconds:
-                            description: 'How long an answer may take. Unit: seconds.'
+                            description: 'Timeout of one probe. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                         type: object
                       topicMetadataMaxAttempts:
-                        description: 'How often the metadata of a topic was asked for in vain. Obsolete: accepted, and without effect.'
+                        description: 'Number of attempts to read a topic''s metadata. Obsolete: accepted, and without effect.'
                         format: int64
                         maximum: 2147483647
                         minimum: 0
                         type: integer
                       watchedNamespace:
-                        description: One more namespace whose resources count, beside the cluster's own.
+                        description: One more namespace that is watched, beside the cluster's own.
                         type: string
                       zookeeperSessionTimeoutSeconds:
                         description: 'Session of the operator with ZooKeeper, which it no longer has. Obsolete: accepted, and without effect.'
@@ -8138,19 +8138,19 @@ spec:
                         description: Options of the Java virtual machine.
                         properties:
                           -XX:
-                            description: 'Flags of the virtual machine by name: true and false switch, other values are assigned. Flags given here replace the default choice of collector, and MaxRAMPercentage and InitialRAMPercentage what is chosen for -Xmx and -Xms.'
+                            description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. A collector given here replaces the default one. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms.'
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           -Xms:
-                            description: Heap the process starts with, such as 512m; 128M when nothing is said.
+                            description: Initial heap size, such as 512m; 128M by default.
                             pattern: ^[0-9]+[mMgG]?$
                             type: string
                           -Xmx:
-                            description: 'Most heap the process may use. Without it a part of the memory limit is taken: half for Kafka, at most 5 GiB, three quarters for ZooKeeper, at most 2 GiB. Without a limit it is 1 GiB and 512 MiB on hosts, and in a container what java chooses.'
+                            description: 'Maximum heap size. The default is a share of the memory limit: half for Kafka, at most 5 GiB, three quarters for ZooKeeper, at most 2 GiB. Without a limit it is 1 GiB and 512 MiB on hosts, and Java''s default in a container.'
                             pattern: ^[0-9]+[mMgG]?$
                             type: string
                           gcLoggingEnabled:
-                            description: 'Writes what the garbage collector does to the log of the node. Default: false.'
+                            description: 'Writes the garbage collector''s log to the log of the node. Default: false.'
                             type: boolean
                           javaSystemProperties:
                             description: More system properties of the process.
@@ -8169,34 +8169,34 @@ spec:
                             type: array
                         type: object
                       livenessProbe:
-                        description: When it counts as dead and is started again.
+                        description: The liveness probe.
                         properties:
                           failureThreshold:
-                            description: 'Bad answers in a row that make it unwell. Unit: answers.'
+                            description: 'Consecutive failures that make the probe fail. Unit: answers.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           initialDelaySeconds:
-                            description: 'How long after its start it is asked first. Unit: seconds. Accepted and kept, but without effect yet.'
+                            description: 'Seconds from the start to the first probe. Unit: seconds. Accepted and kept, but without effect yet.'
                             format: int64
                             maximum: 2147483647
                             minimum: 0
                             type: integer
                           periodSeconds:
-                            description: 'How often it is asked. Unit: seconds.'
+                            description: 'Seconds between probes. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           successThreshold:
-                            description: 'Good answers in a row that make it well. Unit: answers.'
+                            description: 'Consecutive successes that make the probe pass. Unit: answers.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           timeoutSeconds:
-                            description: 'How long an answer may take. Unit: seconds.'
+                            description: 'Timeout of one probe. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
@@ -8206,7 +8206,7 @@ spec:
                         description: Levels of the loggers.
                         properties:
                           loggers:
-                            description: 'With type inline: options of the logging library, laid over the defaults, such as log4j.logger.kafka.log: DEBUG before Kafka 4 and logger.log.name: kafka.log, logger.log.level: DEBUG from 4 on. Levels may be written in either way.'
+                            description: 'With type inline: options of the logging library, which override the defaults, such as log4j.logger.kafka.log: DEBUG before Kafka 4 and logger.log.name: kafka.log, logger.log.level: DEBUG from 4 on. Levels may be written in either way.'
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           type:
@@ -8239,47 +8239,47 @@ spec:
                         - type
                         type: object
                       readinessProbe:
-                        description: When it counts as ready.
+                        description: The readiness probe.
                         properties:
                           failureThreshold:
-                            description: 'Bad answers in a row that make it unwell. Unit: answers.'
+                            description: 'Consecutive failures that make the probe fail. Unit: answers.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           initialDelaySeconds:
-                            description: 'How long after its start it is asked first. Unit: seconds. Accepted and kept, but without effect yet.'
+                            description: 'Seconds from the start to the first probe. Unit: seconds. Accepted and kept, but without effect yet.'
                             format: int64
                             maximum: 2147483647
                             minimum: 0
                             type: integer
                           periodSeconds:
-                            description: 'How often it is asked. Unit: seconds.'
+                            description: 'Seconds between probes. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           successThreshold:
-                            description: 'Good answers in a row that make it well. Unit: answers.'
+                            description: 'Consecutive successes that make the probe pass. Unit: answers.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                           timeoutSeconds:
-                            description: 'How long an answer may take. Unit: seconds.'
+                            description: 'Timeout of one probe. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 1
                             type: integer
                         type: object
                       reconciliationIntervalMs:
-                        description: 'How often changes made in Kafka are looked for. Unit: ms.'
+                        description: 'How often Kafka is checked for changes. Unit: ms.'
                         format: int64
                         maximum: 2147483647
                         minimum: 0
                         type: integer
                       reconciliationIntervalSeconds:
-                        description: 'The same in seconds; reconciliationIntervalMs took its place. Obsolete: accepted, and without effect.'
+                        description: 'The same in seconds; reconciliationIntervalMs replaces it. Obsolete: accepted, and without effect.'
                         format: int64
                         maximum: 2147483647
                         minimum: 0
@@ -8291,7 +8291,7 @@ spec:
                             description: Claims of dynamically allocated devices. Accepted and kept, but without effect yet.
                             x-kubernetes-preserve-unknown-fields: true
                           limits:
-                            description: What one node may use at most. A change applies to the running process.
+                            description: The limits of one node. A change applies to the running process.
                             properties:
                               cpu:
                                 description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -8305,7 +8305,7 @@ spec:
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           requests:
-                            description: What one node is meant to have even when others want it too.
+                            description: The resources that are reserved for one node.
                             properties:
                               cpu:
                                 description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -8323,7 +8323,7 @@ spec:
                         description: What the names of users' Secrets begin with.
                         type: string
                       watchedNamespace:
-                        description: One more namespace whose resources count, beside the cluster's own.
+                        description: One more namespace that is watched, beside the cluster's own.
                         type: string
                       zookeeperSessionTimeoutSeconds:
                         description: 'Session of the operator with ZooKeeper, which it no longer has. Obsolete: accepted, and without effect.'
@@ -8407,7 +8407,7 @@ spec:
                         description: Claims of dynamically allocated devices. Accepted and kept, but without effect yet.
                         x-kubernetes-preserve-unknown-fields: true
                       limits:
-                        description: What one node may use at most. A change applies to the running process.
+                        description: The limits of one node. A change applies to the running process.
                         properties:
                           cpu:
                             description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -8421,7 +8421,7 @@ spec:
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       requests:
-                        description: What one node is meant to have even when others want it too.
+                        description: The resources that are reserved for one node.
                         properties:
                           cpu:
                             description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -8495,7 +8495,7 @@ spec:
                                   description: Where in the container it appears.
                                   type: string
                                 mountPropagation:
-                                  description: Whether later mounts are seen on both sides.
+                                  description: How later mounts propagate between the machine and the container.
                                   type: string
                                 name:
                                   description: Name of the volume.
@@ -8516,10 +8516,10 @@ spec:
                             type: array
                         type: object
                       deployment:
-                        description: The object that ran JmxTrans.
+                        description: The Deployment of JmxTrans.
                         properties:
                           deploymentStrategy:
-                            description: 'How a new version takes the place of the old one. RollingUpdate: The new pod first. Recreate: The old pod goes first.'
+                            description: 'The deployment strategy. RollingUpdate: The new pod first. Recreate: The old pod goes first.'
                             enum:
                             - RollingUpdate
                             - Recreate
@@ -8543,7 +8543,7 @@ spec:
                         description: The pod of JmxTrans.
                         properties:
                           affinity:
-                            description: Near what, and far from what, the pod should run.
+                            description: Affinity and anti-affinity rules of the pod.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           dnsConfig:
@@ -8593,26 +8593,26 @@ spec:
                                 type: object
                             type: object
                           priorityClassName:
-                            description: Which pods may make room for this one.
+                            description: The priority class of the pod.
                             type: string
                           schedulerName:
-                            description: Who places the pod.
+                            description: The scheduler of the pod.
                             type: string
                           securityContext:
                             description: Users, groups and privileges of the pod.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           terminationGracePeriodSeconds:
-                            description: 'How long an orderly end may take before the node is killed. Unit: seconds.'
+                            description: 'How long a graceful shutdown may take before the node is killed. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 0
                             type: integer
                           tmpDirSizeLimit:
-                            description: 'Most the directory for temporary files may hold. Unit: bytes.'
+                            description: 'Size limit of the directory for temporary files. Unit: bytes.'
                             x-kubernetes-int-or-string: true
                           tolerations:
-                            description: Taints of machines that the pod puts up with.
+                            description: Taints that the pod tolerates.
                             items:
                               x-kubernetes-preserve-unknown-fields: true
                             type: array
@@ -8660,7 +8660,7 @@ spec:
                                       type: boolean
                                   type: object
                                 csi:
-                                  description: What a storage driver gives to each pod.
+                                  description: An ephemeral volume from a CSI driver.
                                   properties:
                                     driver:
                                       description: Name of the storage driver.
@@ -8685,7 +8685,7 @@ spec:
                                       type: object
                                   type: object
                                 emptyDir:
-                                  description: Space that goes away with the pod.
+                                  description: A temporary directory that is deleted with the pod.
                                   properties:
                                     medium:
                                       description: 'Where the content is kept. Memory: In memory. "": On the disk of the machine.'
@@ -8694,7 +8694,7 @@ spec:
                                       - ""
                                       type: string
                                     sizeLimit:
-                                      description: Most it may hold, such as 1Gi.
+                                      description: Its size limit, such as 1Gi.
                                       x-kubernetes-preserve-unknown-fields: true
                                   type: object
                                 image:
@@ -8788,7 +8788,7 @@ spec:
                 description: The brokers.
                 properties:
                   authorization:
-                    description: Who may do what. Without it every client may do everything.
+                    description: The authorization of clients. Without it every client may do everything.
                     properties:
                       allowOnError:
                         description: 'Open Policy Agent: whether requests pass when it fails. Default: false.'
@@ -8807,7 +8807,7 @@ spec:
                         minimum: 1
                         type: integer
                       delegateToKafkaAcls:
-                        description: 'Keycloak: whether Kafka''s own lists are asked next. Default: false.'
+                        description: 'Keycloak: whether Kafka''s ACLs decide when Keycloak denies. Default: false.'
                         type: boolean
                       disableTlsHostnameVerification:
                         description: 'Keycloak: whether its name goes unchecked. Default: false.'
@@ -8909,10 +8909,10 @@ spec:
                         minItems: 0
                         type: array
                       tokenEndpointUri:
-                        description: 'Keycloak: where tokens are given out.'
+                        description: 'Keycloak: the token endpoint.'
                         type: string
                       type:
-                        description: 'Who decides what is allowed. simple: Kafka''s own access control lists. custom: A class of your own, named by authorizerClass. opa: Open Policy Agent. keycloak: Keycloak''s authorization services.'
+                        description: 'The authorizer. simple: Kafka''s own access control lists. custom: A class of your own, named by authorizerClass. opa: Open Policy Agent. keycloak: Keycloak''s authorization services.'
                         enum:
                         - simple
                         - custom
@@ -8920,7 +8920,7 @@ spec:
                         - keycloak
                         type: string
                       url:
-                        description: 'Open Policy Agent: where decisions are asked for.'
+                        description: 'Open Policy Agent: the URL of the policy.'
                         type: string
                     required:
                     - type
@@ -8942,7 +8942,7 @@ spec:
                         description: Who may use the JMX port. Without it every user on the host of the node may, and no remote client.
                         properties:
                           type:
-                            description: 'How clients of the JMX port show who they are. password: A user and a password, in a secret.'
+                            description: 'How clients of the JMX port authenticate. password: A user and a password, in a secret.'
                             enum:
                             - password
                             type: string
@@ -8954,19 +8954,19 @@ spec:
                     description: Options of the Java virtual machine; a pool can have its own.
                     properties:
                       -XX:
-                        description: 'Flags of the virtual machine by name: true and false switch, other values are assigned. Flags given here replace the default choice of collector, and MaxRAMPercentage and InitialRAMPercentage what is chosen for -Xmx and -Xms.'
+                        description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. A collector given here replaces the default one. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms.'
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       -Xms:
-                        description: Heap the process starts with, such as 512m; 128M when nothing is said.
+                        description: Initial heap size, such as 512m; 128M by default.
                         pattern: ^[0-9]+[mMgG]?$
                         type: string
                       -Xmx:
-                        description: 'Most heap the process may use. Without it a part of the memory limit is taken: half for Kafka, at most 5 GiB, three quarters for ZooKeeper, at most 2 GiB. Without a limit it is 1 GiB and 512 MiB on hosts, and in a container what java chooses.'
+                        description: 'Maximum heap size. The default is a share of the memory limit: half for Kafka, at most 5 GiB, three quarters for ZooKeeper, at most 2 GiB. Without a limit it is 1 GiB and 512 MiB on hosts, and Java''s default in a container.'
                         pattern: ^[0-9]+[mMgG]?$
                         type: string
                       gcLoggingEnabled:
-                        description: 'Writes what the garbage collector does to the log of the node. Default: false.'
+                        description: 'Writes the garbage collector''s log to the log of the node. Default: false.'
                         type: boolean
                       javaSystemProperties:
                         description: More system properties of the process.
@@ -8989,7 +8989,7 @@ spec:
                     items:
                       properties:
                         authentication:
-                          description: How clients prove who they are. Without it they need not.
+                          description: How clients authenticate. Without it they are anonymous.
                           properties:
                             accessTokenIsJwt:
                               description: 'OAuth: whether access tokens are JSON Web Tokens. Default: true.'
@@ -9046,13 +9046,13 @@ spec:
                               description: 'OAuth: whether metrics are collected. Default: false.'
                               type: boolean
                             enableOauthBearer:
-                              description: 'OAuth: whether tokens are taken over OAUTHBEARER. Default: true.'
+                              description: 'OAuth: whether tokens are accepted with OAUTHBEARER. Default: true.'
                               type: boolean
                             enablePlain:
-                              description: 'OAuth: whether tokens are taken over PLAIN. Default: false.'
+                              description: 'OAuth: whether tokens are accepted with PLAIN. Default: false.'
                               type: boolean
                             failFast:
-                              description: 'OAuth: whether a broker ends when the authorization server fails at start. Default: true.'
+                              description: 'OAuth: whether a broker exits when the authorization server fails at start. Default: true.'
                               type: boolean
                             fallbackUserNameClaim:
                               description: 'OAuth: claim with the user''s name when the first has none.'
@@ -9064,7 +9064,7 @@ spec:
                               description: 'OAuth: JSON path of the user''s groups.'
                               type: string
                             groupsClaimDelimiter:
-                              description: 'OAuth: what separates groups in one text.'
+                              description: 'OAuth: the separator of groups in a string claim.'
                               type: string
                             httpRetries:
                               description: 'OAuth: how often a failed request is tried again.'
@@ -9085,7 +9085,7 @@ spec:
                               description: 'OAuth: where opaque tokens are checked.'
                               type: string
                             jwksEndpointUri:
-                              description: 'OAuth: where the keys of signatures are found.'
+                              description: 'OAuth: the JWKS endpoint with the signing keys.'
                               type: string
                             jwksExpirySeconds:
                               description: 'OAuth: how long keys are trusted without asking again. Unit: seconds.'
@@ -9147,7 +9147,7 @@ spec:
                               minItems: 0
                               type: array
                             serverBearerTokenLocation:
-                              description: 'OAuth: file with the token the broker itself shows.'
+                              description: 'OAuth: file with the broker''s own token.'
                               type: string
                             tlsTrustedCertificates:
                               description: 'OAuth: certificates trusted for the authorization server.'
@@ -9172,10 +9172,10 @@ spec:
                               minItems: 0
                               type: array
                             tokenEndpointUri:
-                              description: 'OAuth: where tokens are given out.'
+                              description: 'OAuth: the token endpoint.'
                               type: string
                             type:
-                              description: 'How clients prove who they are. tls: Clients show a certificate signed by the clients'' authority. scram-sha-512: Clients prove that they know a password. oauth: Clients show a token, which an authorization server knows. custom: Whatever listenerConfig configures.'
+                              description: 'How clients authenticate. tls: Clients present a certificate signed by the clients CA. scram-sha-512: Clients log in with a password. oauth: Clients present a token from an authorization server. custom: Whatever listenerConfig configures.'
                               enum:
                               - tls
                               - scram-sha-512
@@ -9183,7 +9183,7 @@ spec:
                               - custom
                               type: string
                             userInfoEndpointUri:
-                              description: 'OAuth: where the name of a user is asked for.'
+                              description: 'OAuth: the user info endpoint.'
                               type: string
                             userNameClaim:
                               description: 'OAuth: claim with the user''s name.'
@@ -9215,7 +9215,7 @@ spec:
                               description: Whether load balancers take node ports.
                               type: boolean
                             bootstrap:
-                              description: Names and ports of the first contact.
+                              description: The bootstrap names and ports.
                               properties:
                                 alternativeNames:
                                   description: Further names and addresses in the certificates of the brokers.
@@ -9228,7 +9228,7 @@ spec:
                                 annotations:
                                   additionalProperties:
                                     type: string
-                                  description: Annotations of the service, route or ingress of the first contact.
+                                  description: Annotations of the bootstrap service, route or ingress.
                                   type: object
                                 externalIPs:
                                   description: Addresses from which traffic is taken to the service.
@@ -9239,27 +9239,27 @@ spec:
                                   minItems: 0
                                   type: array
                                 host:
-                                  description: Name of the first contact, of a route, tlsroute or ingress. It gets into the certificates and the status.
+                                  description: Bootstrap host of a route, tlsroute or ingress. It is added to the certificates and the status.
                                   pattern: ^(^(\[[0-9A-Fa-f:.]{2,45}\]|[0-9A-Fa-f.]*:[0-9A-Fa-f.]*:[0-9A-Fa-f:.]*|[A-Za-z0-9._-]{1,253})$)$
                                   type: string
                                 labels:
                                   additionalProperties:
                                     type: string
-                                  description: Labels of the service, route or ingress of the first contact.
+                                  description: Labels of the bootstrap service, route or ingress.
                                   type: object
                                 loadBalancerIP:
                                   description: Address the load balancer asks for.
                                   pattern: ^[0-9A-Fa-f.:]{2,45}$
                                   type: string
                                 nodePort:
-                                  description: Port of the first contact on every machine. On hosts, brokers without a nodePort of their own listen on it.
+                                  description: Bootstrap port on every machine. On hosts, brokers without a nodePort of their own listen on it.
                                   format: int64
                                   maximum: 65535
                                   minimum: 1
                                   type: integer
                               type: object
                             brokerCertChainAndKey:
-                              description: A certificate of your own for this listener. Without it brokers show that of the cluster's authority.
+                              description: A certificate of your own for this listener. Without it, brokers use one signed by the cluster CA.
                               properties:
                                 certificate:
                                   description: Key in the Secret with the certificate, followed by those of its authorities, as PEM.
@@ -9340,7 +9340,7 @@ spec:
                               description: Class of load balancer or ingress.
                               type: string
                             createBootstrapService:
-                              description: Whether there is a load balancer for the first contact.
+                              description: Whether there is a bootstrap load balancer.
                               type: boolean
                             externalTrafficPolicy:
                               description: 'Whether traffic may take a second hop inside the cluster. Cluster: Traffic may take a second hop. Local: Traffic goes only to brokers of the machine it reached.'
@@ -9489,7 +9489,7 @@ spec:
                                           description: How it is compared.
                                           type: string
                                         values:
-                                          description: With what.
+                                          description: The values to compare with.
                                           items:
                                             type: string
                                           maxItems: 1000
@@ -9519,7 +9519,7 @@ spec:
                                           description: How it is compared.
                                           type: string
                                         values:
-                                          description: With what.
+                                          description: The values to compare with.
                                           items:
                                             type: string
                                           maxItems: 1000
@@ -9569,34 +9569,34 @@ spec:
                     minItems: 1
                     type: array
                   livenessProbe:
-                    description: When a broker counts as dead.
+                    description: The liveness probe of a broker.
                     properties:
                       failureThreshold:
-                        description: 'Looks that must fail one after the other. Default: 3.'
+                        description: 'Consecutive failures that make the probe fail. Default: 3.'
                         format: int64
                         maximum: 86400
                         minimum: 1
                         type: integer
                       initialDelaySeconds:
-                        description: 'Seconds after the start until the first look. Default: 15.'
+                        description: 'Seconds from the start to the first probe. Default: 15.'
                         format: int64
                         maximum: 86400
                         minimum: 0
                         type: integer
                       periodSeconds:
-                        description: 'Seconds from one look to the next. Default: 10.'
+                        description: 'Seconds between probes. Default: 10.'
                         format: int64
                         maximum: 86400
                         minimum: 1
                         type: integer
                       successThreshold:
-                        description: 'Looks that must succeed one after the other. Default: 1.'
+                        description: 'Consecutive successes that make the probe pass. Default: 1.'
                         format: int64
                         maximum: 86400
                         minimum: 1
                         type: integer
                       timeoutSeconds:
-                        description: 'Seconds one look may take. Default: 5.'
+                        description: 'Timeout of one probe, in seconds. Default: 5.'
                         format: int64
                         maximum: 86400
                         minimum: 1
@@ -9606,7 +9606,7 @@ spec:
                     description: Levels of the loggers. Changed without a restart where Kafka can.
                     properties:
                       loggers:
-                        description: 'With type inline: options of the logging library, laid over the defaults, such as log4j.logger.kafka.log: DEBUG before Kafka 4 and logger.log.name: kafka.log, logger.log.level: DEBUG from 4 on. Levels may be written in either way.'
+                        description: 'With type inline: options of the logging library, which override the defaults, such as log4j.logger.kafka.log: DEBUG before Kafka 4 and logger.log.name: kafka.log, logger.log.level: DEBUG from 4 on. Levels may be written in either way.'
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       type:
@@ -9643,10 +9643,10 @@ spec:
                     pattern: ^[0-9]+\.[0-9]+(\.[0-9]+)*(-IV[0-9]+)?$
                     type: string
                   metricsConfig:
-                    description: 'Metrics for Prometheus on port 9404 of each node: by which means, and which.'
+                    description: Metrics for Prometheus on port 9404 of each node.
                     properties:
                       type:
-                        description: 'Who serves the metrics. jmxPrometheusExporter: The Java agent of Prometheus. strimziMetricsReporter: Strimzi''s reporter inside Kafka.'
+                        description: 'The exporter that serves the metrics. jmxPrometheusExporter: The Java agent of Prometheus. strimziMetricsReporter: Strimzi''s reporter inside Kafka.'
                         enum:
                         - jmxPrometheusExporter
                         - strimziMetricsReporter
@@ -9699,7 +9699,7 @@ spec:
                         description: 'With type kafka: partitions each user may create or delete. Unit: mutations/s.'
                         type: number
                       excludedPrincipals:
-                        description: 'With type strimzi: users whom the limits do not concern, such as User:my-user.'
+                        description: 'With type strimzi: users that are exempt from the limits, such as User:my-user.'
                         items:
                           type: string
                         type: array
@@ -9725,7 +9725,7 @@ spec:
                         minimum: 0
                         type: integer
                       type:
-                        description: 'Who enforces the limits: kafka or strimzi. kafka: Kafka''s own quotas, for each user. strimzi: Strimzi''s plugin: for all clients of a broker together.'
+                        description: 'What enforces the limits: kafka or strimzi. kafka: Kafka''s own quotas, for each user. strimzi: Strimzi''s plugin: for all clients of a broker together.'
                         enum:
                         - kafka
                         - strimzi
@@ -9740,49 +9740,49 @@ spec:
                         description: 'With type environment-variable: the name of the variable.'
                         type: string
                       topologyKey:
-                        description: The label that says the rack or zone. Labels of a host are in its hostd.yaml.
+                        description: The label that holds the rack or zone. Labels of a host are in its hostd.yaml.
                         type: string
                       type:
-                        description: 'Where the rack is written down. A host has no environment for its nodes, so there both are a label of the host. topology-label: A label of the place where the node runs. environment-variable: A variable in the environment of the node. Default: topology-label.'
+                        description: 'The source of the rack. On a host, both types read a label of the host. topology-label: A label of the machine where the node runs. environment-variable: A variable in the environment of the node. Default: topology-label.'
                         enum:
                         - topology-label
                         - environment-variable
                         type: string
                     type: object
                     x-kubernetes-validations:
-                    - message: topologyKey is missing; name the label that says the rack or zone
+                    - message: topologyKey is missing; name the label that holds the rack or zone
                       rule: (has(self.type) && self.type != 'topology-label') || (has(self.topologyKey) && self.topologyKey != '')
-                    - message: envVarName is missing; name the variable that says the rack
+                    - message: envVarName is missing; name the variable that holds the rack
                       rule: '!has(self.type) || self.type != ''environment-variable'' || (has(self.envVarName) && self.envVarName != '''')'
                   readinessProbe:
-                    description: When a broker counts as ready.
+                    description: The readiness probe of a broker.
                     properties:
                       failureThreshold:
-                        description: 'Looks that must fail one after the other. Default: 3.'
+                        description: 'Consecutive failures that make the probe fail. Default: 3.'
                         format: int64
                         maximum: 86400
                         minimum: 1
                         type: integer
                       initialDelaySeconds:
-                        description: 'Seconds after the start until the first look. Default: 15.'
+                        description: 'Seconds from the start to the first probe. Default: 15.'
                         format: int64
                         maximum: 86400
                         minimum: 0
                         type: integer
                       periodSeconds:
-                        description: 'Seconds from one look to the next. Default: 10.'
+                        description: 'Seconds between probes. Default: 10.'
                         format: int64
                         maximum: 86400
                         minimum: 1
                         type: integer
                       successThreshold:
-                        description: 'Looks that must succeed one after the other. Default: 1.'
+                        description: 'Consecutive successes that make the probe pass. Default: 1.'
                         format: int64
                         maximum: 86400
                         minimum: 1
                         type: integer
                       timeoutSeconds:
-                        description: 'Seconds one look may take. Default: 5.'
+                        description: 'Timeout of one probe, in seconds. Default: 5.'
                         format: int64
                         maximum: 86400
                         minimum: 1
@@ -9801,7 +9801,7 @@ spec:
                         description: Claims of dynamically allocated devices. Accepted and kept, but without effect yet.
                         x-kubernetes-preserve-unknown-fields: true
                       limits:
-                        description: What one node may use at most. A change applies to the running process.
+                        description: The limits of one node. A change applies to the running process.
                         properties:
                           cpu:
                             description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -9815,7 +9815,7 @@ spec:
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       requests:
-                        description: What one node is meant to have even when others want it too.
+                        description: The resources that are reserved for one node.
                         properties:
                           cpu:
                             description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -9867,14 +9867,14 @@ spec:
                         minItems: 0
                         type: array
                       selector:
-                        description: Labels a volume must carry to be taken for the claim.
+                        description: Labels that a volume needs to be bound to the claim.
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       size:
                         description: 'Size of a persistent claim, for example 100Gi. Unit: bytes.'
                         x-kubernetes-int-or-string: true
                       sizeLimit:
-                        description: 'Most an ephemeral volume may hold. Where nothing enforces that, more is reported. Unit: bytes.'
+                        description: 'Size limit of an ephemeral volume. Where it is not enforced, exceeding it gives a warning. Unit: bytes.'
                         x-kubernetes-int-or-string: true
                       type:
                         description: 'Kind of storage each node gets. ephemeral: Empty whenever the node is created again. persistent-claim: Survives the node; found again by its name and identity. jbod: Several disks, each with its own log directory.'
@@ -9925,14 +9925,14 @@ spec:
                               minItems: 0
                               type: array
                             selector:
-                              description: Labels a volume must carry to be taken for the claim.
+                              description: Labels that a volume needs to be bound to the claim.
                               type: object
                               x-kubernetes-preserve-unknown-fields: true
                             size:
                               description: 'Size of a persistent claim, for example 100Gi. Unit: bytes.'
                               x-kubernetes-int-or-string: true
                             sizeLimit:
-                              description: 'Most an ephemeral volume may hold. Where nothing enforces that, more is reported. Unit: bytes.'
+                              description: 'Size limit of an ephemeral volume. Where it is not enforced, exceeding it gives a warning. Unit: bytes.'
                               x-kubernetes-int-or-string: true
                             type:
                               description: 'Kind of this disk. ephemeral: Empty whenever the node is created again. persistent-claim: Survives the node; found again by its name and identity.'
@@ -9954,7 +9954,7 @@ spec:
                     description: Labels, annotations and details of the generated objects.
                     properties:
                       bootstrapService:
-                        description: The service for the first contact from inside.
+                        description: The bootstrap service for internal clients.
                         properties:
                           ipFamilies:
                             description: Families of addresses, the preferred one first.
@@ -9963,7 +9963,7 @@ spec:
                               type: string
                             type: array
                           ipFamilyPolicy:
-                            description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both where the network has both. RequireDualStack: Both, or none at all.'
+                            description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both families, if the network has them. RequireDualStack: Both families are required.'
                             enum:
                             - SingleStack
                             - PreferDualStack
@@ -9985,7 +9985,7 @@ spec:
                             type: object
                         type: object
                       brokersService:
-                        description: The service that gives each node a name.
+                        description: The headless service that gives each node a DNS name.
                         properties:
                           ipFamilies:
                             description: Families of addresses, the preferred one first.
@@ -9994,7 +9994,7 @@ spec:
                               type: string
                             type: array
                           ipFamilyPolicy:
-                            description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both where the network has both. RequireDualStack: Both, or none at all.'
+                            description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both families, if the network has them. RequireDualStack: Both families are required.'
                             enum:
                             - SingleStack
                             - PreferDualStack
@@ -10016,7 +10016,7 @@ spec:
                             type: object
                         type: object
                       clusterCaCert:
-                        description: The Secret with the certificate of the cluster's authority.
+                        description: The Secret with the certificate of the cluster CA.
                         properties:
                           metadata:
                             description: Labels and annotations of the object.
@@ -10034,7 +10034,7 @@ spec:
                             type: object
                         type: object
                       clusterRoleBinding:
-                        description: What lets that account read the racks of machines.
+                        description: The ClusterRoleBinding that lets pods read their Node.
                         properties:
                           metadata:
                             description: Labels and annotations of the object.
@@ -10052,7 +10052,7 @@ spec:
                             type: object
                         type: object
                       externalBootstrapIngress:
-                        description: The ingress for the first contact.
+                        description: The bootstrap ingress.
                         properties:
                           metadata:
                             description: Labels and annotations of the object.
@@ -10070,7 +10070,7 @@ spec:
                             type: object
                         type: object
                       externalBootstrapRoute:
-                        description: The route for the first contact.
+                        description: The bootstrap route.
                         properties:
                           metadata:
                             description: Labels and annotations of the object.
@@ -10088,7 +10088,7 @@ spec:
                             type: object
                         type: object
                       externalBootstrapService:
-                        description: The service for the first contact from outside.
+                        description: The bootstrap service for external clients.
                         properties:
                           ipFamilies:
                             description: Families of addresses, the preferred one first.
@@ -10097,7 +10097,7 @@ spec:
                               type: string
                             type: array
                           ipFamilyPolicy:
-                            description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both where the network has both. RequireDualStack: Both, or none at all.'
+                            description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both families, if the network has them. RequireDualStack: Both families are required.'
                             enum:
                             - SingleStack
                             - PreferDualStack
@@ -10119,7 +10119,7 @@ spec:
                             type: object
                         type: object
                       initContainer:
-                        description: The container that finds out rack and addresses first.
+                        description: The init container that reads the rack and addresses.
                         properties:
                           env:
                             description: Environment variables of the container.
@@ -10175,7 +10175,7 @@ spec:
                                   description: Where in the container it appears.
                                   type: string
                                 mountPropagation:
-                                  description: Whether later mounts are seen on both sides.
+                                  description: How later mounts propagate between the machine and the container.
                                   type: string
                                 name:
                                   description: Name of the volume.
@@ -10270,7 +10270,7 @@ spec:
                                   description: Where in the container it appears.
                                   type: string
                                 mountPropagation:
-                                  description: Whether later mounts are seen on both sides.
+                                  description: How later mounts propagate between the machine and the container.
                                   type: string
                                 name:
                                   description: Name of the volume.
@@ -10336,7 +10336,7 @@ spec:
                               type: string
                             type: array
                           ipFamilyPolicy:
-                            description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both where the network has both. RequireDualStack: Both, or none at all.'
+                            description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both families, if the network has them. RequireDualStack: Both families are required.'
                             enum:
                             - SingleStack
                             - PreferDualStack
@@ -10379,7 +10379,7 @@ spec:
                         description: The pod of each node.
                         properties:
                           affinity:
-                            description: Near what, and far from what, the pod should run.
+                            description: Affinity and anti-affinity rules of the pod.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           dnsConfig:
@@ -10429,10 +10429,10 @@ spec:
                                 type: object
                             type: object
                           priorityClassName:
-                            description: Which pods may make room for this one.
+                            description: The priority class of the pod.
                             type: string
                           schedulerName:
-                            description: Who places the pod.
+                            description: The scheduler of the pod.
                             type: string
                           securityContext:
                             description: Users, groups and privileges of the pod.
@@ -10526,16 +10526,16 @@ spec:
                               type: object
                             type: array
                           terminationGracePeriodSeconds:
-                            description: 'How long an orderly end may take before the node is killed. Unit: seconds.'
+                            description: 'How long a graceful shutdown may take before the node is killed. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 0
                             type: integer
                           tmpDirSizeLimit:
-                            description: 'Most the directory for temporary files may hold. Unit: bytes.'
+                            description: 'Size limit of the directory for temporary files. Unit: bytes.'
                             x-kubernetes-int-or-string: true
                           tolerations:
-                            description: Taints of machines that the pod puts up with.
+                            description: Taints that the pod tolerates.
                             items:
                               x-kubernetes-preserve-unknown-fields: true
                             type: array
@@ -10583,7 +10583,7 @@ spec:
                                       type: boolean
                                   type: object
                                 csi:
-                                  description: What a storage driver gives to each pod.
+                                  description: An ephemeral volume from a CSI driver.
                                   properties:
                                     driver:
                                       description: Name of the storage driver.
@@ -10608,7 +10608,7 @@ spec:
                                       type: object
                                   type: object
                                 emptyDir:
-                                  description: Space that goes away with the pod.
+                                  description: A temporary directory that is deleted with the pod.
                                   properties:
                                     medium:
                                       description: 'Where the content is kept. Memory: In memory. "": On the disk of the machine.'
@@ -10617,7 +10617,7 @@ spec:
                                       - ""
                                       type: string
                                     sizeLimit:
-                                      description: Most it may hold, such as 1Gi.
+                                      description: Its size limit, such as 1Gi.
                                       x-kubernetes-preserve-unknown-fields: true
                                   type: object
                                 image:
@@ -10685,7 +10685,7 @@ spec:
                             type: array
                         type: object
                       podDisruptionBudget:
-                        description: How many nodes others may evict at once.
+                        description: The PodDisruptionBudget.
                         properties:
                           maxUnavailable:
                             description: 'How many pods may be evicted at once. Default: 1.'
@@ -10709,7 +10709,7 @@ spec:
                             type: object
                         type: object
                       podSet:
-                        description: The object that stands for a set of pods.
+                        description: The StrimziPodSet.
                         properties:
                           metadata:
                             description: Labels and annotations of the object.
@@ -10818,34 +10818,34 @@ spec:
                     description: Container image of the exporter.
                     type: string
                   livenessProbe:
-                    description: When it counts as dead and is started again.
+                    description: The liveness probe.
                     properties:
                       failureThreshold:
-                        description: 'Bad answers in a row that make it unwell. Unit: answers.'
+                        description: 'Consecutive failures that make the probe fail. Unit: answers.'
                         format: int64
                         maximum: 2147483647
                         minimum: 1
                         type: integer
                       initialDelaySeconds:
-                        description: 'How long after its start it is asked first. Unit: seconds. Accepted and kept, but without effect yet.'
+                        description: 'Seconds from the start to the first probe. Unit: seconds. Accepted and kept, but without effect yet.'
                         format: int64
                         maximum: 2147483647
                         minimum: 0
                         type: integer
                       periodSeconds:
-                        description: 'How often it is asked. Unit: seconds.'
+                        description: 'Seconds between probes. Unit: seconds.'
                         format: int64
                         maximum: 2147483647
                         minimum: 1
                         type: integer
                       successThreshold:
-                        description: 'Good answers in a row that make it well. Unit: answers.'
+                        description: 'Consecutive successes that make the probe pass. Unit: answers.'
                         format: int64
                         maximum: 2147483647
                         minimum: 1
                         type: integer
                       timeoutSeconds:
-                        description: 'How long an answer may take. Unit: seconds.'
+                        description: 'Timeout of one probe. Unit: seconds.'
                         format: int64
                         maximum: 2147483647
                         minimum: 1
@@ -10855,34 +10855,34 @@ spec:
                     description: 'How much the exporter logs. Default: info.'
                     type: string
                   readinessProbe:
-                    description: When it counts as ready.
+                    description: The readiness probe.
                     properties:
                       failureThreshold:
-                        description: 'Bad answers in a row that make it unwell. Unit: answers.'
+                        description: 'Consecutive failures that make the probe fail. Unit: answers.'
                         format: int64
                         maximum: 2147483647
                         minimum: 1
                         type: integer
                       initialDelaySeconds:
-                        description: 'How long after its start it is asked first. Unit: seconds. Accepted and kept, but without effect yet.'
+                        description: 'Seconds from the start to the first probe. Unit: seconds. Accepted and kept, but without effect yet.'
                         format: int64
                         maximum: 2147483647
                         minimum: 0
                         type: integer
                       periodSeconds:
-                        description: 'How often it is asked. Unit: seconds.'
+                        description: 'Seconds between probes. Unit: seconds.'
                         format: int64
                         maximum: 2147483647
                         minimum: 1
                         type: integer
                       successThreshold:
-                        description: 'Good answers in a row that make it well. Unit: answers.'
+                        description: 'Consecutive successes that make the probe pass. Unit: answers.'
                         format: int64
                         maximum: 2147483647
                         minimum: 1
                         type: integer
                       timeoutSeconds:
-                        description: 'How long an answer may take. Unit: seconds.'
+                        description: 'Timeout of one probe. Unit: seconds.'
                         format: int64
                         maximum: 2147483647
                         minimum: 1
@@ -10895,7 +10895,7 @@ spec:
                         description: Claims of dynamically allocated devices. Accepted and kept, but without effect yet.
                         x-kubernetes-preserve-unknown-fields: true
                       limits:
-                        description: What one node may use at most. A change applies to the running process.
+                        description: The limits of one node. A change applies to the running process.
                         properties:
                           cpu:
                             description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -10909,7 +10909,7 @@ spec:
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       requests:
-                        description: What one node is meant to have even when others want it too.
+                        description: The resources that are reserved for one node.
                         properties:
                           cpu:
                             description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -10986,7 +10986,7 @@ spec:
                                   description: Where in the container it appears.
                                   type: string
                                 mountPropagation:
-                                  description: Whether later mounts are seen on both sides.
+                                  description: How later mounts propagate between the machine and the container.
                                   type: string
                                 name:
                                   description: Name of the volume.
@@ -11007,10 +11007,10 @@ spec:
                             type: array
                         type: object
                       deployment:
-                        description: The object that runs the exporter.
+                        description: The Deployment of the exporter.
                         properties:
                           deploymentStrategy:
-                            description: 'How a new version takes the place of the old one. RollingUpdate: The new pod first. Recreate: The old pod goes first.'
+                            description: 'The deployment strategy. RollingUpdate: The new pod first. Recreate: The old pod goes first.'
                             enum:
                             - RollingUpdate
                             - Recreate
@@ -11034,7 +11034,7 @@ spec:
                         description: The pod of the exporter.
                         properties:
                           affinity:
-                            description: Near what, and far from what, the pod should run.
+                            description: Affinity and anti-affinity rules of the pod.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           dnsConfig:
@@ -11084,26 +11084,26 @@ spec:
                                 type: object
                             type: object
                           priorityClassName:
-                            description: Which pods may make room for this one.
+                            description: The priority class of the pod.
                             type: string
                           schedulerName:
-                            description: Who places the pod.
+                            description: The scheduler of the pod.
                             type: string
                           securityContext:
                             description: Users, groups and privileges of the pod.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           terminationGracePeriodSeconds:
-                            description: 'How long an orderly end may take before the node is killed. Unit: seconds.'
+                            description: 'How long a graceful shutdown may take before the node is killed. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 0
                             type: integer
                           tmpDirSizeLimit:
-                            description: 'Most the directory for temporary files may hold. Unit: bytes.'
+                            description: 'Size limit of the directory for temporary files. Unit: bytes.'
                             x-kubernetes-int-or-string: true
                           tolerations:
-                            description: Taints of machines that the pod puts up with.
+                            description: Taints that the pod tolerates.
                             items:
                               x-kubernetes-preserve-unknown-fields: true
                             type: array
@@ -11151,7 +11151,7 @@ spec:
                                       type: boolean
                                   type: object
                                 csi:
-                                  description: What a storage driver gives to each pod.
+                                  description: An ephemeral volume from a CSI driver.
                                   properties:
                                     driver:
                                       description: Name of the storage driver.
@@ -11176,7 +11176,7 @@ spec:
                                       type: object
                                   type: object
                                 emptyDir:
-                                  description: Space that goes away with the pod.
+                                  description: A temporary directory that is deleted with the pod.
                                   properties:
                                     medium:
                                       description: 'Where the content is kept. Memory: In memory. "": On the disk of the machine.'
@@ -11185,7 +11185,7 @@ spec:
                                       - ""
                                       type: string
                                     sizeLimit:
-                                      description: Most it may hold, such as 1Gi.
+                                      description: Its size limit, such as 1Gi.
                                       x-kubernetes-preserve-unknown-fields: true
                                   type: object
                                 image:
@@ -11253,7 +11253,7 @@ spec:
                             type: array
                         type: object
                       podDisruptionBudget:
-                        description: How many of the pods others may evict at once.
+                        description: The PodDisruptionBudget.
                         properties:
                           maxUnavailable:
                             description: 'How many pods may be evicted at once. Default: 1.'
@@ -11286,7 +11286,7 @@ spec:
                               type: string
                             type: array
                           ipFamilyPolicy:
-                            description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both where the network has both. RequireDualStack: Both, or none at all.'
+                            description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both families, if the network has them. RequireDualStack: Both families are required.'
                             enum:
                             - SingleStack
                             - PreferDualStack
@@ -11334,7 +11334,7 @@ spec:
                     type: string
                 type: object
               maintenanceTimeWindows:
-                description: When certificates that end soon may be renewed, as cron expressions of Quartz in UTC, such as "* * 2-4 ? * SUN". At any time when absent; an unusable certificate is replaced at once.
+                description: When certificates that expire soon may be renewed, as cron expressions of Quartz in UTC, such as "* * 2-4 ? * SUN". At any time when absent; an unusable certificate is replaced at once.
                 items:
                   type: string
                 type: array
@@ -11355,7 +11355,7 @@ spec:
                         description: Who may use the JMX port. Without it every user on the host of the node may, and no remote client.
                         properties:
                           type:
-                            description: 'How clients of the JMX port show who they are. password: A user and a password, in a secret.'
+                            description: 'How clients of the JMX port authenticate. password: A user and a password, in a secret.'
                             enum:
                             - password
                             type: string
@@ -11367,19 +11367,19 @@ spec:
                     description: Options of the Java virtual machine.
                     properties:
                       -XX:
-                        description: 'Flags of the virtual machine by name: true and false switch, other values are assigned. Flags given here replace the default choice of collector, and MaxRAMPercentage and InitialRAMPercentage what is chosen for -Xmx and -Xms.'
+                        description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. A collector given here replaces the default one. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms.'
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       -Xms:
-                        description: Heap the process starts with, such as 512m; 128M when nothing is said.
+                        description: Initial heap size, such as 512m; 128M by default.
                         pattern: ^[0-9]+[mMgG]?$
                         type: string
                       -Xmx:
-                        description: 'Most heap the process may use. Without it a part of the memory limit is taken: half for Kafka, at most 5 GiB, three quarters for ZooKeeper, at most 2 GiB. Without a limit it is 1 GiB and 512 MiB on hosts, and in a container what java chooses.'
+                        description: 'Maximum heap size. The default is a share of the memory limit: half for Kafka, at most 5 GiB, three quarters for ZooKeeper, at most 2 GiB. Without a limit it is 1 GiB and 512 MiB on hosts, and Java''s default in a container.'
                         pattern: ^[0-9]+[mMgG]?$
                         type: string
                       gcLoggingEnabled:
-                        description: 'Writes what the garbage collector does to the log of the node. Default: false.'
+                        description: 'Writes the garbage collector''s log to the log of the node. Default: false.'
                         type: boolean
                       javaSystemProperties:
                         description: More system properties of the process.
@@ -11398,34 +11398,34 @@ spec:
                         type: array
                     type: object
                   livenessProbe:
-                    description: When a member counts as dead.
+                    description: The liveness probe of a member.
                     properties:
                       failureThreshold:
-                        description: 'Looks that must fail one after the other. Default: 3.'
+                        description: 'Consecutive failures that make the probe fail. Default: 3.'
                         format: int64
                         maximum: 86400
                         minimum: 1
                         type: integer
                       initialDelaySeconds:
-                        description: 'Seconds after the start until the first look. Default: 15.'
+                        description: 'Seconds from the start to the first probe. Default: 15.'
                         format: int64
                         maximum: 86400
                         minimum: 0
                         type: integer
                       periodSeconds:
-                        description: 'Seconds from one look to the next. Default: 10.'
+                        description: 'Seconds between probes. Default: 10.'
                         format: int64
                         maximum: 86400
                         minimum: 1
                         type: integer
                       successThreshold:
-                        description: 'Looks that must succeed one after the other. Default: 1.'
+                        description: 'Consecutive successes that make the probe pass. Default: 1.'
                         format: int64
                         maximum: 86400
                         minimum: 1
                         type: integer
                       timeoutSeconds:
-                        description: 'Seconds one look may take. Default: 5.'
+                        description: 'Timeout of one probe, in seconds. Default: 5.'
                         format: int64
                         maximum: 86400
                         minimum: 1
@@ -11435,7 +11435,7 @@ spec:
                     description: Levels of the loggers. ZooKeeper reads them when it starts, so a change restarts the members one by one.
                     properties:
                       loggers:
-                        description: 'With type inline: options of the logging library, laid over the defaults, such as log4j.logger.kafka.log: DEBUG before Kafka 4 and logger.log.name: kafka.log, logger.log.level: DEBUG from 4 on. Levels may be written in either way.'
+                        description: 'With type inline: options of the logging library, which override the defaults, such as log4j.logger.kafka.log: DEBUG before Kafka 4 and logger.log.name: kafka.log, logger.log.level: DEBUG from 4 on. Levels may be written in either way.'
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       type:
@@ -11471,7 +11471,7 @@ spec:
                     description: Metrics for Prometheus on port 9404 of each member.
                     properties:
                       type:
-                        description: 'Who serves the metrics. jmxPrometheusExporter: The Java agent of Prometheus. strimziMetricsReporter: Strimzi''s reporter inside Kafka.'
+                        description: 'The exporter that serves the metrics. jmxPrometheusExporter: The Java agent of Prometheus. strimziMetricsReporter: Strimzi''s reporter inside Kafka.'
                         enum:
                         - jmxPrometheusExporter
                         - strimziMetricsReporter
@@ -11505,34 +11505,34 @@ spec:
                     - message: strimziMetricsReporter runs only inside Kafka; use jmxPrometheusExporter here
                       rule: self.type != 'strimziMetricsReporter'
                   readinessProbe:
-                    description: When a member counts as ready.
+                    description: The readiness probe of a member.
                     properties:
                       failureThreshold:
-                        description: 'Looks that must fail one after the other. Default: 3.'
+                        description: 'Consecutive failures that make the probe fail. Default: 3.'
                         format: int64
                         maximum: 86400
                         minimum: 1
                         type: integer
                       initialDelaySeconds:
-                        description: 'Seconds after the start until the first look. Default: 15.'
+                        description: 'Seconds from the start to the first probe. Default: 15.'
                         format: int64
                         maximum: 86400
                         minimum: 0
                         type: integer
                       periodSeconds:
-                        description: 'Seconds from one look to the next. Default: 10.'
+                        description: 'Seconds between probes. Default: 10.'
                         format: int64
                         maximum: 86400
                         minimum: 1
                         type: integer
                       successThreshold:
-                        description: 'Looks that must succeed one after the other. Default: 1.'
+                        description: 'Consecutive successes that make the probe pass. Default: 1.'
                         format: int64
                         maximum: 86400
                         minimum: 1
                         type: integer
                       timeoutSeconds:
-                        description: 'Seconds one look may take. Default: 5.'
+                        description: 'Timeout of one probe, in seconds. Default: 5.'
                         format: int64
                         maximum: 86400
                         minimum: 1
@@ -11551,7 +11551,7 @@ spec:
                         description: Claims of dynamically allocated devices. Accepted and kept, but without effect yet.
                         x-kubernetes-preserve-unknown-fields: true
                       limits:
-                        description: What one node may use at most. A change applies to the running process.
+                        description: The limits of one node. A change applies to the running process.
                         properties:
                           cpu:
                             description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -11565,7 +11565,7 @@ spec:
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       requests:
-                        description: What one node is meant to have even when others want it too.
+                        description: The resources that are reserved for one node.
                         properties:
                           cpu:
                             description: 'Processor time, for example 500m for half a core. Unit: cores.'
@@ -11617,14 +11617,14 @@ spec:
                         minItems: 0
                         type: array
                       selector:
-                        description: Labels a volume must carry to be taken for the claim.
+                        description: Labels that a volume needs to be bound to the claim.
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       size:
                         description: 'Size of a persistent claim, for example 100Gi. Unit: bytes.'
                         x-kubernetes-int-or-string: true
                       sizeLimit:
-                        description: 'Most an ephemeral volume may hold. Where nothing enforces that, more is reported. Unit: bytes.'
+                        description: 'Size limit of an ephemeral volume. Where it is not enforced, exceeding it gives a warning. Unit: bytes.'
                         x-kubernetes-int-or-string: true
                       type:
                         description: 'Kind of storage each node gets. ephemeral: Empty whenever the node is created again. persistent-claim: Survives the node; found again by its name and identity.'
@@ -11651,7 +11651,7 @@ spec:
                               type: string
                             type: array
                           ipFamilyPolicy:
-                            description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both where the network has both. RequireDualStack: Both, or none at all.'
+                            description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both families, if the network has them. RequireDualStack: Both families are required.'
                             enum:
                             - SingleStack
                             - PreferDualStack
@@ -11691,7 +11691,7 @@ spec:
                             type: object
                         type: object
                       nodesService:
-                        description: The service that gives each member a name.
+                        description: The headless service that gives each member a DNS name.
                         properties:
                           ipFamilies:
                             description: Families of addresses, the preferred one first.
@@ -11700,7 +11700,7 @@ spec:
                               type: string
                             type: array
                           ipFamilyPolicy:
-                            description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both where the network has both. RequireDualStack: Both, or none at all.'
+                            description: 'One or two families of addresses. SingleStack: One family of addresses. PreferDualStack: Both families, if the network has them. RequireDualStack: Both families are required.'
                             enum:
                             - SingleStack
                             - PreferDualStack
@@ -11743,7 +11743,7 @@ spec:
                         description: The pod of each member.
                         properties:
                           affinity:
-                            description: Near what, and far from what, the pod should run.
+                            description: Affinity and anti-affinity rules of the pod.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           dnsConfig:
@@ -11793,26 +11793,26 @@ spec:
                                 type: object
                             type: object
                           priorityClassName:
-                            description: Which pods may make room for this one.
+                            description: The priority class of the pod.
                             type: string
                           schedulerName:
-                            description: Who places the pod.
+                            description: The scheduler of the pod.
                             type: string
                           securityContext:
                             description: Users, groups and privileges of the pod.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           terminationGracePeriodSeconds:
-                            description: 'How long an orderly end may take before the node is killed. Unit: seconds.'
+                            description: 'How long a graceful shutdown may take before the node is killed. Unit: seconds.'
                             format: int64
                             maximum: 2147483647
                             minimum: 0
                             type: integer
                           tmpDirSizeLimit:
-                            description: 'Most the directory for temporary files may hold. Unit: bytes.'
+                            description: 'Size limit of the directory for temporary files. Unit: bytes.'
                             x-kubernetes-int-or-string: true
                           tolerations:
-                            description: Taints of machines that the pod puts up with.
+                            description: Taints that the pod tolerates.
                             items:
                               x-kubernetes-preserve-unknown-fields: true
                             type: array
@@ -11860,7 +11860,7 @@ spec:
                                       type: boolean
                                   type: object
                                 csi:
-                                  description: What a storage driver gives to each pod.
+                                  description: An ephemeral volume from a CSI driver.
                                   properties:
                                     driver:
                                       description: Name of the storage driver.
@@ -11885,7 +11885,7 @@ spec:
                                       type: object
                                   type: object
                                 emptyDir:
-                                  description: Space that goes away with the pod.
+                                  description: A temporary directory that is deleted with the pod.
                                   properties:
                                     medium:
                                       description: 'Where the content is kept. Memory: In memory. "": On the disk of the machine.'
@@ -11894,7 +11894,7 @@ spec:
                                       - ""
                                       type: string
                                     sizeLimit:
-                                      description: Most it may hold, such as 1Gi.
+                                      description: Its size limit, such as 1Gi.
                                       x-kubernetes-preserve-unknown-fields: true
                                   type: object
                                 image:
@@ -11962,7 +11962,7 @@ spec:
                             type: array
                         type: object
                       podDisruptionBudget:
-                        description: How many members others may evict at once.
+                        description: The PodDisruptionBudget.
                         properties:
                           maxUnavailable:
                             description: 'How many pods may be evicted at once. Default: 1.'
@@ -11986,7 +11986,7 @@ spec:
                             type: object
                         type: object
                       podSet:
-                        description: The object that stands for a set of pods.
+                        description: The StrimziPodSet.
                         properties:
                           metadata:
                             description: Labels and annotations of the object.
@@ -12102,7 +12102,7 @@ spec:
                                   description: Where in the container it appears.
                                   type: string
                                 mountPropagation:
-                                  description: Whether later mounts are seen on both sides.
+                                  description: How later mounts propagate between the machine and the container.
                                   type: string
                                 name:
                                   description: Name of the volume.
@@ -12131,7 +12131,7 @@ spec:
             - kafka
             type: object
           status:
-            description: What was found last. Written by millrace, never by hand.
+            description: The last observed state. Only millrace writes it.
             properties:
               autoRebalance:
                 description: How partitions move when brokers come or go. Accepted and kept, but without effect yet.
@@ -12162,27 +12162,27 @@ spec:
                 description: Id the cluster gave itself.
                 type: string
               clusterSecurity:
-                description: How nodes of the cluster protect what they tell each other.
+                description: How traffic between the nodes is secured.
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               conditions:
-                description: What is the case now.
+                description: The current conditions.
                 items:
                   properties:
                     lastTransitionTime:
-                      description: When the condition came to be, in UTC.
+                      description: When the condition last changed, in UTC.
                       type: string
                     message:
-                      description: Why, in sentences.
+                      description: The reason, as a message.
                       type: string
                     reason:
-                      description: Why, in one word.
+                      description: The reason, in one word.
                       type: string
                     status:
                       description: True, False or Unknown.
                       type: string
                     type:
-                      description: What the condition is about.
+                      description: The type of the condition.
                       type: string
                   type: object
                 type: array
@@ -12222,7 +12222,7 @@ spec:
                         type: object
                       type: array
                     bootstrapServers:
-                      description: The same as clients want it for bootstrap.servers.
+                      description: The addresses as a value for bootstrap.servers.
                       type: string
                     certificates:
                       description: Certificates to trust, as PEM.
@@ -12233,7 +12233,7 @@ spec:
                       description: Name of the listener.
                       type: string
                     type:
-                      description: 'Former place of the name of the listener. Obsolete: accepted, and without effect.'
+                      description: 'The former field for the name of the listener. Obsolete: accepted, and without effect.'
                       type: string
                   type: object
                 type: array
@@ -12251,7 +12251,7 @@ spec:
                   type: integer
                 type: array
               requests:
-                description: What was asked for and is not done yet, and which nodes are held.
+                description: Pending requests and held nodes.
                 items:
                   properties:
                     action:
@@ -12261,10 +12261,10 @@ spec:
                       description: Name of the node.
                       type: string
                     reason:
-                      description: Why, in the words of who asked.
+                      description: The reason that the user gave.
                       type: string
                     run:
-                      description: Which pod it was asked of.
+                      description: The pod that the request applies to.
                       type: string
                   type: object
                 type: array

@@ -53,7 +53,7 @@ spec:
           metadata:
             type: object
           spec:
-            description: What is wanted.
+            description: The desired state.
             properties:
               config:
                 description: Options of the topic, such as retention.ms. The brokers' defaults apply to all others.
@@ -76,7 +76,7 @@ spec:
                 type: string
             type: object
           status:
-            description: What was found last. Written by millrace, never by hand.
+            description: The last observed state. Only millrace writes it.
             properties:
               cluster:
                 description: Namespace and name of its Kafka.
@@ -85,23 +85,23 @@ spec:
                 description: Id of the cluster that has the topic.
                 type: string
               conditions:
-                description: What is the case now.
+                description: The current conditions.
                 items:
                   properties:
                     lastTransitionTime:
-                      description: When the condition came to be, in UTC.
+                      description: When the condition last changed, in UTC.
                       type: string
                     message:
-                      description: Why, in sentences.
+                      description: The reason, as a message.
                       type: string
                     reason:
-                      description: Why, in one word.
+                      description: The reason, in one word.
                       type: string
                     status:
                       description: True, False or Unknown.
                       type: string
                     type:
-                      description: What the condition is about.
+                      description: The type of the condition.
                       type: string
                   type: object
                 type: array
@@ -201,7 +201,7 @@ spec:
           metadata:
             type: object
           spec:
-            description: What is wanted.
+            description: The desired state.
             properties:
               config:
                 description: Options of the topic, such as retention.ms. The brokers' defaults apply to all others.
@@ -224,7 +224,7 @@ spec:
                 type: string
             type: object
           status:
-            description: What was found last. Written by millrace, never by hand.
+            description: The last observed state. Only millrace writes it.
             properties:
               cluster:
                 description: Namespace and name of its Kafka.
@@ -233,23 +233,23 @@ spec:
                 description: Id of the cluster that has the topic.
                 type: string
               conditions:
-                description: What is the case now.
+                description: The current conditions.
                 items:
                   properties:
                     lastTransitionTime:
-                      description: When the condition came to be, in UTC.
+                      description: When the condition last changed, in UTC.
                       type: string
                     message:
-                      description: Why, in sentences.
+                      description: The reason, as a message.
                       type: string
                     reason:
-                      description: Why, in one word.
+                      description: The reason, in one word.
                       type: string
                     status:
                       description: True, False or Unknown.
                       type: string
                     type:
-                      description: What the condition is about.
+                      description: The type of the condition.
                       type: string
                   type: object
                 type: array
@@ -349,7 +349,7 @@ spec:
           metadata:
             type: object
           spec:
-            description: What is wanted.
+            description: The desired state.
             properties:
               config:
                 description: Options of the topic, such as retention.ms. The brokers' defaults apply to all others.
@@ -372,7 +372,7 @@ spec:
                 type: string
             type: object
           status:
-            description: What was found last. Written by millrace, never by hand.
+            description: The last observed state. Only millrace writes it.
             properties:
               cluster:
                 description: Namespace and name of its Kafka.
@@ -381,23 +381,23 @@ spec:
                 description: Id of the cluster that has the topic.
                 type: string
               conditions:
-                description: What is the case now.
+                description: The current conditions.
                 items:
                   properties:
                     lastTransitionTime:
-                      description: When the condition came to be, in UTC.
+                      description: When the condition last changed, in UTC.
                       type: string
                     message:
-                      description: Why, in sentences.
+                      description: The reason, as a message.
                       type: string
                     reason:
-                      description: Why, in one word.
+                      description: The reason, in one word.
                       type: string
                     status:
                       description: True, False or Unknown.
                       type: string
                     type:
-                      description: What the condition is about.
+                      description: The type of the condition.
                       type: string
                   type: object
                 type: array
@@ -497,7 +497,7 @@ spec:
           metadata:
             type: object
           spec:
-            description: What is wanted.
+            description: The desired state.
             properties:
               config:
                 description: Options of the topic, such as retention.ms. The brokers' defaults apply to all others.
@@ -520,7 +520,7 @@ spec:
                 type: string
             type: object
           status:
-            description: What was found last. Written by millrace, never by hand.
+            description: The last observed state. Only millrace writes it.
             properties:
               cluster:
                 description: Namespace and name of its Kafka.
@@ -529,23 +529,23 @@ spec:
                 description: Id of the cluster that has the topic.
                 type: string
               conditions:
-                description: What is the case now.
+                description: The current conditions.
                 items:
                   properties:
                     lastTransitionTime:
-                      description: When the condition came to be, in UTC.
+                      description: When the condition last changed, in UTC.
                       type: string
                     message:
-                      description: Why, in sentences.
+                      description: The reason, as a message.
                       type: string
                     reason:
-                      description: Why, in one word.
+                      description: The reason, in one word.
                       type: string
                     status:
                       description: True, False or Unknown.
                       type: string
                     type:
-                      description: What the condition is about.
+                      description: The type of the condition.
                       type: string
                   type: object
                 type: array

@@ -49,10 +49,10 @@ spec:
           metadata:
             type: object
           spec:
-            description: What is wanted.
+            description: The desired state.
             properties:
               authentication:
-                description: How the user proves who it is. Without it no credentials are made.
+                description: How the user authenticates. Without it no credentials are made.
                 properties:
                   password:
                     description: A password of your choice; one is generated when absent.
@@ -83,20 +83,20 @@ spec:
                     - valueFrom
                     type: object
                   renewalDays:
-                    description: 'How long before its end the certificate is renewed; given together with validityDays. Unit: days.'
+                    description: 'How long before it expires the certificate is renewed; given together with validityDays. Unit: days.'
                     format: int64
                     maximum: 36500
                     minimum: 1
                     type: integer
                   type:
-                    description: 'How the user proves who it is. tls: millrace issues a key and a certificate. tls-external: The user brings a certificate issued elsewhere. scram-sha-512: The user has a password.'
+                    description: 'How the user authenticates. tls: millrace issues a key and a certificate. tls-external: The user brings a certificate issued elsewhere. scram-sha-512: The user has a password.'
                     enum:
                     - tls
                     - tls-external
                     - scram-sha-512
                     type: string
                   validityDays:
-                    description: 'How long the certificate is valid; as long as the clients'' authority says when absent. Unit: days.'
+                    description: 'How long the certificate is valid; the validity of the clients CA when absent. Unit: days.'
                     format: int64
                     maximum: 36500
                     minimum: 1
@@ -198,7 +198,7 @@ spec:
                     type: integer
                 type: object
               template:
-                description: Labels and annotations of what is made for the user.
+                description: Labels and annotations of the user's Secret.
                 properties:
                   secret:
                     description: The Secret with the user's credentials.
@@ -221,29 +221,29 @@ spec:
                 type: object
             type: object
           status:
-            description: What was found last. Written by millrace, never by hand.
+            description: The last observed state. Only millrace writes it.
             properties:
               cluster:
                 description: Namespace and name of its Kafka.
                 type: string
               conditions:
-                description: What is the case now.
+                description: The current conditions.
                 items:
                   properties:
                     lastTransitionTime:
-                      description: When the condition came to be, in UTC.
+                      description: When the condition last changed, in UTC.
                       type: string
                     message:
-                      description: Why, in sentences.
+                      description: The reason, as a message.
                       type: string
                     reason:
-                      description: Why, in one word.
+                      description: The reason, in one word.
                       type: string
                     status:
                       description: True, False or Unknown.
                       type: string
                     type:
-                      description: What the condition is about.
+                      description: The type of the condition.
                       type: string
                   type: object
                 type: array
@@ -262,7 +262,7 @@ spec:
                 description: Secret that holds the credentials.
                 type: string
               username:
-                description: What brokers know the user as.
+                description: The user's name in Kafka.
                 type: string
             type: object
             x-kubernetes-preserve-unknown-fields: true
@@ -301,10 +301,10 @@ spec:
           metadata:
             type: object
           spec:
-            description: What is wanted.
+            description: The desired state.
             properties:
               authentication:
-                description: How the user proves who it is. Without it no credentials are made.
+                description: How the user authenticates. Without it no credentials are made.
                 properties:
                   password:
                     description: A password of your choice; one is generated when absent.
@@ -335,20 +335,20 @@ spec:
                     - valueFrom
                     type: object
                   renewalDays:
-                    description: 'How long before its end the certificate is renewed; given together with validityDays. Unit: days.'
+                    description: 'How long before it expires the certificate is renewed; given together with validityDays. Unit: days.'
                     format: int64
                     maximum: 36500
                     minimum: 1
                     type: integer
                   type:
-                    description: 'How the user proves who it is. tls: millrace issues a key and a certificate. tls-external: The user brings a certificate issued elsewhere. scram-sha-512: The user has a password.'
+                    description: 'How the user authenticates. tls: millrace issues a key and a certificate. tls-external: The user brings a certificate issued elsewhere. scram-sha-512: The user has a password.'
                     enum:
                     - tls
                     - tls-external
                     - scram-sha-512
                     type: string
                   validityDays:
-                    description: 'How long the certificate is valid; as long as the clients'' authority says when absent. Unit: days.'
+                    description: 'How long the certificate is valid; the validity of the clients CA when absent. Unit: days.'
                     format: int64
                     maximum: 36500
                     minimum: 1
@@ -450,7 +450,7 @@ spec:
                     type: integer
                 type: object
               template:
-                description: Labels and annotations of what is made for the user.
+                description: Labels and annotations of the user's Secret.
                 properties:
                   secret:
                     description: The Secret with the user's credentials.
@@ -473,29 +473,29 @@ spec:
                 type: object
             type: object
           status:
-            description: What was found last. Written by millrace, never by hand.
+            description: The last observed state. Only millrace writes it.
             properties:
               cluster:
                 description: Namespace and name of its Kafka.
                 type: string
               conditions:
-                description: What is the case now.
+                description: The current conditions.
                 items:
                   properties:
                     lastTransitionTime:
-                      description: When the condition came to be, in UTC.
+                      description: When the condition last changed, in UTC.
                       type: string
                     message:
-                      description: Why, in sentences.
+                      description: The reason, as a message.
                       type: string
                     reason:
-                      description: Why, in one word.
+                      description: The reason, in one word.
                       type: string
                     status:
                       description: True, False or Unknown.
                       type: string
                     type:
-                      description: What the condition is about.
+                      description: The type of the condition.
                       type: string
                   type: object
                 type: array
@@ -514,7 +514,7 @@ spec:
                 description: Secret that holds the credentials.
                 type: string
               username:
-                description: What brokers know the user as.
+                description: The user's name in Kafka.
                 type: string
             type: object
             x-kubernetes-preserve-unknown-fields: true
@@ -553,10 +553,10 @@ spec:
           metadata:
             type: object
           spec:
-            description: What is wanted.
+            description: The desired state.
             properties:
               authentication:
-                description: How the user proves who it is. Without it no credentials are made.
+                description: How the user authenticates. Without it no credentials are made.
                 properties:
                   password:
                     description: A password of your choice; one is generated when absent.
@@ -587,20 +587,20 @@ spec:
                     - valueFrom
                     type: object
                   renewalDays:
-                    description: 'How long before its end the certificate is renewed; given together with validityDays. Unit: days.'
+                    description: 'How long before it expires the certificate is renewed; given together with validityDays. Unit: days.'
                     format: int64
                     maximum: 36500
                     minimum: 1
                     type: integer
                   type:
-                    description: 'How the user proves who it is. tls: millrace issues a key and a certificate. tls-external: The user brings a certificate issued elsewhere. scram-sha-512: The user has a password.'
+                    description: 'How the user authenticates. tls: millrace issues a key and a certificate. tls-external: The user brings a certificate issued elsewhere. scram-sha-512: The user has a password.'
                     enum:
                     - tls
                     - tls-external
                     - scram-sha-512
                     type: string
                   validityDays:
-                    description: 'How long the certificate is valid; as long as the clients'' authority says when absent. Unit: days.'
+                    description: 'How long the certificate is valid; the validity of the clients CA when absent. Unit: days.'
                     format: int64
                     maximum: 36500
                     minimum: 1
@@ -702,7 +702,7 @@ spec:
                     type: integer
                 type: object
               template:
-                description: Labels and annotations of what is made for the user.
+                description: Labels and annotations of the user's Secret.
                 properties:
                   secret:
                     description: The Secret with the user's credentials.
@@ -725,29 +725,29 @@ spec:
                 type: object
             type: object
           status:
-            description: What was found last. Written by millrace, never by hand.
+            description: The last observed state. Only millrace writes it.
             properties:
               cluster:
                 description: Namespace and name of its Kafka.
                 type: string
               conditions:
-                description: What is the case now.
+                description: The current conditions.
                 items:
                   properties:
                     lastTransitionTime:
-                      description: When the condition came to be, in UTC.
+                      description: When the condition last changed, in UTC.
                       type: string
                     message:
-                      description: Why, in sentences.
+                      description: The reason, as a message.
                       type: string
                     reason:
-                      description: Why, in one word.
+                      description: The reason, in one word.
                       type: string
                     status:
                       description: True, False or Unknown.
                       type: string
                     type:
-                      description: What the condition is about.
+                      description: The type of the condition.
                       type: string
                   type: object
                 type: array
@@ -766,7 +766,7 @@ spec:
                 description: Secret that holds the credentials.
                 type: string
               username:
-                description: What brokers know the user as.
+                description: The user's name in Kafka.
                 type: string
             type: object
             x-kubernetes-preserve-unknown-fields: true
@@ -805,10 +805,10 @@ spec:
           metadata:
             type: object
           spec:
-            description: What is wanted.
+            description: The desired state.
             properties:
               authentication:
-                description: How the user proves who it is. Without it no credentials are made.
+                description: How the user authenticates. Without it no credentials are made.
                 properties:
                   password:
                     description: A password of your choice; one is generated when absent.
@@ -839,20 +839,20 @@ spec:
                     - valueFrom
                     type: object
                   renewalDays:
-                    description: 'How long before its end the certificate is renewed; given together with validityDays. Unit: days.'
+                    description: 'How long before it expires the certificate is renewed; given together with validityDays. Unit: days.'
                     format: int64
                     maximum: 36500
                     minimum: 1
                     type: integer
                   type:
-                    description: 'How the user proves who it is. tls: millrace issues a key and a certificate. tls-external: The user brings a certificate issued elsewhere. scram-sha-512: The user has a password.'
+                    description: 'How the user authenticates. tls: millrace issues a key and a certificate. tls-external: The user brings a certificate issued elsewhere. scram-sha-512: The user has a password.'
                     enum:
                     - tls
                     - tls-external
                     - scram-sha-512
                     type: string
                   validityDays:
-                    description: 'How long the certificate is valid; as long as the clients'' authority says when absent. Unit: days.'
+                    description: 'How long the certificate is valid; the validity of the clients CA when absent. Unit: days.'
                     format: int64
                     maximum: 36500
                     minimum: 1
@@ -954,7 +954,7 @@ spec:
                     type: integer
                 type: object
               template:
-                description: Labels and annotations of what is made for the user.
+                description: Labels and annotations of the user's Secret.
                 properties:
                   secret:
                     description: The Secret with the user's credentials.
@@ -977,29 +977,29 @@ spec:
                 type: object
             type: object
           status:
-            description: What was found last. Written by millrace, never by hand.
+            description: The last observed state. Only millrace writes it.
             properties:
               cluster:
                 description: Namespace and name of its Kafka.
                 type: string
               conditions:
-                description: What is the case now.
+                description: The current conditions.
                 items:
                   properties:
                     lastTransitionTime:
-                      description: When the condition came to be, in UTC.
+                      description: When the condition last changed, in UTC.
                       type: string
                     message:
-                      description: Why, in sentences.
+                      description: The reason, as a message.
                       type: string
                     reason:
-                      description: Why, in one word.
+                      description: The reason, in one word.
                       type: string
                     status:
                       description: True, False or Unknown.
                       type: string
                     type:
-                      description: What the condition is about.
+                      description: The type of the condition.
                       type: string
                   type: object
                 type: array
@@ -1018,7 +1018,7 @@ spec:
                 description: Secret that holds the credentials.
                 type: string
               username:
-                description: What brokers know the user as.
+                description: The user's name in Kafka.
                 type: string
             type: object
             x-kubernetes-preserve-unknown-fields: true

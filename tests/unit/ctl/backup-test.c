@@ -72,7 +72,7 @@ static void what_was_touched_is_refused(void **state _unused_) {
 
         fill(&backup);
         assert_int_equal(backup_write(&backup, PASSPHRASE, &file, NULL), 0);
-        refuses(&file, "another one", "passphrase is another one");
+        refuses(&file, "another one", "passphrase is wrong");
         const size_t head = (size_t) (strchr(file.data, '{') - file.data),
                      places[] = {file.size - 1, file.size - 20, file.size / 2 + 60};
         for (size_t i = 0; i < MR_ELEMENTS(places); i++) {

@@ -192,12 +192,12 @@ static void the_zone_says_who_is_let_in(void **state) {
         put(host, "/etc/firewalld/firewalld.conf", "# zones\nDefaultZone=work\nLockdown=no\n");
         put(host, "/etc/firewalld/zones/work.xml", "<zone><service name=\"ssh\"/></zone>");
         check_network(&host->check);
-        assert_int_equal(level_of(host, "zone work does not let clients"), CHECK_WARN);
+        assert_int_equal(level_of(host, "zone work blocks Kafka clients"), CHECK_WARN);
         check_done(&host->check);
         put(host, "/etc/firewalld/zones/work.xml",
             "<zone><service name=\"ssh\"/><service name=\"millrace-kafka\"/></zone>");
         check_network(&host->check);
-        assert_int_equal(level_of(host, "zone work lets clients of Kafka in"), CHECK_OK);
+        assert_int_equal(level_of(host, "zone work admits Kafka clients"), CHECK_OK);
 }
 
 static void java_is_the_one_nodes_start_with(void **state) {
@@ -257,7 +257,7 @@ static void heaps_of_nodes_that_there_are_are_summed(void **state) {
 static void the_name_must_lead_here_from_elsewhere(void **state) {
         Host *host = *state;
         static const char *const names[][2] = {
-                {"address: localhost", "localhost leads to the loopback address"},
+                {"address: localhost", "localhost resolves to the loopback address"},
                 {"address: a-label-of-more-than-63-characters-is-none-that-any-server-is-asked-for",
                  "-asked-for has no address"},
         };

@@ -131,9 +131,8 @@ static void wait_shows_progress_until_the_condition_holds(void **state) {
         assert_says(fixture->out, "kafkauser.kafka.strimzi.io/soon condition met\n");
         assert_null(strstr(strstr(fixture->out, "recovering logs") + 1, "recovering logs"));
         assert_int_equal(type(fixture, "wait ku/never --timeout=1s"), CTL_TIMEOUT);
-        assert_says(
-                fixture->errors,
-                "the time is up: kafkauser.kafka.strimzi.io/never: the daemon has not taken up");
+        assert_says(fixture->errors,
+                    "timed out: kafkauser.kafka.strimzi.io/never: the daemon has not processed");
         assert_int_equal(type(fixture, "wait ku/nobody --timeout=1s"), CTL_FAILED);
         assert_int_equal(type(fixture, "wait ku/nobody --for delete"), CTL_OK);
         assert_int_equal(type(fixture, "wait ku/soon --for happiness"), CTL_USAGE);

@@ -70,25 +70,26 @@ static void what_is_for_others_is_passed_over_by_every_verb(void **state) {
         put(fixture, "u.yaml", NAMESPACE REBALANCE USER("a") "---\n" NAMESPACE);
         for (size_t i = 0; i < MR_ELEMENTS(lines); i++) {
                 assert_int_equal(type(fixture, lines[i]), CTL_OK);
-                assert_non_null(strstr(fixture->errors, "millctl: warning: passed over: 2 "
-                                                        "Namespace, 1 KafkaRebalance\n"));
+                assert_non_null(
+                        strstr(fixture->errors,
+                               "millctl: warning: skipped: 2 Namespace, 1 KafkaRebalance\n"));
         }
         put(fixture, "u.yaml", NAMESPACE);
         for (size_t i = 0; i < MR_ELEMENTS(lines); i++) {
                 assert_int_equal(type(fixture, lines[i]), CTL_FAILED);
-                assert_non_null(strstr(fixture->errors, "; passed over: 1 Namespace\n"));
+                assert_non_null(strstr(fixture->errors, "; skipped: 1 Namespace\n"));
                 assert_string_equal(fixture->out, "");
         }
 }
 
 static void each_file_has_to_hold_something(void **state) {
         CtlFixture *fixture = *state;
-        _cleanup_free_ char *expected = mr_strf(
-                "millctl: there is nothing in %s/e.yaml, or only comments; look at what was to "
-                "write it\n"
-                "%s/x.yaml:2:7: kind: \"KafkaUsr\" is not known; did you mean KafkaUser? 'millctl "
-                "explain' lists the kinds\n",
-                fixture->folder, fixture->folder);
+        _cleanup_free_ char *expected =
+                mr_strf("millctl: there is nothing in %s/e.yaml, or only comments; check the "
+                        "program that wrote it\n"
+                        "%s/x.yaml:2:7: kind: \"KafkaUsr\" is not known; did you mean KafkaUser? "
+                        "'millctl explain' lists the kinds\n",
+                        fixture->folder, fixture->folder);
 
         put(fixture, "u.yaml", USER("a"));
         put(fixture, "e.yaml", "# later\n");

@@ -148,7 +148,7 @@ static void hostile_names_and_links_are_refused(void **state) {
         };
 
         for (size_t i = 0; i < 4; i++)
-                refused(p, entries[i], "wants to write outside of its directory");
+                refused(p, entries[i], "has a path outside of its directory");
         refused(p, entries[4], "neither a file nor a directory");
         refused(p, entries[5], "neither a file nor a directory");
         assert_int_equal(access(outside, F_OK), -1);

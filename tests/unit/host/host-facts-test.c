@@ -70,7 +70,7 @@ static void the_version_of_java_is_read_not_run(void **state) {
 
         shell(root, "mkdir -p jdk/bin && touch jdk/bin/java && ln -s jdk/bin/java java");
         assert_null(host_java_version(java, &message));
-        assert_non_null(strstr(message, "jdk/release does not tell"));
+        assert_non_null(strstr(message, "jdk/release does not name"));
         shell(root,
               "printf 'IMPLEMENTOR=\"x\"\\nJAVA_VERSION=\"17.0.15\"\\nJAVA_VERSION_DATE=\"y\"\\n' "
               "> jdk/release");

@@ -89,7 +89,7 @@ static void what_was_found_out_before_is_as_good_as_a_variable(void **state) {
         check(p, "[@{variable:FILL_ABSENT}@{variable:FILL_ZONE}]", "[a=beast]");
         write_place(p, "no sign\n");
         assert_int_equal(fill(p, "x", &bad), -1);
-        assert_non_null(strstr(bad.text, "does not read NAME=VALUE"));
+        assert_non_null(strstr(bad.text, "is not of the form NAME=VALUE"));
         assert_int_equal(unlink(path), 0);
         assert_int_equal(fill(p, "x", &missing), -1);
         assert_int_equal(missing.code, LAUNCH_BAD_FILE);

@@ -149,7 +149,7 @@ static void an_early_end_is_told(void **state _unused_) {
         close(go);
         waitpid(child, NULL, 0);
         next(text, sizeof(text));
-        assert_non_null(strstr(text, "STATUS=java ended before port"));
+        assert_non_null(strstr(text, "STATUS=java exited before port"));
         next(text, sizeof(text));
         assert_string_equal(text, "BARRIER=1");
 }

@@ -105,9 +105,9 @@ static void a_wrong_list_says_where(void **state) {
         static const struct {
                 const char *items, *message;
         } cases[] = {
-                {"items: 3\n", "f.yaml:3:8: items: a List holds its resources here; write them as "
-                               "elements"},
-                {"", "f.yaml:1:1: items: a List holds its resources here; write them as elements"},
+                {"items: 3\n",
+                 "f.yaml:3:8: items: must be a list; write one resource as each element"},
+                {"", "f.yaml:1:1: items: must be a list; write one resource as each element"},
                 {"items:\n" LISTED("a") "- {apiVersion: sea/v1, kind: Fish, spec: {}}\n",
                  "f.yaml:5:3: items[1].metadata: is missing; write metadata with a name"},
                 {"items:\n" LISTED("a") LISTED("a"),
@@ -357,9 +357,9 @@ static void a_file_has_to_hold_something(void **state) {
 
         put(w, "1.yaml", "# nothing\n---\n");
         put(w, "2.yaml", OTHER("v1", "Namespace"));
-        assert_holds(w, "1.yaml", "1.yaml, or only comments; look at what was to write it");
-        assert_holds(w, "2.yaml", "passed over: 1 Namespace");
-        assert_holds(w, "", "passed over: 2 Namespace");
+        assert_holds(w, "1.yaml", "1.yaml, or only comments; check the program that wrote it");
+        assert_holds(w, "2.yaml", "skipped: 1 Namespace");
+        assert_holds(w, "", "skipped: 2 Namespace");
         put(w, "3.yaml", FISH("a"));
         assert_holds(w, "", NULL);
 }

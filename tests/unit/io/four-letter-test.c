@@ -42,8 +42,8 @@ static void answers_are_understood(void **state) {
         expect_parsed(LOOKING, "{\"state\":\"looking\"}");
         expect_parsed("srvr is not executed because it is not in the whitelist.\n",
                       "{\"error\":\"the word srvr is not in 4lw.commands.whitelist; add it\"}");
-        expect_parsed("", "{\"error\":\"the answer makes no sense\"}");
-        expect_parsed("HTTP/1.1 400\r\n", "{\"error\":\"the answer makes no sense\"}");
+        expect_parsed("", "{\"error\":\"the answer is invalid\"}");
+        expect_parsed("HTTP/1.1 400\r\n", "{\"error\":\"the answer is invalid\"}");
         expect_parsed("Mode:\nZxid:", "{\"state\":\"\",\"zxid\":\"\"}");
 }
 

@@ -191,7 +191,7 @@ static void a_name_that_is_not_the_files(void **state) {
 static void writable_for_others(void **state) {
         World *w = *state;
 
-        assert_refused(w, w->good.data, w->good.size, 0666, "others than its owner can write");
+        assert_refused(w, w->good.data, w->good.size, 0666, "other users can write");
 }
 
 static void writable_for_the_group(void **state) {

@@ -120,9 +120,8 @@ static void who_keeps_a_feature_down_is_explained(void **state) {
                 "Invalid update version 30 for feature metadata.version. Controller 13 only "
                 "supports versions 7-25";
         alter(world, &change, 1);
-        assert_non_null(strstr(world->error,
-                               "supports versions 7-25; controller 13 is still "
-                               "registered with the release it ran last: let it run"));
+        assert_non_null(strstr(world->error, "supports versions 7-25; controller 13 is still "
+                                             "registered with an older release: run it"));
 }
 
 /* Each is a request of its own, and to take a vote is another one than to give it. */

@@ -348,7 +348,7 @@ static void an_optional_request_may_be_unknown(void **state) {
         (void) kafka_client_call(world->client, &request);
         run(world, 1);
         assert_int_equal(world->kind, MR_INVALID);
-        assert_non_null(strstr(world->error, "speaks no version of DescribeQuorum"));
+        assert_non_null(strstr(world->error, "supports no version of DescribeQuorum"));
 }
 
 static void cancelled_calls_stay_silent(void **state) {

@@ -76,7 +76,7 @@ static void a_controller_that_joins_is_ready_when_it_votes(void **state _unused_
 
         assert_true(of(c, "c-b-1")->is_ready);
         assert_false(of(c, "c-b-3")->is_ready);
-        assert_says(of(c, "c-b-3")->waits, "does not vote among the controllers yet");
+        assert_says(of(c, "c-b-3")->waits, "is not a voter of the controller quorum yet");
 }
 
 static void a_controller_the_platform_saw_stop_does_not_count(void **state _unused_) {

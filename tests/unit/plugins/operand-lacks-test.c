@@ -79,7 +79,7 @@ static void versions_kafka_never_had_are_refused(void **state _unused_) {
                 _cleanup_free_ char *more =
                         mr_strf(", config: {inter.broker.protocol.version: \"%s\"}", wrong[i]);
                 assert_written(more, "spec.kafka.config[\"inter.broker.protocol.version\"]",
-                               "is not a version Kafka ever had");
+                               "is not a Kafka version");
         }
         for (size_t i = 0; i < MR_ELEMENTS(right); i++) {
                 _cleanup_free_ char *more =
@@ -94,7 +94,7 @@ static void a_protocol_of_zookeeper_needs_that(void **state _unused_) {
         _cleanup_error_ MrError err = {};
 
         assert_int_equal(document_admit(world->registry, world->documents[0], &err), -EINVAL);
-        assert_non_null(strstr(err.message, "2.8 is of a Kafka that needs ZooKeeper"));
+        assert_non_null(strstr(err.message, "2.8 applies only with ZooKeeper"));
 }
 
 static void options_that_do_not_go_together_are_refused(void **state _unused_) {
@@ -181,10 +181,9 @@ static void what_a_pool_hides_is_told(void **state _unused_) {
                                                         "metadata: {labels: {unit: b}}}}}\n");
         _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
 
-        assert_true(
-                is_warned(parts, "HiddenByPool",
-                          "spec.template.pod of the pool a takes the place of "
-                          "spec.kafka.template.pod, whose affinity, metadata.labels.team has no"));
+        assert_true(is_warned(parts, "HiddenByPool",
+                              "spec.template.pod of the pool a replaces spec.kafka.template.pod, "
+                              "whose affinity, metadata.labels.team has no"));
         assert_true(is_warned(parts, "HiddenByPool", "spec.kafka.resources, whose limits has no"));
 }
 
@@ -202,12 +201,12 @@ static void names_have_less_room_in_containers(void **state _unused_) {
 
         mr_parts_free(parts_of(host));
         world_see_host(container, CONTAINERS);
-        assert_refused(container, "metadata.name", "characters, and there is room for 52");
+        assert_refused(container, "metadata.name", "characters, and the limit is 52");
         world_see_host(running, CONTAINERS);
         world_see_nodes(running, "{\"c-" LONG "-0\": " TOLD("4.3.1", BOTH) "}");
         mr_parts_free(parts_of(running));
         world_see_host(dotted, CONTAINERS);
-        assert_refused(dotted, "metadata.name", "such names have no dots");
+        assert_refused(dotted, "metadata.name", "may not contain dots");
 }
 
 /* --- what is looked for in the wrong place */
@@ -288,7 +287,7 @@ static void a_user_before_its_cluster_lacks_that(void **state _unused_) {
                 world_of(ZOOKEEPER("cc", "") USER("authentication: {type: tls}"));
 
         assert_lacks(alone, "KafkaUser", "ann", "there is no Kafka c in this namespace yet");
-        assert_lacks(typo, "KafkaUser", "ann", "yet, only cc; the label strimzi.io/cluster says");
+        assert_lacks(typo, "KafkaUser", "ann", "yet, only cc; the label strimzi.io/cluster names");
 }
 
 #define OWN_AUTHORITY                                                                              \

@@ -294,7 +294,7 @@ static void levels_of_the_former_library_are_carried_over(void **state _unused_)
         assert_string_equal(line_of(file, "appender.console.type"), "Console");
         mr_parts_warning_at(parts, 0, &reason, &message);
         assert_string_equal(reason, "Logging");
-        assert_non_null(strstr(message, "spec.kafka.logging: the configuration is one for"));
+        assert_non_null(strstr(message, "spec.kafka.logging: the configuration is for"));
 }
 
 /* Who has the lines of both goes from one to the other without a change. */

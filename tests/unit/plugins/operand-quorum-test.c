@@ -34,7 +34,7 @@ static void a_new_controller_waits_until_it_is_known_who_votes(void **state _unu
         assert_nodes(world, "c-a-0");
         _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
         assert_true(is_warned(parts, "ControllerScaling",
-                              "c-a-1 is not made: it is not known yet who votes"));
+                              "c-a-1 is not created: the voters are not known yet"));
 }
 
 /* Without a claim a node is there only once it has been made, each in its own time: its address may
@@ -102,7 +102,7 @@ static void who_is_added_later_founds_nothing(void **state _unused_) {
         assert_nodes(more, "c-a-0 c-a-1 c-a-2");
         _cleanup_(mr_parts_freep) MrParts *parts = parts_of(more);
         assert_true(is_warned(parts, "ControllerScaling",
-                              "c-a-3 is not made: it is not known yet who votes"));
+                              "c-a-3 is not created: the voters are not known yet"));
         assert_null(strstr(founders_in(parts, "c-a-2"), "c-a-3"));
         see_made(other, first, "c-a-0");
         assert_nodes(other, "");

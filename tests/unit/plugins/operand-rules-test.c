@@ -93,7 +93,7 @@ static void listeners_are_checked(void **state _unused_) {
                  "spec.kafka.listeners[1].tls", "needs TLS"},
                 {"name: b, port: 9093, type: internal, tls: true, authentication: {type: oauth}",
                  "spec.kafka.listeners[1].authentication.jwksEndpointUri",
-                 "whether a token is good"},
+                 "tokens cannot be validated"},
                 {"name: UPPER, port: 9093, type: internal, tls: true",
                  "spec.kafka.listeners[1].name", ""},
                 {"name: b, port: 9093, type: tunnel, tls: true", "spec.kafka.listeners[1].type",

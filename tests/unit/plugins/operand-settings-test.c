@@ -228,7 +228,7 @@ static void a_quota_of_nothing_is_left_out(void **state _unused_) {
         KRAFT_CLUSTER("quotas: {type: " type ", producerByteRate: " rate "}, ")                    \
         POOL("a", "1", "broker, controller", "")
         assert_quota(QUOTAS("kafka", "0"),
-                     "spec.kafka.quotas.producerByteRate: Kafka takes no quota");
+                     "spec.kafka.quotas.producerByteRate: Kafka refuses a quota");
         assert_quota(QUOTAS("kafka", "1"), NULL);
         assert_quota(QUOTAS("strimzi", "0"), NULL);
         assert_quota(

@@ -158,7 +158,7 @@ static void what_a_broker_was_started_with_stays_until_it_restarts(void **state 
         _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
         assert_int_equal(mr_parts_warnings(parts), 1);
         assert_true(is_warned(parts, "RestartForgets",
-                              "c-kafka-0 goes on with log.retention.ms=7, message.max.bytes=9, "));
+                              "c-kafka-0 keeps using log.retention.ms=7, message.max.bytes=9, "));
 }
 
 static void pools_of_threads_at_most_double(void **state _unused_) {
@@ -318,7 +318,7 @@ static void controllers_are_not_scaled(void **state _unused_) {
         _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
         assert_non_null(mr_parts_find_workload(parts, "c-b-3"));
         assert_null(mr_parts_find_workload(parts, "c-b-2"));
-        assert_true(is_warned(parts, "ControllerScaling", "c-b-2 is not made"));
+        assert_true(is_warned(parts, "ControllerScaling", "c-b-2 is not created"));
         assert_null(strstr(
                 mr_pairs_get(&workload_of(parts, "c-b-1")->settings, "controller.quorum.voters"),
                 "c-b-2"));

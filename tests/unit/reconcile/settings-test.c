@@ -98,7 +98,7 @@ static void what_was_accepted_is_waited_for(void **state _unused_) {
         lower(&w);
         assert_int_equal(mr_manifests_size(w.wanted), 3);
         assert_string_equal(mr_manifests_at(w.wanted, 0)->pending,
-                            "it was accepted, and is not in force everywhere yet");
+                            "it was accepted, but is not in effect on all nodes yet");
         assert_null(mr_manifests_at(w.wanted, 1)->pending);
         assert_non_null(mr_manifests_at(w.wanted, 2)->pending);
 }

@@ -227,7 +227,7 @@ static void causes_are_named(void **state) {
                 {"a:\n\xe2\x80\x93 b: 1\n  c: 1\n", "2:1",
                  "a dash (\xe2\x80\x93), which looks like a hyphen; write -"},
                 {"a: 1\n--\nb: 1\n", "2:1",
-                 "this does not part two documents; write a line of three hyphens: ---"},
+                 "this does not separate two documents; write a line of three hyphens: ---"},
                 {"cat <<EOF | kubectl apply -f -\na: 1\nEOF\n", "1:1",
                  "a line for the shell; remove it, here and at the end of the text"},
                 {"<!DOCTYPE html>\n<html lang=\"en\">\n<a href=\"x\">a: b</a>\n", "1:1",

@@ -145,8 +145,8 @@ static void what_cannot_be_built_is_refused(void **state _unused_) {
         } cases[] = {
                 {"kubernetes", "spec.build.output: is missing", 1},
                 {"kubernetes", "has no image streams", 1, {.output = "a", .is_stream = true}},
-                {"kubernetes", "characters that no image", 1, {.output = "a", .base = "b\nRUN c"}},
-                {"kubernetes", "that the build begins with", 1, {.output = "a", .base = "a"}},
+                {"kubernetes", "has invalid characters", 1, {.output = "a", .base = "b\nRUN c"}},
+                {"kubernetes", "the base image of the build", 1, {.output = "a", .base = "a"}},
                 {"openshift", "60 kB that OpenShift allows", 1000, {.output = "a"}},
         };
 

@@ -67,9 +67,9 @@ static void a_disk_that_is_smaller_than_asked_for_is_told(void **state _unused_)
         add_node_with_disk(&w);
         assert_size_warning(&w, "{\"size\": 2147483648}", NULL);
         assert_size_warning(&w, "{\"capacity\": 1073741824}",
-                            "data-n asks for 2Gi, but its disk has 1Gi; it is to grow");
+                            "data-n asks for 2Gi, but its disk has 1Gi; the expansion is pending");
         assert_size_warning(&w, "{\"capacity\": 1073741824, \"refused\": true}",
-                            "its storage class does not let it grow");
+                            "its storage class does not allow expansion");
         assert_size_warning(&w, "{\"capacity\": 2147483648}", NULL);
 }
 

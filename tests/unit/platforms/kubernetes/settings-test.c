@@ -110,7 +110,7 @@ static void a_list_that_cannot_be_read(void **state _unused_) {
 
         for (size_t i = 0; i < MR_ELEMENTS(bad); i++) {
                 setenv(KAFKA, bad[i], 1);
-                assert_refused(NULL, NULL, "does not read VERSION=IMAGE");
+                assert_refused(NULL, NULL, "is not of the form VERSION=IMAGE");
         }
 }
 

@@ -29,7 +29,7 @@ static bool is_warned(const char *platform, const char *route, const char *host)
                 const char *reason, *message;
                 mr_manifests_warning_at(w.out, i, &reason, &message);
                 is_told |= mr_streq(reason, "HostTooLong") &&
-                           strstr(message, "64 characters, and a host name has room for 63");
+                           strstr(message, "64 characters, and the limit is 63");
         }
         return is_told;
 }

@@ -119,7 +119,7 @@ static void assert_warns(BareWorld *w, const char *filling, const char *expected
 
 static void disks_that_are_full_soon_are_told(void **state _unused_) {
         _cleanup_world_ w = bare_world("x");
-        static const char then[] = " if it goes on filling as it does now";
+        static const char then[] = " at the current rate";
         _cleanup_free_ char *class = mr_strf("the disk of storage class directory is full within "
                                              "two hours%s\n",
                                              then),

@@ -161,7 +161,7 @@ static void a_foreign_disk_stops_its_node(void **state _unused_) {
                 {"\"cluster\": \"default/c\", \"cluster_id\": \"id\", \"role\": \"fish\", "
                  "\"node_id\": 0",
                  "data-n holds data of fish 0, not of fish 3"},
-                {"\"path\": \"/x\"", "nothing tells whose the data of data-n is"},
+                {"\"path\": \"/x\"", "the data of data-n has no identity"},
         };
 
         for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
@@ -217,7 +217,7 @@ static void a_full_disk_is_told(void **state _unused_) {
         bare_lower_well(&w);
         assert_false(is_warned_of(&w, "DiskFull", "data-0-n"));
         assert_true(
-                is_warned_of(&w, "DiskFull", "the disk of data-1-n is nearly full; nodes that"));
+                is_warned_of(&w, "DiskFull", "the disk of data-1-n is nearly full, and a node"));
         assert_false(is_warned_of(&w, "DiskFull", "storage class"));
 }
 
@@ -267,7 +267,7 @@ static void a_limit_nobody_can_watch_is_told(void **state _unused_) {
                        "\"default/data-1-n\": {" OURS ", \"used\": null}, "
                        "\"default/data-2-n\": {" OURS ", \"used\": null}}");
         bare_lower_well(&w);
-        assert_true(is_warned_of(&w, "SizeLimitUnknown", "data-0-n holds more files than"));
+        assert_true(is_warned_of(&w, "SizeLimitUnknown", "data-0-n has too many files"));
         assert_false(is_warned_of(&w, "SizeLimitUnknown", "data-1-n"));
         assert_false(is_warned_of(&w, "SizeLimitUnknown", "data-2-n"));
         assert_false(is_warned_of(&w, "SizeLimitExceeded", "data-"));

@@ -115,9 +115,9 @@ static void what_is_wrong_is_named(void **state) {
         expect_refused("* * 2-4x ? * *", "hours: \"2-4x\" is not a value of this field");
         expect_refused("* */0 * ? * *", "minutes: \"*/0\" has no step");
         expect_refused("* * * ? * MOON", "day of the week: \"MOON\" is not a value of this field");
-        expect_refused("* * * ? * 2#6", "day of the week: \"2#6\" has no week of a month from 1 to "
-                                        "5 behind '#'");
-        expect_refused("? * * ? * *", "seconds: \"?\" may not stand here");
+        expect_refused("* * * ? * 2#6",
+                       "day of the week: \"2#6\" needs a week of the month from 1 to 5 after '#'");
+        expect_refused("? * * ? * *", "seconds: \"?\" is not allowed here");
         expect_refused("* * * 32 * ?",
                        "day of the month: \"32\" is out of the range of this field");
         expect_refused("* * * * * ? 1969", "year: \"1969\" is out of the range of this field");

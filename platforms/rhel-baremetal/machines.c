@@ -260,12 +260,14 @@ static bool retire(const Merge *merge, MrManifest *manifest) {
         return true;
 }
 
-/* Of two claims with one name, the one that a node uses counts. */
+/* Of two claims with one name, the one that a node uses counts. An unused claim on a replaced host
+ * never counts: its data is outdated, and would attract the node while that moves. */
 static bool take_claim(const Merge *merge, const MrManifest *volume) {
         const char *key = mr_arena_strf(merge->arena, "%s/%s", volume->ns, volume->name);
         const MrTree *other = mr_tree_get(merge->out->claims, key);
 
-        if (other && (mr_tree_get(other, "node") || !volume->node))
+        if (mr_tree_get(other, "node") ||
+            (!volume->node && (other || mr_tree_get(merge->facts, "replaced_by"))))
                 return false;
         MrTree *claim = mr_tree_set(merge->out->claims, key,
                                     mr_tree_copy(mr_tree_get(merge->part.claims, key)));

@@ -200,6 +200,26 @@ static void a_successor_may_be_drained_at_once(void **state _unused_) {
         assert_int_equal(sim_machine_count(sim, sim->machines[3]), 1);
 }
 
+static void a_node_never_returns_to_its_old_data(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = cluster_on(3, &(Spec){COMBINED, .voters = 3});
+        SimMachine *lost = sim->machines[1];
+
+        sim->has_cause_to_restart = true;
+        sim_machine_power(sim, lost, false);
+        SimMachine *successor = sim_machine_replace(sim, lost);
+        sim_run(sim, 30 * SIM_SEC);
+        settle(sim);
+        sim_machine_power(sim, lost, true);
+        sim_run(sim, 40 * SIM_SEC);
+        SimMachine *spare = sim_machine_add(sim);
+        sim_machine_enrol(sim, spare);
+        sim_machine_drain(sim, successor, true);
+        settle(sim);
+        assert_int_equal(sim_machine_count(sim, spare), 1);
+        assert_int_equal(mr_tree_size(mr_tree_get(lost->relics, "instances")), 0);
+        assert_int_equal(mr_tree_size(mr_tree_get(lost->relics, "claims")), 1);
+}
+
 static void a_drain_spares_the_last_two_voters(void **state _unused_) {
         const Spec spec = {SEPARATE, .brokers = 3, .voters = 3};
         _cleanup_(sim_freep) Sim *sim = cluster_on(3, &spec);
@@ -445,6 +465,7 @@ int main(void) {
                 cmocka_unit_test(an_empty_voter_still_waits_after_a_failed_start),
                 cmocka_unit_test(renew_starts_a_replaced_voter_without_a_majority),
                 cmocka_unit_test(a_successor_may_be_drained_at_once),
+                cmocka_unit_test(a_node_never_returns_to_its_old_data),
                 cmocka_unit_test(a_drain_spares_the_last_two_voters),
                 cmocka_unit_test(rules_of_the_template_place_new_nodes),
                 cmocka_unit_test(rules_see_the_nodes_of_other_resources),

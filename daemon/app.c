@@ -243,8 +243,10 @@ int app_new(const char *config_path, App **ret, MrError *err) {
                 r = open_plugins(app, err);
         if (r >= 0)
                 r = worker_new(app->event, &app->worker, err);
-        if (r >= 0)
-                r = open_sites(app, err);
+        if (r < 0)
+                return r;
+        worker_use_cores(app->worker);
+        r = open_sites(app, err);
         if (r < 0)
                 return r;
         *ret = TAKE(app);

@@ -7,7 +7,7 @@
 /* Batches of tenants that make keys or objects of the platform at the same time. */
 #define ACTING_MAX 32U
 /* So many changes are sent while further tenants are still being planned. The cluster and the
- * worker thread then work beside the loop. */
+ * worker threads then work beside the loop. */
 #define WRITE_EARLY 256U
 /* After so many turns or listed entities, several MiB are free. */
 #define TRIM_AFTER 2000U

@@ -5,6 +5,9 @@
 /* Removals come first, so that one operation can delete and recreate a name. */
 typedef enum Phase { PHASE_REMOVE, PHASE_CREATE, PHASE_ALTER, PHASE_READ, _PHASE_MAX } Phase;
 
+/* A broker needs seconds to make the logs of so many topics, and shows nothing newer meanwhile. */
+#define CREATIONS_MANY 100U
+
 void entity_change_fail(EntityChange *change, const MrError *err) {
         if (!change->error.message)
                 (void) mr_fail(&change->error, err->kind, err->path, "%s", err->message);
@@ -26,6 +29,23 @@ static bool take_reading(const EntityKind *kind, EntityChange *change, const MrT
         return true;
 }
 
+/* The answer to a creation has the whole entity. In a flood of them, waiting for the broker would
+ * only hold back the next write. */
+static bool is_worth_waiting(const KafkaEntities *operation) {
+        size_t n_created = 0;
+
+        for (size_t i = 0; i < operation->n_current; i++) {
+                const EntityChange *change = operation->current[i];
+                if (change->found || change->needs_reading || change->may_be_done)
+                        return true;
+        }
+        for (size_t i = 0; i < operation->n_changes; i++)
+                n_created += !operation->changes[i].found &&
+                             mr_streq(operation->changes[i].kind, operation->kind->name);
+        return !operation->kind->confirms_absence ||
+               n_created + entities_count_fresh(operation) < CREATIONS_MANY;
+}
+
 static void on_read(void *userdata, MrTree *take_result) {
         _cleanup_(mr_tree_freep) MrTree *result = take_result;
         KafkaEntities *operation = userdata;
@@ -39,7 +59,7 @@ static void on_read(void *userdata, MrTree *take_result) {
                         operation->current[n++] = change;
         }
         operation->n_current = n;
-        if (!found || (n > 0 && !kafka_job_retry(&operation->job)))
+        if (!found || (n > 0 && !(is_worth_waiting(operation) && kafka_job_retry(&operation->job))))
                 entities_note_unseen(operation, true);
         kafka_job_release(&operation->job);
 }
@@ -153,6 +173,9 @@ KafkaEntities *kafka_entities_change(KafkaClient *client, Worker *worker, const 
                 EntityChange *change = &operation->changes[input_at];
                 (void) change_prepare(change, input, &change->error);
         }
+        for (size_t i = 0; entity_kind_at(i); i++)
+                if (entity_kind_at(i)->begin)
+                        entity_kind_at(i)->begin(operation);
         operation->job.finished = start_next_phase;
         entities_run(operation, NULL);
         return operation;

@@ -8,6 +8,7 @@
 
 /* After this time the old state is believed: another client may really have restored it. */
 #define LAG_MAX_USEC (300 * INT64_C(1000000))
+#define FRESH_USEC (5 * INT64_C(1000000))
 
 static MrTree *unseen_of(const KafkaEntities *operation) {
         return mr_tree_need_map(kafka_client_unseen(operation->job.client), operation->kind->name);
@@ -35,6 +36,16 @@ void entities_note_unseen(KafkaEntities *operation, bool is_unseen) {
                 mr_tree_append(entry, mr_tree_new_int((int64_t) now_usec() + LAG_MAX_USEC));
                 mr_tree_append(entry, mr_tree_copy(change->found));
         }
+}
+
+size_t entities_count_fresh(const KafkaEntities *operation) {
+        const MrTree *unseen = unseen_of(operation);
+        int64_t since = (int64_t) now_usec() + LAG_MAX_USEC - FRESH_USEC;
+        size_t n = 0;
+
+        TREE_EACH (entry, unseen)
+                n += mr_tree_int(mr_tree_at(entry, 0), 0) > since;
+        return n;
 }
 
 void entities_hide_stale(KafkaEntities *operation) {

@@ -28,6 +28,8 @@ typedef struct EntityKind {
         const KafkaStage *describe;
         /* Validates a change before anything is sent, and sets `now`. */
         int (*prepare)(EntityChange *change, MrError *err);
+        /* Starts work that needs no request, when all changes are prepared. May be NULL. */
+        void (*begin)(KafkaEntities *operation);
         const KafkaStage *create, *alter, *remove;
         /* Whether a described body (NULL: none) shows the change. */
         bool (*is_visible)(const EntityChange *change, const MrTree *seen);
@@ -58,6 +60,11 @@ struct KafkaEntities {
         EntityChange *last_written;
         MrError unreachable;
         KafkaEntities *reading;
+        struct {
+                size_t next;     /* the first change that is in no chunk yet */
+                size_t n_chunks; /* in the worker */
+                bool is_awaited; /* the job is held until they are done */
+        } hashing;
 };
 
 /* One kind of request that carries many changes: the argument of the stage entities_write(). */
@@ -103,4 +110,6 @@ void entity_wipe(const MrTree *text);
 void entities_set_behind(KafkaEntities *operation, const char *name);
 /* Remembers or forgets the state before each successful change. */
 void entities_note_unseen(KafkaEntities *operation, bool is_unseen);
+/* How many changes of the last few seconds the broker has not shown yet. */
+size_t entities_count_fresh(const KafkaEntities *operation);
 void entities_hide_stale(KafkaEntities *operation);

@@ -45,9 +45,9 @@ KafkaEntities *kafka_entities_describe(KafkaClient *client, const MrTree *query,
  * result:  for each change {found: body}, {} if the entity is gone, or {error: "why"}, with
  *          `invalid: true` if a retry cannot help, and `kept: true` if the cluster forbids removals
  * A failed change may be partly applied, so describe the entity again. The operation waits about
- * four seconds a kind for reads to show the changes. If the broker lags longer, describes through
- * the same client give {error, behind: true} for these entities until it has caught up. Without a
- * worker, passwords are hashed on the loop. */
+ * four seconds a kind for reads to show the changes, but not for a flood of new topics. If the
+ * broker lags longer, describes through the same client give {error, behind: true} for these
+ * entities until it has caught up. Without a worker, passwords are hashed on the loop. */
 KafkaEntities *kafka_entities_change(KafkaClient *client, Worker *worker, const MrTree *changes,
                                      KafkaEntitiesDone done, void *userdata);
 

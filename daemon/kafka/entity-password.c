@@ -10,17 +10,20 @@
 #define MECHANISM_SHA_512 2
 #define SALT_SIZE 32
 /* One hash takes a few milliseconds. Other tasks of the worker or the loop run between chunks. */
-#define CHUNK_IN_WORKER 64U
+#define CHUNK_IN_WORKER 16U
 #define CHUNK_ON_LOOP 4U
+/* A thread finds its next chunk in the queue even while the loop is busy. */
+#define CHUNKS_A_THREAD 3U
 
 typedef struct Hash {
+        EntityChange *change; /* for the loop only */
         char *password;
         uint8_t salt[SALT_SIZE], salted[SCRAM_SIZE_MAX];
         bool is_made;
 } Hash;
 
 typedef struct Chunk {
-        size_t first, n;
+        size_t n;
         Hash hashes[CHUNK_IN_WORKER];
 } Chunk;
 
@@ -92,10 +95,10 @@ static void set_bytes(MrTree *map, const char *key, const void *data, size_t siz
         mr_tree_set_string(map, key, mr_buf_text(&text));
 }
 
-static void chunk_keep(const Chunk *chunk, KafkaEntities *operation) {
+static void chunk_keep(const Chunk *chunk) {
         for (size_t i = 0; i < chunk->n; i++) {
-                EntityChange *change = operation->current[chunk->first + i];
                 const Hash *hash = &chunk->hashes[i];
+                EntityChange *change = hash->change;
                 if (!hash->is_made) {
                         (void) mr_fail(&change->error, MR_TRANSIENT, NULL,
                                        "OpenSSL cannot hash the password");
@@ -109,32 +112,71 @@ static void chunk_keep(const Chunk *chunk, KafkaEntities *operation) {
         }
 }
 
+/* The next passwords of the operation, or NULL if none is left. */
+static Chunk *chunk_next(KafkaEntities *operation, size_t max) {
+        Chunk *chunk = NULL;
+
+        while ((!chunk || chunk->n < max) && operation->hashing.next < operation->n_changes) {
+                EntityChange *change = &operation->changes[operation->hashing.next++];
+                if (!mr_streq(change->kind, entity_password.name) || !change->wanted ||
+                    change->error.message)
+                        continue;
+                chunk = chunk ? chunk : mr_new(Chunk, 1);
+                chunk->hashes[chunk->n++] = (Hash){
+                        .change = change,
+                        .password = mr_strdup(mr_tree_get_string(change->wanted, "password")),
+                };
+        }
+        return chunk;
+}
+
+static void hash_in_worker(KafkaEntities *operation);
+
 static void chunk_done(void *data, void *userdata) {
         KafkaEntities *operation = userdata;
 
-        chunk_keep(data, operation);
+        chunk_keep(data);
+        operation->hashing.n_chunks--;
+        hash_in_worker(operation);
+        if (operation->hashing.n_chunks > 0 || !operation->hashing.is_awaited)
+                return;
+        operation->hashing.is_awaited = false;
         kafka_job_release(&operation->job);
 }
 
-static void hash_passwords(KafkaJob *job) {
-        KafkaEntities *operation = job->owner;
-        size_t max = operation->worker ? CHUNK_IN_WORKER : CHUNK_ON_LOOP;
-        Chunk *chunk = mr_new(Chunk, 1);
-        WorkerTask task = {chunk_work, chunk_done, chunk_drop, chunk, operation};
+/* Begins with the operation, so that Kafka handles quotas and ACLs meanwhile. */
+static void hash_in_worker(KafkaEntities *operation) {
+        size_t most = operation->worker ? worker_threads(operation->worker) * CHUNKS_A_THREAD : 0;
 
-        chunk->first = job->cursor;
-        while (chunk->n < max && job->cursor < operation->n_current) {
-                const MrTree *wanted = operation->current[job->cursor++]->wanted;
-                chunk->hashes[chunk->n++].password =
-                        mr_strdup(mr_tree_get_string(wanted, "password"));
+        for (; operation->hashing.n_chunks < most; operation->hashing.n_chunks++) {
+                size_t first = operation->hashing.next;
+                Chunk *chunk = chunk_next(operation, CHUNK_IN_WORKER);
+                WorkerTask task = {chunk_work, chunk_done, chunk_drop, chunk, operation};
+                if (!chunk)
+                        return;
+                if (worker_run(operation->worker, task, NULL) < 0) {
+                        operation->hashing.next = first;
+                        return chunk_drop(chunk);
+                }
         }
-        if (job->cursor < operation->n_current)
+}
+
+/* The loop hashes the passwords that no thread has taken. */
+static void await_hashes(KafkaJob *job) {
+        KafkaEntities *operation = job->owner;
+
+        if (operation->hashing.n_chunks > 0) {
+                operation->hashing.is_awaited = true;
                 kafka_job_repeat(job, 0);
-        if (operation->worker && worker_run(operation->worker, task, NULL) >= 0)
                 return kafka_job_hold(job);
+        }
+        Chunk *chunk = chunk_next(operation, CHUNK_ON_LOOP);
+        if (!chunk)
+                return;
         chunk_work(chunk);
-        chunk_keep(chunk, operation);
+        chunk_keep(chunk);
         chunk_drop(chunk);
+        kafka_job_repeat(job, 0);
 }
 
 /* The entry is shared, so wiping the change leaves no copy of the hash. */
@@ -173,13 +215,14 @@ static const EntityWrite deletions = {
 };
 
 static const KafkaStage reading[] = {{describe}, {}};
-static const KafkaStage setting[] = {{hash_passwords}, {entities_write, &upsertions}, {}};
+static const KafkaStage setting[] = {{await_hashes}, {entities_write, &upsertions}, {}};
 static const KafkaStage removing[] = {{entities_write, &deletions}, {}};
 
 const EntityKind entity_password = {
         .name = "Password",
         .describe = reading,
         .prepare = prepare,
+        .begin = hash_in_worker,
         .create = setting,
         .alter = setting,
         .remove = removing,

@@ -22,6 +22,13 @@ int worker_new(sd_event *event _unused_, Worker **ret, MrError *err _unused_) {
         return 0;
 }
 
+void worker_use_cores(Worker *worker _unused_) {
+}
+
+size_t worker_threads(const Worker *worker _unused_) {
+        return 1;
+}
+
 static void task_end(Task *task) {
         if (task->task.drop)
                 task->task.drop(task->task.data);

@@ -1,3 +1,4 @@
+#include <pthread.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -191,6 +192,41 @@ static void a_task_can_queue_another_when_done(void **state) {
                 assert_true(sd_event_run(f->event, 2 * 1000 * 1000) > 0);
 }
 
+/* Ends only if as many tasks run at a time as the barrier counts. */
+static void meet(void *data) {
+        pthread_barrier_wait(data);
+}
+
+static void count_done(void *data, void *userdata) {
+        (void) data;
+        ((Fixture *) userdata)->n_done++;
+}
+
+static void each_core_runs_a_task_and_all_threads_end(void **state) {
+        Fixture *f = *state;
+        pthread_barrier_t barrier;
+        int cancelled;
+
+        worker_use_cores(f->worker);
+        size_t n = worker_threads(f->worker);
+        assert_in_range(n, 1, 4);
+        pthread_barrier_init(&barrier, NULL, (unsigned) n);
+        WorkerTask task = {.work = meet, .done = count_done, .data = &barrier, .userdata = f};
+        for (size_t i = 0; i < 10 * n; i++)
+                assert_int_equal(worker_run(f->worker, task, NULL), 0);
+        while (worker_is_busy(f->worker))
+                assert_true(sd_event_run(f->event, 60 * 1000 * 1000) > 0);
+        assert_int_equal(f->n_done, 10 * n);
+        pthread_barrier_destroy(&barrier);
+
+        for (size_t i = 0; i < 2 * n; i++)
+                run(f, 'x', 30, &cancelled);
+        usleep(10 * 1000);
+        worker_cancel(f->worker, &cancelled);
+        settle(f, (int) (2 * n));
+        assert_int_equal(f->n_done, 10 * n);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test_setup_teardown(tasks_run_in_a_thread_and_end_on_the_loop_in_order,
@@ -205,6 +241,8 @@ int main(void) {
                                                 make_fixture, free_fixture),
                 cmocka_unit_test_setup_teardown(freeing_waits_and_drops_everything, make_fixture,
                                                 free_fixture),
+                cmocka_unit_test_setup_teardown(each_core_runs_a_task_and_all_threads_end,
+                                                make_fixture, free_fixture),
                 cmocka_unit_test_setup_teardown(a_task_can_queue_another_when_done, make_fixture,
                                                 free_fixture),
         };

@@ -1,5 +1,6 @@
 /* Faults that a real broker does not show on demand. tests/stack/admin.py has the rest. */
 
+#include "crypto/scram.h"
 #include "entities-world.h"
 
 static void a_lagging_broker_hides_no_topic(void **state) {
@@ -123,6 +124,25 @@ static void a_request_that_is_too_large_is_split(void **state) {
         assert_in_range(fake_broker_asked(world->broker, KAFKA_CREATE_TOPICS), 30, 80);
 }
 
+#define LAGS                                                                                       \
+        "{Metadata: [{" CLUSTER "}], CreatePartitions: [{results: [{name: t2999, error_code: "     \
+        "37}, {name: t, error_code: 37}]}]}"
+
+/* The last topics of a flood may come in a small write of their own. */
+static void a_flood_of_topics_does_not_wait_for_the_broker(void **state) {
+        World *world = *state;
+
+        world->keeps_client = true;
+        create_many(world, LAGS, "found");
+        assert_int_equal(fake_broker_asked(world->broker, KAFKA_CREATE_PARTITIONS), 1);
+        play(world, "[{kind: Topic, name: t, wanted: {}}]", LAGS);
+        assert_int_equal(fake_broker_asked(world->broker, KAFKA_CREATE_PARTITIONS), 2);
+        world->keeps_client = false;
+        play(world, "Topic: true", LAGS);
+        expect_words(world, "found.Topic.t7.error", "not caught up");
+        expect_words(world, "found.Topic.t.error", "not caught up");
+}
+
 static void a_broken_cluster_gets_only_the_first_batch(void **state) {
         World *world = *state;
 
@@ -165,6 +185,44 @@ static void a_password_is_neither_sent_nor_returned(void **state) {
         assert_int_equal(strlen(mr_tree_get_string(sent, "salted_password")), 88);
 }
 
+static void expect_hash(const MrTree *sent) {
+        _cleanup_free_ char *password = mr_strf("of-%s", mr_tree_get_string(sent, "name"));
+        const char *salt_text = mr_tree_get_string(sent, "salt");
+        _cleanup_buf_ MrBuf salt = {}, text = {};
+        uint8_t salted[SCRAM_SIZE_MAX];
+
+        assert_true(mr_unbase64(salt_text, strlen(salt_text), &salt) >= 0);
+        assert_int_equal(scram_salted_password(SCRAM_SHA_512, password, salt.data, salt.size,
+                                               SCRAM_ITERATIONS_MIN, salted, NULL),
+                         0);
+        mr_base64(salted, sizeof(salted), &text);
+        assert_string_equal(mr_tree_get_string(sent, "salted_password"), mr_buf_text(&text));
+}
+
+/* There are more chunks than the worker gets at a time, and changes between them that need no
+ * hash. */
+static void passwords_are_hashed_before_their_turn_and_not_mixed_up(void **state) {
+        World *world = *state;
+        _cleanup_buf_ MrBuf text = {};
+
+        worker_use_cores(world->worker);
+        size_t n = worker_threads(world->worker) * 50;
+        for (size_t i = 0; i < n; i++)
+                mr_buf_printf(&text,
+                              "- {kind: Password, name: u%zu, wanted: {password: of-u%zu}}\n"
+                              "- {kind: Password, name: empty, wanted: {}}\n"
+                              "- {kind: Quota, name: u%zu, wanted: {producer_byte_rate: 1}}\n",
+                              i, i, i);
+        start(world, mr_buf_text(&text), "{}");
+        assert_true(worker_is_busy(world->worker));
+        while (world->operation)
+                assert_true(sd_event_run(world->event, 60 * 1000 * 1000) >= 0);
+        const MrTree *request = mr_tree_get(world->requests, "AlterUserScramCredentials");
+        assert_int_equal(tree_count(request, "upsertions"), n);
+        TREE_EACH_IN (sent, request, "upsertions")
+                expect_hash(sent);
+}
+
 static void an_operation_can_be_cancelled_at_any_point(void **state) {
         World *world = *state;
 
@@ -195,9 +253,13 @@ int main(void) {
                 cmocka_unit_test_setup_teardown(a_request_that_is_too_large_is_split, begin, end),
                 cmocka_unit_test_setup_teardown(a_broken_cluster_gets_only_the_first_batch, begin,
                                                 end),
+                cmocka_unit_test_setup_teardown(a_flood_of_topics_does_not_wait_for_the_broker,
+                                                begin, end),
                 cmocka_unit_test_setup_teardown(malformed_changes_send_nothing, begin, end),
                 cmocka_unit_test_setup_teardown(a_password_is_neither_sent_nor_returned, begin,
                                                 end),
+                cmocka_unit_test_setup_teardown(
+                        passwords_are_hashed_before_their_turn_and_not_mixed_up, begin, end),
                 cmocka_unit_test_setup_teardown(an_operation_can_be_cancelled_at_any_point, begin,
                                                 end),
         };

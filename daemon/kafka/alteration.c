@@ -107,11 +107,18 @@ static void on_altered(const MrError *err, const MrTree *response, void *userdat
                 send_next(alteration);
 }
 
-static void send_next(KafkaAlteration *alteration) {
-        const Group *group = &alteration->groups[alteration->at];
+static KafkaRequest request_of(const Group *group) {
         const KafkaSubjectRow *row = kafka_subject_at(group->subject);
-        bool removes = row->remove && !mr_tree_string(mr_tree_at(group->changes, 0));
-        KafkaRequest request = (removes ? row->remove : row->alter)(group->broker, group->changes);
+        const char *key = mr_tree_key(group->changes, 0),
+                   *value = mr_tree_string(mr_tree_at(group->changes, 0));
+
+        if (row->alter)
+                return row->alter(group->broker, group->changes);
+        return value && row->create ? row->create(key, value) : row->remove(key);
+}
+
+static void send_next(KafkaAlteration *alteration) {
+        KafkaRequest request = request_of(&alteration->groups[alteration->at]);
 
         request.reply = on_altered;
         request.userdata = alteration;
@@ -121,8 +128,7 @@ static void send_next(KafkaAlteration *alteration) {
 static Group *group_for(KafkaAlteration *alteration, const KafkaConfigChange *change) {
         for (size_t i = 0; i < alteration->n; i++) {
                 Group *group = &alteration->groups[i];
-                if (group->subject == change->subject &&
-                    !kafka_subject_at(change->subject)->remove &&
+                if (group->subject == change->subject && kafka_subject_at(change->subject)->alter &&
                     mr_streq(group->broker, change->broker))
                         return group;
         }

@@ -211,17 +211,16 @@ static MrTree *voter_body(const char *key) {
         return body;
 }
 
-static KafkaRequest add_voter(const char *broker _unused_, const MrTree *changes) {
-        MrTree *body = voter_body(mr_tree_key(changes, 0));
+static KafkaRequest add_voter(const char *key, const char *listener) {
+        MrTree *body = voter_body(key);
 
         mr_tree_set_int(body, "timeout_ms", TIMEOUT_MS);
-        add_listener(body, mr_tree_string(mr_tree_at(changes, 0)));
+        add_listener(body, listener);
         return (KafkaRequest){KAFKA_ADD_RAFT_VOTER, KAFKA_CONTROLLER, body};
 }
 
-static KafkaRequest remove_voter(const char *broker _unused_, const MrTree *changes) {
-        return (KafkaRequest){KAFKA_REMOVE_RAFT_VOTER, KAFKA_CONTROLLER,
-                              voter_body(mr_tree_key(changes, 0))};
+static KafkaRequest remove_voter(const char *key) {
+        return (KafkaRequest){KAFKA_REMOVE_RAFT_VOTER, KAFKA_CONTROLLER, voter_body(key)};
 }
 
 /* --- registrations */
@@ -238,8 +237,8 @@ static void keep_registrations(const MrTree *response, const char *broker _unuse
 }
 
 /* The key is "3" for a broker and "controller-3" for a controller. */
-static KafkaRequest unregister(const char *broker _unused_, const MrTree *changes) {
-        const char *key = mr_tree_key(changes, 0), *dash = strrchr(key, '-');
+static KafkaRequest unregister(const char *key) {
+        const char *dash = strrchr(key, '-');
         MrTree *body = mr_tree_new_map();
 
         mr_tree_set_int(body, dash ? "controller_id" : "broker_id",
@@ -267,11 +266,11 @@ static const KafkaSubjectRow rows[] = {
                                  keep_quotas, alter_quotas},
         [KAFKA_SUBJECT_FEATURE] = {"feature", "features", KAFKA_ASK_FEATURES, false,
                                    describe_features, keep_features, alter_features},
-        [KAFKA_SUBJECT_VOTER] = {"voter", NULL, 0, false, describe_voters, keep_voters, add_voter,
-                                 remove_voter},
+        [KAFKA_SUBJECT_VOTER] = {"voter", NULL, 0, false, describe_voters, keep_voters,
+                                 .create = add_voter, .remove = remove_voter},
         [KAFKA_SUBJECT_REGISTRATION] = {"registration", "registrations", KAFKA_ASK_REGISTRATIONS,
                                         false, describe_registrations, keep_registrations,
-                                        unregister, unregister},
+                                        .remove = unregister},
         {NULL, "log_dirs", KAFKA_ASK_LOG_DIRS, true, describe_log_dirs, keep_log_dirs},
 };
 

@@ -1,7 +1,7 @@
 #pragma once
 
 /* The settings and members of a running cluster: one row for each subject, which says how to
- * describe, set and remove it. Views and alterations only walk this table. Pure. */
+ * describe, create, alter and remove them. Views and alterations only walk this table. Pure. */
 
 #include "kafka/view.h"
 
@@ -13,10 +13,13 @@ typedef struct KafkaSubjectRow {
         bool is_of_broker;
         KafkaRequest (*describe)(const char *broker);
         void (*keep)(const MrTree *response, const char *broker, MrTree *view);
-        /* `changes` is {KEY: "value" or null}. */
+        /* Kafka creates, alters and removes settings by one request, for any number of them.
+         * `changes` is {KEY: "value" or null}. NULL: the subject has members instead. */
         KafkaRequest (*alter)(const char *broker, const MrTree *changes);
-        /* If set, each change is a request of its own, and this one makes those with null. */
-        KafkaRequest (*remove)(const char *broker, const MrTree *changes);
+        /* Each member needs a request of its own. NULL: members join by themselves, so every change
+         * is a removal. */
+        KafkaRequest (*create)(const char *key, const char *value);
+        KafkaRequest (*remove)(const char *key);
 } KafkaSubjectRow;
 
 /* NULL beyond the end. The first rows are in the order of KafkaSubject. */

@@ -1,12 +1,14 @@
 #!/bin/bash
 # (u) N topics and N users from files, for a cluster of one node on this host. Half of the users have certificates and half have
-# passwords. No API server takes part, and the daemon's state is on disk.
+# passwords. No API server takes part, and the daemon's state is on disk. Each count of topics and each reference has a fresh
+# cluster. The second argument gives the seconds of idleness.
 . "$(dirname "$0")/lib.sh"
 
-n=${1:-10000} half=$((${1:-10000} / 2))
-per_file=1000
+n=${1:-10000} half=$((${1:-10000} / 2)) idle=${2:-600}
+per_file=1000 node=kafka@many-both-0
 
-cluster() {
+# Only the benchmark's own client uses the plain listener.
+cluster() { # ENTITY-OPERATOR
         cat <<-YAML
 		apiVersion: kafka.strimzi.io/v1
 		kind: KafkaNodePool
@@ -17,51 +19,126 @@ cluster() {
 		kind: Kafka
 		metadata: {name: many}
 		spec:
-		  entityOperator: {topicOperator: {}, userOperator: {}}
+		  entityOperator: $1
 		  kafka:
 		    version: 3.9.1
-		    authorization: {type: simple}
-		    listeners: [{name: scram, port: 9092, type: internal, tls: true, authentication: {type: scram-sha-512}}]
+		    authorization: {type: simple, superUsers: [ANONYMOUS]}
+		    listeners:
+		      - {name: plain, port: 9092, type: internal, tls: false}
+		      - {name: scram, port: 9093, type: internal, tls: true, authentication: {type: scram-sha-512}}
 		    config: {log.index.size.max.bytes: 4096}
 	YAML
 }
 
+load() { "$bench/tenants-load" "$@"; }
 has_settled() { [ "$(metric millrace_resources_settled)" = "$1" ]; } # RESOURCES
-anonymous() { awk '/^RssAnon/ {printf "%.2f", $2 / 1024}' "/proc/$(systemctl show -P MainPID millraced)/status"; } # MiB
+is_empty() { [ "$(metric millrace_resources)" = "$others" ]; }
+pid_of() { systemctl show -P MainPID "${1:-millraced}"; } # [UNIT]
+anonymous() { awk '/^RssAnon/ {printf "%.2f", $2 / 1024}' "/proc/$(pid_of)/status"; } # MiB
+cpu() { awk -v tick="$(getconf CLK_TCK)" '{print ($14 + $15) / tick}' "/proc/$(pid_of "$@")/stat"; } # [UNIT]: seconds
+version() { api http://localhost/apis/kafka.strimzi.io/v1/namespaces/default/kafkas | jq -r .metadata.resourceVersion; }
 
-# Sets $took to the seconds from the first file until all have settled.
-add() { # topic|tls|scram NUMBER
-        local at start expected=$(($(metric millrace_resources_settled) + $2))
-        for ((at = 0; at < $2; at += per_file)); do
-                "$bench/tenants-load" - print "$1" "$at" $((at + per_file < $2 ? at + per_file : $2)) many >"$resources/.$1-$at.yaml"
-        done
-        start=$EPOCHREALTIME
-        for ((at = 0; at < $2; at += per_file)); do
-                mv "$resources/.$1-$at.yaml" "$resources/$1-$at.yaml"
-        done
-        until_true 900 has_settled "$expected" || die "$(metric millrace_resources_settled) of $expected resources have settled"
-        took=$(difference "$start" "$EPOCHREALTIME")
+# Sets $plain to the address of the plain listener.
+begin() { # ENTITY-OPERATOR
+        cluster "$1" | place many.yaml >/dev/null
+        until_true 30 millctl get kafka many >/dev/null 2>&1 && millctl wait kafka/many --timeout=5m >/dev/null || die "the cluster does not come up"
+        # A pool does not count as settled.
+        until_true 60 has_settled $(($(metric millrace_resources) - 1)) || die "the cluster does not settle"
+        plain=$(millctl get kafka many -o json | jq -r '.status.listeners[] | select(.name == "plain").bootstrapServers')
 }
 
-cluster | place many.yaml >/dev/null
-until_true 30 millctl get kafka many >/dev/null 2>&1 && millctl wait kafka/many --timeout=5m >/dev/null || die "the cluster does not come up"
-# A pool does not count as settled.
-until_true 60 has_settled $(($(metric millrace_resources) - 1)) || die "the cluster does not settle"
-
-add scram $half
-figure_against "(u) $half SCRAM users, beside PBKDF2 alone" "$took" s "$("$bench/tenants-load" - hash $half $half)" 1.2 0
-add tls $half
-figure_above "(u) users with EC keys a second, $half" "$(rate $half "$took")" "" $strimzi_certificates 20
-add topic "$n"
-figure_above "(u) topics a second, $n" "$(rate "$n" "$took")" "" $strimzi_topics 1
-sleep 70 # until the daemon has returned freed memory
-figure "(u) RssAnon, $n topics and $n users" "$(anonymous)" MiB 64
-
-start=$EPOCHREALTIME expected=$(metric millrace_resources_settled)
-systemctl restart millraced
-until_true 900 has_settled "$expected" || die "the resources do not settle after a restart"
-told "(u) start beside $((2 * n)) to all settled" "$(difference "$start" "$EPOCHREALTIME")" s
-figure "(u) its steps" "$(metric millrace_steps_total)" "" 0
 # The cluster goes first, so the deletion of its topics and users needs no confirmation.
-take_down many
-rm "$resources"/{topic,tls,scram}-*.yaml
+end() {
+        take_down many
+        rm -f "$resources"/{topic,tls,scram}-*.yaml
+        until_true 300 is_empty || die "the topics and users are not removed"
+}
+
+# Sets $took to the seconds from the first file until all have settled. The first resource has a file of its own.
+add() { # topic|tls|scram NUMBER
+        local from to spent by_node expected=$(($(metric millrace_resources_settled) + $2))
+        mkdir -p "$resources/.new"
+        for ((from = 0, to = 1; from < $2; from = to, to += per_file)); do
+                load - print "$1" "$from" $((to < $2 ? to : $2)) many >"$resources/.new/$1-$from.yaml"
+        done
+        spent=$(cpu) by_node=$(cpu "$node")
+        took=$(load "$resources" settle "$expected" "$resources"/.new/*) || die "the resources do not settle"
+        note "$2 of $1 took $took s; CPU: the daemon $(difference "$spent" "$(cpu)") s, Kafka $(difference "$by_node" "$(cpu "$node")") s"
+        rmdir "$resources/.new"
+}
+
+# Sets $topics_took, and saves one topic for the reference.
+topics() { # N
+        add topic "$1"
+        topics_took=$took
+        api http://localhost/apis/kafka.strimzi.io/v1/namespaces/default/kafkatopics/topic-0 >"$work/topic.json"
+        figure_above "(u) topics a second, $1, beside Strimzi" "$(rate "$1" "$took")" "" $strimzi_topics 1
+}
+
+# Sets $reference. Without an entityOperator the daemon imports none of these topics.
+by_plain_requests() { # N
+        local created written
+        begin null
+        read -r created written < <(load "$work" raw-host "$1" "$plain" <"$work/topic.json") || die "plain requests fail"
+        rm -f "$work"/raw-*.db*
+        note "CreateTopics for $1 took $created s, the statuses $written s"
+        reference=$(difference "-$created" "$written")
+        end
+}
+
+compare_topics() { figure_against "(u) $1 topics to Ready" "$topics_took" s "$reference" 1.2 0; } # N
+
+# The faster of two rounds of hashing counts, one before the users and one after them.
+users() {
+        local hashed=$(load - hash $half $((half / 5)))
+        add scram $half
+        hashed=$({ echo "$hashed"; load - hash $half $((half / 5)); } | sort -g | head -n 1)
+        figure_against "(u) $half SCRAM users, beside PBKDF2 alone" "$took" s "$hashed" 1.2 0
+        add tls $half
+        figure_above "(u) users with EC keys a second, $half" "$(rate $half "$took")" "" $strimzi_certificates 20
+}
+
+one_change() {
+        load "$resources" change-host 21 "$plain" >"$work/changes" || die "no change reaches Kafka"
+        figure "(u) one change among $n until visible" "$(cut -d' ' -f1 "$work/changes" | median)" ms 50
+        told "(u) the same without Kafka's own time" "$(awk '{print $1 - $2}' "$work/changes" | median)" ms
+}
+
+# Every write to the store raises its version.
+restart() {
+        local start=$EPOCHREALTIME expected=$(metric millrace_resources_settled) before=$(version)
+        systemctl restart millraced
+        until_true 900 has_settled "$expected" || die "the resources do not settle after a restart"
+        told "(u) start beside $((2 * n)) to all settled" "$(difference "$start" "$EPOCHREALTIME")" s
+        sleep 5
+        figure "(u) its writes, to the store and to Kafka" $(($(version) - before + $(metric millrace_steps_total))) "" 0
+}
+
+rest() {
+        local spent=$(cpu) before=$(($(version) + $(metric millrace_steps_total)))
+        sleep "$idle"
+        figure "(u) CPU, idle for $idle s" "$(rate "$(difference "$spent" "$(cpu)")" "$(rate "$idle" 100)")" % 0.2
+        figure "(u) writes, idle" $(($(version) + $(metric millrace_steps_total) - before)) "" 0
+        figure "(u) RssAnon, idle" "$(anonymous)" MiB 64
+}
+
+both='{topicOperator: {}, userOperator: {}}'
+others=$(metric millrace_resources)
+
+begin "$both"
+topics $((n / 10))
+end
+by_plain_requests $((n / 10))
+compare_topics $((n / 10))
+
+by_plain_requests "$n"
+begin "$both"
+# Users come before topics, whose logs keep the broker busy long after it has accepted them.
+users
+topics "$n"
+compare_topics "$n"
+one_change
+figure "(u) RssAnon, $n topics and $n users" "$(anonymous)" MiB 64
+restart
+[ "$idle" = 0 ] || rest
+end

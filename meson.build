@@ -847,6 +847,7 @@ if cmocka.found() and get_option('buildtype') != 'release'
       'tests/unit/connect/connectors-test.c',
       'tests/unit/engine/clients-test.c',
       'tests/unit/engine/events-test.c',
+      'tests/unit/engine/tenants-test.c',
       'tests/unit/environment-test.c',
       'tests/unit/host/disk-test.c',
       'tests/unit/host/fetch-artifacts-test.c',

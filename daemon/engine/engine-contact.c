@@ -51,19 +51,20 @@ void engine_note_contact(Tracked *tracked, const Desire *desire) {
                 .userdata = tracked,
         };
 
-        mr_tree_free(tracked->contact);
-        tracked->contact = probe ? contact_of(probe, desire->wanted) : NULL;
-        if (exporter_has_options(tracked->exporter, args.options))
+        mr_tree_free(tracked->course->contact);
+        tracked->course->contact = probe ? contact_of(probe, desire->wanted) : NULL;
+        if (exporter_has_options(tracked->course->exporter, args.options))
                 return;
-        exporter_free(tracked->exporter);
-        tracked->exporter = mr_tree_type(args.options) == MR_TREE_MAP ? exporter_new(&args) : NULL;
+        exporter_free(tracked->course->exporter);
+        tracked->course->exporter =
+                mr_tree_type(args.options) == MR_TREE_MAP ? exporter_new(&args) : NULL;
 }
 
 void engine_export(Engine *engine, MrBuf *out) {
         KafkaMetrics *metrics = kafka_metrics_new();
 
         for (size_t i = 0; i < engine->tracked.n; i++)
-                if (engine->tracked.items[i]->exporter)
-                        exporter_scrape(engine->tracked.items[i]->exporter, metrics);
+                if (engine->tracked.items[i]->course->exporter)
+                        exporter_scrape(engine->tracked.items[i]->course->exporter, metrics);
         kafka_metrics_finish(metrics, out);
 }

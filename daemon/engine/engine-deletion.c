@@ -114,8 +114,8 @@ int engine_end_deletion(Engine *engine, Tracked *tracked, const Desire *desire, 
                                        mr_tree_get_string(mr_tree_at(problems, i), "message"));
         log_notice(NULL, MSG_RESOURCE_DELETED, "%s is deleted; kept storage is not removed.",
                    tracked->key);
-        tracked->snapshot = mr_tree_free(tracked->snapshot);
-        tracked->n_nodes = tracked->n_ready_nodes = 0;
+        tracked->course->snapshot = mr_tree_free(tracked->course->snapshot);
+        tracked->course->n_nodes = tracked->course->n_ready_nodes = 0;
         forget_homes(engine, resource->ns, desire);
         /* Hidden storage of other clusters would look deleted, and lose its records. */
         if (!mr_tree_element(problems, "entry", STORAGE_CLASSES))

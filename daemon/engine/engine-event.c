@@ -227,12 +227,13 @@ static void emit_waiting(Engine *engine, const Tracked *tracked, const Step *ste
 /* The text is refreshed only once per interval. Otherwise each changing count in it would raise a
  * new warning. */
 static void note_held_up(Tracked *tracked, const Step *step, uint64_t now) {
-        if (now - tracked->held_up_usec < HELD_UP_USEC)
+        if (now - tracked->course->held_up_usec < HELD_UP_USEC)
                 return;
-        tracked->held_up_usec = now;
-        free(tracked->held_up);
-        tracked->held_up = mr_strf("the restart of %s has waited for more than %d minutes: %s",
-                                   step->subject, HELD_UP_MINUTES, step->waits);
+        tracked->course->held_up_usec = now;
+        free(tracked->course->held_up);
+        tracked->course->held_up =
+                mr_strf("the restart of %s has waited for more than %d minutes: %s", step->subject,
+                        HELD_UP_MINUTES, step->waits);
 }
 
 void engine_emit_waiting(Engine *engine, Tracked *tracked, const Desire *desire, const Plan *plan) {
@@ -240,20 +241,20 @@ void engine_emit_waiting(Engine *engine, Tracked *tracked, const Desire *desire,
         uint64_t now = now_usec();
 
         if (!step) {
-                tracked->waits_usec = 0;
-                free(TAKE(tracked->waits));
-                free(TAKE(tracked->held_up));
+                tracked->course->waits_usec = 0;
+                free(TAKE(tracked->course->waits));
+                free(TAKE(tracked->course->held_up));
                 return;
         }
-        if (tracked->waits_usec == 0)
-                tracked->waits_usec = tracked->held_up_usec = now;
+        if (tracked->course->waits_usec == 0)
+                tracked->course->waits_usec = tracked->course->held_up_usec = now;
         note_held_up(tracked, step, now);
-        if (now - tracked->waits_usec < PATIENCE_USEC || mr_streq(tracked->waits, step->waits) ||
-            engine_waits_for_time(desire, plan))
+        if (now - tracked->course->waits_usec < PATIENCE_USEC ||
+            mr_streq(tracked->course->waits, step->waits) || engine_waits_for_time(desire, plan))
                 return;
-        tracked->waits_usec = now;
-        free(tracked->waits);
-        tracked->waits = mr_strdup(step->waits);
+        tracked->course->waits_usec = now;
+        free(tracked->course->waits);
+        tracked->course->waits = mr_strdup(step->waits);
         emit_waiting(engine, tracked, step);
 }
 

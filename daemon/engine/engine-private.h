@@ -28,6 +28,31 @@ typedef struct System System;
 typedef struct Tenant Tenant;
 typedef struct Tenants Tenants;
 
+/* What the engine keeps between the passes over a cluster or another resource that is no tenant.
+ * Times are monotonic. Observations are numbered; see Engine. */
+typedef struct Course {
+        MrTree *contact; /* see kafka/contact.h */
+        Exporter *exporter;
+        MrTree *snapshot;              /* what the last pass saw, for describe and metrics */
+        size_t n_nodes, n_ready_nodes; /* in the snapshot */
+        char *planned_spec;            /* JSON; see engine-change.c */
+        char *waits;                   /* the last reported reason why a restart waits */
+        uint64_t waits_usec;           /* start or last report of that wait; 0: no wait */
+        char *held_up;                 /* the warning about a long wait, or NULL */
+        uint64_t held_up_usec;         /* start of the wait, or last update of the warning */
+        uint64_t place;                /* order of arrival in the queue */
+        uint64_t due_observation;      /* the last observation begun when it became due */
+        uint64_t retry_usec;           /* not tried before */
+        uint64_t arrived_usec;         /* when it appeared, or one of its members changed */
+        uint64_t reading_usec;         /* start of its wait for referenced data; 0: no wait */
+        uint64_t changed_usec;         /* when the observed state of its nodes last changed */
+        uint64_t started_usec; /* when a batch last ended that started or restarted a node */
+        MrTree *requests;      /* user requests at the last pass, or NULL */
+        bool are_noted;        /* the current requests are recorded in its status */
+        uint64_t noting_usec;  /* start of the wait for that record; 0: no wait */
+        char *reloaded;        /* files that the last batch had the system reload */
+} Course;
+
 /* A managed resource and its queue state. */
 typedef struct Tracked {
         Engine *engine;
@@ -38,47 +63,26 @@ typedef struct Tracked {
         /* In a preview, the documents that replace the stored ones. Otherwise NULL. */
         const Documents *instead;
         Tenant *tenant; /* the tenant that this is a part of; NULL: it is no tenant */
+        Course *course; /* never NULL. Tenants have no nodes, so they share an empty one */
         System *system; /* of a cluster; may be NULL */
         Views *views;
-        MrTree *contact; /* see kafka/contact.h */
-        Exporter *exporter;
         CertificateMemo *certificates;
-        /* What the last pass saw and planned, for describe and metrics. */
-        MrTree *snapshot;
-        size_t n_nodes, n_ready_nodes; /* in the snapshot */
-        MrTree *steps;
-        char *planned_spec;    /* JSON; see engine-change.c */
-        char *error;           /* why the last try failed; NULL: it did not */
-        char *failed_node;     /* the node that failed, or NULL */
-        char *waits;           /* the last reported reason why a restart waits */
-        uint64_t waits_usec;   /* start or last report of that wait; 0: no wait */
-        char *held_up;         /* the warning about a long wait, or NULL */
-        uint64_t held_up_usec; /* start of the wait, or last update of the warning */
+        MrTree *steps;     /* of the last plan; a tenant keeps them as text, see tracked_steps() */
+        char *error;       /* why the last try failed; NULL: it did not */
+        char *failed_node; /* the node that failed, or NULL */
         MrErrorKind error_kind;
         unsigned failures;
-        /* Queue state. Times are monotonic. Observations are numbered; see Engine. */
+        uint64_t needs;          /* the oldest observation it may use */
+        uint64_t scheduled_usec; /* latest time of its next turn; 0: not scheduled */
+        uint64_t acted_usec;     /* when the last batch ended: views from before do not count for a
+                                    restart */
+        MrTree *stuck;           /* nodes whose storage could not be made with the last batches */
+        MrTree *written;         /* map: recent write → its digest and rate limit; may be NULL */
+        MrTree *followed;        /* map "Secret/NS/NAME" → null: data the platform keeps for it */
+        MrTree *secrets;         /* map NAME → null: generated secrets that its passes read */
+        Urgency urgency;         /* until it was planned */
         bool is_due;
-        Urgency urgency;          /* until it was planned */
-        uint64_t place;           /* order of arrival in the queue */
-        uint64_t due_observation; /* the last observation begun when it became due */
-        uint64_t needs;           /* the oldest observation it may use */
-        uint64_t retry_usec;      /* not tried before */
-        uint64_t arrived_usec;    /* when it appeared, or one of its members changed */
-        uint64_t reading_usec;    /* start of its wait for referenced data; 0: no wait */
-        uint64_t scheduled_usec;  /* latest time of its next turn; 0: not scheduled */
-        uint64_t changed_usec;    /* when the observed state of its nodes last changed */
-        uint64_t acted_usec;      /* when the last batch ended: views from before do not count for a
-                                     restart */
-        uint64_t started_usec;    /* when a batch last ended that started or restarted a node */
-        MrTree *requests;         /* user requests at the last pass, or NULL */
-        bool are_noted;           /* the current requests are recorded in its status */
-        uint64_t noting_usec;     /* start of the wait for that record; 0: no wait */
-        MrTree *stuck;            /* nodes whose storage could not be made with the last batches */
-        char *reloaded;           /* files that the last batch had the system reload */
-        MrTree *written;          /* map: recent write → its digest and rate limit; may be NULL */
-        bool is_throttled;        /* repairs are rate-limited, and that was reported */
-        MrTree *followed;  /* map "Secret/NS/NAME" → null: data the platform keeps for it */
-        MrTree *secrets;   /* map NAME → null: generated secrets that its passes read */
+        bool is_throttled; /* repairs are rate-limited, and that was reported */
         bool is_settled;   /* the last plan was empty */
         bool is_in_force;  /* a plan for the present spec was empty once: what differs now has
                               drifted */
@@ -203,6 +207,9 @@ bool engine_is_said_in_force(const MrResource *resource);
 const char *engine_last_reason(const MrResource *resource);
 /* Whether it waits for its first pass. Until then its steps and nodes are unknown. */
 bool tracked_is_unplanned(const Tracked *tracked);
+/* A copy of the steps of its last plan: a list. */
+MrTree *tracked_steps(const Tracked *tracked);
+/* Frees neither its key nor its course. */
 void tracked_done(Tracked *tracked);
 Tracked *tracked_free(Tracked *tracked);
 DEFINE_CLEANUP(Tracked *, tracked_free);

@@ -10,35 +10,49 @@
 #include "model/conditions.h"
 #include "sdk/str.h"
 
+static void course_free(Course *course) {
+        exporter_free(course->exporter);
+        mr_tree_free(course->contact);
+        mr_tree_free(course->snapshot);
+        mr_tree_free(course->requests);
+        free(course->planned_spec);
+        free(course->waits);
+        free(course->held_up);
+        free(course->reloaded);
+        free(course);
+}
+
 void tracked_done(Tracked *tracked) {
         system_free(tracked->system);
         document_free(tracked->document);
         views_free(tracked->views);
-        exporter_free(tracked->exporter);
-        mr_tree_free(tracked->contact);
         certificate_memo_free(tracked->certificates);
-        mr_tree_free(tracked->snapshot);
         mr_tree_free(tracked->steps);
-        free(tracked->planned_spec);
         mr_tree_free(tracked->written);
         mr_tree_free(tracked->followed);
         mr_tree_free(tracked->secrets);
         mr_tree_free(tracked->stuck);
-        mr_tree_free(tracked->requests);
-        free(tracked->key);
         free(tracked->cluster);
         free(tracked->error);
         free(tracked->failed_node);
-        free(tracked->waits);
-        free(tracked->held_up);
-        free(tracked->reloaded);
 }
 
 Tracked *tracked_free(Tracked *tracked) {
-        if (tracked)
-                tracked_done(tracked);
+        if (!tracked)
+                return NULL;
+        tracked_done(tracked);
+        course_free(tracked->course);
+        free(tracked->key);
         free(tracked);
         return NULL;
+}
+
+MrTree *tracked_steps(const Tracked *tracked) {
+        const char *text = mr_tree_string(tracked->steps);
+
+        if (text)
+                return mr_json_parse(text);
+        return tracked->steps ? mr_tree_copy(tracked->steps) : mr_tree_new_list();
 }
 
 bool tracked_is_unplanned(const Tracked *tracked) {
@@ -97,7 +111,8 @@ static Tracked *track(Engine *engine, const char *key) {
         tracked = mr_new(Tracked, 1);
         tracked->engine = engine;
         tracked->key = mr_strdup(key);
-        tracked->arrived_usec = now_usec();
+        tracked->course = mr_new(Course, 1);
+        tracked->course->arrived_usec = now_usec();
         tracked->views = views_new(&(LookMeans){.event = engine->args.event, .memo = engine->tls},
                                    view_changed, tracked);
         tracked->certificates = certificate_memo_new();
@@ -147,7 +162,7 @@ static const char *cluster_of(const MrResource *resource) {
 static void note_urgent(Tracked *tracked, Urgency urgency) {
         tracked->is_in_force = tracked->is_inherited = false;
         tracked->urgency = urgency > tracked->urgency ? urgency : tracked->urgency;
-        tracked->retry_usec = 0;
+        tracked->course->retry_usec = 0;
 }
 
 static int found_one(void *userdata _unused_, const char *ns _unused_, const char *name _unused_,
@@ -201,7 +216,7 @@ static void queue_dependents(Engine *engine, const Tracked *tracked, const Docum
                 engine_due_related(tracked);
         }
         if (owner)
-                owner->arrived_usec = now_usec();
+                owner->course->arrived_usec = now_usec();
         if (owner && tracked->urgency > URGENCY_NONE)
                 note_urgent(owner, tracked->urgency);
 }
@@ -224,7 +239,7 @@ static void take(Engine *engine, const char *key, MrTree *take_tree) {
         tracked->cluster = mr_strdup(cluster_of(&document->resource));
         note_new_spec(tracked, before);
         tracked->failures = 0;
-        tracked->retry_usec = 0;
+        tracked->course->retry_usec = 0;
         tracked->urgency = tracked->is_in_force                ? URGENCY_NONE
                            : is_said_seen(&document->resource) ? URGENCY_UNREADY
                                                                : URGENCY_NEW;

@@ -12,7 +12,8 @@
 static void entry_free(Entry *entry) {
         entry_forget(entry);
         free(entry->own);
-        free(entry->owners);
+        if (entry->n_owners > 1)
+                free(entry->owners);
         free(entry);
 }
 
@@ -142,16 +143,33 @@ MrTree *entry_body(const Entry *entry) {
         return body;
 }
 
-void entry_add_owner(Entry *entry, Tenant *tenant) {
-        entry->owners = mr_realloc_array(entry->owners, entry->n_owners + 1, sizeof(Tenant *));
-        entry->owners[entry->n_owners++] = tenant;
+Tenant *entry_owner(const Entry *entry, unsigned i) {
+        return entry->n_owners > 1 ? entry->owners[i] : entry->owner;
 }
 
-void entry_remove_owner(Entry *entry, const Tenant *tenant) {
+/* Sets the owners to the present ones without `gone`, and then `added`. Both may be NULL. */
+static void change_owners(Entry *entry, const Tenant *gone, Tenant *added) {
+        _cleanup_free_ Tenant **owners = mr_new(Tenant *, entry->n_owners + 1);
         unsigned n = 0;
 
         for (unsigned i = 0; i < entry->n_owners; i++)
-                if (entry->owners[i] != tenant)
-                        entry->owners[n++] = entry->owners[i];
+                if (entry_owner(entry, i) != gone)
+                        owners[n++] = entry_owner(entry, i);
+        if (added)
+                owners[n++] = added;
+        if (entry->n_owners > 1)
+                free(entry->owners);
         entry->n_owners = n;
+        if (n > 1)
+                entry->owners = TAKE(owners);
+        else
+                entry->owner = owners[0];
+}
+
+void entry_add_owner(Entry *entry, Tenant *tenant) {
+        change_owners(entry, NULL, tenant);
+}
+
+void entry_remove_owner(Entry *entry, const Tenant *tenant) {
+        change_owners(entry, tenant, NULL);
 }

@@ -20,7 +20,10 @@ typedef struct Entry {
         OwnWrite *own;      /* NULL: the cluster itself is not writing it, and has not failed to */
         uint64_t seen_usec; /* 0: never read */
         uint64_t written_usec;
-        Tenant **owners; /* in the order of their arrival */
+        union {
+                Tenant *owner;   /* the only one, as for nearly all entries */
+                Tenant **owners; /* two or more */
+        };
         unsigned n_owners;
         bool is_imported; /* a resource was requested for it since it was last read */
         char kind[];
@@ -48,5 +51,7 @@ bool entry_is_awaited(const Entry *entry);
 void entry_forget(Entry *entry);
 /* The caller frees it. NULL: it does not exist. */
 MrTree *entry_body(const Entry *entry);
+/* In the order of their arrival. */
+Tenant *entry_owner(const Entry *entry, unsigned i);
 void entry_add_owner(Entry *entry, Tenant *tenant);
 void entry_remove_owner(Entry *entry, const Tenant *tenant);

@@ -49,7 +49,7 @@ static bool see(System *system, Entry *entry, const MrTree *body) {
 
 static void resume_owners(const Entry *entry) {
         for (unsigned i = 0; i < entry->n_owners; i++)
-                tenant_resume(entry->owners[i]);
+                tenant_resume(entry_owner(entry, i));
 }
 
 static void read_failed(System *system, const char *error) {

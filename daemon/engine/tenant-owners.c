@@ -12,7 +12,7 @@
 
 void entry_wake_owners(const Entry *entry) {
         for (unsigned i = 0; i < entry->n_owners; i++)
-                tenant_wake(entry->owners[i]);
+                tenant_wake(entry_owner(entry, i));
 }
 
 /* Fills `ret`, which has room for MR_OWNED_MAX. */
@@ -93,9 +93,9 @@ static const Tenant *manager_of(const Entry *entry) {
         const Tenant *best = NULL;
 
         for (unsigned i = 0; i < entry->n_owners; i++)
-                if (!entry->owners[i]->is_passive &&
-                    (!best || ranks_before(entry->owners[i], best)))
-                        best = entry->owners[i];
+                if (!entry_owner(entry, i)->is_passive &&
+                    (!best || ranks_before(entry_owner(entry, i), best)))
+                        best = entry_owner(entry, i);
         return best;
 }
 

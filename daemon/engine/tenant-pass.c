@@ -162,6 +162,19 @@ static bool keeps_status(const Tenant *tenant, bool is_unknown) {
                 (system_trouble(tenant->system) && engine_is_said_in_force(resource)));
 }
 
+/* A new tenant begins with its secrets. They take a moment, and the next pass has more to say. */
+static bool is_too_early(const Tenant *tenant, const Plan *plan) {
+        if (mr_tree_get(tenant->tracked.document->resource.tree, "status"))
+                return false;
+        for (size_t i = 0; i < plan_size(plan); i++) {
+                const Step *step = plan_at(plan, i);
+                if (!step->waits && step->verb == MR_VERB_CREATE &&
+                    step->manifest->carrier == MR_CARRIER_STORE)
+                        return true;
+        }
+        return false;
+}
+
 /* A cluster that was refused, or is not listed yet, is not gone. A tenant that never had a cluster
  * here may belong to another operator, which uses the same finalizer. */
 static bool has_lost_cluster(const Tenant *tenant) {
@@ -208,6 +221,19 @@ static bool waits_for_status(const Tenant *tenant, const Plan *plan) {
         return false;
 }
 
+/* Thousands of tenants may have steps at once. As trees, these would leave holes all over the heap.
+ */
+static void keep_steps(Tracked *tracked, const Plan *plan) {
+        _cleanup_(mr_tree_freep) MrTree *steps = plan_size(plan) > 0 ? plan_to_tree(plan) : NULL;
+        _cleanup_buf_ MrBuf text = {};
+
+        tracked->steps = mr_tree_free(tracked->steps);
+        if (!steps)
+                return;
+        mr_json_write(steps, 0, &text);
+        tracked->steps = mr_tree_new_string(mr_buf_text(&text));
+}
+
 /* Returns 1 when the resource is deleted and nothing is left of it. */
 static int pass(Tenant *tenant, MrError *err) {
         Tracked *tracked = &tenant->tracked;
@@ -232,11 +258,10 @@ static int pass(Tenant *tenant, MrError *err) {
                 tracked->failures = tenant->rounds = 0;
                 free(TAKE(tracked->error));
         }
-        if (!keeps_status(tenant, is_unknown))
+        if (!keeps_status(tenant, is_unknown) && !is_too_early(tenant, plan))
                 engine_report_tenant(engine, tracked, desire, plan, facts, reason);
         hold_resource(tenant);
-        mr_tree_free(tracked->steps);
-        tracked->steps = plan_size(plan) > 0 ? plan_to_tree(plan) : NULL;
+        keep_steps(tracked, plan);
         tenant_set_settled(tenant, plan_size(plan) == 0 && desire->recheck_sec == 0);
         if (waits_for_status(tenant, plan)) {
                 retry_after(tenant, UNKNOWN_RETRY_USEC);

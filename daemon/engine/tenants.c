@@ -19,7 +19,6 @@ static void tenant_free(Tenant *tenant) {
         document_free(tenant->for_cluster);
         mr_tree_free(tenant->changes);
         free(tenant->entries);
-        free(tenant->ns);
         free(tenant);
 }
 
@@ -46,22 +45,26 @@ Tracked *tenants_find(const Engine *engine, const char *key) {
 
 /* A tree has a limited number of owners, so the newest copy is kept. */
 MrTree *tenants_share_followed(Tenants *tenants, MrTree *take_names) {
-        _cleanup_(mr_tree_freep) MrTree *names = take_names, *last = tenants->followed;
+        MrTree *last = tenants->followed;
 
-        tenants->followed = mr_tree_share(mr_tree_equal(last, names) ? last : names);
+        tenants->followed = mr_tree_share(mr_tree_equal(last, take_names) ? last : take_names);
+        mr_tree_free(last);
+        mr_tree_free(take_names);
         return mr_tree_share(tenants->followed);
 }
 
-static Tracked *add(Engine *engine, const MrKind *kind, const char *ns, char *take_key) {
-        Tenant *tenant = mr_new(Tenant, 1);
+static Tracked *add(Engine *engine, const MrKind *kind, const char *ns, const char *key) {
+        size_t key_size = strlen(key) + 1, ns_size = strlen(ns) + 1;
+        Tenant *tenant = mr_calloc(1, sizeof(Tenant) + key_size + ns_size);
 
         tenant->tracked = (Tracked){.engine = engine,
-                                    .key = take_key,
+                                    .key = memcpy(tenant->texts, key, key_size),
                                     .tenant = tenant,
+                                    .course = &engine->tenants->course,
                                     .certificates = engine->tenants->certificates};
         tenant->kind = kind;
-        tenant->ns = mr_strdup(ns);
-        tenant->name = strrchr(take_key, '/') + 1;
+        tenant->ns = memcpy(tenant->texts + key_size, ns, ns_size);
+        tenant->name = strrchr(tenant->texts, '/') + 1;
         tracked_list_add(&engine->tenants->all, &tenant->tracked);
         return &tenant->tracked;
 }
@@ -139,7 +142,7 @@ bool tenants_stored(Engine *engine, const char *kind_name, const char *ns, const
                 forget(engine, tracked->tenant);
         if (is_gone)
                 return true;
-        tracked = tracked ? tracked : add(engine, kind, ns, TAKE(key));
+        tracked = tracked ? tracked : add(engine, kind, ns, key);
         read_for_cluster(engine, tracked->tenant);
         tracked->failures = tracked->tenant->rounds = 0;
         free(TAKE(tracked->error));

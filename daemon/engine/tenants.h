@@ -28,8 +28,7 @@ struct Tenant {
         Tracked tracked;       /* `document` is set only during a pass */
         Document *for_cluster; /* see `concerns_cluster`; NULL: it does not */
         const MrKind *kind;
-        char *ns;
-        const char *name;
+        const char *ns, *name;
         TenantQueue *queue; /* NULL: it sleeps */
         Tenant *previous, *next;
         System *system; /* NULL: its cluster does not exist */
@@ -47,6 +46,7 @@ struct Tenant {
         bool has_written; /* to the platform */
         bool is_counted;  /* in a burst of deletions */
         bool is_kept; /* it is deleted, and the system has refused for good to remove its entity */
+        char texts[]; /* its key and its namespace */
 };
 
 /* Changes under way, and the tenants that wait for them. */
@@ -96,6 +96,7 @@ struct Tenants {
         size_t n_settled, n_unreadable, n_importing;
         uint64_t wake_usec; /* the earliest wish of a tenant; 0: none */
         CertificateMemo *certificates;
+        Course course;    /* stays empty */
         MrTree *followed; /* the last one of any tenant; see tenants_share_followed() */
         System *systems, *standalone;
         bool import_has_failed; /* a series of failures is logged once */

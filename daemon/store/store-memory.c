@@ -12,7 +12,7 @@
 #include "sdk/str.h"
 
 #define BLOCK_SIZE ((size_t) 32 * 1024)
-#define SLOTS 64
+#define SLOTS 48
 #define LEVEL 1
 
 typedef struct Block {

@@ -41,6 +41,7 @@ typedef struct Watched {
         Request *request;
         unsigned failures;
         uint64_t not_before_usec;
+        char texts[]; /* of `ns` and `name` */
 } Watched;
 
 /* One watched kind of custom resource. */

@@ -47,8 +47,11 @@ static Watched *need(Followed *kind, const char *ns, const char *name) {
 
         if (is_there)
                 return kind->items[i];
-        Watched *watched = mr_new(Watched, 1);
-        *watched = (Watched){.of = kind, .ns = mr_strdup(ns), .name = mr_strdup(name)};
+        size_t ns_size = strlen(ns) + 1, name_size = strlen(name) + 1;
+        Watched *watched = mr_calloc(1, sizeof(Watched) + ns_size + name_size);
+        watched->of = kind;
+        watched->ns = memcpy(watched->texts, ns, ns_size);
+        watched->name = memcpy(watched->texts + ns_size, name, name_size);
         MR_GROW(kind->items, kind->n, kind->allocated);
         memmove(&kind->items[i + 1], &kind->items[i], (kind->n++ - i) * sizeof(Watched *));
         return kind->items[i] = watched;
@@ -60,8 +63,6 @@ void watched_free(Watched *watched) {
         mr_tree_free(watched->finalizers);
         mr_tree_free(watched->held);
         free(watched->wanted);
-        free(watched->ns);
-        free(watched->name);
         free(watched->uid);
         free(watched->owner);
         free(watched);

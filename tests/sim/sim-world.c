@@ -187,7 +187,8 @@ static bool is_settled(const Sim *sim) {
                 return false;
         for (size_t i = 0; i < sim->engine->tracked.n; i++) {
                 const Tracked *tracked = sim->engine->tracked.items[i];
-                if (!tracked->document ||
+                /* A resource with a late machine is due, but gets no turn. */
+                if (!tracked->document || tracked->is_due ||
                     (!tracked->document->resource.kind->owner_kind && !tracked->is_settled))
                         return false;
         }

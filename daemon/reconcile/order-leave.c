@@ -4,6 +4,7 @@
  * - A move is a discard that also removes the node's other objects. The node is then new.
  * - A rest only stops the node. */
 
+#include "claim.h"
 #include "gates.h"
 #include "order.h"
 #include "str.h"
@@ -12,11 +13,22 @@ const char *order_discard_reason(const Order *order, const char *node) {
         return order->input->discards ? mr_pairs_get(order->input->discards, node) : NULL;
 }
 
+/* A host knows the node of a claim only from its unit, which may not exist yet. Such a claim is
+ * left alone if it does not show whether it holds data. */
+static bool is_of_node(const Order *order, const MrManifest *found, const char *node) {
+        if (found->node)
+                return mr_streq(found->node, node);
+        const MrManifest *wanted =
+                mr_manifests_find(order->input->wanted, found->kind, found->ns, found->name);
+        return wanted && mr_streq(wanted->node, node) &&
+               mr_tree_get(mr_facts_claim(order->input->facts, found->name), "prepared");
+}
+
 /* Whether this is a claim of the node with data. A claim that was just recreated has none. */
 static bool holds_data(const Order *order, const MrManifest *found, const char *node) {
         const MrTree *claim = mr_facts_claim(order->input->facts, found->name);
 
-        return mr_streq(found->node, node) && mr_tree_get_bool(claim, "prepared", false);
+        return mr_tree_get_bool(claim, "prepared", false) && is_of_node(order, found, node);
 }
 
 bool order_has_data(const Order *order, const char *node) {
@@ -24,6 +36,21 @@ bool order_has_data(const Order *order, const char *node) {
                 if (holds_data(order, mr_manifests_at(order->input->found, i), node))
                         return true;
         return false;
+}
+
+/* A node that never ran has no data and has cast no vote, so its next start needs no gate. */
+static bool has_run(const Order *order, const char *node) {
+        const PlanInput *input = order->input;
+
+        for (size_t i = 0; i < mr_manifests_size(input->wanted); i++) {
+                const MrManifest *wanted = mr_manifests_at(input->wanted, i);
+                if (!mr_streq(wanted->node, node))
+                        continue;
+                _cleanup_free_ char *key = mr_strf("claim/%s/%s", wanted->ns, wanted->name);
+                if (mr_claim_held_data(mr_facts_remembered(input->facts, key), NULL))
+                        return true;
+        }
+        return gates_is_up(gates_state(input, node)) || order_has_data(order, node);
 }
 
 static void add_stop(Order *order, const MrNodeWanted *wanted, Step step) {
@@ -35,13 +62,12 @@ static void add_stop(Order *order, const MrNodeWanted *wanted, Step step) {
         plan_add(order->plan, step);
 }
 
-/* Claims go first, because only the node's other objects show whose they are. */
 static void add_removals(Order *order, const MrNodeWanted *wanted, Step step, bool of_claims) {
         step.verb = MR_VERB_REMOVE;
         for (size_t i = mr_manifests_size(order->input->found); i-- > 0;) {
                 const MrManifest *found = mr_manifests_at(order->input->found, i);
                 bool is_claim = mr_facts_claim(order->input->facts, found->name) != NULL;
-                bool goes = wanted->leaves ? mr_streq(found->node, wanted->node) &&
+                bool goes = wanted->leaves ? is_of_node(order, found, wanted->node) &&
                                                      mr_streq(found->machine, wanted->machine)
                                            : holds_data(order, found, wanted->node);
                 if (!goes || is_claim != of_claims)
@@ -93,9 +119,10 @@ static void plan_one(Order *order, const MrNodeWanted *wanted) {
                                          : wanted->rests,
                 .waits = waits_of(order, wanted, discards),
                 .is_gated = true,
-                .is_move = wanted->leaves != NULL,
+                .is_move = wanted->leaves && has_run(order, wanted->node),
         };
         add_stop(order, wanted, step);
+        /* Claims go first: a replaced host's claim without a unit is no longer observed. */
         if (wanted->leaves || discards)
                 add_removals(order, wanted, step, true);
         if (wanted->leaves)

@@ -35,7 +35,7 @@ typedef struct Step {
         Outcome outcome;
         bool follows_spec; /* a spec change may be its cause; false if it has a cause of its own */
         bool begins_anew;  /* its data was discarded */
-        bool is_move;      /* it takes the node off its machine */
+        bool is_move;      /* it takes a node that has run off its machine */
         bool is_memory;    /* bookkeeping only: no event */
         bool is_gated;     /* decided by what was seen of the running system, so not carried out on
                               an old view */

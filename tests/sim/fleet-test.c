@@ -200,6 +200,21 @@ static void a_successor_may_be_drained_at_once(void **state _unused_) {
         assert_int_equal(sim_machine_count(sim, sim->machines[3]), 1);
 }
 
+/* With two voters, the other one alone is no majority. */
+static void a_voter_that_moves_before_its_first_start_needs_no_majority(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = sim_new(1);
+
+        start_hosts(sim, 3, false);
+        apply_spec(sim, &(Spec){COMBINED, .voters = 2});
+        for (int i = 0; i < 1000 && count_of(sim, "create File") == 0; i++)
+                sim_run(sim, SIM_MSEC);
+        sim->has_cause_to_restart = true;
+        sim_machine_drain(sim, sim->nodes[0]->machine ? sim->nodes[0]->machine : sim->machines[0],
+                          true);
+        sim_crash(sim);
+        settle(sim);
+}
+
 static void a_node_never_returns_to_its_old_data(void **state _unused_) {
         _cleanup_(sim_freep) Sim *sim = cluster_on(3, &(Spec){COMBINED, .voters = 3});
         SimMachine *lost = sim->machines[1];
@@ -465,6 +480,7 @@ int main(void) {
                 cmocka_unit_test(an_empty_voter_still_waits_after_a_failed_start),
                 cmocka_unit_test(renew_starts_a_replaced_voter_without_a_majority),
                 cmocka_unit_test(a_successor_may_be_drained_at_once),
+                cmocka_unit_test(a_voter_that_moves_before_its_first_start_needs_no_majority),
                 cmocka_unit_test(a_node_never_returns_to_its_old_data),
                 cmocka_unit_test(a_drain_spares_the_last_two_voters),
                 cmocka_unit_test(rules_of_the_template_place_new_nodes),

@@ -103,9 +103,8 @@ static void fetch(Sim *sim, SimMachine *machine, const MrTree *step) {
 }
 
 static void remove_claim(Sim *sim, SimNode *node, const char *name) {
-        if (!node)
-                sim_violated(sim, "claim %s is removed before its node existed", name);
-        else
+        /* A node that does not exist yet has no data. */
+        if (node)
                 sim_rule_remove(sim, node, true);
         mr_tree_remove(sim->claims, name);
         mr_tree_remove(sim->homes, name);

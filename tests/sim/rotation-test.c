@@ -502,19 +502,19 @@ static void a_replacement_of_before_that_signs_goes_on(void **state _unused_) {
         assert_time_is_over(sim, former, both, 3);
 }
 
-typedef struct Course {
+typedef struct Rotation {
         int stages;      /* one bit for each that was seen */
         size_t n_starts; /* of nodes */
         size_t n_crashes;
-} Course;
+} Rotation;
 
 /* Whoever `dies` does so each time something has changed, and after that nothing has been undone.
  */
-static Course replace_key(const char *yaml, const char *const nodes[3], bool dies) {
+static Rotation replace_key(const char *yaml, const char *const nodes[3], bool dies) {
         _cleanup_(sim_freep) Sim *sim = begin(yaml);
         _cleanup_free_ char *seen = NULL;
         int pids[SIM_NODES_MAX] = {};
-        Course course = {};
+        Rotation course = {};
         int stage = 0;
 
         (void) count_starts(sim, pids);
@@ -550,7 +550,7 @@ static Course replace_key(const char *yaml, const char *const nodes[3], bool die
 
 /* As often as it dies, each stage comes once, in its order, and costs as many restarts. */
 static void check_killed_between_stages(const char *yaml, const char *const nodes[3]) {
-        Course calm = replace_key(yaml, nodes, false), killed = replace_key(yaml, nodes, true);
+        Rotation calm = replace_key(yaml, nodes, false), killed = replace_key(yaml, nodes, true);
 
         assert_int_equal(calm.stages, killed.stages);
         assert_true((calm.stages & (1 << 2 | 1 << 4 | 1 << 5)) == (1 << 2 | 1 << 4 | 1 << 5));

@@ -907,6 +907,7 @@ if cmocka.found() and get_option('buildtype') != 'release'
       'tests/unit/model/core-kinds-test.c',
       'tests/unit/model/document-test.c',
       'tests/unit/model/facts-test.c',
+      'tests/unit/model/manifests-test.c',
       'tests/unit/model/packed-test.c',
       'tests/unit/platforms/kubernetes/act-test.c',
       'tests/unit/platforms/kubernetes/apply-test.c',

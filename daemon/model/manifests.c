@@ -1,6 +1,6 @@
 /* Sets of manifests, kept sorted so that a diff is a merge. */
 
-#include "manifest.h"
+#include "manifests.h"
 
 #include <string.h>
 
@@ -11,10 +11,17 @@ typedef struct Note {
         const char *message;
 } Note;
 
+/* Names a manifest that has an owner. */
+typedef struct Owned {
+        const char *owner, *kind, *ns, *name;
+} Owned;
+
 struct MrManifests {
         MrArena *arena;
         MrManifest *items;
         size_t n, allocated;
+        Owned *owned; /* sorted by all members */
+        size_t n_owned, allocated_owned;
         MrNodeWanted *nodes;
         size_t n_nodes, allocated_nodes;
         MrAddress *addresses;
@@ -39,6 +46,7 @@ MrManifests *mr_manifests_free(MrManifests *manifests) {
         for (size_t i = 0; i < manifests->n; i++)
                 mr_tree_free(manifests->items[i].body);
         free(manifests->items);
+        free(manifests->owned);
         free(manifests->nodes);
         free(manifests->addresses);
         free(manifests->notes);
@@ -74,6 +82,55 @@ static size_t lower_bound(const MrManifests *manifests, const char *kind, const 
         return low;
 }
 
+/* --- the index by owner */
+
+static size_t owned_place(const MrManifests *manifests, const MrManifest *like) {
+        size_t low = 0, high = manifests->n_owned;
+
+        while (low < high) {
+                size_t middle = (low + high) / 2;
+                const Owned *owned = &manifests->owned[middle];
+                int order = strcmp(like->owner, owned->owner);
+                if ((order ? order : compare(like, owned->kind, owned->ns, owned->name)) > 0)
+                        low = middle + 1;
+                else
+                        high = middle;
+        }
+        return low;
+}
+
+static void owned_add(MrManifests *manifests, const MrManifest *manifest) {
+        if (!manifest->owner)
+                return;
+        size_t at = owned_place(manifests, manifest);
+        MR_GROW(manifests->owned, manifests->n_owned, manifests->allocated_owned);
+        memmove(manifests->owned + at + 1, manifests->owned + at,
+                (manifests->n_owned++ - at) * sizeof(Owned));
+        manifests->owned[at] =
+                (Owned){manifest->owner, manifest->kind, manifest->ns, manifest->name};
+}
+
+static void owned_remove(MrManifests *manifests, const MrManifest *manifest) {
+        if (!manifest->owner)
+                return;
+        size_t at = owned_place(manifests, manifest);
+        memmove(manifests->owned + at, manifests->owned + at + 1,
+                (--manifests->n_owned - at) * sizeof(Owned));
+}
+
+const MrManifest *manifests_next_of(const MrManifests *manifests, const char *owner,
+                                    size_t *cursor) {
+        MrManifest first = {.owner = owner, .kind = "", .ns = "", .name = ""};
+        size_t at = owned_place(manifests, &first) + (*cursor)++;
+        const Owned *owned = at < manifests->n_owned ? &manifests->owned[at] : NULL;
+
+        return owned && mr_streq(owned->owner, owner)
+                       ? mr_manifests_find(manifests, owned->kind, owned->ns, owned->name)
+                       : NULL;
+}
+
+/* --- manifests */
+
 static void copy_strings(MrArena *arena, MrManifest *manifest) {
         manifest->kind = mr_arena_strdup(arena, manifest->kind);
         manifest->ns = mr_arena_strdup(arena, manifest->ns ? manifest->ns : "");
@@ -92,6 +149,7 @@ MrManifest *mr_manifests_add(MrManifests *manifests, MrManifest take_manifest) {
 
         if (at < manifests->n && compare(&manifests->items[at], take_manifest.kind,
                                          take_manifest.ns, take_manifest.name) == 0) {
+                owned_remove(manifests, &manifests->items[at]);
                 mr_tree_free(manifests->items[at].body);
         } else {
                 MR_GROW(manifests->items, manifests->n, manifests->allocated);
@@ -100,6 +158,7 @@ MrManifest *mr_manifests_add(MrManifests *manifests, MrManifest take_manifest) {
                 manifests->n++;
         }
         manifests->items[at] = take_manifest;
+        owned_add(manifests, &take_manifest);
         return &manifests->items[at];
 }
 
@@ -126,6 +185,7 @@ void mr_manifests_remove(MrManifests *manifests, const char *kind, const char *n
         if (!manifest)
                 return;
         size_t at = (size_t) (manifest - manifests->items);
+        owned_remove(manifests, manifest);
         mr_tree_free(manifest->body);
         memmove(manifests->items + at, manifests->items + at + 1,
                 (--manifests->n - at) * sizeof(MrManifest));

@@ -6,6 +6,7 @@
 
 #include "entities.h"
 #include "identity.h"
+#include "model/manifests.h"
 #include "owner.h"
 #include "references.h"
 #include "secrets.h"
@@ -145,31 +146,26 @@ static void add_found(Desire *desire, const MrManifest *observed) {
         mr_manifests_add(desire->found, copy);
 }
 
-/* Thousands of tenants cannot each walk over all objects. They leave none behind but secrets. */
-static bool may_have_leftovers(const Desire *desire, const MrKind *kind) {
-        for (size_t i = 0; i < mr_parts_size(desire->parts); i++)
-                if (mr_parts_at(desire->parts, i)->kind == MR_PART_RETIRED_SECRET)
-                        return true;
-        return !kind->about_kind;
+static void add_unwanted(Desire *desire, const MrManifest *observed) {
+        if (observed &&
+            !mr_manifests_find(desire->wanted, observed->kind, observed->ns, observed->name))
+                add_found(desire, observed);
 }
 
-/* Only what is wanted, or was made for this owner, takes part in the diff. */
-static void select_found(Desire *desire, const MrKind *kind, const MrManifests *observed) {
-        size_t n = may_have_leftovers(desire, kind) ? mr_manifests_size(observed) : 0;
+/* Only what is wanted, was made for this owner, or copies one of its secrets takes part in the
+ * diff. */
+static void select_found(Desire *desire, const MrManifests *observed) {
+        const MrManifest *one;
 
-        for (size_t i = 0; i < mr_manifests_size(desire->wanted); i++) {
-                const MrManifest *wanted = mr_manifests_at(desire->wanted, i);
-                add_found(desire,
-                          mr_manifests_find(observed, wanted->kind, wanted->ns, wanted->name));
-        }
-        for (size_t i = 0; i < n; i++) {
-                const MrManifest *manifest = mr_manifests_at(observed, i);
-                if ((mr_streq(manifest->owner, desire->owner) ||
-                     secret_of_copy(desire, manifest)) &&
-                    !mr_manifests_find(desire->wanted, manifest->kind, manifest->ns,
-                                       manifest->name))
-                        add_found(desire, manifest);
-        }
+        /* A copy is sorted in after all secrets, so they keep their places. */
+        for (size_t i = 0; (one = mr_manifests_at(desire->found, i)); i++)
+                if (mr_streq(one->kind, "Secret"))
+                        add_unwanted(desire, mr_manifests_find(observed, MR_SECRET_COPY, one->ns,
+                                                               one->name));
+        for (size_t i = 0; (one = mr_manifests_at(desire->wanted, i)); i++)
+                add_found(desire, mr_manifests_find(observed, one->kind, one->ns, one->name));
+        for (size_t i = 0; (one = manifests_next_of(observed, desire->owner, &i));)
+                add_unwanted(desire, one);
 }
 
 /* A restart is not urgent if the node would present the same expired certificate. */
@@ -224,7 +220,7 @@ int desire_make(const Registry *registry, const MrPlatformOps *platform, const D
                         return r;
         }
         if (observed)
-                select_found(desire, document->resource.kind, observed);
+                select_found(desire, observed);
         *ret = TAKE(desire);
         return 0;
 }

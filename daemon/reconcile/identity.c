@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "model/manifests.h"
 #include "str.h"
 
 /* Where storage is an object of an API, its identity is an annotation: a JSON text. */
@@ -71,10 +72,6 @@ static int check_pair(const MrManifest *wanted, const MrTree *identity, const Mr
         return 0;
 }
 
-static bool is_of(const MrManifest *found, const MrManifest *like, const char *owner) {
-        return mr_streq(found->kind, like->kind) && mr_streq(found->owner, owner);
-}
-
 /* Whether storage that is wanted is there, and has this identity. */
 static bool is_established(const MrManifests *wanted, const MrTree *identity,
                            const MrManifests *observed) {
@@ -102,15 +99,14 @@ static bool is_leftover(const MrManifests *wanted, const MrManifest *found) {
 int identity_check(const MrManifests *wanted, const MrManifests *observed, const char *owner,
                    MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *identity = NULL;
-        const MrManifest *any = NULL;
+        const MrManifest *any = NULL, *found;
 
         for (size_t i = 0; i < mr_manifests_size(wanted) && !identity; i++) {
                 any = mr_manifests_at(wanted, i);
                 identity = identity_of(any);
         }
-        for (size_t i = 0; identity && i < mr_manifests_size(observed); i++) {
-                const MrManifest *found = mr_manifests_at(observed, i);
-                if (!is_of(found, any, owner) ||
+        for (size_t i = 0; identity && (found = manifests_next_of(observed, owner, &i));) {
+                if (!mr_streq(found->kind, any->kind) ||
                     (is_leftover(wanted, found) && is_established(wanted, identity, observed)))
                         continue;
                 int r = check_pair(any, identity, found, err);

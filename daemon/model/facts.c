@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "claim.h"
 #include "core-kinds.h"
 #include "facts-private.h"
 #include "part.h"
@@ -360,6 +361,12 @@ const MrTree *mr_facts_next_claim(const MrFacts *facts, size_t *cursor, const ch
                             : NULL;
         *cursor += *ret_name != NULL;
         return *ret_name ? mr_tree_at(facts->claims, i) : NULL;
+}
+
+size_t mr_claim_cursor(const MrFacts *facts, const char *name) {
+        _cleanup_free_ char *key = mr_strf("%s/%s", facts->ns ? facts->ns : "default", name);
+
+        return mr_tree_place(facts->claims, key) - facts->first_claim;
 }
 
 const MrTree *mr_facts_host(const MrFacts *facts) {

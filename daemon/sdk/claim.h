@@ -11,6 +11,8 @@
 #define MR_MARK_EMPTIED " emptied"
 #define MR_MARK_REPLACES " replaces"
 
+/* The cursor for mr_facts_next_claim() at the first claim whose name is not less than `name`. */
+size_t mr_claim_cursor(const MrFacts *facts, const char *name);
 /* Records the claim's owner and whether it held data. The record is kept off the disk, because the
  * whole disk can be lost. `found` is the observed claim and must not be NULL. An `unmarked` claim
  * does not show whether it held data, so its record is unchanged. It then counts as lost, unless

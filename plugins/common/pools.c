@@ -8,6 +8,7 @@
 
 #include "node-ids.h"
 #include "part.h"
+#include "storage.h"
 #include "str.h"
 
 typedef struct Ids {
@@ -82,17 +83,6 @@ static int64_t id_of(const Pool *pool, const char *name) {
         return id;
 }
 
-/* Returns a pointer to NODE in "data-NODE" or "data-VOLUME-NODE". */
-static const char *claim_node(const Pool *pool, const char *claim) {
-        if (!mr_starts_with(claim, "data-"))
-                return NULL;
-        claim += strlen("data-");
-        if (id_of(pool, claim) >= 0)
-                return claim;
-        size_t digits = strspn(claim, "0123456789");
-        return digits > 0 && claim[digits] == '-' ? claim + digits + 1 : NULL;
-}
-
 static void find_nodes(const Assignment *a, const char *cluster, Pool *pool) {
         const MrTree *ids = mr_tree_find(pool->resource->tree, "status.nodeIds", false);
         const MrNodeFact *fact;
@@ -112,11 +102,10 @@ static void find_nodes(const Assignment *a, const char *cluster, Pool *pool) {
 
 /* Storage that outlived its node is taken again when the pool grows. */
 static void find_claims(const Assignment *a, Pool *pool) {
-        const char *name;
+        MrPairs claims = storage_claims(a->arena, a->facts, pool->prefix);
 
-        for (size_t cursor = 0; mr_facts_next_claim(a->facts, &cursor, &name);) {
-                const char *node = claim_node(pool, name);
-                int64_t id = node ? id_of(pool, node) : -1;
+        for (size_t i = 0; i < claims.n; i++) {
+                int64_t id = id_of(pool, claims.items[i].value);
                 if (id >= 0 && !ids_have(&pool->nodes, id))
                         ids_add(a->arena, &pool->claims, id);
         }

@@ -3,7 +3,9 @@
 #include "storage.h"
 
 #include <inttypes.h>
+#include <string.h>
 
+#include "claim.h"
 #include "str.h"
 
 static const MrEnum storage_types[] = {
@@ -179,4 +181,32 @@ MrVolume storage_volume_part(MrArena *arena, const Storage *storage, const Stora
                 .is_ephemeral = volume->type == STORAGE_EPHEMERAL,
                 .delete_claim = volume->delete_claim > 0,
         };
+}
+
+/* `volume` is "data-" or "data-ID-". */
+static void add_claims(MrArena *arena, const MrFacts *facts, const char *volume, const char *prefix,
+                       MrPairs *claims) {
+        const char *first = mr_arena_strf(arena, "%s%s", volume, prefix), *name;
+        size_t cursor = mr_claim_cursor(facts, first);
+
+        while (mr_facts_next_claim(facts, &cursor, &name) && mr_starts_with(name, first))
+                mr_pairs_set(arena, claims, name, name + strlen(volume));
+}
+
+/* Claims are sorted by name, so this jumps from one volume id to the next. ':' follows the digits,
+ * and '.' follows '-'. */
+MrPairs storage_claims(MrArena *arena, const MrFacts *facts, const char *prefix) {
+        size_t cursor = mr_claim_cursor(facts, "data-0");
+        MrPairs claims = {};
+        const char *name;
+
+        add_claims(arena, facts, "data-", prefix, &claims);
+        while (mr_facts_next_claim(facts, &cursor, &name) && strcmp(name, "data-:") < 0) {
+                int n = (int) (strlen("data-") + strspn(name + strlen("data-"), "0123456789"));
+                if (name[n] != '-')
+                        continue;
+                add_claims(arena, facts, mr_arena_strf(arena, "%.*s-", n, name), prefix, &claims);
+                cursor = mr_claim_cursor(facts, mr_arena_strf(arena, "%.*s.", n, name));
+        }
+        return claims;
 }

@@ -2,6 +2,7 @@
 
 /* spec.storage of brokers, pools and ZooKeeper: rows, rules, and the volumes of one node. */
 
+#include "facts.h"
 #include "part.h"
 
 typedef enum StorageType {
@@ -45,3 +46,6 @@ const char *storage_class_of(const Storage *volume, int64_t node_id);
 /* Builds a volume part from the spec. The caller sets its identity. */
 MrVolume storage_volume_part(MrArena *arena, const Storage *storage, const Storage *volume,
                              const char *node);
+/* The observed claims "data-NODE" and "data-ID-NODE" whose NODE begins with `prefix`, as sorted
+ * pairs of the claim's name and NODE. The claims of other clusters are not read. */
+MrPairs storage_claims(MrArena *arena, const MrFacts *facts, const char *prefix);

@@ -13,6 +13,7 @@ typedef struct Settling {
         KafkaCluster *cluster;
         KafkaNode *node;
         Storage *storage; /* a mutable copy */
+        MrPairs claims;   /* see storage_claims() */
 } Settling;
 
 static const char *sizes(MrArena *arena, uint64_t size) {
@@ -175,12 +176,14 @@ static void settle_surplus(Settling *s, const char *name, const MrTree *claim) {
 /* The node's next claim. Only claims that the node uses count, because others may be left from an
  * earlier node of this name. */
 static const MrTree *next_claim(const Settling *s, size_t *cursor, const char **ret_name) {
-        const MrTree *claim;
-
-        while ((claim = mr_facts_next_claim(s->cluster->facts, cursor, ret_name)))
-                if (mr_starts_with(*ret_name, "data-") && mr_ends_with(*ret_name, s->node->name) &&
+        while (*cursor < s->claims.n) {
+                const MrPair *pair = &s->claims.items[(*cursor)++];
+                const MrTree *claim = mr_facts_claim(s->cluster->facts, pair->key);
+                *ret_name = pair->key;
+                if (mr_streq(pair->value, s->node->name) &&
                     mr_streq(mr_tree_get_string(claim, "node"), s->node->name))
                         return claim;
+        }
         return NULL;
 }
 
@@ -301,6 +304,7 @@ void kafka_storage_settle(KafkaCluster *cluster, KafkaNode *node) {
                 .cluster = cluster,
                 .node = node,
                 .storage = copy_of(cluster->arena, node->storage),
+                .claims = storage_claims(cluster->arena, cluster->facts, node->name),
         };
 
         node->storage = settling.storage;

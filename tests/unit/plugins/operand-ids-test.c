@@ -77,6 +77,17 @@ static void storage_that_outlived_its_node_is_taken_again(void **state _unused_)
         assert_nodes(world, "c-a-0 c-a-1 c-a-4");
 }
 
+static void it_is_found_on_every_volume_among_other_claims(void **state _unused_) {
+        _cleanup_(world_freep) World *world =
+                world_of(KRAFT_CLUSTER("") POOL("a", "4", "broker, controller", ""));
+
+        world_see_claims(world, "{\"a/data-c-a-1\": {}, \"default/data-0-b-a-2\": {}, "
+                                "\"default/data-0-c-a-5\": {}, \"default/data-0-d-a-3\": {}, "
+                                "\"default/data-1-c-a-6\": {}, \"default/data-10-c-a-7\": {}, "
+                                "\"default/data-1x-c-a-4\": {}, \"default/data-c-a-8\": {}}");
+        assert_nodes(world, "c-a-5 c-a-6 c-a-7 c-a-8");
+}
+
 static void storage_left_over_displaces_no_node(void **state _unused_) {
         _cleanup_(world_freep) World *world =
                 world_of(KRAFT_CLUSTER("") POOL("a", "2", "broker, controller", ""));
@@ -123,6 +134,7 @@ int main(void) {
                 cmocka_unit_test(ids_may_be_any_number),
                 cmocka_unit_test(a_surplus_node_keeps_its_id_to_itself),
                 cmocka_unit_test(storage_that_outlived_its_node_is_taken_again),
+                cmocka_unit_test(it_is_found_on_every_volume_among_other_claims),
                 cmocka_unit_test(storage_left_over_displaces_no_node),
                 cmocka_unit_test(ids_that_are_no_list_are_reported),
                 cmocka_unit_test(an_empty_list_is_a_list),

@@ -38,20 +38,32 @@ static int add_observation(Engine *engine, const char *ns, MrFacts *facts, MrErr
         return 0;
 }
 
-static int add_remembered_of(Engine *engine, const char *what, const char *ns, MrFacts *facts,
-                             MrError *err) {
+/* Adds the records of one type and namespace whose name and value begin like this. */
+static int add_remembered_of(Engine *engine, const char *what, const char *ns, const char *name,
+                             const char *value, MrFacts *facts, MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *all = NULL;
-        _cleanup_free_ char *prefix = mr_strf("%s/%s/", what, ns);
+        _cleanup_free_ char *prefix = mr_strf("%s/%s/%s", what, ns, name);
 
-        int r = store_remembered(engine->args.store, prefix, &all, err);
+        int r = store_remembered_as(engine->args.store, prefix, value, &all, err);
         for (size_t i = 0; r >= 0 && i < mr_tree_size(all); i++)
                 facts_remember(facts, mr_tree_key(all, i), mr_tree_string(mr_tree_at(all, i)));
         return r < 0 ? r : 0;
 }
 
+/* The names of a resource's nodes and authorities begin with its own, and the record of a claim
+ * begins with its node. A tenant has no claims, and uses the authority of another resource. */
+static int add_own_records(Engine *engine, const MrResource *resource, MrFacts *facts,
+                           MrError *err) {
+        const char *own = resource->kind->about_kind ? "" : resource->name;
+
+        int r = add_remembered_of(engine, "signs", resource->ns, own, "", facts, err);
+        if (r < 0 || resource->kind->about_kind)
+                return r;
+        return add_remembered_of(engine, "claim", resource->ns, "", own, facts, err);
+}
+
 static int add_remembered(Engine *engine, const char *ns, MrFacts *facts, MrError *err) {
-        static const char *const prefixes[] = {"claim", "renew", "discard", MR_MACHINE_KEY,
-                                               MR_MOVE_KEY};
+        static const char *const prefixes[] = {"renew", "discard", MR_MACHINE_KEY, MR_MOVE_KEY};
         _cleanup_(mr_tree_freep) MrTree *ports = NULL;
         _cleanup_free_ char *own = mr_strf("port/%s/", ns);
 
@@ -64,7 +76,7 @@ static int add_remembered(Engine *engine, const char *ns, MrFacts *facts, MrErro
                                        mr_tree_string(mr_tree_at(ports, i)));
         facts_set_host(facts, engine->observation.host);
         for (size_t i = 0; r >= 0 && i < MR_ELEMENTS(prefixes); i++)
-                r = add_remembered_of(engine, prefixes[i], ns, facts, err);
+                r = add_remembered_of(engine, prefixes[i], ns, "", "", facts, err);
         return r;
 }
 
@@ -157,10 +169,6 @@ static void add_range(const Tracked *whose, size_t from, size_t to, MrFacts *fac
         }
 }
 
-/* The keys of Secrets lie between these, because '0' follows '/'. */
-#define SECRETS_BEGIN "Secret/"
-#define SECRETS_END "Secret0"
-
 void engine_add_written_secrets(const Tracked *whose, MrFacts *facts) {
         const TrackedList *all = &whose->engine->tracked;
 
@@ -200,8 +208,8 @@ MrFacts *engine_facts(Engine *engine, Tracked *tracked, MrError *err) {
         if (r >= 0)
                 r = add_secrets(engine, tracked, facts, err);
         if (r >= 0)
-                r = add_remembered_of(engine, "signs", ns, facts, err);
-        /* A tenant has no nodes, so it needs neither ports nor claims. */
+                r = add_own_records(engine, &tracked->document->resource, facts, err);
+        /* A tenant has no nodes, so it needs no ports. */
         if (tracked->document->resource.kind->about_kind) {
                 facts_set_host(facts, engine->observation.host);
                 tenant_add_facts(engine, &tracked->document->resource, facts);

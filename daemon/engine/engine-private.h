@@ -80,7 +80,7 @@ typedef struct Tracked {
         MrTree *written;         /* map: recent write → its digest and rate limit; may be NULL */
         MrTree *followed;        /* map "Secret/NS/NAME" → null: data the platform keeps for it */
         MrTree *secrets;         /* map NAME → null: generated secrets that its passes read */
-        Urgency urgency;         /* until it was planned */
+        Urgency urgency;         /* until it was planned and has its secrets */
         bool is_due;
         bool is_throttled; /* repairs are rate-limited, and that was reported */
         bool is_settled;   /* the last plan was empty */
@@ -93,6 +93,10 @@ typedef struct TrackedList {
         Tracked **items; /* sorted by key */
         size_t n, allocated;
 } TrackedList;
+
+/* The keys of Secrets lie between these, because '0' follows '/'. */
+#define SECRETS_BEGIN "Secret/"
+#define SECRETS_END "Secret0"
 
 /* The index of the first key that is not less than `key`. */
 size_t tracked_list_place(const TrackedList *list, const char *key);

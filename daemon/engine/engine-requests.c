@@ -150,7 +150,8 @@ static bool is_new_here(const Engine *engine, const MrResource *resource) {
 }
 
 void engine_take_requests(Engine *engine) {
-        if (!engine->args.platform->platform->has_status)
+        if (!engine->args.platform->platform->has_status ||
+            (!engine->takes_over && mr_tree_size(engine->awaited) == 0))
                 return;
         for (size_t i = 0; i < engine->tracked.n; i++) {
                 Tracked *tracked = engine->tracked.items[i];

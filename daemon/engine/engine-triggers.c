@@ -160,7 +160,9 @@ static bool is_placeholder(Engine *engine, const Document *document) {
 /* Drops the placeholders of completed or withdrawn requests, so that the same request can trigger
  * again. */
 static void forget_others(Engine *engine) {
-        for (size_t i = engine->tracked.n; i-- > 0;) {
+        size_t first = tracked_list_place(&engine->tracked, SECRETS_BEGIN);
+
+        for (size_t i = tracked_list_place(&engine->tracked, SECRETS_END); i-- > first;) {
                 const Document *document = engine->tracked.items[i]->document;
                 if (!is_placeholder(engine, document) || has_trigger(engine, &document->resource))
                         continue;

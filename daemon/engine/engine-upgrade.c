@@ -48,7 +48,7 @@ void engine_begin_upgrade(Engine *engine) {
         for (size_t i = 0; i < engine->tracked.n; i++) {
                 Tracked *tracked = engine->tracked.items[i];
                 tracked->is_inherited =
-                        tracked->document &&
+                        tracked->document && mr_kind_is_planned(tracked->document->resource.kind) &&
                         is_of_another(engine, tracked, mr_tree_get_string(known, VERSION_KEY)) &&
                         is_all_in_force(engine, tracked);
         }

@@ -71,6 +71,17 @@ static bool is_ending_anything(const Plan *plan) {
         return false;
 }
 
+/* Whether the next batch makes secrets, which the other steps wait for. */
+static bool is_making_secrets(const Plan *plan) {
+        for (size_t i = 0; i < plan_size(plan); i++) {
+                const Step *step = plan_at(plan, i);
+                if (!step->waits && step->verb == MR_VERB_CREATE && step->manifest &&
+                    step->manifest->carrier == MR_CARRIER_STORE)
+                        return true;
+        }
+        return false;
+}
+
 /* After a failure `tracked` is still valid. */
 static int process(Engine *engine, Tracked *tracked, MrError *err) {
         _cleanup_(facts_freep) MrFacts *facts = engine_facts(engine, tracked, err);
@@ -87,7 +98,8 @@ static int process(Engine *engine, Tracked *tracked, MrError *err) {
         tracked->course->reading_usec = r >= 0 && !plan ? now_usec() : 0;
         if (r < 0 || !plan)
                 return r;
-        tracked->urgency = URGENCY_NONE;
+        if (!is_making_secrets(plan))
+                tracked->urgency = URGENCY_NONE;
         if (tracked->document->resource.is_deleted && plan_size(plan) == 0)
                 return engine_end_deletion(engine, tracked, desire, err);
         r = engine_inherit(engine, tracked, desire, facts, err);

@@ -49,20 +49,25 @@ int store_remember_all(Store *store, const MrPairs *pairs, MrError *err) {
         return r < 0 ? r : 1;
 }
 
-int store_remembered(Store *store, const char *prefix, MrTree **ret, MrError *err) {
+int store_remembered_as(Store *store, const char *prefix, const char *value, MrTree **ret,
+                        MrError *err) {
         _cleanup_statement_ sqlite3_stmt *statement = NULL;
         _cleanup_(mr_tree_freep) MrTree *map = mr_tree_new_map();
 
         int r = store_prepare(store, &statement, err,
                               "SELECT key, value FROM remembered WHERE " STORE_BEGINS
-                              "ORDER BY key",
-                              "s", prefix);
+                              "AND value >= ?2 AND value < ?2 || char(1114111) ORDER BY key",
+                              "ss", prefix, value);
         while (r >= 0 && (r = store_step(store, statement, err)) == 1)
                 mr_tree_set_string(map, store_column(statement, 0), store_column(statement, 1));
         if (r < 0)
                 return r;
         *ret = TAKE(map);
         return 0;
+}
+
+int store_remembered(Store *store, const char *prefix, MrTree **ret, MrError *err) {
+        return store_remembered_as(store, prefix, "", ret, err);
 }
 
 static void hold_emit(Store *store, StoreChange change, const char *ns, const char *node) {

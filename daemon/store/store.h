@@ -222,6 +222,9 @@ int store_remember_all(Store *store, const MrPairs *pairs,
                        MrError *err); /* one transaction; keeps other keys */
 /* All keys that begin with the prefix ("" for all), as a map key → string. */
 int store_remembered(Store *store, const char *prefix, MrTree **ret, MrError *err);
+/* Those of them whose value begins with `value`. */
+int store_remembered_as(Store *store, const char *prefix, const char *value, MrTree **ret,
+                        MrError *err);
 
 /* Holds: nodes that an administrator has excluded from changes. */
 int store_hold(Store *store, const char *ns, const char *node, const char *reason,

@@ -419,6 +419,35 @@ static void nobody_waits_for_long_until_it_can(void **state) {
         assert_well(sim);
 }
 
+static void a_pass_reads_no_records_of_other_clusters(void **state) {
+        Sim *sim = *state;
+
+        sim_apply(sim, OTHER);
+        assert_true(sim_settle(sim, 300));
+        _cleanup_(facts_freep) MrFacts *own = sim_facts(sim, "Kafka", "c"),
+                                       *other = sim_facts(sim, "Kafka", "d");
+        for (size_t i = 0; i < 2; i++) {
+                const char *key = i ? "claim/default/data-c-kafka-0" : "signs/default/c-cluster-ca";
+                assert_non_null(mr_facts_remembered(own, key));
+                assert_null(mr_facts_remembered(other, key));
+        }
+}
+
+static void a_new_cluster_is_urgent_until_it_has_its_keys(void **state) {
+        Sim *sim = *state;
+
+        become_quiet(sim);
+        sim_apply(sim, OTHER);
+        while (!sim->engine->batches)
+                sim_run(sim, SIM_MSEC / 10);
+        const Tracked *other = sim->engine->tracked.items[1];
+        assert_string_equal(sim->engine->batches->key, other->key);
+        assert_false(sim->engine->batches->is_of_platform);
+        assert_int_equal(other->urgency, URGENCY_NEW);
+        assert_true(sim_settle(sim, 300));
+        assert_int_equal(other->urgency, URGENCY_NONE);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 TEST(a_deletion_ends_and_keeps_the_data),
@@ -433,6 +462,8 @@ int main(void) {
                 TEST(nobody_waits_for_many_that_hang),
                 TEST(what_is_new_goes_on_as_soon_as_it_can),
                 TEST(nobody_waits_for_long_until_it_can),
+                TEST(a_pass_reads_no_records_of_other_clusters),
+                TEST(a_new_cluster_is_urgent_until_it_has_its_keys),
                 TEST(a_namespace_that_is_not_seen_stops_no_other),
                 TEST(a_file_that_was_edited_is_put_back),
                 TEST(a_full_pass_finds_what_nobody_told),

@@ -195,7 +195,7 @@ static void values_are_remembered_until_they_are_forgotten(void **state) {
         StoreFixture *fixture = *state;
         MrPair pair[] = {{"port/a", "9092"}, {"port/b", "9093"}};
         MrPairs pairs = {pair, 2};
-        _cleanup_tree_ MrTree *ports = NULL, *none = NULL;
+        _cleanup_tree_ MrTree *ports = NULL, *none = NULL, *one = NULL;
 
         assert_int_equal(store_remember_all(fixture->store, &pairs, NULL), 1);
         assert_int_equal(store_remember_all(fixture->store, &pairs, NULL), 0);
@@ -205,6 +205,9 @@ static void values_are_remembered_until_they_are_forgotten(void **state) {
         assert_int_equal(store_remembered(fixture->store, "port/", &ports, NULL), 0);
         assert_int_equal(mr_tree_size(ports), 2);
         assert_string_equal(mr_tree_get_string(ports, "port/b"), "9093");
+        assert_int_equal(store_remembered_as(fixture->store, "port/", "9093", &one, NULL), 0);
+        assert_int_equal(mr_tree_size(one), 1);
+        assert_string_equal(mr_tree_key(one, 0), "port/b");
         assert_int_equal(store_remember(fixture->store, "other", NULL, NULL), 1);
         assert_int_equal(store_remembered(fixture->store, "other", &none, NULL), 0);
         assert_int_equal(mr_tree_size(none), 0);

@@ -174,6 +174,7 @@ static void send_request(Act *act, const char *method, const char *query, const 
                                               .content = content,
                                               .is_secret = mr_streq(act->kind->kind, "Secret"),
                                               .timeout_sec = TIMEOUT_SEC,
+                                              .place_usec = act->batch->place_usec,
                                               .done = done,
                                               .userdata = act,
                                       });

@@ -23,6 +23,7 @@ struct Batch {
         size_t failed; /* index of the first failed step; n: none */
         int r;
         MrError err;
+        uint64_t place_usec; /* of its requests; see RequestArgs */
         MrApplied done;
         void *userdata;
         sd_event_source *go;      /* starts the next steps, or ends the batch */

@@ -98,7 +98,7 @@ static bool waits_for_controller(const Batch *batch) {
                 return false;
         const Object *set = cache_set(cache, action->ns, action->node),
                      *pod = cache_pod(cache, action->ns, action->node);
-        return set && pod && !pod->is_deleting && !mr_tree_get_bool(set->state, "taken", false);
+        return set && pod && !pod->is_deleting && !set->is_taken;
 }
 
 static void wait_for_controller(Batch *batch) {
@@ -161,6 +161,15 @@ static int on_go(sd_event_source *source, void *userdata) {
         return 0;
 }
 
+/* All requests of a new cluster have one place in the queue. So many new clusters are completed one
+ * after the other, and the controllers create the first pods while we write the rest. */
+static uint64_t place_of(const MrPlatform *platform, const MrAction *actions, size_t n) {
+        for (size_t i = 0; i < n; i++)
+                if (actions[i].verb != MR_VERB_CREATE && actions[i].verb != MR_VERB_START)
+                        return 0;
+        return n > TOGETHER_MAX ? client_later(platform->client) : 0;
+}
+
 int kubernetes_apply(MrPlatform *platform, const MrAction *actions, size_t n, MrApplied done,
                      void *userdata, MrError *err) {
         Batch *batch;
@@ -175,6 +184,7 @@ int kubernetes_apply(MrPlatform *platform, const MrAction *actions, size_t n, Mr
                 .acts = mr_new(Act, n),
                 .n = n,
                 .failed = n,
+                .place_usec = place_of(platform, actions, n),
                 .done = done,
                 .userdata = userdata,
         };

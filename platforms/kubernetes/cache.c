@@ -21,6 +21,7 @@ static Object *object_free(Object *object) {
         free(object->component);
         free(object->node);
         free(object->resource);
+        free(object->revision);
         free(object);
         return NULL;
 }
@@ -225,6 +226,27 @@ static bool fill(Cache *cache, Object *object, const MrTree *tree) {
         return is_changed || was_deleting != object->is_deleting;
 }
 
+/* Returns true if the progress of the set's controller changed. */
+static bool fill_progress(Object *set, const MrTree *tree) {
+        const MrTree *status = mr_tree_get(tree, "status");
+        bool is_taken = mr_tree_get_int(status, "observedGeneration", 0) >=
+                        mr_tree_get_int(mr_tree_get(tree, "metadata"), "generation", 0);
+        const char *revision = is_taken ? mr_tree_get_string(status, "updateRevision") : NULL;
+
+        if (set->is_taken == is_taken && mr_streq(set->revision, revision))
+                return false;
+        set->is_taken = is_taken;
+        free(set->revision);
+        set->revision = mr_strdup(revision);
+        return true;
+}
+
+static void report_progress(Cache *cache, const Object *set) {
+        cache_touch(cache, set);
+        if (cache->progressed)
+                cache->progressed(cache->userdata, set);
+}
+
 void cache_put(Cache *cache, const ApiKind *kind, const MrTree *object) {
         const MrTree *metadata = mr_tree_get(object, "metadata");
         const char *ns = namespace_of(kind, object), *name = mr_tree_get_string(metadata, "name");
@@ -237,8 +259,11 @@ void cache_put(Cache *cache, const ApiKind *kind, const MrTree *object) {
         if (known->is_seen && known->version >= version_of(metadata))
                 return;
         notify(cache, known, object);
+        bool has_progressed = mr_streq(kind->kind, "StatefulSet") && fill_progress(known, object);
         if (fill(cache, known, object))
                 report_changed(cache, known);
+        else if (has_progressed)
+                report_progress(cache, known);
 }
 
 void cache_drop(Cache *cache, const ApiKind *kind, const char *ns, const char *name) {

@@ -19,6 +19,10 @@ typedef struct Object {
          * NULL if they are equal. After a daemon restart the body is sent once more, without
          * effect. */
         MrTree *sent, *became;
+        /* Of a set: whether its controller has observed the last change, and the template's
+         * revision then. */
+        bool is_taken;
+        char *revision;
         bool is_refused; /* the server rejected the last change */
         /* The first and the last time that its eviction was refused. */
         uint64_t refused_usec, refused_last_usec;
@@ -46,6 +50,8 @@ typedef struct Cache {
         void (*seen)(void *userdata, const Object *object, const MrTree *whole);
         /* Called when a relevant field changed or the object was deleted. Optional. */
         void (*changed)(void *userdata, const Object *object);
+        /* Called instead if only `is_taken` or `revision` of a set changed. Optional. */
+        void (*progressed)(void *userdata, const Object *set);
         void *userdata;
 } Cache;
 

@@ -15,6 +15,7 @@ struct Client {
         Library library;
         CURLM *multi;
         sd_event_source *timer; /* libcurl's */
+        sd_event_source *drain; /* completes the transfers that client_drain() has left */
         Socket *sockets;
         sd_event_source *silence;          /* fires when a connection is idle for long */
         Request *ping;                     /* the liveness request, or NULL */

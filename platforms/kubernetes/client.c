@@ -20,6 +20,9 @@
 #define SPREAD_USEC (SEC / 10)
 #define GROUPS 8
 #define BUSY_MIN 4
+#define LATER_USEC (10 * SEC)
+/* A response of this size takes a millisecond to process. */
+#define LARGE_SIZE (64U * 1024)
 
 /* The loop's cached time is too old to measure latency. */
 static uint64_t now_usec(void) {
@@ -39,6 +42,11 @@ static int on_timer(sd_event_source *source, uint64_t usec, void *userdata) {
         (void) usec;
         (void) client->library.multi_act(client->multi, CURL_SOCKET_TIMEOUT, 0, &running);
         client_drain(client);
+        return 0;
+}
+
+static int on_drain(sd_event_source *source _unused_, void *userdata) {
+        client_drain(userdata);
         return 0;
 }
 
@@ -277,6 +285,8 @@ static void finish(Client *client, Request *request, CURLcode code) {
         complete(client, request, r, &err, (unsigned) status, answer);
 }
 
+/* Stops after a large response, so that the request for the next page goes out. The server then
+ * works while we process the other responses. */
 void client_drain(Client *client) {
         CURLMsg *message;
         int left;
@@ -288,7 +298,12 @@ void client_drain(Client *client) {
                     client->library.easy_get(message->easy_handle, CURLINFO_PRIVATE, &request) !=
                             CURLE_OK)
                         continue;
+                bool is_large = request->content.size >= LARGE_SIZE;
                 finish(client, request, code);
+                if (is_large) {
+                        (void) sd_event_source_set_enabled(client->drain, SD_EVENT_ONESHOT);
+                        break;
+                }
         }
         if (client->requests.first)
                 wake(client, pace_now(client->event, CLOCK_MONOTONIC));
@@ -313,6 +328,8 @@ Request *client_request(Client *client, const RequestArgs *args) {
 
         request->client = client;
         request->turn.lane = lane_of(args);
+        request->turn.place_usec =
+                args->place_usec ? args->place_usec : pace_now(client->event, CLOCK_MONOTONIC);
         list_append(&client->requests, &request->every);
         queue_add(&client->queue, &request->turn);
         wake(client, pace_now(client->event, CLOCK_MONOTONIC));
@@ -329,6 +346,10 @@ void client_request_at_once(Client *client, const RequestArgs *args) {
         }
         transfer_wipe(client, request);
         request_free(request);
+}
+
+uint64_t client_later(const Client *client) {
+        return pace_now(client->event, CLOCK_MONOTONIC) + LATER_USEC;
 }
 
 bool client_is_busy(const Client *client) {
@@ -359,6 +380,10 @@ static int make_sources(Client *client, MrError *err) {
                                       client);
         if (r >= 0)
                 r = sd_event_source_set_enabled(client->pace, SD_EVENT_OFF);
+        if (r >= 0)
+                r = sd_event_add_defer(client->event, &client->drain, on_drain, client);
+        if (r >= 0)
+                r = sd_event_source_set_priority(client->drain, SD_EVENT_PRIORITY_NORMAL + 1);
         return r < 0 ? mr_fail_errno(err, -r, NULL, "cannot set up the event loop") : 0;
 }
 
@@ -409,6 +434,7 @@ Client *client_free(Client *client) {
         sockets_done(client);
         sd_event_source_disable_unref(client->timer);
         sd_event_source_disable_unref(client->pace);
+        sd_event_source_disable_unref(client->drain);
         sd_event_unref(client->event);
         if (client->authority_fd >= 0)
                 (void) close(client->authority_fd);

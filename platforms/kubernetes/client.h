@@ -32,6 +32,7 @@ typedef struct RequestArgs {
         bool takes_429;        /* 429 is a final response and is not retried */
         bool is_urgent;        /* bypasses the queue and the write guard */
         unsigned timeout_sec;
+        uint64_t place_usec; /* it is queued like a request made at this time; 0: now */
         /* For a stream: called once it is accepted, and for each line. */
         void (*begun)(void *userdata);
         LineFound found;
@@ -50,6 +51,8 @@ void client_guard_writes(Client *client, bool (*may_write)(void *userdata), void
 Request *client_request(Client *client, const RequestArgs *args);
 /* A blocking request for use after the loop has ended. `done` is not called. */
 void client_request_at_once(Client *client, const RequestArgs *args);
+/* A `place_usec` that lets the requests of the next seconds pass. */
+uint64_t client_later(const Client *client);
 /* Whether so many requests are under way that another one would delay them. */
 bool client_is_busy(const Client *client);
 void client_cancel(Client *client, Request *request);

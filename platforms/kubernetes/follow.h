@@ -34,8 +34,7 @@ typedef struct Watched {
         uint64_t wanted_digest, sent, became; /* 0: none */
         bool needs_finalizer, is_released;
         bool is_awaited; /* the core acts once the status is stored */
-        /* A status that only reports progress waits for a busy client until then. 0: it does not.
-         */
+        /* A status that only reports progress may wait until then. 0: it does not. */
         uint64_t yields_usec;
         ListEntry write; /* entry in a list of Follow.writes */
         Request *request;
@@ -73,7 +72,8 @@ typedef enum WriteRank {
 
 typedef struct WriteQueue {
         List delayed, due[_WRITE_RANK_MAX], sent;
-        uint64_t search_usec; /* when `delayed` is searched next */
+        uint64_t search_usec;   /* when `delayed` is searched next */
+        uint64_t progress_usec; /* limits the rate of statuses that only report progress */
         sd_event_source *timer;
 } WriteQueue;
 

@@ -66,6 +66,7 @@ static int on_look(sd_event_source *source, void *userdata) {
                 observation_update(&platform->cache, platform->host, &observation);
                 mr_tree_set_bool(observation.host, BINDS_FACT, may_bind(platform));
                 observation.unseen = TAKE(unseen);
+                platform->has_observed = true;
                 finish(platform, 0, NULL, &observation);
         }
         return 0;
@@ -112,7 +113,21 @@ static void on_object(void *userdata, const Object *object) {
         batches_look(platform);
         unseen_look(platform->unseen, object);
         orphans_look(platform, object);
-        platform->changed(platform->userdata, object->ns, object_cluster(&platform->cache, object));
+        /* Until the first observation, every resource waits for it anyway. */
+        if (platform->has_observed)
+                platform->changed(platform->userdata, object->ns,
+                                  object_cluster(&platform->cache, object));
+}
+
+/* A plan depends on a set's revision only if the pod has lost its fingerprint. */
+static void on_progress(void *userdata, const Object *set) {
+        MrPlatform *platform = userdata;
+        const Object *pod = cache_pod(&platform->cache, set->ns, set->name);
+
+        if (pod && !mr_tree_get(pod->state, "fingerprint"))
+                on_object(platform, set);
+        else
+                batches_look(platform);
 }
 
 /* A watch or the lease changed state, so a pending observation may now be complete. */
@@ -270,6 +285,7 @@ int kubernetes_open(const MrPlatformOps *ops, const MrPlatformArgs *args, MrPlat
         platform->last = args->last;
         platform->cache.seen = on_seen;
         platform->cache.changed = on_object;
+        platform->cache.progressed = on_progress;
         platform->cache.userdata = platform;
         platform->userdata = args->userdata;
         int r = read_config(platform, ops, args->config, err);

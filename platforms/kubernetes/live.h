@@ -36,6 +36,7 @@ struct MrPlatform {
         Unseen *unseen;
         Follow *follow;      /* custom resources; NULL: not watched */
         MrObservation *last; /* see MrPlatformArgs */
+        bool has_observed;   /* an observation was delivered */
         /* The pending observation. */
         MrObserved observed;
         void *observed_userdata;

@@ -23,7 +23,7 @@ static MrNodeState node_state(const Object *set, const Object *pod) {
 /* Whether the pod was created from the set's current template. */
 static bool is_of_revision(const Object *set, const Object *pod) {
         const MrTree *labels = mr_tree_get(mr_tree_get(pod->state, "object"), "labels");
-        const char *revision = set ? mr_tree_get_string(set->state, "revision") : NULL;
+        const char *revision = set ? set->revision : NULL;
 
         return revision && mr_streq(revision, mr_tree_get_string(labels, REVISION_LABEL));
 }

@@ -16,7 +16,12 @@ void queue_open(Queue *queue, uint64_t now_usec) {
 }
 
 void queue_add(Queue *queue, Turn *turn) {
-        list_append(&queue->ready[turn->lane], &turn->entry);
+        List *lane = &queue->ready[turn->lane];
+        ListEntry *before = lane->last;
+
+        while (before && turn_of(before)->place_usec > turn->place_usec)
+                before = before->before;
+        list_insert_after(lane, before, &turn->entry);
 }
 
 /* Searches from the end, because most delays are similar. */

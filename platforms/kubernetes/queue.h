@@ -19,7 +19,8 @@ typedef enum Lane {
 typedef struct Turn {
         ListEntry entry;
         Lane lane;
-        uint64_t usec; /* earliest or actual start */
+        uint64_t place_usec; /* the order in its lane */
+        uint64_t usec;       /* earliest or actual start */
 } Turn;
 
 typedef struct Queue {
@@ -33,7 +34,7 @@ typedef struct Queue {
 } Queue;
 
 void queue_open(Queue *queue, uint64_t now_usec);
-/* Append to the lane. A delayed request goes to the front of its lane when it is due. */
+/* Adds it at its place. A delayed request goes to the front of its lane when it is due. */
 void queue_add(Queue *queue, Turn *turn);
 void queue_add_later(Queue *queue, Turn *turn, uint64_t at_usec);
 /* Dequeues the next request that may start. Otherwise returns NULL and sets `ret_usec` to the time

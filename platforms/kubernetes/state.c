@@ -235,17 +235,11 @@ static MrTree *claims_of(const MrTree *pod_spec) {
 }
 
 static void state_of_set(MrTree *state, const MrTree *set) {
-        const MrTree *spec = mr_tree_get(set, "spec"), *template = mr_tree_get(spec, "template"),
-                     *status = mr_tree_get(set, "status");
-        bool is_taken = mr_tree_get_int(status, "observedGeneration", 0) >=
-                        mr_tree_get_int(mr_tree_get(set, "metadata"), "generation", 0);
+        const MrTree *spec = mr_tree_get(set, "spec"), *template = mr_tree_get(spec, "template");
 
         mr_tree_set_int(state, "replicas", mr_tree_get_int(spec, "replicas", 1));
         mr_tree_set_bool(state, "collected",
                          mr_tree_get(mr_tree_get(set, "metadata"), "ownerReferences"));
-        mr_tree_set_bool(state, "taken", is_taken);
-        if (is_taken)
-                mr_tree_set_string(state, "revision", mr_tree_get_string(status, "updateRevision"));
         mr_tree_set_string(
                 state, "image",
                 mr_tree_get_string(own_container(mr_tree_get(template, "spec")), "image"));

@@ -5,8 +5,7 @@
  * - Any kind: asks (request annotations).
  * - Pod: set, created, ready, since, message, failed, restarts, address, machine, role,
  * fingerprint, unresized (why a resize is stuck), object (its mutable parts).
- * - StatefulSet: replicas, taken (the controller has observed the last change), revision, image,
- * role, fingerprint, claims.
+ * - StatefulSet: replicas, image, role, fingerprint, claims.
  * - Service: host, port. Route: host.
  * - PersistentVolumeClaim: size, capacity, identity, growing (since when a file system resize is
  * pending). */

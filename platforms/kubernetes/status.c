@@ -16,6 +16,9 @@
 #define BACKOFF_MAX_SEC 60
 /* How long the progress of new clusters may be delayed in favor of their objects. */
 #define YIELD_USEC (30 * SEC)
+/* Meanwhile the progress of all clusters together has this rate, after a first burst. */
+#define PROGRESS_EACH_USEC (SEC / 4)
+#define PROGRESS_BURST 8
 /* Most tenants become ready within this time, and then need only one write. */
 #define UNREADY_USEC SEC
 /* While many tenants are being created, other writes leave the server to their final statuses. Each
@@ -347,13 +350,25 @@ static bool holds_next(const Watched *watched) {
                (!wants_status(watched) || (watched->sent && watched->failures % 2 == 0));
 }
 
+/* Whether its progress has to wait. Otherwise it is counted as written. */
+static bool yields(const Watched *watched) {
+        Follow *follow = watched->of->follow;
+        uint64_t now = moment(watched), *until = &follow->writes.progress_usec;
+
+        if (now >= watched->yields_usec || !wants_status(watched))
+                return false;
+        if (client_is_busy(follow->client) || *until >= now + PROGRESS_BURST * PROGRESS_EACH_USEC)
+                return true;
+        *until = (*until > now ? *until : now) + PROGRESS_EACH_USEC;
+        return false;
+}
+
 bool watched_begin_write(Watched *watched) {
         if (wants_release(watched))
                 begin_release(watched);
         else if (holds_next(watched))
                 watched->request = watched_add_finalizer(watched, on_held, watched);
-        else if (moment(watched) < watched->yields_usec &&
-                 client_is_busy(watched->of->follow->client)) {
+        else if (yields(watched)) {
                 watched->not_before_usec = moment(watched) + INTERVAL_USEC;
                 watched_check(watched);
         } else if (wants_status(watched))

@@ -221,6 +221,11 @@ static void on_listed(void *userdata, int r, const MrError *err, unsigned status
         begin(watch);
 }
 
+/* A single object that was just read may not be needed for long, so its list is in no hurry. */
+static uint64_t place_of(const Watch *watch) {
+        return watch->name && watch->is_synced ? client_later(watch->args.client) : 0;
+}
+
 static Request *list(Watch *watch) {
         const char *next = watch->next_page;
 
@@ -235,6 +240,7 @@ static Request *list(Watch *watch) {
                                                           .method = "GET",
                                                           .path = url,
                                                           .timeout_sec = LIST_TIMEOUT_SEC,
+                                                          .place_usec = place_of(watch),
                                                           .done = on_listed,
                                                           .userdata = watch,
                                                   });

@@ -26,6 +26,22 @@ static void older_news_are_none(void **state _unused_) {
         assert_int_equal(cache.n, 1);
 }
 
+static void the_progress_of_a_controller_is_no_change(void **state _unused_) {
+        _cleanup_(cache_done) Cache cache = {};
+        static const char named[] = "\"name\": \"n\", \"generation\": 1";
+
+        assert_true(put(&cache, "StatefulSet", "1", named, ""));
+        const Object *set = cache_find(&cache, api_kind_of_manifest("StatefulSet"), "d", "n");
+        assert_false(set->is_taken);
+        assert_false(put(&cache, "StatefulSet", "2", named,
+                         "\"status\": {\"observedGeneration\": 1, \"updateRevision\": \"r\"}"));
+        assert_true(set->is_taken);
+        assert_string_equal(set->revision, "r");
+        /* It has its own callback. */
+        cache.progressed = count_change;
+        assert_true(put(&cache, "StatefulSet", "3", named, ""));
+}
+
 static void what_is_in_no_list_is_gone(void **state _unused_) {
         _cleanup_(cache_done) Cache cache = {};
         const ApiKind *kind = api_kind_of_manifest("ConfigMap");
@@ -126,6 +142,7 @@ static void what_somebody_else_made_of_it_is_not_what_was_sent(void **state _unu
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(older_news_are_none),
+                cmocka_unit_test(the_progress_of_a_controller_is_no_change),
                 cmocka_unit_test(what_is_in_no_list_is_gone),
                 cmocka_unit_test(one_that_was_made_anew_is_another),
                 cmocka_unit_test(a_list_replaces_what_is_known),

@@ -186,7 +186,7 @@ static bool is_taken(const char *version, int generation, int observed) {
                          : mr_strdup("");
 
         assert_true(put(&cache, "StatefulSet", version, metadata, rest));
-        return mr_tree_get_bool(cache_set(&cache, "d", "n")->state, "taken", false);
+        return cache_set(&cache, "d", "n")->is_taken;
 }
 
 static void a_set_is_taken_when_its_controller_saw_it(void **state _unused_) {

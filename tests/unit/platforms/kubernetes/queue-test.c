@@ -208,6 +208,21 @@ static void who_decides_comes_first(void **state _unused_) {
         assert_int_equal(f.later, UINT64_MAX);
 }
 
+static void a_lane_is_in_the_order_of_places(void **state _unused_) {
+        static const uint64_t places[] = {20, 30, 20, 10};
+        Fixture f = {};
+
+        queue_open(&f.queue, SEC);
+        for (size_t i = 0; i < MR_ELEMENTS(places); i++) {
+                f.turns[i] = (Turn){.lane = LANE_MAJOR, .place_usec = places[i]};
+                queue_add(&f.queue, &f.turns[i]);
+        }
+        assert_int_equal(next(&f, SEC), 3);
+        assert_int_equal(next(&f, SEC), 0);
+        assert_int_equal(next(&f, SEC), 2);
+        assert_int_equal(next(&f, SEC), 1);
+}
+
 static void half_is_left_to_others(void **state _unused_) {
         Fixture f = {};
 
@@ -280,6 +295,7 @@ int main(void) {
                 cmocka_unit_test(one_that_refuses_some_gets_the_others),
                 cmocka_unit_test(those_refused_together_count_once),
                 cmocka_unit_test(who_decides_comes_first),
+                cmocka_unit_test(a_lane_is_in_the_order_of_places),
                 cmocka_unit_test(half_is_left_to_others),
                 cmocka_unit_test(what_takes_long_keeps_no_other_waiting),
                 cmocka_unit_test(those_that_waited_keep_their_order),

@@ -145,6 +145,23 @@ static void the_progress_of_a_cluster_yields_to_other_writes(void **state) {
         fake_api_wait(w->fake.api, "/cod/status?", 1);
 }
 
+static void the_progress_of_clusters_has_a_common_rate(void **state) {
+        _cleanup_(mr_tree_freep) MrTree *creating = mr_json_parse(
+                "{\"conditions\": [{\"type\": \"Ready\", \"reason\": \"Creating\"}]}");
+        World *w = *state;
+        size_t n = 0;
+
+        begin_with_crabs(w);
+        Watched *cod = follow_find(w->follow, "Fish", "sea", "cod");
+        watched_want_status(cod, creating);
+        /* The loop does not run, so its time stands still. */
+        for (; n < 100 && watched_begin_write(cod); n++)
+                client_cancel(w->fake.client, TAKE(cod->request));
+        assert_in_range(n, 3, 10);
+        want_ready(cod, "True");
+        assert_true(watched_begin_write(cod));
+}
+
 /* Such a status is soon outdated, and costs the server as much as the final one. */
 static void few_of_many_new_tenants_report_their_progress(void **state) {
         _cleanup_(mr_tree_freep) MrTree *creating = mr_json_parse(
@@ -200,6 +217,7 @@ int main(void) {
                 TEST(it_is_let_go_when_that_was_asked_for),
                 TEST(tenants_wait_in_a_queue_that_others_bypass),
                 TEST(the_progress_of_a_cluster_yields_to_other_writes),
+                TEST(the_progress_of_clusters_has_a_common_rate),
                 TEST(few_of_many_new_tenants_report_their_progress),
                 TEST(statuses_go_before_finalizers),
                 TEST(an_awaited_status_is_written_at_once),

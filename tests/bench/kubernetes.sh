@@ -129,21 +129,28 @@ leave() { # CLUSTER
 }
 is_without() { [ -z "$(kubectl get statefulsets,pods,secrets,configmaps -l "strimzi.io/cluster=$1" --no-headers 2>/dev/null)" ]; }
 
+ms_to_first() { awk -v a="$1" -v b="$(load first "$@")" 'BEGIN {printf "%.1f\n", (b - a) * 1e3}'; } # SINCE [KIND]
+
+# The first write is a status. The first object follows when the cluster has its keys.
 starts() { # CLUSTERS BOUND: beside so many that run
         local i before
+        : >"$scratch/objects"
         for i in {1..7}; do
                 daemon_down
                 kubectl delete lease millrace >/dev/null
                 load make 1 "start-$i" >/dev/null
                 before=$EPOCHREALTIME
                 daemon_up || die "the daemon does not start"
-                until_made statefulsets $((6 * ($1 + 1)))
+                # Even the start of a program would take a core from the daemon and the server.
                 sleep 1
-                awk -v a="$before" -v b="$(load first "$before")" 'BEGIN {printf "%.1f\n", (b - a) * 1e3}'
+                load pods 6 "$before" || die "not all pods are made"
+                ms_to_first "$before"
+                ms_to_first "$before" serviceaccounts >>"$scratch/objects"
                 leave "start-$i-1"
         done >"$scratch/figures"
         against "(k) start to first write, beside $1, median" "$(median <"$scratch/figures")" ms "$2"
         note "of 7, from $(sort -g "$scratch/figures" | head -n 1) to $(sort -g "$scratch/figures" | tail -n 1) ms"
+        told "(k) start to first object, beside $1, median" "$(median <"$scratch/objects")" ms
         told "(k) its lists alone by plain requests, $1, median" "$(for i in {1..7}; do load lists; done | median)" ms
 }
 
@@ -153,7 +160,7 @@ one_more() { # CLUSTERS: that exist
         for i in 1 2 3; do
                 t0=$EPOCHREALTIME c0=$(cpu)
                 load make 1 "more-$i" >/dev/null
-                until_made pods $((6 * ($1 + 1)))
+                load pods 6 "$t0" || die "not all pods are made"
                 sleep 2
                 t1=$EPOCHREALTIME c1=$(cpu)
                 leave "more-$i-1"

@@ -1,4 +1,4 @@
-/* Allocation that aborts instead of failing, and arenas for values that live and die together. */
+/* Allocators that abort instead of failing, and arenas for values that share a lifetime. */
 
 #include "alloc.h"
 
@@ -48,7 +48,8 @@ char *mr_strndup(const char *s, size_t n) {
         return s ? checked(strndup(s, n)) : NULL;
 }
 
-/* Nearly every text is short: it is written once, on the stack, and copied to where it stays. */
+/* Most strings are short. They are formatted once, on the stack, and then copied. Only a long
+ * string is formatted a second time. */
 static void format_into(char *to, size_t size, const char *text, const char *format, va_list args) {
         if (size < SHORT_SIZE)
                 memcpy(to, text, size + 1);

@@ -1,12 +1,12 @@
 #pragma once
 
-/* The two clocks. Only the shell of the program asks them; pure code gets the time as a fact. */
+/* The two clocks. Only the program's I/O shell reads them; pure code gets the time as input. */
 
 #include <stdint.h>
 
-uint64_t now_usec(void);        /* monotonic: for deadlines and durations; counts no suspend */
+uint64_t now_usec(void);        /* monotonic, for deadlines and durations; stops during suspend */
 int64_t now_realtime_sec(void); /* seconds since the epoch: for certificates and status */
 
-/* Seconds since the epoch as RFC 3339 has it, in UTC; pure. */
+/* Formats seconds since the epoch as an RFC 3339 time in UTC. Reads no clock. */
 #define TIME_TEXT_MAX 32
 void time_text(int64_t sec, char ret[TIME_TEXT_MAX]);

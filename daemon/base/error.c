@@ -1,4 +1,4 @@
-/* Errors that grow their path on the way up. */
+/* Errors. Each caller can prepend a segment to an error's path as the error propagates. */
 
 #include "error.h"
 

@@ -23,8 +23,8 @@ static int too_large(const char *path, size_t max, MrError *err) {
                        max);
 }
 
-/* Reads to the end and not by the size in the inode: files in /proc and /sys have none, and a
- * file may be growing. */
+/* Reads until EOF and ignores the size in the inode: files in /proc and /sys have no real size, and
+ * a file may be growing. */
 static int read_all(int fd, const char *path, size_t max, MrBuf *out, MrError *err) {
         _cleanup_free_ char *chunk = mr_malloc(CHUNK_SIZE);
         size_t total = 0;
@@ -46,7 +46,7 @@ static int read_all(int fd, const char *path, size_t max, MrBuf *out, MrError *e
 }
 
 static int open_regular(const char *path, size_t max, int *ret, size_t *ret_size, MrError *err) {
-        /* Without O_NONBLOCK a FIFO somebody left there would hold up the loop. */
+        /* Without O_NONBLOCK, opening a FIFO at this path would block the event loop. */
         _cleanup_close_ int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK);
         struct stat st;
 
@@ -118,7 +118,7 @@ static int write_temporary(char *temporary, const void *data, size_t size, mode_
         return r;
 }
 
-/* The new name is durable only when its directory is. */
+/* A rename is durable only after its directory is synced. */
 static int sync_directory(const char *directory) {
         _cleanup_close_ int fd = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 

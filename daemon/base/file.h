@@ -1,7 +1,7 @@
 #pragma once
 
-/* Whole files: read with a limit, and written so that a reader sees the old content or the new,
- * never a part. */
+/* Reads and writes whole files. Reads have a size limit. Writes are atomic: a reader sees the old
+ * content or the new, never a part. */
 
 #include <sys/types.h>
 
@@ -11,15 +11,16 @@
 /* Appends the content of a regular file to `out`. More than `max` bytes is MR_INVALID; a missing
  * file is -ENOENT. */
 int read_file_capped(const char *path, size_t max, MrBuf *out, MrError *err) _must_check_;
-/* The same without a copy, for a file that nobody writes into while it is used: `data` is NULL when
- * it is empty, and ends with read_file_unmap(). */
+/* Like read_file_capped(), but maps the file instead of copying it. The file must not be written
+ * while it is mapped. An empty file leaves *ret unchanged, so zero it first. Release the mapping
+ * with read_file_unmap(). */
 typedef struct FileMap {
         void *data;
         size_t size;
 } FileMap;
 int read_file_mapped(const char *path, size_t max, FileMap *ret, MrError *err) _must_check_;
 void read_file_unmap(FileMap *file);
-/* Writes through a temporary dot file beside `path`, which must be in a directory only we can
- * write. */
+/* Writes through a temporary dot file next to `path`. Only this program may have write access to
+ * the directory. */
 int write_file_atomic(const char *path, const void *data, size_t size, mode_t mode,
                       MrError *err) _must_check_;

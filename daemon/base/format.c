@@ -1,6 +1,6 @@
-/* A plan of one cluster formats two thousand names and lines, and vsnprintf() took a fifth of its
- * time. Nearly all of them are made of plain strings and whole numbers, which are put together
- * here; a format with anything else is left to vsnprintf(). */
+/* Planning one cluster formats two thousand names and lines, and vsnprintf() took a fifth of that
+ * time. Nearly all formats use only plain strings and integers, which this file handles. Other
+ * formats fall back to vsnprintf(). */
 
 #include "format.h"
 
@@ -12,7 +12,7 @@
 
 typedef struct Target {
         char *text;
-        size_t size, length; /* `length` goes on where `size` ends */
+        size_t size, length; /* `length` keeps counting beyond `size` */
 } Target;
 
 static void put(Target *target, const char *s, size_t n) {
@@ -24,7 +24,7 @@ static void put(Target *target, const char *s, size_t n) {
 }
 
 static void put_unsigned(Target *target, unsigned long long value) {
-        char digits[20]; /* of 2^64 - 1 */
+        char digits[20]; /* enough for 2^64 - 1 */
         size_t at = sizeof(digits);
 
         do
@@ -63,7 +63,7 @@ static size_t convert_long(Target *target, const char *conversion, va_list *args
         return conversion[1] == 'l' ? 3 : 2;
 }
 
-/* Takes the conversion behind a '%'. Returns its length, 0 for one that is not known here. */
+/* Formats the conversion after a '%'. Returns its length, or 0 if it is not supported. */
 static size_t convert(Target *target, const char *conversion, va_list *args) {
         int n;
 

@@ -1,6 +1,6 @@
 #pragma once
 
-/* The state of millrace-hostd. Only hostd writes it, and millctl reads the brain. */
+/* The state directory of millrace-hostd. Only hostd writes it. millctl reads the brain file. */
 
 #define HOST_STATE_DIRECTORY "/var/lib/millrace-host"
 #define HOST_BRAIN_FILE "brain.json"

@@ -17,10 +17,10 @@
 #include "sdk/alloc.h"
 #include "sdk/buf.h"
 
-/* More fields than this in one entry are a mistake of ours; the rest is dropped. */
+/* An entry with more fields is a bug. The extra fields are dropped. */
 #define FIELDS_MAX 24
 
-/* "text" or "json": what standard error gets, whatever it is connected to. */
+/* "text" or "json": forces that format on standard error, even if it is the journal. */
 #define FORMAT_VARIABLE "MILLRACE_LOG_FORMAT"
 
 typedef enum Sink {
@@ -35,7 +35,7 @@ typedef struct Entry {
         size_t n_fields;
 } Entry;
 
-/* The one place of the program with state that nobody hands around: where entries go, and which. */
+/* The program's only global state: the log's identifier, sink and level. */
 static struct {
         const char *identifier;
         Sink sink;
@@ -50,8 +50,8 @@ static const struct {
         {"info", LOG_INFO}, {"debug", LOG_DEBUG},
 };
 
-/* systemd sets JOURNAL_STREAM to the device and inode of the socket it connected; when standard
- * error was redirected since, they differ and the journal is not where the output is expected. */
+/* systemd sets JOURNAL_STREAM to the device and inode of the socket it connected. If standard error
+ * was redirected later, they no longer match, and the output must not go to the journal. */
 static bool stderr_is_journal(void) {
         const char *stream = getenv("JOURNAL_STREAM");
         struct stat st;
@@ -116,8 +116,8 @@ static void entry_add_scope(Entry *entry, const LogScope *scope) {
         entry_add(entry, "MILLRACE_NODE", scope->node);
 }
 
-/* The length of the UTF-8 sequence at s, 0 when it is none. Overlong forms are left to the
- * reader. */
+/* Returns the length of the UTF-8 sequence at s, or 0 if it is invalid. Overlong forms are not
+ * detected. */
 static size_t utf8_length(const unsigned char *s) {
         size_t n = *s < 0x80             ? 1
                    : (*s & 0xe0) == 0xc0 ? 2
@@ -175,7 +175,8 @@ static void entry_write_json(const Entry *entry) {
         write_all(&buf);
 }
 
-/* Control characters of foreign text must not steer a terminal, here or where a log is read. */
+/* Replaces control characters, so that untrusted text cannot control a terminal, now or when the
+ * log is read later. */
 static void append_text(MrBuf *buf, const char *text, char for_newline) {
         for (; *text; text++) {
                 bool is_control = (unsigned char) *text < 0x20 || *text == 0x7f;
@@ -197,7 +198,7 @@ static void entry_write_text(int priority, const LogScope *scope, const char *me
         write_all(&buf);
 }
 
-/* One line for each entry, with its time: programs that collect logs take each line for one. */
+/* Writes one timestamped line per entry, because log collectors treat each line as an entry. */
 static void entry_write_line(int priority, const LogScope *scope, const char *message) {
         _cleanup_buf_ MrBuf buf = {};
         char when[TIME_TEXT_MAX];
@@ -208,7 +209,7 @@ static void entry_write_line(int priority, const LogScope *scope, const char *me
                 _cleanup_free_ char *about =
                         mr_strf("%s/%s%s%s: ", scope->kind, scope->ns ? scope->ns : "",
                                 scope->ns ? "/" : "", scope->name);
-                /* Many messages begin with it. */
+                /* Many messages already start with this prefix. */
                 mr_buf_puts(&buf, strncmp(message, about, strlen(about)) == 0 ? "" : about);
         }
         append_text(&buf, message, ' ');

@@ -1,22 +1,23 @@
 #pragma once
 
-/* Structured logging for the shell of the programs: pure code returns, the shell logs, once,
- * where an error stops travelling. An entry goes to the journal when standard error is connected
- * to it, and otherwise to standard error, as text: on a terminal as a message, everywhere else as
- * one line with its time. With MILLRACE_LOG_FORMAT=json it is one JSON object a line, with the
- * names of fields that the journal has.
+/* Structured logging for the programs' I/O shell. Pure code returns errors. The shell logs each
+ * error once, where it stops propagating.
+ *
+ * An entry goes to the journal if standard error is connected to it. Otherwise it goes to standard
+ * error as text: a plain message on a terminal, and one timestamped line elsewhere. With
+ * MILLRACE_LOG_FORMAT=json, each line is a JSON object with the journal's field names.
  *
  *      log_notice(&scope, MSG_PART_APPLIED, "Applied %s.", key);
  *      log_fields(LOG_NOTICE, &scope, MSG_PART_APPLIED,
  *                 LOG_FIELDS({"MILLRACE_ACTION", "restart"}), "Applied %s.", key);
  *
- * Messages never contain key material or passwords. errno survives each call. */
+ * Messages never contain key material or passwords. Every call preserves errno. */
 
 #include <syslog.h>
 
 #include "sdk/macros.h"
 
-/* What an entry speaks about. All strings are borrowed; NULL leaves a field out. */
+/* The subject of an entry. All strings are borrowed; NULL omits a field. */
 typedef struct LogScope {
         const char *kind;    /* MILLRACE_KIND, "Kafka" */
         const char *ns;      /* MILLRACE_NAMESPACE */
@@ -25,8 +26,8 @@ typedef struct LogScope {
         const char *node;    /* MILLRACE_NODE */
 } LogScope;
 
-/* One more field of an entry: an upper-case journal field name and its value; a NULL value is
- * left out. */
+/* An extra field of an entry: an upper-case journal field name and its value. A NULL value omits
+ * the field. */
 typedef struct LogField {
         const char *key;
         const char *value;

@@ -1,8 +1,8 @@
 #pragma once
 
-/* Identities of journal messages, one for each kind of thing worth finding again. Their
- * explanations are in units/millrace.catalog: journalctl -x shows them, journalctl MESSAGE_ID=…
- * finds them. */
+/* Journal message IDs, one for each kind of event worth searching for. units/millrace.catalog
+ * explains them. journalctl -x shows the explanation, and journalctl MESSAGE_ID=… finds the
+ * entries. */
 
 #define MSG_DAEMON_READY "70621aaac0c14eb294ca48d006189e87"
 #define MSG_CONFIG_RELOADED "85cce82a1db7424b8d18c748bc8910ea"

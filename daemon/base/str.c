@@ -89,7 +89,8 @@ int mr_parse_milli(const char *s, uint64_t *ret) {
         return parse_quantity(s, 1000, ret);
 }
 
-/* The words of a pattern such as "a|b" or "^(a|b)$". NULL: it is more than a list of words. */
+/* Returns the alternatives of a pattern such as "a|b" or "^(a|b)$", or NULL if the pattern is not a
+ * plain list of words. */
 static const char *words_of(const char *pattern) {
         static const char plain[] =
                 "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_|";

@@ -8,7 +8,7 @@
 #include "crypto/secret.h"
 #include "sdk/str.h"
 
-/* One comparison at work. Texts are borrowed from the store behind the lookup. */
+/* The state of one check. Strings are borrowed from the store behind the lookup. */
 typedef struct Check {
         const MrCertificate *wanted;
         const CertificateTerms *terms;
@@ -16,13 +16,13 @@ typedef struct Check {
         void *userdata;
         int64_t now, day_sec;
         MrArena *arena;
-        const char *certificate, *key; /* what is stored */
-        const char *certificate_key;   /* under which key, for messages: "user.crt" */
-        const char *signer;            /* of the signing CA; NULL: none stored, or this is a CA */
-        const char *issuers;           /* those who may have signed it */
-        PemCache *read;                /* what was read already; NULL: nothing */
-        CertificateNeed need;          /* what the stage at work asks for when it finds something */
-        X509 *x509;                    /* the certificate, read once for all stages */
+        const char *certificate, *key; /* the stored values */
+        const char *certificate_key;   /* its key in the secret, for messages: "user.crt" */
+        const char *signer;   /* the signing CA's certificate; NULL if missing, or for a CA */
+        const char *issuers;  /* the accepted issuers */
+        PemCache *read;       /* certificates parsed earlier; may be NULL */
+        CertificateNeed need; /* the result if the current stage finds a problem */
+        X509 *x509;           /* the certificate, read once for all stages */
         CertificateFacts facts;
 } Check;
 
@@ -67,7 +67,8 @@ static const char *stored(const Check *check, const char *secret, const char *ke
         return check->lookup(secret, key, check->userdata);
 }
 
-/* What the rest is made from comes first: where that is missing, everything is made anew. */
+/* The first two values are the key and the certificate, and the rest derive from them. If either is
+ * missing, everything is reissued. */
 static char *check_presence(Check *check) {
         const char *secret, *key, *missing = NULL;
         size_t n_found = 0;
@@ -117,7 +118,7 @@ static char *check_pair(Check *check) {
                 check->x509 = sk_X509_shift(chain);
         if (!check->x509 || certificate_facts_of(check->x509, &check->facts, NULL) < 0)
                 return mr_strf("%s is damaged", check->certificate_key);
-        /* Of a recorded pass: that they matched was seen when it was recorded. */
+        /* A masked key comes from a recorded pass. The match was checked at recording time. */
         if (secret_text_is_masked(check->key))
                 return NULL;
         if (pem_read_key(check->key, "it", &key, NULL) < 0)
@@ -127,7 +128,7 @@ static char *check_pair(Check *check) {
         return NULL;
 }
 
-/* An authority's name ends with the number of its key. */
+/* A CA's name ends with the generation of its key. */
 static bool is_name_of(const char *name, const char *wanted, bool is_authority) {
         size_t size = strlen(wanted);
 
@@ -189,12 +190,12 @@ static char *check_signer(Check *check) {
         if (mr_is_empty(check->signer) ||
             pem_cache_read(check->read, check->issuers, "it", &issuers, NULL) < 0)
                 return mr_strf("its CA %s is replaced", wanted->authority);
-        /* A CA that was renewed with the same key has signed it as well as before. */
+        /* The signature stays valid if the CA was renewed with the same key. */
         return is_signed_by_any(check->x509, issuers) ? NULL : mr_strdup("its CA has a new key");
 }
 
-/* Days before the end at which a certificate is renewed. A window as long as the whole life
- * would renew in each pass. */
+/* Returns how many days before expiry a certificate is renewed. A window as long as the validity
+ * period would renew it in every pass. */
 static int64_t renewal_window(const MrCertificate *wanted) {
         if (wanted->renewal_days < wanted->validity_days)
                 return wanted->renewal_days;
@@ -254,7 +255,7 @@ static char *check_copies(Check *check) {
         return NULL;
 }
 
-/* What ends soon is looked at last: only that may be put off. */
+/* The renewal check comes last, because only a renewal may be postponed. */
 static CertificateVerdict check_stored(Check *check) {
         static char *(*const stages[])(Check * check) = {
                 check_pair,  check_signer, check_end,     check_subject,
@@ -288,7 +289,7 @@ CertificateVerdict certificate_check(const CertificateQuestion *question) {
         };
         char *reason = check_presence(&check);
 
-        /* A copy that is missing does not hide that the certificate serves no more. */
+        /* A missing derived value must not hide that the certificate itself needs reissuing. */
         CertificateVerdict verdict =
                 reason && check.need == CERTIFICATE_MAKE
                         ? (CertificateVerdict){.need = check.need, .reason = reason}

@@ -1,33 +1,31 @@
 #pragma once
 
-/* Compares a certificate an operand wants with what is stored, and says why it must be issued
- * again. No I/O, no clock: the same input gives the same answer. */
+/* Compares the certificate that an operand wants with the stored one, and says why it must be
+ * reissued. The check does no I/O and reads no clock, so the same input gives the same result. */
 
 #include <stdint.h>
 
 #include "sdk/part.h"
 
-/* The stored value of a key of a secret as text (stores in base64, see secret.h); NULL when
- * there is none. The text must stay valid until certificate_check() or issue_new() returns;
- * never print it. */
+/* Returns the stored value of a secret's key as text, or NULL if there is none. PKCS#12 stores are
+ * base64; see secret.h. The text must stay valid until certificate_check() or issue_new() returns.
+ * Never print it. */
 typedef const char *(*SecretLookup)(const char *secret, const char *key, void *userdata);
 
-/* What the state of its authority means for a certificate, and the state of a rotation for an
- * authority. Everything zero: the authority has one key, and it signs. */
+/* The state of a CA rotation, as it applies to a leaf certificate or to the CA itself. All zero
+ * means that the CA has one key and signs with it. */
 typedef struct CertificateTerms {
-        /* Of a certificate that an authority signs. */
-        const char
-                *signer; /* SIGNER.crt and SIGNER.key of the authority's secrets sign; NULL: "ca" */
-        const char
-                *issuers; /* PEM: whoever of these has signed it counts; NULL: the signer alone */
-        bool is_kept;     /* key and certificate serve: only what is made of them is made anew */
-        /* Of an authority. */
+        /* For a leaf certificate. */
+        const char *signer;  /* sign with the CA's SIGNER.crt and SIGNER.key; NULL: "ca" */
+        const char *issuers; /* PEM of all accepted issuers; NULL: only the signer */
+        bool is_kept;        /* keep key and certificate; rebuild only the derived values */
+        /* For a CA. */
         bool has_new_key;
         MrStrings formers;     /* "ca-2027-…Z": former certificates that stay trusted */
-        MrStrings former_keys; /* those of them whose key stays, too */
+        MrStrings former_keys; /* the subset whose keys are also kept */
         int64_t key_generation, certificate_generation;
-        /* What somebody asked for by an annotation, and is done with this: of the secret itself,
-         * and of an authority's public one. */
+        /* The requests, made by annotation, that this certificate fulfils: one on the secret
+         * itself, and one on a CA's public secret. */
         const char *done, *done_public;
 } CertificateTerms;
 
@@ -37,32 +35,31 @@ typedef struct CertificateQuestion {
         SecretLookup lookup;
         void *userdata;
         int64_t now;
-        int64_t day_sec;       /* 0: a day is a real one */
-        struct PemCache *read; /* what was read for the questions before; NULL: nothing */
+        int64_t day_sec;       /* length of a day; 0: a real day */
+        struct PemCache *read; /* certificates parsed by earlier checks; may be NULL */
 } CertificateQuestion;
 
 typedef enum CertificateNeed {
         CERTIFICATE_SERVES,
-        CERTIFICATE_COPY,  /* key and certificate serve; something made of them does not */
-        CERTIFICATE_RENEW, /* it serves, and ends soon */
-        CERTIFICATE_MAKE,  /* it does not serve */
+        CERTIFICATE_COPY,  /* key and certificate are valid; a derived value is not */
+        CERTIFICATE_RENEW, /* valid, but expires soon */
+        CERTIFICATE_MAKE,  /* missing or unusable */
 } CertificateNeed;
 
 typedef struct CertificateVerdict {
         CertificateNeed need;
-        /* For people: "none yet", "expires in 12 days (renewal 30 days before)", "name
+        /* The reason, for users: "none yet", "expires in 12 days (renewal 30 days before)", "name
          * kafka.example.com is missing", "its CA has a new key", "the key does not match the
-         * certificate", "my-user.crt is damaged". NULL when it serves. */
+         * certificate", "my-user.crt is damaged". NULL if nothing is needed. */
         char *reason;
-        int64_t until; /* when it serves: the first moment at which the answer will be another for
-                          the same input */
+        int64_t until; /* if nothing is needed: when the verdict for the same input changes */
 } CertificateVerdict;
 
 CertificateVerdict certificate_check(const CertificateQuestion *question);
 
-/* The keys of the secrets a certificate consists of: i from 0 until NULL is returned.
- * *ret_secret is the secret the key is in. Both strings are owned by `arena`. */
+/* Enumerates the secret keys that make up a certificate. Call it with i from 0 until it returns
+ * NULL. *ret_secret is the secret that holds the key. Both strings live as long as `arena`. */
 const char *certificate_key_at(const MrCertificate *wanted, size_t i, MrArena *arena,
                                const char **ret_secret);
-/* Where clients find the certificate of an authority: "NAME-cert". */
+/* Returns "NAME-cert", the secret in which clients find a CA's certificate. */
 char *certificate_public_secret(MrArena *arena, const char *authority);

@@ -1,4 +1,4 @@
-/* Reading back what a certificate says. */
+/* Reads the fields of a certificate. */
 
 #include <arpa/inet.h>
 #include <openssl/asn1.h>
@@ -19,7 +19,7 @@ static inline void general_names_free(GENERAL_NAMES *names) {
 }
 DEFINE_CLEANUP(GENERAL_NAMES *, general_names_free);
 
-/* The last entry of a kind, as text; NULL when there is none or it holds a NUL byte. */
+/* Returns the last subject entry of type `nid`, or NULL if it is missing or contains a NUL. */
 static char *subject_text(X509 *certificate, int nid) {
         const X509_NAME *name = X509_get_subject_name(certificate);
         int last = -1;
@@ -80,7 +80,7 @@ static char *key_kind_text(X509 *certificate) {
         return mr_strdup(name ? name : "unknown");
 }
 
-/* Of what i2d_… has written to `der`, which is freed: `n` bytes, or an error. */
+/* Returns the digest of `der` and frees `der`. `n` is the result of i2d_…: a size or an error. */
 static char *der_digest_text(unsigned char *der, int n) {
         char text[MR_DIGEST_MAX] = "";
 
@@ -120,8 +120,7 @@ static int time_seconds(const ASN1_TIME *when, int64_t *ret, MrError *err) {
         return 0;
 }
 
-/* A name of a kind we do not use, or one with bytes that no name has, reads as NULL and is left
- * out. */
+/* Returns NULL for a name of an unused type or with invalid bytes. The caller skips it. */
 static char *general_name_text(const GENERAL_NAME *name) {
         int type;
         const ASN1_STRING *value = GENERAL_NAME_get0_value(name, &type);

@@ -8,19 +8,19 @@
 #include "sdk/buf.h"
 #include "sdk/str.h"
 
-/* What was found to serve, from `since` on and until just before `until`. */
+/* A successful check. It holds from `since` up to, but not including, `until`. */
 typedef struct Entry {
-        char *name; /* of the secret and the prefix of its keys: what is replaced by a newer one */
+        char *name; /* secret name and key prefix; a newer check replaces the entry */
         char digest[MR_DIGEST_MAX];
         int64_t since, until;
 } Entry;
 
-/* What a text holds. */
+/* The cached contents of a PEM text. */
 typedef struct Text {
         char digest[MR_DIGEST_MAX];
         CertificateBrief *items;
         size_t n;
-        bool is_plain; /* nothing but certificates, written as certificate_split() writes them */
+        bool is_plain; /* only certificates, formatted as by certificate_split() */
 } Text;
 
 typedef struct Answer {
@@ -28,7 +28,7 @@ typedef struct Answer {
         int answer;
 } Answer;
 
-/* Old ones make room for new ones: a text that changes is not asked for again. */
+/* New entries evict the oldest ones: after a text changes, its old version is not needed. */
 #define TEXTS_MAX 64
 #define ANSWERS_MAX 64
 
@@ -261,7 +261,7 @@ int certificate_memo_split(CertificateMemo *memo, const char *pem, MrArena *aren
         return 0;
 }
 
-/* NULL: it was not asked before. */
+/* Returns NULL if the answer is not cached. */
 static const int *find_answer(const CertificateMemo *memo, const char *digest) {
         for (size_t i = 0; memo && i < memo->n_answers; i++)
                 if (mr_streq(memo->answers[i].digest, digest))

@@ -76,8 +76,8 @@ static int set_serial(X509 *certificate, MrError *err) {
 
         if (RAND_bytes(bytes, sizeof(bytes)) != 1)
                 return openssl_fail(err, "draw a serial number");
-        /* Positive and of full length: RFC 5280 allows 20 bytes, and a set top bit would need
-         * one more. */
+        /* Make the number positive and full length. RFC 5280 allows 20 bytes, and a set top bit
+         * would need one more. */
         bytes[0] = (unsigned char) ((bytes[0] & 0x3f) | 0x40);
 
         _cleanup_(BN_freep) BIGNUM *number = BN_bin2bn(bytes, sizeof(bytes), NULL);
@@ -111,8 +111,8 @@ static int set_validity(X509 *certificate, const CertificateRequest *request, Mr
         return 0;
 }
 
-/* `value` is one of our own constants, never text from outside: OpenSSL gives commas and colons
- * a meaning. */
+/* `value` must be one of our constants, never external text: OpenSSL treats commas and colons as
+ * syntax. */
 static int add_extension(X509 *certificate, X509 *issuer, int nid, const char *value,
                          MrError *err) {
         X509V3_CTX context;

@@ -7,11 +7,11 @@
 #include "crypto/pkcs12.h"
 #include "sdk/str.h"
 
-/* A certificate of an authority whose key was replaced. */
+/* The certificate of a CA key that was replaced. */
 typedef struct Former {
         char *name; /* "ca-2027-…Z" */
         char *certificate;
-        char *key; /* NULL: it signs nothing any more */
+        char *key; /* NULL: it no longer signs */
 } Former;
 
 struct Issue {
@@ -19,12 +19,12 @@ struct Issue {
         MrCertificate wanted;
         CertificateTerms terms;
         int64_t now, day_sec;
-        /* What is stored already, NULL where nothing is. */
-        char *authority_certificate; /* of the signing CA, or of this authority as it was */
+        /* The stored values; NULL if missing. */
+        char *authority_certificate; /* of the signing CA, or this CA's previous one */
         char *authority_key;
-        char *certificate, *key; /* of what an authority signs */
+        char *certificate, *key; /* of a leaf */
         char *password;
-        Former *formers; /* those that stay, and room for one more */
+        Former *formers; /* the kept ones, with room for one more */
         size_t n_formers;
         /* The outcome. */
         Secret *secrets[ISSUE_SECRETS_MAX];
@@ -117,7 +117,7 @@ Issue *issue_new(const CertificateQuestion *question) {
                 load_leaf(issue, question);
         else
                 load_authority(issue, question);
-        /* What is asked from here on is in the copies; these would be borrowed. */
+        /* Clear the borrowed pointers. Later steps use only the copies. */
         issue->terms.signer = issue->terms.issuers = NULL;
         issue->terms.done = issue->terms.done_public = NULL;
         issue->terms.formers = issue->terms.former_keys = (MrStrings){};
@@ -154,7 +154,7 @@ static Secret *issue_add_secret(Issue *issue, const char *name) {
         return issue->secrets[issue->n_secrets++] = secret_new(name);
 }
 
-/* The stored password, when it is one that a store can be made with, or a new one. */
+/* Returns the stored password, or a new one if it is missing or empty. */
 static int issue_password(const Issue *issue, char **ret, MrError *err) {
         *ret = mr_is_empty(issue->password) ? secret_password_new(PKCS12_PASSWORD_LENGTH)
                                             : mr_strdup(issue->password);
@@ -191,8 +191,9 @@ static char *former_name(const CertificateFacts *facts) {
         return mr_strdup(text);
 }
 
-/* Keeps the certificate of a key that is replaced among the trusted ones, because nodes and clients
- * show certificates it signed, and the key, because it signs until everybody trusts the new one. */
+/* When a CA key is replaced, its certificate stays trusted, because nodes and clients still present
+ * certificates that it signed. The key is kept too, because it signs until all peers trust the new
+ * one. */
 static void issue_keep_former(Issue *issue, const char *key) {
         _cleanup_certificate_facts_ CertificateFacts facts = {};
         const char *former = issue->authority_certificate;
@@ -240,7 +241,7 @@ static int issue_trust_store(const Issue *issue, const char *certificate, Secret
         return 0;
 }
 
-/* The key it has, unless there is none that can be used or a new one is wanted. */
+/* Returns the stored key. Generates one if that key is unusable or a new one is requested. */
 static int authority_key(Issue *issue, char **ret, MrError *err) {
         KeyKind kind = KEY_EC_P256;
         bool has_key =
@@ -317,7 +318,8 @@ static int leaf_make(Issue *issue, char **ret_key, char **ret_certificate, MrErr
                                          issue->authority_key, ret_certificate, err);
 }
 
-/* What is stored, without the certificates of its CA, which may have been renewed. */
+/* Returns the stored key and certificate. Drops the CA's certificates from the chain, because the
+ * CA may have been renewed. */
 static int leaf_keep(Issue *issue, char **ret_key, char **ret_certificate, MrError *err) {
         MrStrings chain;
         int r = certificate_split(issue->certificate, issue->arena, &chain, err);

@@ -1,6 +1,6 @@
 #pragma once
 
-/* Private keys as PEM text (PKCS#8, unencrypted). Making an RSA key takes long: call
+/* Private keys as PEM text (PKCS#8, unencrypted). Generating an RSA key is slow, so call
  * key_generate() in a worker. */
 
 #include "sdk/error.h"
@@ -13,11 +13,11 @@ typedef enum KeyKind {
 } KeyKind;
 
 const char *key_kind_name(KeyKind kind); /* "EC P-256" */
-/* "EC", "RSA" or "RSA-2048", as an authority's key may be asked for; -EINVAL for anything else. */
+/* Parses the key type requested for a CA: "EC", "RSA" or "RSA-2048". Otherwise returns -EINVAL. */
 int key_kind_from_type(const char *type, KeyKind *ret);
 /* The caller frees *ret with secret_text_free(). */
 int key_generate(KeyKind kind, char **ret, MrError *err) _must_check_;
-/* The kind that comes nearest to the key in the text, for making more keys like it: another
- * curve reads as EC P-256, an odd size of RSA as the next smaller one. Fails as MR_INVALID only
- * when the text holds no key. */
+/* Returns the kind closest to the key in `pem`, for generating similar keys. RSA gives RSA 4096
+ * from 4096 bits up, and RSA 2048 below that. Any other key gives EC P-256. Fails with MR_INVALID
+ * only if the text holds no key. */
 int key_read_kind(const char *pem, KeyKind *ret, MrError *err) _must_check_;

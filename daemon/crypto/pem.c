@@ -41,7 +41,7 @@ static int pem_open(const char *pem, const char *what, BIO **ret, MrError *err) 
         return *ret ? 0 : openssl_fail(err, "read PEM text");
 }
 
-/* Keeps OpenSSL from asking a terminal. */
+/* Stops OpenSSL from prompting for a passphrase on the terminal. */
 static int no_passphrase(char *buf, int size, int rwflag, void *userdata) {
         (void) buf;
         (void) size;
@@ -50,8 +50,8 @@ static int no_passphrase(char *buf, int size, int rwflag, void *userdata) {
         return -1;
 }
 
-/* The kind of key a PKCS#8 structure holds, in the names of OpenSSL's decoders; NULL: another
- * kind. */
+/* Returns OpenSSL's decoder name for the key in a PKCS#8 structure: "EC", "RSA", or NULL for other
+ * types. */
 static const char *pkcs8_kind(const PKCS8_PRIV_KEY_INFO *info) {
         const ASN1_OBJECT *algorithm = NULL;
 
@@ -87,14 +87,14 @@ static bool is_p256(const PKCS8_PRIV_KEY_INFO *info) {
                OBJ_obj2nid(curve) == NID_X9_62_prime256v1;
 }
 
-/* One element of DER: moves `at` behind its head and returns the size of its content; -1: there is
- * none that ends before `end`. */
+/* Moves `at` past the header of one DER element and returns the size of its content. Returns -1 if
+ * no complete element fits before `end`. */
 static long der_next(const unsigned char **at, const unsigned char *end, int *ret_tag) {
         int class;
         long size = 0;
         int how = end > *at ? ASN1_get_object(at, &size, ret_tag, &class, end - *at) : 0x80;
 
-        /* 0x80 is an error, and a single bit 1 an indefinite length, which DER does not have. */
+        /* Bit 0x80 means an error. Bit 0x01 means an indefinite length, which DER forbids. */
         if ((how & 0x81) != 0 || size > end - *at)
                 return -1;
         if (class == V_ASN1_CONTEXT_SPECIFIC)
@@ -124,19 +124,19 @@ static bool p256_numbers(const PKCS8_PRIV_KEY_INFO *info, const unsigned char **
                         return false;
                 if (tag == V_ASN1_OCTET_STRING && n == P256_SIZE)
                         *ret_key = at;
-                /* A BIT STRING says first how many bits of its last byte are none. */
+                /* A BIT STRING's content starts with its number of unused bits. */
                 if (tag == (V_ASN1_CONTEXT_SPECIFIC | 1) && n == 3 + P256_POINT_SIZE)
                         *ret_point = at + 3;
         }
         return *ret_key && *ret_point;
 }
 
-/* The same key without a search for who can decode it. Nearly all keys are of this kind: where
- * OpenSSL 3.0 takes a million instructions for each, this takes a few thousand. NULL: another kind,
- * or another way to write it. */
+/* Builds a P-256 key directly, without OpenSSL's decoder search. Nearly all keys are of this kind.
+ * OpenSSL 3.0 takes a million instructions for each, and this takes a few thousand. Returns NULL
+ * for another key type or encoding. */
 static EVP_PKEY *p256_read(const PKCS8_PRIV_KEY_INFO *info) {
         const unsigned char *key, *point;
-        unsigned char number[P256_SIZE]; /* as the processor has it, the lowest byte first */
+        unsigned char number[P256_SIZE]; /* native byte order, assumed little-endian */
         char curve[] = SN_X9_62_prime256v1;
         EVP_PKEY *result = NULL;
 
@@ -159,9 +159,9 @@ static EVP_PKEY *p256_read(const PKCS8_PRIV_KEY_INFO *info) {
         return result;
 }
 
-/* OpenSSL finds out what a text holds by trying every decoder, which takes six times as long as
- * being told. Keys of ours are PKCS#8, and that says which decoder; NULL sends other keys the
- * long way. */
+/* OpenSSL detects the format by trying every decoder, which takes six times as long as naming the
+ * decoder. Our keys are PKCS#8, which identifies it. Returns NULL for other keys, and the caller
+ * falls back to detection. */
 static EVP_PKEY *read_pkcs8(BIO *bio) {
         char *name = NULL, *header = NULL;
         unsigned char *der = NULL;
@@ -231,7 +231,7 @@ static void cache_add(PemCache *cache, unsigned char *take_der, long size, X509 
         cache->items[i].certificate = X509_up_ref(certificate) == 1 ? certificate : NULL;
 }
 
-/* NULL: none is left, or this one is damaged; OpenSSL's last error tells which. */
+/* Returns NULL at the end or for a damaged certificate. OpenSSL's last error says which. */
 static X509 *next_certificate(PemCache *cache, BIO *bio) {
         unsigned char *der = NULL;
         long size = 0;
@@ -266,8 +266,8 @@ int pem_cache_read(PemCache *cache, const char *pem, const char *what, STACK_OF(
                         return openssl_fail(err, "keep a certificate");
                 }
 
-        /* The reader ends with "no start line" after the last certificate; any other end is
-         * damage. */
+        /* OpenSSL reports "no start line" after the last certificate. Any other error means that
+         * the text is damaged. */
         unsigned long last = ERR_peek_last_error();
         if (ERR_GET_LIB(last) != ERR_LIB_PEM || ERR_GET_REASON(last) != PEM_R_NO_START_LINE)
                 return pem_invalid(err, what, "holds a damaged certificate");

@@ -1,7 +1,7 @@
 #pragma once
 
-/* PEM text to OpenSSL objects and back, for the files of this folder and for TLS: the rest of the
- * program sees text. */
+/* Converts between PEM text and OpenSSL objects, for this folder and for TLS. The rest of the
+ * program uses only text. */
 
 #include <openssl/evp.h>
 #include <openssl/x509.h>
@@ -9,7 +9,7 @@
 
 #include "sdk/error.h"
 
-/* More than this is no certificate or key of ours. */
+/* None of our certificates or keys is larger than this. */
 #define PEM_SIZE_MAX (256U * 1024)
 
 DEFINE_CLEANUP(EVP_PKEY *, EVP_PKEY_free);
@@ -27,8 +27,8 @@ int pem_read_certificates(const char *pem, const char *what, STACK_OF(X509) * *r
                           MrError *err) _must_check_;
 int pem_read_certificate(const char *pem, const char *what, X509 **ret, MrError *err) _must_check_;
 
-/* Certificates that were read a moment ago: chains and trust hold the same ones again and again,
- * and OpenSSL 3.0 takes a million instructions for the key of each. Empty at first. */
+/* A cache of recently parsed certificates. Chains and trust bundles repeat the same ones, and
+ * OpenSSL 3.0 takes a million instructions to decode each public key. A zeroed cache is empty. */
 #define PEM_CACHE_MAX 16U
 typedef struct PemCache {
         struct {
@@ -46,7 +46,7 @@ int pem_cache_read(PemCache *cache, const char *pem, const char *what, STACK_OF(
 int pem_write_key(EVP_PKEY *key, char **ret, MrError *err) _must_check_;
 int pem_write_certificate(X509 *certificate, char **ret, MrError *err) _must_check_;
 
-/* What certificate.h offers for text, for what was read already. */
+/* Variants of the functions in certificate.h for certificates that are already parsed. */
 struct CertificateFacts;
 int certificate_facts_of(X509 *certificate, struct CertificateFacts *ret,
                          MrError *err) _must_check_;

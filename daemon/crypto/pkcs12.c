@@ -8,7 +8,7 @@
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 
-/* Certificates are public; that nobody has changed them is what the store's MAC says. */
+/* Certificates are public. The store's MAC protects them against changes. */
 #define NOT_ENCRYPTED (-1)
 
 /* Java's attribute for trusted certificates, and the value that means "for any use". */
@@ -16,8 +16,8 @@
 
 DEFINE_CLEANUP(PKCS12 *, PKCS12_free);
 
-/* Rounds of key derivation make guessing a password slow, which has no use for one of ours: it is
- * random and longer than any key. One that somebody brought gets as many as everywhere. */
+/* Key derivation rounds slow down password guessing. Our passwords are random and too long to
+ * guess, so one round is enough. A shorter, user-supplied password gets OpenSSL's default. */
 static int rounds_for(const char *password) {
         return strlen(password) >= PKCS12_PASSWORD_LENGTH ? 1 : PKCS12_DEFAULT_ITER;
 }
@@ -70,8 +70,7 @@ int pkcs12_make_key_store(const char *key, const char *chain, const char *alias,
 static bool bag_mark_trusted(PKCS12_SAFEBAG *bag) {
         const ASN1_OBJECT *any_use = OBJ_nid2obj(NID_anyExtendedKeyUsage);
 
-        /* With length -1 OpenSSL takes the data for a finished object of that type and copies
-         * it. */
+        /* With length -1, OpenSSL treats the data as an object of that type and copies it. */
         return PKCS12_add1_attr_by_txt(bag, TRUSTED_KEY_USAGE, V_ASN1_OBJECT,
                                        (const unsigned char *) any_use, -1) == 1;
 }

@@ -12,12 +12,12 @@
  * caller frees *ret with secret_text_free(). */
 int pkcs12_make_key_store(const char *key, const char *chain, const char *alias,
                           const char *password, char **ret, MrError *err) _must_check_;
-/* Certificates to trust. They carry the mark by which Java's KeyStore takes them for trusted
- * entries. The first one gets the alias "ca.crt", further ones "ca-2.crt" and so on. */
+/* Makes a trust store. Each certificate has the attribute that Java's KeyStore requires of a
+ * trusted entry. The first alias is "ca.crt", the next "ca-2.crt", and so on. */
 int pkcs12_make_trust_store(const char *certificates, const char *password, char **ret,
                             MrError *err) _must_check_;
 /* 0 when the text is a PKCS#12 store this password opens, MR_INVALID otherwise. */
 int pkcs12_check(const char *base64, const char *password, MrError *err) _must_check_;
-/* The same without the password, and so without its slow key derivation: only that the text is
- * such a store. */
+/* Checks only that the text is a PKCS#12 store. This needs no password and skips the slow key
+ * derivation. */
 int pkcs12_check_form(const char *base64, MrError *err) _must_check_;

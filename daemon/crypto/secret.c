@@ -41,7 +41,7 @@ const char *secret_name(const Secret *secret) {
         return secret->name;
 }
 
-/* The place of a key, or where it belongs. */
+/* Returns the index of a key, or the index at which to insert it. */
 static size_t secret_place(const Secret *secret, const char *key) {
         size_t i = 0;
 

@@ -1,8 +1,8 @@
 #pragma once
 
-/* The values of one secret in memory: key → text, sorted by key, wiped when freed. Every value
- * is text; what is binary by nature (a key ending in ".p12") is held as base64, exactly as it
- * stands in the data of a Kubernetes Secret. */
+/* The values of one secret in memory: key → text, sorted by key, wiped when freed. Every value is
+ * text. A binary value (its key ends in ".p12") is held as base64, exactly as in the data of a
+ * Kubernetes Secret. */
 
 #include <stdbool.h>
 
@@ -24,15 +24,14 @@ const char *secret_key_at(const Secret *secret, size_t i);
 const char *secret_value_at(const Secret *secret, size_t i);
 bool secret_key_is_binary(const char *key);
 
-/* What stands in the place of a value that must not leave the host: this, and where the value is.
- */
+/* A value that must not leave the host is replaced by this prefix and the value's location. */
 #define SECRET_MASK "(masked "
 bool secret_text_is_masked(const char *text);
 
 /* Text that must not stay in memory. */
 char *secret_text_free(char *text); /* wipes; takes NULL, returns NULL */
 DEFINE_CLEANUP(char *, secret_text_free);
-/* a, b and c one after the other, without leaving copies behind; each may be NULL. */
+/* Concatenates a, b and c without leaving temporary copies in memory. Each may be NULL. */
 char *secret_text_join(const char *a, const char *b, const char *c);
 /* A password of `length` letters and digits, from the operating system's random source. NULL
  * when that fails. */

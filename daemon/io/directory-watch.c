@@ -11,11 +11,11 @@
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 
-/* Long enough for a burst (an editor's rename dance), short enough not to be felt. */
+/* The debounce delay: long enough to cover an editor's renames, and too short to notice. */
 #define QUIET_USEC 4000U
-/* A directory that is never quiet is looked at anyway. */
+/* A directory that keeps changing is scanned after this delay anyway. */
 #define PATIENCE_USEC 200000U
-/* A file that stays open so long without being written is taken as it is. */
+/* A file that stays open this long without a write is reported as it is. */
 #define WRITER_USEC 30000000U
 
 #define DIRECTORY_EVENTS                                                                           \
@@ -25,7 +25,7 @@
         (IN_CREATE | IN_MOVED_TO | IN_ATTRIB | IN_DELETE_SELF | IN_MOVE_SELF | IN_ONLYDIR)
 #define GONE_EVENTS (IN_DELETE_SELF | IN_MOVE_SELF | IN_UNMOUNT | IN_IGNORED)
 
-/* What tells two states of a file apart without reading it. */
+/* Metadata that shows whether a file changed, without reading it. */
 typedef struct Signature {
         dev_t device;
         ino_t inode;
@@ -36,8 +36,8 @@ typedef struct Signature {
 typedef struct Document {
         char *name;
         Signature signature; /* as last reported; zero: never */
-        bool is_seen;        /* by the scan that runs */
-        bool is_written;     /* somebody has it open for writing */
+        bool is_seen;        /* by the current scan */
+        bool is_written;     /* a process has it open for writing */
 } Document;
 
 struct DirectoryWatch {
@@ -49,8 +49,8 @@ struct DirectoryWatch {
         int fd;              /* inotify */
         int watch;           /* descriptor of the one watch; -1: none */
         bool is_attached;    /* the watch is on the directory itself, not on an ancestor */
-        uint64_t first_usec; /* of the burst under way; 0: none */
-        bool awaits_writer;  /* the timer is set for the end of our patience with a writer */
+        uint64_t first_usec; /* start of the current burst; 0: none */
+        bool awaits_writer;  /* the timer is set to the timeout for a writer */
         Document *documents; /* sorted by name */
         size_t n_documents, allocated;
 };
@@ -111,8 +111,8 @@ static void report(DirectoryWatch *watch, const char *name, bool is_removed) {
         watch->changed(watch->userdata, path, is_removed);
 }
 
-/* 1 and its state for a regular file (symbolic links are followed), 0 when there is none, else a
- * negative errno. */
+/* Returns 1 and the signature for a regular file, 0 if there is none, or a negative errno. Follows
+ * symbolic links. */
 static int document_look(const Document *document, DIR *dir, Signature *ret) {
         struct stat st;
 
@@ -124,8 +124,8 @@ static int document_look(const Document *document, DIR *dir, Signature *ret) {
         return S_ISREG(st.st_mode) ? 1 : 0;
 }
 
-/* Compares the documents that were seen with what was reported, and forgets those that are gone.
- * One that cannot be looked at stays what it was. */
+/* Compares each document with its last reported state, and forgets removed ones. A document keeps
+ * its previous state if stat fails. */
 static void report_differences(DirectoryWatch *watch, DIR *dir, bool again) {
         for (size_t i = 0; i < watch->n_documents;) {
                 Document *document = &watch->documents[i];
@@ -163,7 +163,7 @@ static int scan_names(DirectoryWatch *watch, DIR *dir, MrError *err) {
         }
 }
 
-/* The longest existing part of the path: what must be watched until the directory appears. */
+/* Returns the longest existing prefix of the path, to watch until the directory appears. */
 static char *nearest_ancestor(const char *directory) {
         char *path = mr_strdup(directory);
 
@@ -182,7 +182,7 @@ static void detach(DirectoryWatch *watch) {
         watch->is_attached = false;
 }
 
-/* Moves the one watch to another path. Watching what is watched already changes nothing. */
+/* Moves the single inotify watch to `path`. Does nothing if it is already there. */
 static int watch_path(DirectoryWatch *watch, const char *path, uint32_t events) {
         int descriptor = inotify_add_watch(watch->fd, path, events);
 
@@ -194,10 +194,9 @@ static int watch_path(DirectoryWatch *watch, const char *path, uint32_t events) 
         return 0;
 }
 
-/* Puts the watch on the directory, or on the nearest ancestor while it does not exist. The
- * directory may appear between two looks, so an ancestor is taken only when it still is the nearest
- * one after that. An ancestor may have been exchanged without an event, so each scan does it again.
- */
+/* Watches the directory, or its nearest ancestor while it does not exist. The directory may appear
+ * meanwhile, so the ancestor is checked again after the watch is added. An ancestor can be replaced
+ * without an event, so every scan calls this function. */
 static int attach(DirectoryWatch *watch, MrError *err) {
         for (int attempt = 0; attempt < 8; attempt++) {
                 int r = watch_path(watch, watch->directory, DIRECTORY_EVENTS);
@@ -296,8 +295,8 @@ static int schedule(DirectoryWatch *watch) {
         return set_timer(watch, due);
 }
 
-/* A file that appears with one link was made by open(), and its writer has yet to write and
- * close it; one that was linked, or is a symbolic link, is complete. */
+/* A new file with one link was created by open(), and its writer has yet to write and close it. A
+ * new hard link or symbolic link is already complete. */
 static bool is_being_made(const DirectoryWatch *watch, const char *name) {
         _cleanup_free_ char *path = mr_strf("%s/%s", watch->directory, name);
         struct stat st;
@@ -313,15 +312,15 @@ static void note_writing(DirectoryWatch *watch, const struct inotify_event *even
                 document_need(watch, event->name)->is_written = false;
 }
 
-/* What events ask for. */
+/* The scans that a batch of events calls for. */
 typedef struct Asked {
-        unsigned soon; /* more may follow */
-        unsigned now; /* documents that were put in place by rename(2), which makes them complete */
-        uint32_t cookie; /* of a name that was left and may be taken as a document's next */
+        unsigned soon;   /* events that need a delayed scan, because more may follow */
+        unsigned now;    /* documents moved in by rename(2), and therefore complete */
+        uint32_t cookie; /* of the last IN_MOVED_FROM, which may be a rename to a document */
 } Asked;
 
-/* A file that is no document, and its content, are nobody's business; what documents that are links
- * lead through is. */
+/* Whether an event on a non-document can be ignored. Writes and regular files do not matter. Links
+ * and directories do, because a document may be a link that resolves through them. */
 static bool is_idle(const DirectoryWatch *watch, const struct inotify_event *event) {
         _cleanup_free_ char *path = mr_strf("%s/%s", watch->directory, event->name);
         struct stat st;
@@ -353,7 +352,7 @@ static void handle_document(DirectoryWatch *watch, const struct inotify_event *e
         asked->cookie = 0;
 }
 
-/* Events that were lost may have ended a writing we wait for. */
+/* After a queue overflow, stop waiting for writers: their close events may be lost. */
 static void handle_event(DirectoryWatch *watch, const struct inotify_event *event, Asked *asked) {
         bool is_gone = event->mask & GONE_EVENTS || !watch->is_attached;
 
@@ -373,8 +372,8 @@ static void handle_event(DirectoryWatch *watch, const struct inotify_event *even
         }
 }
 
-/* What is put in place while all else is quiet is taken at once. Of a burst it may be only a part.
- */
+/* A single rename into an idle directory is scanned at once. During a burst the scan is delayed,
+ * because the rename may be only part of the change. */
 static int respond(DirectoryWatch *watch, const Asked *asked) {
         if (asked->soon == 0 && asked->now == 0)
                 return 0;

@@ -17,7 +17,7 @@
 
 #define STDIN_NAME "<stdin>"
 
-/* What is wrong in one place joins what was found before. Returns the first failure. */
+/* Appends `one` to the errors found so far. Returns the first failure. */
 static int join(MrError *err, MrError *one, int r, int r_one) {
         mr_error_add(err, one);
         return r < 0 ? r : r_one;
@@ -69,7 +69,7 @@ static int refuse_twice(const Documents *documents, const Document *document, Mr
                            mr_tree_column(resource->tree));
 }
 
-/* The namespace asked for, where the document names none; two that differ are a mistake of one. */
+/* Sets the requested namespace if the document names none. A different namespace is an error. */
 static int set_namespace(const Registry *registry, MrTree *tree, const char *ns, MrError *err) {
         MrTree *metadata = mr_tree_get(tree, "metadata");
         const MrTree *own = mr_tree_get(metadata, "namespace");
@@ -119,7 +119,8 @@ static int read_one(const Reading *reading, const MrTree *tree, MrError *err) {
         return 0;
 }
 
-/* Parameters stand where numbers do, so this is no list of resources yet. */
+/* Whether a template contains one of our resources. Its objects cannot be decoded yet, because
+ * parameters may stand in for numbers. */
 static bool holds_ours(const Registry *registry, const MrTree *template) {
         const MrTree *objects = mr_tree_get(template, "objects");
 
@@ -132,7 +133,7 @@ static bool holds_ours(const Registry *registry, const MrTree *template) {
         return false;
 }
 
-/* 1: it is for another program, and was counted. */
+/* Returns 1 if the document belongs to another program, and counts it as skipped. */
 static int pass_over(const Reading *reading, const MrTree *tree, MrError *err) {
         const char *name = mr_tree_get_string(tree, "kind"),
                    *api_version = mr_tree_get_string(tree, "apiVersion");
@@ -153,7 +154,7 @@ static int pass_over(const Reading *reading, const MrTree *tree, MrError *err) {
         return 1;
 }
 
-/* Elements of a list of one kind, as the API answers, do not repeat what they are. */
+/* In a typed list, as the API returns it, items omit kind and apiVersion. This adds them. */
 static MrTree *list_element(const MrTree *list, size_t i) {
         MrTree *item = mr_tree_copy(mr_tree_at(mr_tree_get(list, "items"), i));
         const char *kind = mr_tree_get_string(list, "kind");
@@ -167,7 +168,7 @@ static MrTree *list_element(const MrTree *list, size_t i) {
         return item;
 }
 
-/* A list is its items, which may be lists; how deep, the reader of YAML has bounded. */
+/* Reads a document, or each item of a list. Lists may nest; the YAML reader limits the depth. */
 static int read_tree(const Reading *reading, const MrTree *tree, MrError *err) {
         const MrTree *items = mr_tree_get(tree, "items");
 
@@ -192,7 +193,7 @@ static int read_tree(const Reading *reading, const MrTree *tree, MrError *err) {
         return r;
 }
 
-/* What YAML 1.1 turned into a boolean is told with the document it is in. */
+/* Attaches each warning about a YAML 1.1 boolean to the document that contains it. */
 static void add_surprises(const MrTree *surprises, unsigned from, unsigned to, Document *document) {
         for (size_t i = 0; i < mr_tree_size(surprises); i++) {
                 const MrTree *surprise = mr_tree_at(surprises, i);

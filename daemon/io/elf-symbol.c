@@ -1,4 +1,4 @@
-/* A look into the dynamic symbol table of an ELF64 file, with every offset checked (elf(5)). */
+/* Searches the dynamic symbol table of an ELF64 file (elf(5)). Every offset is checked. */
 
 #include "elf-symbol.h"
 
@@ -20,7 +20,7 @@ static const void *at(const Image *image, uint64_t offset, uint64_t size) {
         return image->data + offset;
 }
 
-/* The same for a structure, which the file must keep where the machine can read it. */
+/* Like at(), but also checks that the offset is aligned for a structure. */
 static const void *structure_at(const Image *image, uint64_t offset, uint64_t size) {
         return offset % _Alignof(Elf64_Shdr) == 0 ? at(image, offset, size) : NULL;
 }
@@ -40,7 +40,7 @@ static bool has_name(const Image *image, const Elf64_Shdr *strings, uint32_t off
         return text && memcmp(text, name, n) == 0;
 }
 
-/* The file bytes behind a virtual address. */
+/* Returns the file bytes that are mapped at a virtual address. */
 static const void *loaded_at(const Image *image, const Elf64_Ehdr *header, uint64_t address,
                              uint64_t size) {
         for (size_t i = 0; i < header->e_phnum && header->e_phentsize == sizeof(Elf64_Phdr); i++) {
@@ -83,7 +83,7 @@ int elf_read_symbol(const char *path, const char *name, void *ret, size_t size, 
             header->e_ident[EI_CLASS] != ELFCLASS64)
                 return mr_fail(err, MR_INVALID, NULL,
                                "%s is not a shared object of this machine; remove it", path);
-        /* The table stands at the end of the file: when it is whole, nothing was cut off. */
+        /* The section table is at the end of the file. If it is complete, so is the file. */
         if (header->e_shnum > 0 && !section_at(&image, header, header->e_shnum - 1U))
                 return mr_fail(err, MR_INVALID, NULL,
                                "%s is cut off or damaged; install the plugin again, or remove it",

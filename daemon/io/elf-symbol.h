@@ -1,10 +1,10 @@
 #pragma once
 
-/* Reads the bytes of one exported data symbol straight from a shared object's file, so that a
- * plugin's header can be checked before the dynamic loader runs anything of it. */
+/* Reads an exported data symbol directly from a shared object file. This lets the caller check a
+ * plugin's header before the dynamic loader runs any of its code. */
 
 #include "sdk/error.h"
 
-/* Pointers inside the symbol are relocated only by the loader: they mean nothing here. */
+/* Pointers inside the symbol are not usable, because only the loader relocates them. */
 int elf_read_symbol(const char *path, const char *name, void *ret, size_t size,
                     MrError *err) _must_check_;

@@ -64,7 +64,7 @@ static void read_all(int fd, MrBuf *out) {
         explicit_bzero(chunk, sizeof(chunk));
 }
 
-/* What fits into a pipe is written before anything is read, so neither side waits for the other. */
+/* The input fits in the pipe buffer, so writing all of it before reading cannot deadlock. */
 static int talk(Pipes *pipes, const void *input, size_t size, MrBuf *out, MrBuf *errors) {
         const char *data = input;
 

@@ -1,11 +1,12 @@
 #pragma once
 
-/* One run of another program that reads its standard input and writes its standard output. */
+/* Runs another program as a filter, from its standard input to its standard output. */
 
 #include "sdk/buf.h"
 #include "sdk/error.h"
 
-/* Waits for the end; what the program says on its standard error is part of the message. `input`
- * may hold secrets: nothing but the pipe sees them. It has at most 4 KiB, the answer 1 MiB. */
+/* Blocks until the program exits. If it fails, the error message includes its standard error.
+ * `input` may hold secrets, and is passed only through the pipe. The input is limited to 4 KiB and
+ * the output to 1 MiB. */
 int filter_run(char *const argv[], const void *input, size_t size, MrBuf *out,
                MrError *err) _must_check_;

@@ -85,7 +85,7 @@ static void closed(Stream *stream, const MrError *err, void *userdata) {
         MrTree *member;
 
         (void) stream;
-        /* Whoever has said everything may hang up as rudely as he likes. */
+        /* Once an answer has arrived, an unclean close is not an error. */
         if (asking->answer.size > 0 || !err)
                 member = four_letter_parse(mr_buf_text(&asking->answer));
         else {

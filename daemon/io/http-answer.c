@@ -20,8 +20,9 @@ void http_answer_done(HttpAnswer *answer) {
         *answer = (HttpAnswer){};
 }
 
-/* Where `mark` begins in what was received: 1 and its place, 0 when more has to come, negative when
- * it does not begin within `max` bytes. Bytes alone decide, not in which pieces they came. */
+/* Searches the received bytes for `mark`. Returns 1 and its offset, 0 if more bytes are needed, or
+ * -1 if it does not start within `max` bytes. The result does not depend on how the input was
+ * split. */
 static int find_mark(const MrBuf *raw, const char *mark, size_t max, size_t *ret) {
         size_t n = strlen(mark), within = raw->size < max + n ? raw->size : max + n;
         const char *at = within > 0 ? memmem(raw->data, within, mark, n) : NULL;
@@ -81,7 +82,7 @@ static int read_head(HttpAnswer *answer, char *head) {
         return 0;
 }
 
-/* "100 Continue" and its like come before the answer. */
+/* Skips interim responses such as "100 Continue". */
 int http_answer_head(HttpAnswer *answer) {
         while (answer->status < 200) {
                 size_t size = 0;
@@ -111,7 +112,8 @@ static void move_bytes(HttpAnswer *answer, size_t n) {
                 answer->left -= (int64_t) n;
 }
 
-/* "1a3;extension\r\n" → the size; 0 when the line is not complete, negative when it is none. */
+/* Parses a line such as "1a3;extension\r\n" and returns the size. Returns 0 if the line is
+ * incomplete, and a negative value if it is invalid. */
 static int64_t chunk_size(HttpAnswer *answer, bool *ret_is_complete) {
         int64_t size = 0;
         size_t n = 0, i = 0;
@@ -133,8 +135,8 @@ static int64_t chunk_size(HttpAnswer *answer, bool *ret_is_complete) {
         return size;
 }
 
-/* One step through size, data, end of line, size …: 1 when another may follow, 0 when more bytes
- * are needed. */
+/* Decodes the next part of a chunk: size, data or line end. Returns 1 if the caller should
+ * continue, and 0 if more bytes are needed or the body has ended. */
 static int decode_chunk(HttpAnswer *answer) {
         bool is_complete;
 

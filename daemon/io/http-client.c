@@ -1,5 +1,5 @@
-/* HTTP/1.1 over a UNIX socket. What comes from the socket is capped: it may not be our daemon that
- * answers. */
+/* HTTP/1.1 over a UNIX socket. Response sizes are limited, because the peer may not be our
+ * daemon. */
 
 #include "io/http-client.h"
 
@@ -85,7 +85,7 @@ static int client_connect(HttpClient *client, const char *path, MrError *err) {
         return 0;
 }
 
-/* 1 ready, 0 too late. The deadline is of the monotonic clock; 0: none. */
+/* Returns 1 when ready and 0 on timeout. The deadline is monotonic time; 0 means none. */
 static int client_wait(const HttpClient *client, short events, uint64_t deadline, MrError *err) {
         struct pollfd pfd = {.fd = client->fd, .events = events};
 
@@ -118,14 +118,14 @@ static int client_send(HttpClient *client, const MrBuf *request, uint64_t deadli
                 if (n > 0)
                         sent += (size_t) n;
                 else if (errno == EPIPE || errno == ECONNRESET)
-                        return 0; /* Refused early: the answer says why. */
+                        return 0; /* Rejected early; the response says why. */
                 else if (errno != EAGAIN && errno != EINTR)
                         return mr_fail_errno(err, errno, NULL, "cannot send the request");
         }
         return 0;
 }
 
-/* 1 something came, 0 too late, -ENODATA (without an error set) at the end of the connection. */
+/* Returns 1 if data arrived, 0 on timeout, and -ENODATA at EOF, without setting `err`. */
 static int client_receive(HttpClient *client, uint64_t deadline, MrError *err) {
         char chunk[16384];
 
@@ -200,8 +200,8 @@ int http_client_open(const char *socket_path, const HttpCall *call, HttpClient *
         return 0;
 }
 
-/* 1 when more of the body is there, 0 too late, -ENODATA at its end. What came before something
- * wrong is given out first, also when both came at once. */
+/* Returns 1 if more of the body is available, 0 on timeout, and -ENODATA at its end. Valid data
+ * before a decoding error is returned first, even if both arrived together. */
 static int client_more(HttpClient *client, uint64_t deadline, MrError *err) {
         size_t before = client->answer.body.size;
 

@@ -15,7 +15,7 @@ typedef struct HttpCall {
         const char *content_type; /* NULL: no body */
         const void *body;
         size_t body_size;
-        int64_t timeout_msec; /* until the head of the response is there; 0: 30 s */
+        int64_t timeout_msec; /* until the response head arrives; 0: 30 s */
 } HttpCall;
 
 /* Appends the request as it is sent. It asks the server to close the connection afterwards. */
@@ -23,8 +23,8 @@ void http_call_write(const HttpCall *call, const char *host, MrBuf *out);
 
 typedef struct HttpClient HttpClient;
 
-/* Sends the request and reads the head of the response. When nobody listens that is
- * -ECONNREFUSED, whatever the reason. */
+/* Sends the request and reads the response head. Returns -ECONNREFUSED if no server listens,
+ * including when the socket file is missing. */
 int http_client_open(const char *socket_path, const HttpCall *call, HttpClient **ret,
                      MrError *err) _must_check_;
 HttpClient *http_client_free(HttpClient *client); /* returns NULL; takes NULL */
@@ -33,13 +33,13 @@ DEFINE_CLEANUP(HttpClient *, http_client_free);
 unsigned http_client_status(const HttpClient *client);
 /* Texts of the Warning headers; NULL beyond the last. */
 const char *http_client_warning(const HttpClient *client, size_t i);
-/* The whole body, which ends by itself. */
+/* Reads the whole body. Not for endless streams. */
 int http_client_read(HttpClient *client, MrBuf *out, MrError *err) _must_check_;
-/* The next line of a stream, without its end: 1; 0 when none came within the time (-1: for ever);
- * -ENODATA when the stream has ended. The caller frees it. */
+/* Reads the next line of a stream, without its newline. Returns 1 for a line, 0 on timeout, and
+ * -ENODATA when the stream has ended. A timeout of -1 means no limit. The caller frees *ret. */
 int http_client_read_line(HttpClient *client, int64_t timeout_msec, char **ret,
                           MrError *err) _must_check_;
 int http_client_fd(const HttpClient *client);
 
-/* Appends text so that it can stand in a target, between slashes. */
+/* Appends `text`, percent-encoded for use as a path segment. */
 void http_encode(const char *text, MrBuf *out);

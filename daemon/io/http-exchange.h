@@ -8,8 +8,8 @@
 
 typedef struct HttpExchange HttpExchange;
 
-/* Called once, from the loop; it may free the exchange. With `err` there is no answer. Both
- * pointers are borrowed. */
+/* Called once, from the event loop. The callback may free the exchange. If `err` is set, there is
+ * no response. Both pointers are borrowed. */
 typedef void (*HttpExchanged)(void *userdata, const MrError *err, unsigned status,
                               const MrBuf *body);
 

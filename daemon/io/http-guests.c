@@ -20,8 +20,8 @@ static void guest_leave(HttpGuests *guests, HttpGuest *guest) {
         guests->n--;
 }
 
-/* libmicrohttpd finds the end of it as it would find any other, and closes the descriptor after it
- * has told of it. */
+/* Only shuts the socket down. libmicrohttpd sees a normal disconnect, calls the notify callback,
+ * and then closes the descriptor. */
 static void end_oldest(HttpGuests *guests) {
         HttpGuest *oldest = guests->oldest;
 

@@ -1,8 +1,8 @@
 #pragma once
 
-/* Connections to a TCP port, which others than administrators can reach. Scrapers and probes need
- * few of them. When there are too many, the oldest one is ended, so idle connections keep neither
- * the descriptors of this program nor new clients out. */
+/* Tracks connections to a TCP port, which non-administrators can reach. Scrapers and probes need
+ * only a few. Above the limit the oldest connection is closed, so idle connections can neither
+ * exhaust file descriptors nor lock out new clients. */
 
 #include <microhttpd.h>
 #include <stddef.h>

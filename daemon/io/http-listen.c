@@ -34,7 +34,7 @@ static int unix_address(const char *path, struct sockaddr_un *ret, MrError *err)
         return 0;
 }
 
-/* A socket that nobody answers is a left-over of a killed process. */
+/* A socket without a listener was left behind by a killed process. */
 static int remove_stale(const char *path, const struct sockaddr_un *address, MrError *err) {
         struct stat st;
 
@@ -77,7 +77,7 @@ int http_listen_unix(const char *path, const char *group, MrError *err) {
         _cleanup_fd_ int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
         if (fd < 0)
                 return mr_fail_errno(err, errno, NULL, "cannot make a socket");
-        /* Nobody can connect before listen(), so the mode is right in time whatever the umask. */
+        /* No client can connect before listen(), so chmod() is in time with any umask. */
         if (bind(fd, (const struct sockaddr *) &address, sizeof(address)) < 0)
                 return mr_fail_errno(err, errno, NULL, "cannot make the socket %s", path);
         if (chmod(path, 0660) < 0)
@@ -145,7 +145,7 @@ int http_listen_tcp(const char *address, MrError *err) {
         int r = split_address(address, &host, &port, err);
         if (r < 0)
                 return r;
-        /* Any address: of both families, as far as this machine has them. */
+        /* "::" means any address of both families. Without IPv6, fall back to IPv4. */
         bool is_v4 = mr_streq(host, "::") && !has_v6();
         r = getaddrinfo(is_v4 ? "0.0.0.0" : host, port, &hints, &info);
         if (r != 0)

@@ -1,5 +1,5 @@
-/* Requests and responses as values: targets are decoded here, for the server, the tests and the
- * fuzz target alike. */
+/* Requests and responses as plain values. The server, the tests and the fuzz target all decode
+ * request targets here. */
 
 #include <ctype.h>
 #include <string.h>
@@ -120,10 +120,10 @@ void http_response_done(HttpResponse *response) {
         *response = (HttpResponse){};
 }
 
-#define WARNINGS_MAX 25U /* together they must fit into the headers of one response */
+#define WARNINGS_MAX 25U /* all must fit in the headers of one response */
 #define WARNING_LENGTH_MAX 240U
 
-/* Quotes and backslashes would need escapes that few readers undo, so they are replaced. */
+/* Replaces quotes and backslashes, because few clients would unescape them. */
 void http_response_warn(HttpResponse *response, const char *text) {
         if (response->n_warnings == WARNINGS_MAX)
                 return;

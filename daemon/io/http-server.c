@@ -1,5 +1,5 @@
-/* libmicrohttpd behind sd-event. Its epoll descriptor is one source of the loop; its time-outs are
- * a timer that runs only while a connection is open. */
+/* Runs libmicrohttpd on sd-event. Its epoll descriptor is one event source. Its timeouts use a
+ * timer that runs only while a connection is open. */
 
 #include <ctype.h>
 #include <errno.h>
@@ -29,17 +29,16 @@ struct HttpServer {
         struct MHD_Daemon *daemon;
         sd_event_source *io_source;
         sd_event_source *time_source;
-        sd_event_source *resume_source; /* set off when a connection was resumed, which wakes no
-                                           descriptor */
+        sd_event_source *resume_source; /* enabled after a resume, which wakes no descriptor */
         HttpHandler handler;
         void *userdata;
         bool is_local;
-        HttpGuests guests; /* unless it is local */
+        HttpGuests guests; /* TCP only */
         Exchange *streams; /* exchanges whose response is an open stream */
-        bool had_streams;  /* memory of many watches is worth giving back when the last has ended */
+        bool had_streams;  /* trim the heap after the last watch ends */
 };
 
-/* One request and its response. libmicrohttpd ends the two in either order, so each holds a
+/* One request and its response. libmicrohttpd ends them in either order, so each holds a
  * reference. */
 struct Exchange {
         unsigned n_refs;
@@ -116,8 +115,7 @@ static void stream_on_wake(void *userdata) {
         stream_resume(userdata);
 }
 
-/* A suspended connection is not watched by libmicrohttpd, so a client that goes away is noticed
- * here. */
+/* libmicrohttpd does not poll a suspended connection, so this callback detects the disconnect. */
 static int stream_on_hang_up(sd_event_source *source, int fd _unused_, uint32_t events _unused_,
                              void *userdata) {
         Exchange *exchange = userdata;
@@ -144,8 +142,8 @@ static ssize_t stream_read(void *userdata, uint64_t at _unused_, char *buffer, s
         return 0;
 }
 
-/* Both ends of an exchange come before its socket is closed, so the source never watches a
- * stranger's descriptor. */
+/* The request and the response both end before the socket is closed, so the event source never
+ * watches a reused descriptor. */
 static void stream_detach(Exchange *exchange) {
         if (!exchange->stream)
                 return;
@@ -317,8 +315,7 @@ static enum MHD_Result on_access(void *userdata, struct MHD_Connection *connecti
         return exchange_finish(exchange);
 }
 
-/* Sees the target as it was sent, before anything is decoded; what it returns becomes the context.
- */
+/* Receives the raw target, before any decoding. The return value becomes the request's context. */
 static void *on_target(void *userdata _unused_, const char *target,
                        struct MHD_Connection *connection _unused_) {
         Exchange *exchange = mr_new(Exchange, 1);
@@ -346,7 +343,7 @@ static bool is_unix(int fd) {
                address.ss_family == AF_UNIX;
 }
 
-/* Half of the descriptors are left to what the daemon does itself. */
+/* Reserves half of the file descriptors for the daemon's own work. */
 static unsigned local_connections_max(void) {
         struct rlimit limit;
 
@@ -363,7 +360,8 @@ static void on_connection(void *userdata, struct MHD_Connection *connection, voi
                 http_guests_notify(&server->guests, connection, context, what);
 }
 
-/* More guests than are kept come in while the oldest are being ended. */
+/* The TCP connection limit is above HTTP_GUESTS_MAX, because new connections arrive while the
+ * oldest are still closing. */
 static int server_start(HttpServer *server, int take_fd, MrError *err) {
         server->is_local = is_unix(take_fd);
         server->daemon = MHD_start_daemon(

@@ -1,4 +1,4 @@
-/* Bytes between a producer and a consumer that may each go first. */
+/* A byte queue between a producer and a consumer. Either side may end first. */
 
 #include <string.h>
 
@@ -10,7 +10,7 @@ struct HttpStream {
         MrBuf pending;
         size_t taken; /* bytes of pending that were taken already */
         bool is_ended;
-        HttpStreamGone gone; /* NULL once told, or ended */
+        HttpStreamGone gone; /* NULL after the call, or after the end */
         void *gone_userdata;
         HttpStreamWake wake; /* NULL while no consumer is attached */
         void *wake_userdata;
@@ -48,7 +48,7 @@ static void stream_tell_gone(HttpStream *stream) {
                 gone(stream->gone_userdata, stream);
 }
 
-/* A reader that is too slow is told the end; its producer learns that it has gone. */
+/* If the reader is too slow, this ends the stream and calls the producer's `gone` callback. */
 void http_stream_write(HttpStream *stream, const void *data, size_t size) {
         if (stream->is_ended || size == 0)
                 return;

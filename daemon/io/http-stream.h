@@ -1,20 +1,20 @@
 #pragma once
 
-/* The open end of a streamed response: its producer writes, its consumer (the HTTP server, or a
- * test) takes the bytes away. Both hold a reference; each learns when the other has gone. */
+/* The body of a streamed response. The producer writes bytes, and the consumer (the HTTP server or
+ * a test) takes them. Each holds a reference and is notified when the other side ends. */
 
 #include <stdbool.h>
 
 #include "sdk/buf.h"
 
-/* A stream whose reader falls this far behind is ended: the client lists again. */
+/* A stream is ended if its reader falls this far behind. The client then lists again. */
 #define HTTP_STREAM_MAX (16U * 1024 * 1024)
 
 typedef struct HttpStream HttpStream;
 
-/* `gone` tells the producer, once, that nobody reads any more; it then drops its reference. */
+/* Called once when the consumer is gone. The producer then drops its reference. */
 typedef void (*HttpStreamGone)(void *userdata, HttpStream *stream);
-/* `wake` tells the consumer that there are bytes, or the end. */
+/* Notifies the consumer of new bytes or of the end of the stream. */
 typedef void (*HttpStreamWake)(void *userdata);
 
 HttpStream *http_stream_new(HttpStreamGone gone,
@@ -29,6 +29,6 @@ void http_stream_end(HttpStream *stream); /* `gone` is not called after this */
 
 /* For the consumer. */
 void http_stream_attach(HttpStream *stream, HttpStreamWake wake, void *userdata);
-size_t http_stream_take(HttpStream *stream, void *data, size_t size); /* 0: nothing there now */
-bool http_stream_is_ended(const HttpStream *stream);                  /* and everything was taken */
-void http_stream_hang_up(HttpStream *stream); /* detaches, and tells the producer */
+size_t http_stream_take(HttpStream *stream, void *data, size_t size); /* 0: no data yet */
+bool http_stream_is_ended(const HttpStream *stream);                  /* and fully drained */
+void http_stream_hang_up(HttpStream *stream); /* detaches and notifies the producer */

@@ -17,7 +17,7 @@ bool kustomization_is(const char *path) {
         return false;
 }
 
-/* A patch is a file, or written out in place of its name. */
+/* A patch is either a file name or inline text. Only file names are added. */
 static void add_patches(const MrTree *list, MrTree *patches) {
         for (size_t i = 0; i < mr_tree_size(list); i++) {
                 const MrTree *entry = mr_tree_at(list, i);

@@ -1,11 +1,11 @@
 #pragma once
 
-/* Folders for kustomize: beside resources they hold what changes them, which is no resource. */
+/* Kustomize directories. Besides resources they contain patches, which are not resources. */
 
 #include "tree.h"
 
-/* Whether a file is one that kustomize begins with; these need not say what they are. */
+/* Whether `path` is a kustomization file. Such a file may omit kind and apiVersion. */
 bool kustomization_is(const char *path);
-/* The files of a folder that its kustomization.yaml names as patches, as keys of a map. NULL: there
- * is none, or it cannot be read. */
+/* Returns a map whose keys are the patch files that the folder's kustomization.yaml lists. Returns
+ * NULL if that file is missing or unreadable. */
 MrTree *kustomization_patches(const char *folder);

@@ -10,8 +10,8 @@
 #include "tree.h"
 
 #define ROWS_MAX                                                                                   \
-        200U /* further kinds are counted as one: the rows are searched for each document */
-#define KINDS_MAX 20U /* in one text */
+        200U /* further kinds share one row, because the rows are searched for each document */
+#define KINDS_MAX 20U /* listed in one summary */
 #define OTHERS "other document"
 
 typedef struct PassedKind {
@@ -43,7 +43,7 @@ void passed_over_add(PassedOver *passed, const char *kind, const char *source) {
         passed->items[passed->n++] = (PassedKind){mr_strdup(kind), mr_strdup(source), 1};
 }
 
-/* Names come from outside. */
+/* Kind names are untrusted input, so unusual ones are quoted. */
 static void put_kind(const char *kind, size_t n, MrBuf *out) {
         const char *c = kind;
 

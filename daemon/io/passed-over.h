@@ -1,7 +1,7 @@
 #pragma once
 
-/* Documents of other programs, which stand in the files beside ours: counted by kind and file, so
- * that one warning tells of all of them. */
+/* Counts skipped documents that belong to other programs, by kind and file, so that one warning can
+ * report them all. */
 
 #include <stddef.h>
 
@@ -11,7 +11,7 @@ typedef struct PassedOver {
 } PassedOver;
 
 void passed_over_add(PassedOver *passed, const char *kind, const char *source);
-/* "1 Namespace, 2 KafkaRebalance": those of a file or directory, or of all (NULL). NULL: there are
- * none. The caller frees it. */
+/* Returns a summary such as "1 Namespace, 2 KafkaRebalance" for a file or directory, or for all
+ * files if `path` is NULL. Returns NULL if nothing was skipped. The caller frees the result. */
 char *passed_over_text(const PassedOver *passed, const char *path);
 void passed_over_done(PassedOver *passed);

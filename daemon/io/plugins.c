@@ -1,6 +1,5 @@
-/* dlopen, behind checks. The header of the plugin is read from its file before the loader maps any
- * of its code to run: dlopen itself runs constructors, so the symbol is first found in the ELF
- * image as bytes. */
+/* Checks plugins and loads them with dlopen(). dlopen() runs constructors, so the plugin's header
+ * is first read from the ELF file as bytes. */
 
 #include "plugins.h"
 
@@ -18,8 +17,8 @@
 #define MILLRACE_PLUGIN_DIR "/usr/lib/millrace/plugins"
 #endif
 
-/* A group with the number of a user is that user's own (useradd(8), USERGROUPS_ENAB), and what they
- * build can be written by it. */
+/* A group with the same ID as a user is that user's private group (useradd(8), USERGROUPS_ENAB).
+ * The user's build output may be writable by that group. */
 static bool is_writable_for_others(const struct stat *st) {
         bool is_own_group = st->st_uid != 0 && st->st_gid == st->st_uid;
 
@@ -60,7 +59,7 @@ static int check_header(const char *path, const MrPlugin *plugin, MrError *err) 
         return 0;
 }
 
-/* After loading, what the pointers lead to. */
+/* Checks the header's pointers, which are usable only after loading. */
 static int check_content(const char *path, const MrPlugin *plugin, MrError *err) {
         const char *base = strrchr(path, '/');
         _cleanup_free_ char *expected = mr_strf("%s.so", plugin->name ? plugin->name : "");

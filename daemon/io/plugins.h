@@ -10,16 +10,17 @@ typedef struct Plugins {
         size_t n, allocated;
 } Plugins;
 
-/* A plugin that was refused; the program goes on without it. */
+/* Called for each refused plugin. The program continues without it. */
 typedef void (*PluginRefused)(void *userdata, const char *path, const MrError *err);
 
-/* Loads every *.so of a directory, sorted by name. `owner` is the only user besides root a file may
- * belong to (the build tree); pass 0 for installed ones. Nothing a plugin could run runs before its
- * header was checked. */
+/* Loads every *.so of a directory, sorted by name. A file must belong to root or to `owner`, which
+ * is for the build tree; pass 0 for installed plugins. No plugin code runs before its header is
+ * checked. */
 int plugins_load(const char *directory, unsigned owner, PluginRefused refused, void *userdata,
                  Plugins *ret, MrError *err) _must_check_;
-/* The directory to load from: what $MILLRACE_PLUGINS says to a program that is not setuid, the
- * build tree next to the running program, or the installed one. The caller frees it. */
+/* Returns the plugin directory. In order of preference: $MILLRACE_PLUGINS unless the program is
+ * setuid, the build tree of the running program, or the installed directory. The caller frees
+ * it. */
 char *plugins_directory(unsigned *ret_owner);
 void plugins_done(Plugins *plugins);
 /* Registers all operands. */

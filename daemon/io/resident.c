@@ -1,4 +1,4 @@
-/* Memory that a program need not keep. */
+/* Releases memory that the program does not need. */
 
 #include "resident.h"
 
@@ -7,10 +7,10 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-/* How long what is free is kept for the next who needs it. */
+/* How long free memory is kept for reuse. */
 #define TRIM_USEC UINT64_C(60000000)
 
-/* What is not writable is in the file, too, and is mapped from there again when it is needed. */
+/* A read-only segment is backed by its file, so the kernel reloads its pages on demand. */
 static void segment_trim(uintptr_t begin, uintptr_t size, uintptr_t page) {
         uintptr_t first = begin & ~(page - 1);
         uintptr_t end = (begin + size + page - 1) & ~(page - 1);

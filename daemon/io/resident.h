@@ -1,16 +1,14 @@
 #pragma once
 
-/* What a process keeps in memory. */
+/* Reduces the resident memory of the process. */
 
 #include <systemd/sd-event.h>
 
 #include "sdk/error.h"
 
-/* Gives back the pages of programs and libraries that were read so far, and cost nothing to have
- * again: after a start most of them have done their work, such as symbol tables, and libraries that
- * only another one is linked with. */
+/* Releases the read-only pages of the program and its libraries, which are cheap to load again.
+ * Most are not needed after startup, such as symbol tables and indirectly linked libraries. */
 void resident_trim(void);
-/* Each minute of the loop gives back what was freed in between others that are in use. The
- * allocator does that by itself only at the end of the heap, and so keeps what the busiest moment
- * took. */
+/* Once a minute, returns free memory from the middle of the heap to the kernel. The allocator trims
+ * only the end of the heap by itself, so it would stay at its peak size. */
 int resident_watch(sd_event *event, MrError *err) _must_check_;

@@ -15,7 +15,7 @@
 #define CONNECT_TIMEOUT_USEC (10U * 1000 * 1000)
 #define TIMER_ACCURACY_USEC (20U * 1000)
 #define READ_SIZE 16384U
-/* Reads of one wake-up, so that a fast peer does not hold the loop for itself. */
+/* The limit on reads per wake-up, so that a fast peer cannot starve the event loop. */
 #define READS_MAX 16U
 
 typedef enum StreamState {
@@ -40,14 +40,14 @@ struct Stream {
         int fd;
         TlsSession *session;
         MrBuf output;
-        uint32_t extra_events; /* what TLS waits for beside incoming bytes */
+        uint32_t extra_events; /* events that TLS needs besides EPOLLIN */
 
         sd_event_source *io;
         sd_event_source *connect_timer;
         sd_event_source *timer;
 
         unsigned n_entered; /* > 0 while one of our functions is on the stack */
-        bool is_freed;      /* freed meanwhile: the memory goes when the last one leaves */
+        bool is_freed;      /* free the memory when n_entered drops to 0 */
 };
 
 static void stream_attend(Stream *stream);
@@ -184,8 +184,8 @@ static void stream_read(Stream *stream) {
         }
 }
 
-/* A peer that has gone may have said why before it went, as TLS does when it refuses a certificate:
- * what is still to be read explains more than the failure to write. */
+/* The peer may have sent a reason before closing, as TLS does when it refuses a certificate. Read
+ * that first, because it explains more than the write error. */
 static void stream_write_failed(Stream *stream, int r, MrError *err) {
         stream_read(stream);
         if (stream->state == STREAM_OPEN)
@@ -299,7 +299,7 @@ static int on_io(sd_event_source *source, int fd, uint32_t revents, void *userda
                 stream_finish_connect(stream);
         else if (stream->state == STREAM_SHAKING_HANDS)
                 stream_shake_hands(stream);
-        /* Bytes may have come with the end of the handshake, and TLS may have to read to write. */
+        /* Data may arrive with the end of the handshake, and a TLS write may need a read. */
         if (stream->state == STREAM_OPEN)
                 stream_flush(stream);
         if (stream->state == STREAM_OPEN)
@@ -378,6 +378,6 @@ void stream_write(Stream *stream, const void *data, size_t size) {
         if (stream->state == STREAM_CLOSED)
                 return;
         mr_buf_append(&stream->output, data, size);
-        /* Sent from the loop, so that no callback ever runs below the caller. */
+        /* The event loop does the sending, so that no callback runs inside this call. */
         stream_attend(stream);
 }

@@ -6,12 +6,12 @@
 #include "sdk/buf.h"
 #include "sdk/str.h"
 
-/* One for each cluster of a host; with thousands of them each look reads its own again, as before,
- * and memory stays small. */
+/* Enough for one client per cluster on a host. With thousands of clusters, each poll misses the
+ * cache and parses again, but memory use stays small. */
 #define CLIENTS_MAX 4
 
 typedef struct Entry {
-        char digest[MR_DIGEST_MAX]; /* of all that the client was made of */
+        char digest[MR_DIGEST_MAX]; /* of the client's arguments */
         TlsClient *client;
 } Entry;
 

@@ -1,8 +1,7 @@
 #pragma once
 
-/* TLS clients that are likely to be asked for again. Whoever looks at brokers every minute would
- * otherwise read the same certificates and the same key every minute, which takes longer than all
- * the rest. */
+/* A cache of TLS clients. Without it, a caller that polls brokers every minute would parse the same
+ * certificates and key each time, which takes longer than the rest of the poll. */
 
 #include "io/tls.h"
 
@@ -12,6 +11,6 @@ TlsMemo *tls_memo_new(void);
 TlsMemo *tls_memo_free(TlsMemo *memo); /* takes and returns NULL */
 DEFINE_CLEANUP(TlsMemo *, tls_memo_free);
 
-/* As tls_client_new(); *ret is a reference of the caller's own. `memo` may be NULL. */
+/* Like tls_client_new(). The caller owns the reference in *ret. `memo` may be NULL. */
 int tls_memo_client(TlsMemo *memo, const TlsClientArgs *args, TlsClient **ret,
                     MrError *err) _must_check_;

@@ -34,7 +34,7 @@ static int client_trust(TlsClient *client, const char *pem, MrError *err) {
         for (int i = 0; r >= 0 && i < sk_X509_num(certificates); i++)
                 if (X509_STORE_add_cert(store, sk_X509_value(certificates, i)) != 1)
                         r = openssl_fail(err, "trust a certificate");
-        /* As in Java, any certificate one trusts ends a chain, not only a root. */
+        /* As in Java, any trusted certificate ends a chain, not only a root. */
         (void) X509_STORE_set_flags(store, X509_V_FLAG_PARTIAL_CHAIN);
         return mr_error_within(err, r, "trust");
 }
@@ -105,7 +105,7 @@ static BIO_METHOD *socket_method_new(void) {
         return method;
 }
 
-/* Asked when the peer wants a certificate: the handshake stops there. */
+/* Called when the peer requests a client certificate. Stops the handshake there. */
 static int stop_looking(SSL *ssl, void *userdata) {
         (void) ssl;
         (void) userdata;
@@ -173,7 +173,7 @@ TlsClient *tls_client_unref(TlsClient *client) {
         return NULL;
 }
 
-/* An address is compared with the addresses in the certificate and never sent as a name. */
+/* An IP address is matched against the certificate's addresses, and is never sent as SNI. */
 static int session_expect(TlsSession *session, const char *name) {
         struct in6_addr address;
         X509_VERIFY_PARAM *param = SSL_get0_param(session->ssl);
@@ -219,7 +219,7 @@ TlsSession *tls_session_free(TlsSession *session) {
         return NULL;
 }
 
-/* What the library has to say, in the words of its own error strings; they name no secret. */
+/* Reports the failure with OpenSSL's own error strings, which contain no secrets. */
 static int session_explain(TlsSession *session, int saved_errno, MrError *err) {
         unsigned long code = ERR_peek_last_error();
         long verdict = SSL_get_verify_result(session->ssl);
@@ -232,13 +232,13 @@ static int session_explain(TlsSession *session, int saved_errno, MrError *err) {
                                      "the connection broke");
 
         const char *reason = ERR_reason_error_string(code);
-        /* Reasons above this offset are alerts, so it is the peer who refuses. */
+        /* Reason codes from this offset up are alerts, which means that the peer refused. */
         bool is_alert = ERR_GET_REASON(code) >= SSL_AD_REASON_OFFSET;
         return mr_fail(err, is_alert ? MR_DENIED : MR_TRANSIENT, NULL, "TLS failed: %s",
                        reason ? reason : "unknown reason");
 }
 
-/* Maps the answer of an SSL call that did not succeed; 0 means that the peer has ended. */
+/* Maps the result of a failed SSL call to a negative errno, or to 0 if the peer has closed. */
 static int session_result(TlsSession *session, int result, MrError *err) {
         int saved_errno = errno;
         int code = SSL_get_error(session->ssl, result);

@@ -1,8 +1,8 @@
 #pragma once
 
-/* The client side of TLS as streams need it: identity and trust from PEM text in memory, TLS 1.2 or
- * newer, and a peer whose certificate must carry the name or address it was asked by. Nothing here
- * waits: a session says which readiness it needs and is called again. */
+/* The TLS client for streams. Identity and trust come from PEM text in memory. It requires TLS 1.2
+ * or newer, and a peer certificate that matches the requested name or address. No function blocks:
+ * a session reports which event it needs, and the caller retries. */
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -19,8 +19,8 @@ typedef struct TlsClientArgs {
                                     identity */
         const char *key;         /* PEM, not encrypted; NULL exactly when certificate is */
         const char *trust;       /* PEM, one or more certificates to trust */
-        /* Only looks at what the peer shows: trusts nobody, sends no certificate, and counts the
-         * handshake as done when it would be its turn to do so. Nothing can be sent. */
+        /* Probe mode: the client verifies nothing and sends no certificate. The handshake counts as
+         * done when the peer requests one. No data can be sent. */
         bool only_looks;
 } TlsClientArgs;
 
@@ -30,25 +30,26 @@ TlsClient *tls_client_ref(TlsClient *client);
 TlsClient *tls_client_unref(TlsClient *client);
 DEFINE_CLEANUP(TlsClient *, tls_client_unref);
 
-/* A session over a connected non-blocking socket, which stays the caller's. */
+/* Creates a session on a connected non-blocking socket. The caller still owns the socket. */
 int tls_session_new(TlsClient *client, int fd, const char *server_name, TlsSession **ret,
                     MrError *err) _must_check_;
 TlsSession *tls_session_free(TlsSession *session);
 
-/* What the peer has shown in a handshake that is done: {certificate, authorities}, SHA-256 of its
- * certificate and of the name of each authority whose certificates it accepts; authorities is
- * absent when it asks for no certificate. */
+/* Returns what the peer presented in a finished handshake: {certificate, not_after, authorities}.
+ * `certificate` is the SHA-256 of its certificate, and `not_after` the expiry time. `authorities`
+ * lists the SHA-256 of the name of each CA it accepts, and is absent if the peer requests no
+ * certificate. */
 MrTree *tls_session_shown(const TlsSession *session);
 
 /* 0 when done, -EAGAIN when the socket must become ready first. */
 int tls_session_handshake(TlsSession *session, MrError *err) _must_check_;
-/* Bytes moved; 0 from read means that the peer has ended; -EAGAIN as above. */
+/* Return the number of bytes transferred, or -EAGAIN as above. A read returns 0 at EOF. */
 ssize_t tls_session_read(TlsSession *session, void *buffer, size_t size, MrError *err) _must_check_;
 ssize_t tls_session_write(TlsSession *session, const void *data, size_t size,
                           MrError *err) _must_check_;
-/* Whether bytes wait inside the session, about which the socket says nothing. */
+/* Whether the session has buffered bytes, which polling the socket does not reveal. */
 bool tls_session_has_pending(const TlsSession *session);
 /* EPOLLIN or EPOLLOUT: what the last -EAGAIN waits for. */
 uint32_t tls_session_wants(const TlsSession *session);
-/* Tells the peer, without waiting, that nothing more comes. */
+/* Sends close_notify to the peer, without waiting. */
 void tls_session_end(TlsSession *session);

@@ -1,4 +1,4 @@
-/* CustomResourceDefinitions: what an API server needs to know about a kind, from its rows.
+/* Generates the CustomResourceDefinition of a kind from its field tables.
  * https://kubernetes.io/docs/tasks/extend-kubernetes/custom-resources/custom-resource-definitions/
  */
 
@@ -10,7 +10,7 @@
 
 static MrTree *schema_of(const MrField *field);
 
-/* --- prose */
+/* --- descriptions */
 
 static void describe_values(const MrField *field, MrBuf *out) {
         for (const MrEnum *row = field->values; row && row->name; row++)
@@ -18,7 +18,7 @@ static void describe_values(const MrField *field, MrBuf *out) {
                         mr_buf_printf(out, " %s: %s", *row->name ? row->name : "\"\"", row->doc);
 }
 
-/* What the schema has no words for follows the prose. */
+/* Facts that the schema cannot express are appended to the description. */
 static void describe(const MrField *field, MrTree *schema) {
         _cleanup_buf_ MrBuf text = {};
 
@@ -65,7 +65,7 @@ static MrTree *integer_schema(const MrField *field) {
         return schema;
 }
 
-/* A pattern of ours is of the whole text, one of a schema of any part of it. */
+/* Our patterns match the whole string, but a schema's match any substring, so add anchors. */
 static MrTree *string_schema(const MrField *field) {
         MrTree *schema = typed("string");
         const char *pattern = field->pattern;
@@ -96,7 +96,7 @@ static MrTree *quantity_schema(void) {
         return schema;
 }
 
-/* --- what holds others */
+/* --- containers */
 
 static MrTree *open_schema(const char *type) {
         MrTree *schema = type ? typed(type) : mr_tree_new_map();
@@ -156,7 +156,8 @@ static MrTree *map_schema(const MrField *field) {
         return schema;
 }
 
-/* One with rows that need not be a map may be a scalar as well, which a schema cannot say. */
+/* A tree field without MR_ONLY_MAP may be a scalar even if it has rows. A schema cannot express
+ * that, so it stays open. */
 static MrTree *tree_schema(const MrField *field) {
         if (field->fields && field->flags & MR_ONLY_MAP)
                 return members_schema(field);
@@ -204,7 +205,7 @@ static MrTree *schema_of(const MrField *field) {
 
 /* --- the resource as a whole */
 
-/* A status is open: one that an older or another operator wrote is read and kept. */
+/* The status allows unknown fields, so a status from an older or another operator is kept. */
 static MrTree *status_schema(const MrKind *kind) {
         MrTree *schema = object_schema(kind->status);
 
@@ -266,8 +267,8 @@ static void add_column(const MrKind *kind, const MrColumn *column, MrTree *versi
                 mr_tree_set_int(entry, "priority", 1);
 }
 
-/* What can be paused always has a column for it. `kubectl get` cannot add one only when it is
- * needed, as millctl does. */
+/* A kind that can be paused always has a PAUSED column. Unlike millctl, `kubectl get` cannot add it
+ * on demand. */
 static void add_columns(const MrKind *kind, MrTree *version) {
         static const MrColumn paused = {
                 "PAUSED", "metadata.annotations.strimzi\\.io/pause-reconciliation", false};

@@ -1,6 +1,6 @@
-/* Walks a field table and a document side by side and fills a struct. Errors and warnings name
- * the whole path and the place in the file. What is wrong does not end the walk, so that one answer
- * tells all of it; rules see only what was decoded without an error. */
+/* Walks a field table and a document together and fills a struct. Errors and warnings give the full
+ * path and the position in the file. The walk continues after an error, so that one response lists
+ * all errors. Rules run only on objects that decoded without an error. */
 
 #include <errno.h>
 #include <string.h>
@@ -27,8 +27,8 @@ static void shorten(MrBuf *path, size_t size) {
         path->data[size] = '\0';
 }
 
-/* A rule knows its own part of the path; the place is that of what it names, or of what comes
- * nearest to it. */
+/* A rule reports a relative path. The error gets the position of that node, or of its nearest
+ * existing ancestor. */
 static int run_rule(Decoder *decoder, const MrField *field, const MrTree *tree,
                     const void *object) {
         int r = field->rule ? field->rule(object, &decoder->err) : 0;
@@ -139,7 +139,7 @@ static int decode_ints(Decoder *decoder, const MrField *field, const MrTree *tre
         return r;
 }
 
-/* Nothing can be said with a null in a map of texts, so it counts as not written. */
+/* A null has no meaning in a map of strings, so it counts as absent. */
 static int decode_pair(Decoder *decoder, const MrField *field, const MrTree *map, size_t i,
                        MrPairs *pairs) {
         _cleanup_(mr_buf_wipe) MrBuf text = {};
@@ -248,7 +248,8 @@ static size_t key_index(const MrTree *map, const char *key) {
         return i;
 }
 
-/* A misspelled key is the cause, where there is one; a strict decoder refuses it anyway. */
+/* Reports a missing required field, and names a misspelled key if there is one. A strict decoder
+ * reports that key separately. */
 static int fail_missing(Decoder *decoder, const MrField *fields, const MrField *field,
                         const MrTree *map) {
         size_t i;

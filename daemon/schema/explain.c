@@ -1,5 +1,4 @@
-/* `explain`: what the tables know about a kind or one of its fields, laid out as kubectl users
- * know it. */
+/* `explain`: describes a kind or one of its fields from the field tables, in kubectl's layout. */
 
 #include <string.h>
 
@@ -156,7 +155,7 @@ static void write_field(const MrField *field, bool recursive, MrBuf *out) {
         list_fields(field->fields, recursive, 2, out);
 }
 
-/* What every resource has around its spec. */
+/* The top-level fields that every resource has. */
 static const MrField *envelope(const MrKind *kind, MrField rows[6]) {
         rows[0] = (MrField){.name = "apiVersion",
                             .type = MR_TYPE_STRING,

@@ -1,4 +1,4 @@
-/* Questions about tables and decoded values. */
+/* Lookups in field tables and decoded values. */
 
 #include "field.h"
 

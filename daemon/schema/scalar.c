@@ -41,7 +41,7 @@ static const char *wanted_text(MrType type) {
         }
 }
 
-/* Whether a string is a number that only its quotes keep from counting as one. */
+/* Whether a string would be a number without its quotes. */
 static bool is_quoted_number(const MrTree *tree) {
         return mr_tree_string(tree) && mr_matches(mr_tree_string(tree), "[-+]?[0-9]+(\\.[0-9]+)?");
 }
@@ -78,7 +78,7 @@ static const char *advice_text(MrType type, const MrTree *tree) {
         }
 }
 
-/* ' ("9092x")', or nothing where there is nothing to show or where it must not be shown. */
+/* Appends ' ("9092x")', or nothing if the value is secret or has no text form. */
 static void describe_value(const MrField *field, const MrTree *tree, MrBuf *out) {
         _cleanup_buf_ MrBuf text = {};
 
@@ -92,7 +92,7 @@ static void describe_value(const MrField *field, const MrTree *tree, MrBuf *out)
         mr_buf_putc(out, ')');
 }
 
-/* What a value was to be says less than how it came to be what it is. */
+/* A known cause, such as a template placeholder, helps the user more than the expected type. */
 static const char *cause_of(const MrField *field, const char *text) {
         return text && !(field->flags & MR_SECRET) ? value_cause(text) : NULL;
 }
@@ -109,7 +109,7 @@ int scalar_mismatch(const MrField *field, MrType wanted, const MrTree *tree, MrE
         if ((wanted == MR_TYPE_BYTES || wanted == MR_TYPE_MILLI) && mr_tree_string(tree))
                 return mr_fail(err, MR_INVALID, NULL, "%s, but its number or unit is invalid%s; %s",
                                wanted_text(wanted), mr_buf_text(&value), advice_text(wanted, tree));
-        /* In quotes a number may still not be what is meant. */
+        /* Quoting the number may not be enough, so show the expected form. */
         bool needs_form =
                 field->form && wanted == MR_TYPE_STRING && mr_tree_type(tree) == MR_TREE_REAL;
         return mr_fail(err, MR_INVALID, NULL, "%s, is %s%s; %s%s", wanted_text(wanted),
@@ -159,7 +159,7 @@ int scalar_check_int(const MrField *field, int64_t value, MrError *err) {
         return fail_bounds(field, text, is_low, err);
 }
 
-/* Bounds of quantities are never negative, and a quantity may exceed what a signed number holds. */
+/* The bounds of a quantity are never negative, and its value may exceed INT64_MAX. */
 static int check_quantity(const MrField *field, uint64_t value, const char *text, MrError *err) {
         bool is_low = field->min > 0 && value < (uint64_t) field->min;
 
@@ -179,7 +179,7 @@ static int check_number(const MrField *field, double value, MrError *err) {
 }
 
 #define MATCHED_MAX                                                                                \
-        65536U /* bytes; matching longer ones would cost more memory than the answer is worth */
+        65536U /* bytes; matching a longer string would use more memory than the check is worth */
 
 int scalar_check_string(const MrField *field, const char *value, MrError *err) {
         _cleanup_buf_ MrBuf text = {};
@@ -319,7 +319,7 @@ void scalar_absent(const MrField *field, void *member) {
                 *(double *) member = NAN;
                 return;
         default:
-                /* All else is absent when it is zero, and the memory of an object comes zeroed. */
+                /* For all other types zero means absent, and objects start out zeroed. */
                 return;
         }
 }

@@ -1,17 +1,17 @@
 #pragma once
 
-/* One scalar becomes one C value: type, bounds, spelling. Fails without a path; the decoder
- * knows where it is. */
+/* Decodes one scalar into a C value, and checks its type, bounds and spelling. Errors have no path;
+ * the decoder adds it. */
 
 #include "field.h"
 
 /* The value of a scalar row from a document. Strings are copied to the arena. */
 int scalar_decode(const MrField *field, const MrTree *tree, MrArena *arena, void *member,
                   MrError *err) _must_check_;
-/* The value a row's fallback text stands for; a fallback that does not fit its row is a bug and
+/* Stores the value of a row's fallback text. A fallback that does not fit its row is a bug and
  * aborts. */
 void scalar_default(const MrField *field, MrArena *arena, void *member);
-/* What a member holds when nothing is written and there is no fallback. */
+/* Stores the "unset" value, for a field that is absent and has no fallback. */
 void scalar_absent(const MrField *field, void *member);
 /* "must be an integer, is a string ("9092x"); write a number" */
 int scalar_mismatch(const MrField *field, MrType wanted, const MrTree *tree,

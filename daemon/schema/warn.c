@@ -46,7 +46,7 @@ void warn_flags(Decoder *decoder, const MrField *field, const MrTree *map, size_
         };
         unsigned flags = field->flags & ~decoder->inherited;
 
-        /* What was told of something holds for all below; that it is obsolete is told besides. */
+        /* A warning about a parent covers its children. Only MR_OBSOLETE is still reported. */
         if (decoder->inherited)
                 flags &= MR_OBSOLETE;
 
@@ -59,7 +59,7 @@ void warn_flags(Decoder *decoder, const MrField *field, const MrTree *map, size_
                 if (notices[i].flag != MR_CONCERNS)
                         return;
                 mr_tree_set_int(warning, "concerns", flags & MR_CONCERNS);
-                /* Where it means something, that has to come yet. */
+                /* Even on those platforms, the field has no effect yet. */
                 if (flags & MR_NOT_YET)
                         mr_tree_set_bool(warning, "later", true);
                 return;

@@ -1,5 +1,5 @@
-/* Reads JSON. Jansson reads whatever json-quick.c gives up on. Size, depth and number of values are
- * bounded before jansson allocates for them. */
+/* Reads JSON. Jansson parses any text that json-quick.c gives up on. Size, depth and number of
+ * values are checked before jansson allocates memory. */
 
 #include <ctype.h>
 #include <jansson.h>
@@ -35,7 +35,7 @@ static const char *check_character(Bounds *bounds, char c) {
         return bounds->values > MR_NODES_MAX ? "more than 200000 values; send less at once" : NULL;
 }
 
-/* Counts what stands outside of strings; whether it makes sense is jansson's part. */
+/* Counts depth and values outside of strings. Jansson checks the syntax. */
 static int check_bounds(const char *text, size_t size, MrError *err) {
         Bounds bounds = {.line = 1, .values = 1};
 
@@ -119,7 +119,7 @@ static int read_by_jansson(const char *text, size_t size, const char *source, Mr
         json_error_t wrong;
         json_t *json = json_loadb(text, size, JSON_REJECT_DUPLICATES | JSON_DECODE_ANY, &wrong);
         if (!json) {
-                /* Jansson repeats bytes of the input, which may be anything. */
+                /* Jansson's message quotes input bytes, which may be unprintable. */
                 for (char *c = wrong.text; *c; c++)
                         *c = iscntrl((unsigned char) *c) || (unsigned char) *c > 0x7F ? '?' : *c;
                 r = mr_fail(err, MR_INVALID, NULL, "%s; write valid JSON", wrong.text);

@@ -54,7 +54,7 @@ static void write_character(const char *c, size_t n, MrBuf *out) {
                 mr_buf_append(out, c, n);
 }
 
-/* How much of a text stands in JSON as it is, without a look at what is not ASCII. */
+/* Returns the length of the leading ASCII text that needs no escaping in JSON. */
 static size_t plain_size(const char *text) {
         size_t n = 0;
 

@@ -1,4 +1,4 @@
-/* Comparing trees: whether they are equal, and where they are not. */
+/* Compares trees for equality and lists their differences. */
 
 #include <string.h>
 

@@ -4,5 +4,5 @@
 
 #include "tree.h"
 
-/* YAML's flow style: "{name: a, ports: [1, 2]}". What is long is cut, with "…". */
+/* Appends YAML's flow style: "{name: a, ports: [1, 2]}". Long output is truncated with "…". */
 void tree_flow(const MrTree *tree, MrBuf *out);

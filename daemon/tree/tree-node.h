@@ -1,13 +1,12 @@
 #pragma once
 
-/* How a node lies in memory, for the files of this folder alone. A node is 24 bytes: a thousand
- * clusters are held at once, and most nodes are numbers and short strings, which need no second
+/* The memory layout of a node, private to this folder. A node is 24 bytes, because a thousand
+ * clusters may be in memory at once. Most nodes are numbers or short strings, which need no second
  * allocation. */
 
 #include "tree.h"
 
-/* A key with the place where it was written: most complaints are about the key, not about its
- * value. */
+/* A key with its source position. Most errors are about the key, not its value. */
 typedef struct TreeKey {
         unsigned line;
         unsigned column;
@@ -25,7 +24,7 @@ struct MrTree {
         uint8_t type; /* MrTreeType */
         union {
                 bool is_short;    /* the string is in short_string */
-                uint8_t n_others; /* owners of a list or map, beside one */
+                uint8_t n_others; /* extra owners of a shared list or map */
         };
         uint16_t column;
         uint32_t line;
@@ -47,31 +46,30 @@ struct MrTree {
 
 MrTree *tree_new(MrTreeType type);
 TreeKey *tree_key_new(const char *name, size_t n, unsigned line, unsigned column);
-/* Adds without looking for the place; tree_sort() must follow before anything reads the map. */
+/* Appends an entry without sorting. Call tree_sort() before the map is read. */
 void tree_add_unsorted(MrTree *map, TreeKey *take_key, MrTree *take_value);
-/* Sorts the entries; of two equal keys the one written later is returned (borrowed), otherwise
- * NULL. */
+/* Sorts the entries. If two keys are equal, returns the later one (borrowed); otherwise NULL. */
 const TreeKey *tree_sort(MrTree *map);
-/* Gives back what a growing array has too much. */
+/* Frees the unused capacity of the array. */
 void tree_trim(MrTree *list_or_map);
-/* Where key is (true), or where it belongs (false). */
+/* Returns true and the key's index, or false and the index at which to insert it. */
 bool tree_search(const MrTree *map, const char *key, size_t *ret_i);
 
 /* Returns NULL if jansson must read this text. */
 MrTree *json_read_quickly(const char *text, size_t size);
 
-/* YAML's "<<": adds to a sorted map what one map, or each map of a list, has and it has not.
- * Returns what is wrong with `from`, or NULL. */
+/* Implements YAML's "<<". `from` is a map or a list of maps. Adds their entries to the sorted
+ * `map`, unless it already has the key. Returns an error message if `from` is invalid, or NULL. */
 const char *tree_merge_key(MrTree *map, const MrTree *from);
 
-/* What a plain YAML scalar is, as kubectl's YAML reader sees it. `ret` is a scalar without a
+/* Resolves the type of a plain YAML scalar as kubectl does. `ret` gets a scalar without a
  * position. */
 typedef enum ScalarSurprise {
         SCALAR_AS_WRITTEN,
         SCALAR_BECAME_BOOL, /* yes, no, on, off, y, n */
 } ScalarSurprise;
 ScalarSurprise scalar_resolve(const char *text, size_t n, MrTree **ret);
-/* Would this text, written plainly, be read as anything but this string? */
+/* Whether this text, without quotes, would be read as something other than this string. */
 bool scalar_is_ambiguous(const char *text);
 
 /* Decodes one UTF-8 character. Returns its length, or 0 when the bytes are not UTF-8; n > 0. */

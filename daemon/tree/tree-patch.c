@@ -47,7 +47,7 @@ static TreeEntry copy_entry(const TreeEntry *entry) {
                            mr_tree_copy(entry->value)};
 }
 
-/* Adds what `from` has and `map` has not, in one walk over both, which are sorted. */
+/* Adds the entries of `from` that `map` lacks. Both are sorted, so one pass is enough. */
 static void merge_missing(MrTree *map, const MrTree *from) {
         size_t n = mr_tree_size(map) + mr_tree_size(from), i = 0, j = 0, used = 0;
         TreeEntry *entries = mr_new(TreeEntry, n);

@@ -1,5 +1,5 @@
-/* Field paths: how a place in a tree is written and found again. "a.b[0].c", and a["log.dirs"]
- * for keys that are not plain words. */
+/* Writes and resolves field paths: "a.b[0].c", and a["log.dirs"] for keys that are not plain
+ * words. */
 
 #include <ctype.h>
 #include <stdio.h>
@@ -43,8 +43,7 @@ void mr_tree_path_index(MrBuf *path, size_t i) {
         mr_buf_printf(path, "[%zu]", i);
 }
 
-/* Takes ["key"] apart; *path stands after the opening quote and is left after the closing
- * bracket. */
+/* Parses ["key"]. *path points after the opening quote, and is moved past the closing bracket. */
 static bool quoted_key(const char **path, MrBuf *key) {
         const char *c = *path;
 
@@ -65,7 +64,7 @@ static bool quoted_key(const char **path, MrBuf *key) {
         return true;
 }
 
-/* [Ready] names the element of a list whose type or name it is, as in
+/* [Ready] selects the list element with that type or name, as in
  * "status.conditions[Ready].status". */
 static MrTree *element_named(const MrTree *list, const char *name) {
         if (mr_tree_type(list) != MR_TREE_LIST)
@@ -90,7 +89,7 @@ static MrTree *bracketed(const MrTree *tree, const char *inside) {
         return mr_tree_type(tree) == MR_TREE_LIST ? mr_tree_at(tree, i) : NULL;
 }
 
-/* Goes one step down and leaves *path behind the step. */
+/* Descends by one path segment and moves *path past it. */
 static MrTree *step(const MrTree *tree, const char **path) {
         _cleanup_buf_ MrBuf word = {};
 
@@ -113,7 +112,7 @@ static MrTree *step(const MrTree *tree, const char **path) {
 }
 
 MrTree *mr_tree_find(const MrTree *tree, const char *path, bool nearest) {
-        /* The answer is as changeable as the tree the caller holds, as with strchr(). */
+        /* Like strchr(), this drops const: the result is mutable only if the caller's tree is. */
         union {
                 const MrTree *borrowed;
                 MrTree *found;
@@ -134,7 +133,7 @@ static bool is_after(const MrError *a, const MrError *b) {
         return a->line > b->line || (a->line == b->line && a->column > b->column);
 }
 
-/* The first one has no allocation of its own, so what they say changes places, not they. */
+/* Swaps the contents and keeps the links, because the first error is not allocated separately. */
 static void swap(MrError *a, MrError *b) {
         MrError was = *a;
 

@@ -1,4 +1,4 @@
-/* Nodes: how they are made, owned, read and changed. */
+/* Creates, frees, reads and changes nodes. */
 
 #include "tree.h"
 
@@ -38,8 +38,8 @@ MrTree *mr_tree_new_int(int64_t value) {
         return tree;
 }
 
-/* A whole number is an integer however it was written, because kubectl hands documents on as
- * JSON, where 1.0 and 1 are the same. What no JSON can say becomes null. */
+/* A whole number becomes an integer however it was written, because kubectl forwards documents as
+ * JSON, where 1.0 equals 1. NaN and infinity become null, because JSON has neither. */
 MrTree *mr_tree_new_real(double value) {
         if (!isfinite(value))
                 return mr_tree_new_null();

@@ -37,7 +37,7 @@ static const struct {
 
 #define WIDE "a wide character, as Chinese and Japanese keyboards write it; write the usual one"
 
-/* U+FF01 to U+FF5E are ASCII in another width. */
+/* U+FF01 to U+FF5E are the full-width forms of ASCII. */
 static bool is_wide(const char *c, size_t n) {
         return n >= 3 && c[0] == '\xef' && (c[1] == '\xbc' || c[1] == '\xbd') &&
                !(c[1] == '\xbc' && c[2] == '\x80') &&
@@ -67,7 +67,7 @@ static bool begins(const Line *line, const char *prefix) {
                memcmp(line->text + line->indent, prefix, size) == 0;
 }
 
-/* A line with nothing but hyphens, of which three would part documents. */
+/* Whether a line has only hyphens but is not a valid "---" document separator. */
 static bool is_bad_separator(const Line *line) {
         size_t n = line->indent;
 
@@ -77,8 +77,8 @@ static bool is_bad_separator(const Line *line) {
         return n == line->n && hyphens > 1 && (hyphens != 3 || line->indent > 0);
 }
 
-/* Where a value or key may begin: at the start of a line, behind a colon, a hyphen, a bracket or a
- * comma. */
+/* Whether a key or value may start here: at the start of a line, or after a colon, hyphen, bracket
+ * or comma. */
 static bool begins_value(const Line *line, size_t at) {
         size_t before = at;
 
@@ -87,7 +87,7 @@ static bool begins_value(const Line *line, size_t at) {
         return before == 0 || strchr(":-[{,", line->text[before - 1]);
 }
 
-/* ${NAME} is a string but for braces around it. */
+/* ${NAME} is a valid string except inside braces, so it counts only in the line of the error. */
 static bool opens_template(const char *c, size_t n, bool has_error) {
         static const char *const openings[] = {"{{", "{%", "<%", "${"};
 
@@ -97,8 +97,8 @@ static bool opens_template(const char *c, size_t n, bool has_error) {
         return false;
 }
 
-/* Inside of values the same characters are valid, so they are the cause only of an error in their
- * own line. */
+/* These characters are valid inside values. There they count as the cause only if the error is in
+ * the same line. */
 static bool find_in_line(const Line *line, bool has_error, YamlCause *ret) {
         for (size_t i = line->indent; i < line->n; i++) {
                 const char *c = line->text + i;
@@ -142,7 +142,7 @@ static bool line_cause(const Line *line, bool is_first, bool has_error, YamlCaus
         return ret->message || find_in_line(line, has_error, ret);
 }
 
-/* Whether the lines below that are indented deeper are text: "key: |", "- >-2". */
+/* Whether the line opens a block scalar: "key: |", "- >-2". */
 static bool opens_text(const Line *line) {
         size_t n = line->n;
 
@@ -165,7 +165,7 @@ static Line line_at(const char *text, const char *end) {
 
 bool yaml_cause_find(const char *text, size_t size, unsigned line_number, YamlCause *ret) {
         const char *end = text + size;
-        size_t text_indent = SIZE_MAX; /* of the line that opened a text; SIZE_MAX: in none */
+        size_t text_indent = SIZE_MAX; /* of the block scalar's first line; SIZE_MAX: none */
         bool is_found = false, is_first = true;
 
         for (unsigned number = 1; number <= line_number && text < end; number++) {

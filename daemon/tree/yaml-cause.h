@@ -1,7 +1,7 @@
 #pragma once
 
-/* What people's files hold that is no YAML: leftovers of templates, merges, web pages and word
- * processors. A parser complains about what follows from them, often lines later. */
+/* Finds the usual causes of invalid YAML: leftovers from templates, merges, web pages and word
+ * processors. The parser reports only the effect, often several lines later. */
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -9,11 +9,11 @@
 typedef struct YamlCause {
         const char *message; /* "what is wrong; what to do" */
         unsigned line, column;
-        bool is_everywhere; /* it holds for the whole file, so that further errors say nothing */
+        bool is_everywhere; /* affects the whole file, so further errors are noise */
 } YamlCause;
 
-/* The cause of an error in `line` (from 1) that is nearest to it, at or above it in its document.
- * Only what has an error is looked at: the same characters may stand in a valid text. */
+/* Finds the nearest cause at or above `line` (from 1) in the same document. Call it only after an
+ * error, because valid text may contain the same characters. */
 bool yaml_cause_find(const char *text, size_t size, unsigned line, YamlCause *ret);
-/* What a value holds that was to be something else: "a template's placeholder; …", or NULL. */
+/* Returns the likely cause of an invalid value, such as a template placeholder, or NULL. */
 const char *value_cause(const char *value);

@@ -1,4 +1,4 @@
-/* Text from outside is refused with a position and an advice, not with a parser's words. */
+/* Rejects invalid input with a position and advice, instead of the parser's own message. */
 
 #include "yaml-check.h"
 
@@ -67,7 +67,7 @@ int text_check(const char *text, size_t size, MrError *err) {
 #define UNCLOSED_AT_END "found unexpected end of stream"
 #define UNCLOSED_IN_DOCUMENT "found unexpected document indicator"
 
-/* The words of libyaml on the left are its interface here; ours are on the right. */
+/* Maps libyaml's messages, which must match exactly, to our advice. */
 static const struct {
         const char *problem, *advice;
 } advices[] = {

@@ -1,4 +1,4 @@
-/* The documents of a text. An error ends its document, and reading goes on with the next one. */
+/* Reads the documents of a text. After an error, reading continues with the next document. */
 
 #include "yaml-parts.h"
 
@@ -38,7 +38,7 @@ static int read_stream(Reader *reader, MrTree *documents) {
         }
 }
 
-/* Reads on at `from`, before which there are `n_lines` lines. */
+/* Resumes reading at `from`. `n_lines` is the number of lines before it. */
 static int read_from(Reader *reader, const char *from, unsigned n_lines, MrTree *documents) {
         if (!yaml_parser_initialize(&reader->parser))
                 abort();
@@ -51,7 +51,7 @@ static int read_from(Reader *reader, const char *from, unsigned n_lines, MrTree 
         return r;
 }
 
-/* The next line of ---, at or below the last error. NULL: there is none. */
+/* Returns the next "---" line at or below the last error, or NULL. */
 static const char *next_document(const Reader *reader, const char *from, unsigned *n_lines) {
         const char *end = reader->text + reader->size;
 

@@ -1,5 +1,5 @@
-/* YAML events of libyaml become trees. What comes from outside is bounded before anything is
- * built: bytes, depth, and nodes after aliases were copied. */
+/* Builds trees from libyaml's events. The input is untrusted, so limits are checked before
+ * building: bytes, depth, and the number of nodes with aliases expanded. */
 
 #include <errno.h>
 #include <string.h>
@@ -44,7 +44,7 @@ static int fail_at(Reader *reader, yaml_mark_t mark, const char *format, ...) {
         return r;
 }
 
-/* What does not read as YAML may have a cause that can be named, and that may stand further up. */
+/* Reports a syntax error, or its known cause if there is one. The cause may be further up. */
 static int fail_syntax(Reader *reader, yaml_mark_t mark, const char *message) {
         unsigned line = (unsigned) mark.line + 1;
         YamlCause cause;
@@ -71,7 +71,7 @@ int reader_next(Reader *reader, yaml_event_t *event) {
         if (yaml_parser_parse(&reader->parser, event))
                 return 0;
         const yaml_parser_t *parser = &reader->parser;
-        /* What was never closed is looked for where it was opened. */
+        /* Report an unclosed quote at the position where it was opened. */
         return fail_syntax(reader,
                            yaml_is_unclosed(parser) ? parser->context_mark : parser->problem_mark,
                            yaml_advice(parser, reader->text, reader->size));
@@ -104,7 +104,7 @@ static unsigned tree_height(const MrTree *tree) {
         return height + 1;
 }
 
-#define ANCHORS_MAX 1000U /* of one document: each alias searches them all */
+#define ANCHORS_MAX 1000U /* per document, because each alias searches them all */
 
 /* An anchor exists from its first character on, so that an alias inside it is recognised as a
  * loop. */
@@ -267,7 +267,7 @@ static bool is_merge_key(const yaml_event_t *event) {
         return event->data.scalar.plain_implicit || mr_streq(standard_tag(event), "merge");
 }
 
-/* Keys are strings in JSON, so kubectl writes out whatever else YAML read in their place. */
+/* JSON keys are strings, so kubectl converts keys of other types to text. This does the same. */
 static int read_key(Reader *reader, const yaml_event_t *event, TreeKey **ret) {
         _cleanup_buf_ MrBuf text = {};
         MrTree *tree;
@@ -281,7 +281,7 @@ static int read_key(Reader *reader, const yaml_event_t *event, TreeKey **ret) {
                 return r;
         bool is_text = mr_tree_text(tree, &text);
         discard(reader, tree);
-        /* There are as many keys as values, which are counted. */
+        /* Keys do not count as nodes. Each has a value, which is counted. */
         reader->nodes--;
         if (text.size > MR_KEY_MAX)
                 return fail_at(reader, event->start_mark,
@@ -336,13 +336,13 @@ static size_t find_key(const MrTree *map, const char *name) {
         return i;
 }
 
-/* The first one stays, so that the rest of the document can be looked at. */
+/* Keeps the first entry, so that the rest of the document can still be checked. */
 static void remove_duplicate(Reader *reader, MrTree *map, const TreeKey *key) {
         size_t i = find_key(map, key->name);
 
         while (map->entries[i].key != key)
                 i++;
-        /* An alias may name it. */
+        /* An alias may refer to the value. */
         discard(reader, map->entries[i].value);
         free(map->entries[i].key);
         map->n--;

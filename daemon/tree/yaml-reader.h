@@ -1,7 +1,6 @@
 #pragma once
 
-/* What reads a text of YAML, for the two files that do: yaml-read.c its nodes, yaml-parts.c its
- * documents. */
+/* The YAML reader's state, shared by yaml-read.c (nodes) and yaml-parts.c (documents). */
 
 #include <yaml.h>
 
@@ -22,13 +21,12 @@ typedef struct Reader {
         MrError *err;     /* borrowed, may be NULL */
         Anchor *anchors;
         size_t n_anchors, allocated_anchors;
-        MrTree *discarded; /* keys and merged maps: part of no document, yet anchors may name them
-                            */
+        MrTree *discarded; /* keys and merged maps, kept because anchors may refer to them */
         size_t nodes;
         unsigned n_duplicates;
-        int r;            /* of what was wrong and did not end the document */
+        int r;            /* result of an error that did not end the document */
         unsigned line;    /* of the last error, from 1 */
-        bool is_hopeless; /* what is wrong holds for the rest of the text, too */
+        bool is_hopeless; /* the error also affects the rest of the text */
 } Reader;
 
 static inline void event_done(yaml_event_t *event) {
@@ -37,7 +35,7 @@ static inline void event_done(yaml_event_t *event) {
 #define _cleanup_event_ _cleanup_(event_done)
 
 int reader_next(Reader *reader, yaml_event_t *event) _must_check_;
-/* The node that begins with `event`. */
+/* Reads the node that begins with `event`. */
 int reader_node(Reader *reader, const yaml_event_t *event, unsigned depth,
                 MrTree **ret) _must_check_;
 /* Forgets the anchors of a document. */

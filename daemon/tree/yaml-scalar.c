@@ -1,6 +1,6 @@
-/* Plain YAML scalars, typed as kubectl types them: its YAML library follows YAML 1.1 for
- * booleans, takes underscores out of numbers and lets a leading zero mean octal. Sexagesimal
- * numbers and dates stay strings. */
+/* Resolves the types of plain YAML scalars as kubectl does. Its YAML library follows YAML 1.1 for
+ * booleans, ignores underscores in numbers and reads a leading zero as octal. Sexagesimal numbers
+ * and dates stay strings. */
 
 #include <ctype.h>
 #include <errno.h>
@@ -47,8 +47,8 @@ static Word word_find(const char *text, size_t n) {
         return WORD_NONE;
 }
 
-/* An integer in the notations of the Go language: decimal, 0x, 0b, 0o and a leading 0 for octal.
- * Returns false when the text is none; *ret_wide is set when it fits only an unsigned number. */
+/* Parses an integer in Go's notations: decimal, 0x, 0b, 0o, and a leading 0 for octal. Returns
+ * false if the text is not an integer. Sets *ret_wide if the value fits only in a uint64_t. */
 static bool parse_integer(const char *text, int64_t *ret, uint64_t *ret_wide) {
         bool negative = *text == '-';
         int base = 10;
@@ -127,7 +127,7 @@ static MrTree *parse_number(const char *text) {
         return isfinite(real) ? mr_tree_new_real(real) : NULL;
 }
 
-/* Underscores count only where a number starts with a sign or a digit. */
+/* Underscores are ignored only if the number starts with a sign or a digit. */
 static MrTree *number_find(const char *text, size_t n) {
         if (n == 0 || (!isdigit((unsigned char) text[0]) && !strchr("+-.", text[0])))
                 return NULL;
@@ -165,7 +165,7 @@ ScalarSurprise scalar_resolve(const char *text, size_t n, MrTree **ret) {
         return SCALAR_AS_WRITTEN;
 }
 
-/* Also what only other YAML readers take for a date or a number to the base 60. */
+/* Whether other YAML readers might read the text as a date or a base-60 number. */
 static bool is_date_or_clock(const char *text) {
         size_t digits = strspn(text, "0123456789");
 

@@ -1,6 +1,6 @@
-/* Block-style YAML as kubectl prints it: two spaces, lists not indented below their key.
- * Whatever is printed reads back to an equal tree, so each string is written in the plainest
- * style that keeps it a string. */
+/* Writes block-style YAML as kubectl does: two-space indentation, and lists not indented below
+ * their key. The output must read back as an equal tree, so each string gets the plainest style
+ * that keeps it a string. */
 
 #include <string.h>
 
@@ -11,7 +11,7 @@
 
 typedef enum Style { STYLE_PLAIN, STYLE_SINGLE, STYLE_DOUBLE, STYLE_LITERAL } Style;
 
-/* Line breaks and marks that look like nothing are escaped, as is what no YAML file may contain. */
+/* Line breaks, invisible marks and characters that YAML forbids must be escaped. */
 static bool is_printable(uint32_t c) {
         if (c < 0xA0)
                 return c >= 0x20 && c < 0x7F;
@@ -22,7 +22,7 @@ typedef struct Traits {
         bool has_break, has_odd, has_mark;
 } Traits;
 
-/* Most of a text are letters, which have no trait. */
+/* Fast path: returns the length of the leading characters that set no trait, such as letters. */
 static size_t traitless(const char *text) {
         size_t n = 0;
 
@@ -62,8 +62,8 @@ static Style style_of(const char *text, bool is_key) {
 
         if (traits.has_odd || scalar_is_ambiguous(text))
                 return STYLE_DOUBLE;
-        /* A literal block finds its indentation by its first line, which therefore must not
-         * start with a blank. */
+        /* A literal block takes its indentation from its first line, so that line must not start
+         * with white space. */
         if (traits.has_break)
                 return is_key || *text == ' ' || *text == '\n' ? STYLE_DOUBLE : STYLE_LITERAL;
         return traits.has_mark || starts_like_syntax(text) ? STYLE_SINGLE : STYLE_PLAIN;

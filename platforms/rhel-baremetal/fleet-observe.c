@@ -58,7 +58,7 @@ static void note_answer(Member *member, MrTree *take_answer) {
         member->latency_usec = fleet_now_usec() - member->asked_usec;
         member->clock_sec = clock_offset_sec(member);
         member->failures = 0;
-        member->is_changed = false;
+        member->is_changed = member->is_applying;
         free(TAKE(member->offline));
 }
 
@@ -211,6 +211,9 @@ static int observe_all(Fleet *fleet, MrError *err) {
         fleet->needs_patience = false;
         for (size_t i = 0; i < fleet->n; i++) {
                 Member *member = fleet->members[i];
+                /* Neither its last answer nor the late one shows the batch that it got since. */
+                if (!member->offline && member->is_asked && member->is_changed)
+                        member_set_offline(member, "it does not answer");
                 if (member->offline || member->is_asked)
                         continue;
                 ask(member);

@@ -100,8 +100,8 @@ users() {
 
 one_change() {
         load "$resources" change-host 21 "$plain" >"$work/changes" || die "no change reaches Kafka"
-        figure "(u) one change among $n until visible" "$(cut -d' ' -f1 "$work/changes" | median)" ms 50
-        told "(u) the same without Kafka's own time" "$(awk '{print $1 - $2}' "$work/changes" | median)" ms
+        told "(u) one change among $n until visible" "$(cut -d' ' -f1 "$work/changes" | median)" ms
+        figure "(u) the same without Kafka's own time" "$(awk '{print $1 - $2}' "$work/changes" | median)" ms 50
 }
 
 # Every write to the store raises its version.

@@ -249,16 +249,25 @@ static void take(Engine *engine, const char *key, MrTree *take_tree) {
         system_sweep_soon(tracked->system);
 }
 
-int engine_track_all(Engine *engine, MrError *err) {
-        _cleanup_resources_ StoreResources resources = {};
+static int track_stored(Engine *engine, const StoreResource *named, MrError *err) {
+        _cleanup_free_ char *key = mr_resource_key(named->kind, named->ns, named->name);
+        _cleanup_resource_ StoreResource stored = {};
 
-        int r = store_list(engine->args.store, NULL, NULL, &resources, err);
-        for (size_t i = 0; r >= 0 && i < resources.n; i++) {
-                StoreResource *resource = &resources.items[i];
-                _cleanup_free_ char *key =
-                        mr_resource_key(resource->kind, resource->ns, resource->name);
-                if (!tenants_stored(engine, resource->kind, resource->ns, resource->name, false))
-                        take(engine, key, TAKE(resource->tree));
+        int r = store_get(engine->args.store, named->kind, named->ns, named->name, &stored, err);
+        if (r >= 0)
+                take(engine, key, TAKE(stored.tree));
+        return r;
+}
+
+/* The documents of thousands of tenants are never in memory at once. */
+int engine_track_all(Engine *engine, MrError *err) {
+        _cleanup_resources_ StoreResources all = {};
+
+        int r = store_list_names(engine->args.store, NULL, &all, err);
+        for (size_t i = 0; r >= 0 && i < all.n; i++) {
+                const StoreResource *named = &all.items[i];
+                if (!tenants_stored(engine, named->kind, named->ns, named->name, false))
+                        r = track_stored(engine, named, err);
         }
         return r;
 }

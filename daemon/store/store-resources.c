@@ -50,12 +50,8 @@ static MrTree *tree_of(Store *store, const char *json) {
         return tree;
 }
 
-static int resource_from_row(Store *store, sqlite3_stmt *row, StoreResource *ret, MrError *err) {
-        MrTree *tree = tree_of(store, store_column(row, 7));
-
-        if (!tree)
-                return store_damaged(store, err, "a resource in it cannot be read");
-        *ret = (StoreResource){
+static StoreResource names_from_row(sqlite3_stmt *row) {
+        return (StoreResource){
                 .kind = mr_strdup(store_column(row, 0)),
                 .ns = mr_strdup(store_column(row, 1)),
                 .name = mr_strdup(store_column(row, 2)),
@@ -63,10 +59,17 @@ static int resource_from_row(Store *store, sqlite3_stmt *row, StoreResource *ret
                 .source = mr_strdup(store_column(row, 4)),
                 .generation = sqlite3_column_int64(row, 5),
                 .version = sqlite3_column_int64(row, 6),
-                .is_deleting =
-                        mr_tree_get(mr_tree_get(tree, "metadata"), "deletionTimestamp") != NULL,
-                .tree = tree,
         };
+}
+
+static int resource_from_row(Store *store, sqlite3_stmt *row, StoreResource *ret, MrError *err) {
+        MrTree *tree = tree_of(store, store_column(row, 7));
+
+        if (!tree)
+                return store_damaged(store, err, "a resource in it cannot be read");
+        *ret = names_from_row(row);
+        ret->is_deleting = mr_tree_get(mr_tree_get(tree, "metadata"), "deletionTimestamp") != NULL;
+        ret->tree = tree;
         return 0;
 }
 
@@ -97,12 +100,11 @@ static int list_rows(Store *store, const char *kind, const char *ns, bool with_t
                               "ss", kind, ns);
         while (r >= 0 && (r = store_step(store, statement, err)) == 1) {
                 MR_GROW(list.items, list.n, allocated);
-                r = resource_from_row(store, statement, &list.items[list.n], err);
-                if (r < 0)
-                        break;
-                if (!with_trees)
-                        list.items[list.n].tree = mr_tree_free(list.items[list.n].tree);
-                list.n++;
+                if (with_trees)
+                        r = resource_from_row(store, statement, &list.items[list.n], err);
+                else
+                        list.items[list.n] = names_from_row(statement);
+                list.n += r >= 0;
         }
         if (r < 0)
                 return r;

@@ -76,7 +76,7 @@ void store_resources_done(StoreResources *resources);
 int store_get(Store *store, const char *kind, const char *ns, const char *name, StoreResource *ret,
               MrError *err);
 int store_list(Store *store, const char *kind, const char *ns, StoreResources *ret, MrError *err);
-/* As store_list(), but without trees, which are large for thousands of resources. */
+/* As store_list(), but parses no document, so `tree` and `is_deleting` are not set. */
 int store_list_names(Store *store, const char *kind, StoreResources *ret, MrError *err);
 
 /* Writers. `object` is borrowed; kind, namespace ("default" when absent) and name are read from it,

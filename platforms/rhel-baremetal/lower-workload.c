@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "claim.h"
 #include "lower.h"
 #include "names.h"
 #include "owner.h"
@@ -213,6 +214,34 @@ static const char *distribution_pending(Lowering *lowering, const MrWorkload *wo
                              state, mr_is_empty(message) ? "" : ": ", message ? message : "");
 }
 
+static bool has_storage(const Lowering *lowering, const char *node) {
+        for (size_t i = 0; i < mr_parts_size(lowering->parts); i++) {
+                const MrPart *part = mr_parts_at(lowering->parts, i);
+                if (part->kind == MR_PART_VOLUME && mr_streq(part->volume.node, node) &&
+                    (mr_facts_claim(lowering->facts, part->volume.claim) ||
+                     mr_claim_is_known(lowering->facts, lowering->ns, &part->volume)))
+                        return true;
+        }
+        return false;
+}
+
+/* Nodes that name each other when they prepare their storage are created together. Operands rely on
+ * all their claims existing before the first unit does, so a new unit waits for those hosts. */
+static const char *peers_pending(const Lowering *lowering, const MrWorkload *workload) {
+        const MrNodeFact *fact = mr_facts_node(lowering->facts, workload->node);
+
+        for (size_t i = 0; !(fact && fact->applied) && i < lowering->homes.n; i++) {
+                const Home *peer = &lowering->homes.items[i];
+                if (!peer->waits || has_storage(lowering, peer->workload->node))
+                        continue;
+                _cleanup_free_ char *address = mr_strf("@{addr:%s}", peer->workload->node);
+                for (size_t k = 0; k < workload->prepare_arguments.n; k++)
+                        if (strstr(workload->prepare_arguments.items[k], address))
+                                return peer->waits;
+        }
+        return NULL;
+}
+
 /* What the running process depends on. */
 static int set_running(Lowering *lowering, const MrWorkload *workload, MrTree *properties,
                        MrError *err) {
@@ -291,6 +320,8 @@ int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err)
                 fingerprint_of(lowering, workload->node, properties, fingerprint);
                 pending = distribution_pending(lowering, workload);
         }
+        if (!pending)
+                pending = peers_pending(lowering, workload);
         const char *problem = volumes_problem(lowering, workload->node),
                    *mask = lower_mask(lowering, workload->node);
         if (problem || mask)

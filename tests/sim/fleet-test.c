@@ -215,6 +215,21 @@ static void a_voter_that_moves_before_its_first_start_needs_no_majority(void **s
         settle(sim);
 }
 
+static void a_quorum_is_founded_only_when_all_its_hosts_answer(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = sim_new(1);
+
+        start_hosts(sim, 3, false);
+        sim_run(sim, SIM_SEC);
+        apply_spec(sim, &(Spec){COMBINED, .voters = 3});
+        sim_machine_connect(sim, sim->machines[1], true, false);
+        sim_machine_connect(sim, sim->machines[2], true, false);
+        sim_run(sim, 60 * SIM_SEC);
+        assert_int_equal(count_of(sim, "create Unit"), 0);
+        sim_machine_connect(sim, sim->machines[1], false, false);
+        sim_machine_connect(sim, sim->machines[2], false, false);
+        settle(sim);
+}
+
 static void a_node_never_returns_to_its_old_data(void **state _unused_) {
         _cleanup_(sim_freep) Sim *sim = cluster_on(3, &(Spec){COMBINED, .voters = 3});
         SimMachine *lost = sim->machines[1];
@@ -481,6 +496,7 @@ int main(void) {
                 cmocka_unit_test(renew_starts_a_replaced_voter_without_a_majority),
                 cmocka_unit_test(a_successor_may_be_drained_at_once),
                 cmocka_unit_test(a_voter_that_moves_before_its_first_start_needs_no_majority),
+                cmocka_unit_test(a_quorum_is_founded_only_when_all_its_hosts_answer),
                 cmocka_unit_test(a_node_never_returns_to_its_old_data),
                 cmocka_unit_test(a_drain_spares_the_last_two_voters),
                 cmocka_unit_test(rules_of_the_template_place_new_nodes),

@@ -189,6 +189,10 @@ static void on_answer(void *userdata, int r, const MrError *err, MrTree *take_an
         if (r < 0) {
                 is_news = note_failure(member, err);
                 fleet_schedule_retry(fleet);
+        } else if (member->offline && member->is_applying) {
+                /* A late answer must not bring it online before its abandoned batch has ended. */
+                mr_tree_free(take_answer);
+                is_news = false;
         } else {
                 fleet->needs_patience |= member->is_late;
                 note_answer(member, take_answer);

@@ -434,6 +434,22 @@ static void a_host_is_not_observed_during_a_batch_that_was_given_up(void **state
         assert_int_equal(count_of(sim, "restart"), sim->n_nodes);
 }
 
+static void a_late_answer_does_not_end_a_batch_that_was_given_up(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = cluster_on(4, &(Spec){COMBINED, .voters = 3});
+        SimMachine *spare = sim->machines[3];
+
+        assert_int_equal(sim_machine_count(sim, spare), 0);
+        spare->step_usec = 5 * SIM_SEC;
+        sim_machine_connect(sim, spare, true, false);
+        sim->has_cause_to_restart = true;
+        sim_kick(sim);
+        sim_run(sim, SIM_SEC / 2);
+        apply_spec(sim, &(Spec){COMBINED, .voters = 4});
+        sim_run(sim, 6 * SIM_SEC);
+        sim_machine_connect(sim, spare, false, false);
+        settle(sim);
+}
+
 static void idle(Sim *sim) {
         const size_t steps = sim->n_actions, observed = sim->machines[1]->n_observed;
         const double cpu = cpu_sec();
@@ -506,6 +522,7 @@ int main(void) {
                 cmocka_unit_test(a_cluster_is_not_planned_from_an_old_answer),
                 cmocka_unit_test(a_slow_batch_is_not_given_up),
                 cmocka_unit_test(a_host_is_not_observed_during_a_batch_that_was_given_up),
+                cmocka_unit_test(a_late_answer_does_not_end_a_batch_that_was_given_up),
                 cmocka_unit_test(fifty_hosts),
         };
 

@@ -376,12 +376,33 @@ static bool is_reconciling(const MrTree *status) {
         return mr_streq(mr_tree_get_string(last, "status"), "True");
 }
 
+/* After a start of the daemon, running nodes are not ready until the first probe has ended. That is
+ * no news about a cluster that was ready, so its status stays. */
+static bool awaits_first_view(const Tracked *tracked, const Desire *desire, const Plan *plan,
+                              const MrFacts *facts, const MrTree *old) {
+        if (desire->probes.n == 0 || views_since(tracked->views) > 0 || tracked->acted_usec > 0 ||
+            tracked->error || plan_ready(plan) > 0)
+                return false;
+        for (size_t i = 0; i < mr_manifests_nodes(desire->wanted); i++) {
+                const MrNodeFact *fact =
+                        mr_facts_node(facts, mr_manifests_node_at(desire->wanted, i)->node);
+                if (!fact || fact->state != MR_NODE_RUNNING)
+                        return false;
+        }
+        return mr_manifests_nodes(desire->wanted) > 0 &&
+               earlier_time(old, CONDITION_READY, "True", NULL) &&
+               mr_tree_get_int(old, "observedGeneration", 0) ==
+                       tracked->document->resource.generation;
+}
+
 void engine_report(Engine *engine, Tracked *tracked, const Desire *desire, const Plan *plan,
                    const MrFacts *facts) {
         _cleanup_free_ char *missing = what_is_missing(desire, plan, facts), *progress = NULL;
         _cleanup_(mr_tree_freep) MrTree *old = old_status(engine, tracked);
 
         engine_snapshot(engine, tracked, desire, facts);
+        if (awaits_first_view(tracked, desire, plan, facts, old))
+                return;
         if (!missing && views_are_outdated(tracked->views))
                 missing = mr_strdup("the changed settings are being read back");
         /* A view from before the last steps may show a restarted node as still ready. */

@@ -11,6 +11,20 @@ static void a_settled_cluster_is_ready_and_quiet(void **state) {
         assert_well(sim);
 }
 
+static void a_restart_of_the_daemon_changes_no_status(void **state) {
+        Sim *sim = *state;
+        _cleanup_(mr_tree_freep) MrTree *before = sim_status(sim, "Kafka", "c");
+
+        sim_crash(sim);
+        for (int i = 0; i < 1000; i++) {
+                sim_run(sim, SIM_MSEC);
+                _cleanup_(mr_tree_freep) MrTree *now = sim_status(sim, "Kafka", "c");
+                assert_true(mr_tree_equal(before, now));
+        }
+        sim_check_settled(sim);
+        assert_well(sim);
+}
+
 static void a_plan_is_not_empty_before_the_first_pass(void **state) {
         Sim *sim = *state;
 
@@ -303,6 +317,7 @@ static void a_pool_that_arrives_a_moment_later_causes_no_error(void **state) {
 int main(void) {
         const struct CMUnitTest tests[] = {
                 TEST(a_settled_cluster_is_ready_and_quiet),
+                TEST(a_restart_of_the_daemon_changes_no_status),
                 TEST_EMPTY(a_plan_is_not_empty_before_the_first_pass),
                 TEST(what_was_done_is_told),
                 TEST(what_ended_while_the_daemon_was_away_is_told),

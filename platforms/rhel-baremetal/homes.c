@@ -154,16 +154,17 @@ static bool may_have_left(const Housing *housing, const char *observed, const ch
 }
 
 static void find(const Housing *housing, Home *home) {
-        const char *last = stored_machine(housing, home);
+        const char *last = stored_machine(housing, home),
+                   *observed = observed_machine(housing, home);
 
-        home->machine = observed_machine(housing, home);
-        if (last && may_have_left(housing, home->machine, last))
-                home->machine = last;
+        home->machine = last && may_have_left(housing, observed, last) ? last : observed;
         const bool is_observed = home->machine;
         if (!is_observed && last)
                 find_absent(housing, home, last);
-        /* The mark follows a node whose successor is drained before the node began there. */
-        if (!is_up(housing, home) && (!is_observed || mr_streq(home->machine, last)))
+        /* The mark follows a node whose successor is drained before the node began there. It also
+         * outlasts the node's run on a replaced host that came back. */
+        const bool is_up_here = is_up(housing, home) && mr_streq(observed, home->machine);
+        if (!is_up_here && (!is_observed || mr_streq(home->machine, last)))
                 home->replaces_lost |= has_mark(housing, home, MR_MARK_REPLACES);
         /* A discard ends when the start is sent, and that start may fail. */
         home->is_emptied =

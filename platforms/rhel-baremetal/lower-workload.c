@@ -225,19 +225,24 @@ static bool has_storage(const Lowering *lowering, const char *node) {
         return false;
 }
 
-/* Nodes that name each other when they prepare their storage are created together. Operands rely on
- * all their claims existing before the first unit does, so a new unit waits for those hosts. */
-static const char *peers_pending(const Lowering *lowering, const MrWorkload *workload) {
+/* Such nodes found a group: their storage is prepared with a list of all of them. */
+static bool is_founder(const MrWorkload *workload) {
+        for (size_t i = 0; i < workload->prepare_arguments.n; i++)
+                if (strstr(workload->prepare_arguments.items[i], "@{addr:"))
+                        return true;
+        return false;
+}
+
+/* Operands rely on every founder having its claims before the first unit exists, so a new unit
+ * waits for their hosts. */
+static const char *founders_pending(const Lowering *lowering, const MrWorkload *workload) {
         const MrNodeFact *fact = mr_facts_node(lowering->facts, workload->node);
 
         for (size_t i = 0; !(fact && fact->applied) && i < lowering->homes.n; i++) {
-                const Home *peer = &lowering->homes.items[i];
-                if (!peer->waits || has_storage(lowering, peer->workload->node))
-                        continue;
-                _cleanup_free_ char *address = mr_strf("@{addr:%s}", peer->workload->node);
-                for (size_t k = 0; k < workload->prepare_arguments.n; k++)
-                        if (strstr(workload->prepare_arguments.items[k], address))
-                                return peer->waits;
+                const Home *home = &lowering->homes.items[i];
+                if (home->waits && is_founder(home->workload) &&
+                    !has_storage(lowering, home->workload->node))
+                        return home->waits;
         }
         return NULL;
 }
@@ -321,7 +326,7 @@ int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err)
                 pending = distribution_pending(lowering, workload);
         }
         if (!pending)
-                pending = peers_pending(lowering, workload);
+                pending = founders_pending(lowering, workload);
         const char *problem = volumes_problem(lowering, workload->node),
                    *mask = lower_mask(lowering, workload->node);
         if (problem || mask)

@@ -220,7 +220,7 @@ static void a_quorum_is_founded_only_when_all_its_hosts_answer(void **state _unu
 
         start_hosts(sim, 3, false);
         sim_run(sim, SIM_SEC);
-        apply_spec(sim, &(Spec){COMBINED, .voters = 3});
+        apply_spec(sim, &(Spec){SEPARATE, .brokers = 3, .voters = 3});
         sim_machine_connect(sim, sim->machines[1], true, false);
         sim_machine_connect(sim, sim->machines[2], true, false);
         sim_run(sim, 60 * SIM_SEC);

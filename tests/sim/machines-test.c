@@ -301,9 +301,18 @@ static void schedules_keep_the_safety_rules(void **state _unused_) {
         assert_int_equal(n_failed, 0);
 }
 
+/* These worlds once broke a rule, in ways that no chosen case reaches. */
+static void worlds_that_found_faults(void **state _unused_) {
+        static const uint64_t seeds[] = {1286, 1357};
+
+        for (size_t i = 0; i < MR_ELEMENTS(seeds); i++)
+                assert_true(run_world(seeds[i], false));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(schedules_keep_the_safety_rules),
+                cmocka_unit_test(worlds_that_found_faults),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

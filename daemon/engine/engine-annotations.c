@@ -28,7 +28,7 @@ static bool is_meant(const Annotated *annotated, const char *node) {
 }
 
 static int restart_nodes(const Annotated *annotated, const char *value _unused_, MrError *err) {
-        const MrTree *nodes = mr_tree_get(annotated->owner->course->snapshot, "nodes");
+        const MrTree *nodes = mr_tree_get(annotated->owner->state->snapshot, "nodes");
         int r = 0;
 
         for (size_t i = 0; r >= 0 && i < mr_tree_size(nodes); i++) {
@@ -42,7 +42,7 @@ static int restart_nodes(const Annotated *annotated, const char *value _unused_,
 }
 
 static bool is_node(const Annotated *annotated, const char *name) {
-        return mr_tree_element(mr_tree_get(annotated->owner->course->snapshot, "nodes"), "name",
+        return mr_tree_element(mr_tree_get(annotated->owner->state->snapshot, "nodes"), "name",
                                name) &&
                is_meant(annotated, name);
 }
@@ -126,7 +126,7 @@ int engine_follow_annotations(Engine *engine, const Tracked *tracked, MrError *e
         Annotated annotated = {.engine = engine, .owner = tracked, .resource = owner};
 
         /* The nodes are unknown before the first snapshot. */
-        if (!tracked->course->snapshot)
+        if (!tracked->state->snapshot)
                 return 0;
         int r = follow_all(&annotated, err);
         const Tracked *member;

@@ -47,8 +47,8 @@ static const char *find_change(Tracked *tracked, const char *last, const MrFacts
                 return NULL;
         bool is_known = last && mr_json_read(last, strlen(last), NULL, &before, NULL) >= 0;
         if (!tracked->instead) {
-                free(tracked->course->planned_spec);
-                tracked->course->planned_spec = mr_strdup(mr_buf_text(&json));
+                free(tracked->state->planned_spec);
+                tracked->state->planned_spec = mr_strdup(mr_buf_text(&json));
         }
         return is_known ? words_of_spec_change(arena, before, now) : NULL;
 }
@@ -126,7 +126,7 @@ void engine_explain_plan(Tracked *tracked, const Desire *desire, const MrFacts *
         if (!known)
                 return;
         const char *change =
-                find_change(tracked, known->course->planned_spec, facts, plan_arena(plan));
+                find_change(tracked, known->state->planned_spec, facts, plan_arena(plan));
         attribute(plan, known->steps, change);
         if (change && !tracked->instead)
                 engine_emit_change(tracked->engine, tracked, change);

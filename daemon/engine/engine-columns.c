@@ -20,7 +20,7 @@ char *engine_ready_text(const Tracked *tracked, bool *ret_all_ready) {
         const Tracked *owner = is_pool ? engine_find(tracked->engine, resource->kind->owner_kind,
                                                      resource->ns, tracked->cluster)
                                        : tracked;
-        const MrTree *nodes = owner ? mr_tree_get(owner->course->snapshot, "nodes") : NULL;
+        const MrTree *nodes = owner ? mr_tree_get(owner->state->snapshot, "nodes") : NULL;
         size_t n = 0, n_ready = 0;
 
         for (size_t i = 0; i < mr_tree_size(nodes); i++) {

@@ -51,12 +51,12 @@ void engine_note_contact(Tracked *tracked, const Desire *desire) {
                 .userdata = tracked,
         };
 
-        mr_tree_free(tracked->course->contact);
-        tracked->course->contact = probe ? contact_of(probe, desire->wanted) : NULL;
-        if (exporter_has_options(tracked->course->exporter, args.options))
+        mr_tree_free(tracked->state->contact);
+        tracked->state->contact = probe ? contact_of(probe, desire->wanted) : NULL;
+        if (exporter_has_options(tracked->state->exporter, args.options))
                 return;
-        exporter_free(tracked->course->exporter);
-        tracked->course->exporter =
+        exporter_free(tracked->state->exporter);
+        tracked->state->exporter =
                 mr_tree_type(args.options) == MR_TREE_MAP ? exporter_new(&args) : NULL;
 }
 
@@ -64,7 +64,7 @@ void engine_export(Engine *engine, MrBuf *out) {
         KafkaMetrics *metrics = kafka_metrics_new();
 
         for (size_t i = 0; i < engine->tracked.n; i++)
-                if (engine->tracked.items[i]->course->exporter)
-                        exporter_scrape(engine->tracked.items[i]->course->exporter, metrics);
+                if (engine->tracked.items[i]->state->exporter)
+                        exporter_scrape(engine->tracked.items[i]->state->exporter, metrics);
         kafka_metrics_finish(metrics, out);
 }

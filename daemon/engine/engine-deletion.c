@@ -86,7 +86,7 @@ static const char *unseen_node(const Engine *engine, const MrResource *resource,
         return NULL;
 }
 
-/* A resource that is created again is placed anew. Kept storage shows its machine itself. */
+/* A resource that is created again is placed again. Kept storage shows its machine itself. */
 static void forget_homes(Engine *engine, const char *ns, const Desire *desire) {
         for (size_t i = 0; i < mr_manifests_nodes(desire->wanted); i++) {
                 const MrNodeWanted *node = mr_manifests_node_at(desire->wanted, i);
@@ -114,8 +114,8 @@ int engine_end_deletion(Engine *engine, Tracked *tracked, const Desire *desire, 
                                        mr_tree_get_string(mr_tree_at(problems, i), "message"));
         log_notice(NULL, MSG_RESOURCE_DELETED, "%s is deleted; kept storage is not removed.",
                    tracked->key);
-        tracked->course->snapshot = mr_tree_free(tracked->course->snapshot);
-        tracked->course->n_nodes = tracked->course->n_ready_nodes = 0;
+        tracked->state->snapshot = mr_tree_free(tracked->state->snapshot);
+        tracked->state->n_nodes = tracked->state->n_ready_nodes = 0;
         forget_homes(engine, resource->ns, desire);
         /* Hidden storage of other clusters would look deleted, and lose its records. */
         if (!mr_tree_element(problems, "entry", STORAGE_CLASSES))

@@ -31,7 +31,7 @@ static const char *why_no_plan(const Engine *engine, const Tracked *tracked) {
 
 /* NULL if all nodes were ready in the last pass. */
 static const char *first_unready(const Tracked *tracked) {
-        const MrTree *nodes = mr_tree_get(tracked->course->snapshot, "nodes");
+        const MrTree *nodes = mr_tree_get(tracked->state->snapshot, "nodes");
 
         for (size_t i = 0; i < mr_tree_size(nodes); i++)
                 if (!mr_tree_get_bool(mr_tree_at(nodes, i), "ready", false))
@@ -125,15 +125,15 @@ int engine_describe(Engine *engine, const char *kind, const char *ns, const char
                 r = store_get(engine->args.store, kind, ns, name, &stored, err);
         if (r < 0)
                 return r;
-        *ret = tracked->course->snapshot ? mr_tree_copy(tracked->course->snapshot)
-                                         : mr_tree_new_map();
+        *ret = tracked->state->snapshot ? mr_tree_copy(tracked->state->snapshot)
+                                        : mr_tree_new_map();
         MrTree *nodes = mr_tree_need_list(*ret, "nodes");
         for (size_t i = 0; i < mr_tree_size(nodes); i++)
                 add_certificate(engine, ns, mr_tree_at(nodes, i));
         if (!tracked->tenant)
                 mr_tree_set(*ret, "kept", engine_kept(engine, ns, tracked->key));
-        if (tracked->course->contact)
-                mr_tree_set(*ret, "contact", mr_tree_copy(tracked->course->contact));
+        if (tracked->state->contact)
+                mr_tree_set(*ret, "contact", mr_tree_copy(tracked->state->contact));
         mr_tree_set_string(*ret, "kind", kind);
         mr_tree_set_string(*ret, "namespace", ns);
         mr_tree_set_string(*ret, "name", name);
@@ -160,11 +160,11 @@ int engine_events(Engine *engine, const char *kind, const char *ns, const char *
 
 static bool is_node_of(const Tracked *tracked, const char *ns, const char *node) {
         return tracked->document && mr_streq(tracked->document->resource.ns, ns) &&
-               mr_tree_element(mr_tree_get(tracked->course->snapshot, "nodes"), "name", node);
+               mr_tree_element(mr_tree_get(tracked->state->snapshot, "nodes"), "name", node);
 }
 
 static int restart_all(Engine *engine, const Tracked *tracked, const char *reason, MrError *err) {
-        const MrTree *nodes = mr_tree_get(tracked->course->snapshot, "nodes");
+        const MrTree *nodes = mr_tree_get(tracked->state->snapshot, "nodes");
         int r = 0;
 
         for (size_t i = 0; r >= 0 && i < mr_tree_size(nodes); i++)
@@ -184,7 +184,7 @@ int engine_restart(Engine *engine, const char *ns, const char *cluster, const ch
                 if (node ? !is_node_of(tracked, ns, node)
                          : !tracked->document || !mr_streq(tracked->document->resource.ns, ns) ||
                                     !mr_streq(tracked->document->resource.name, cluster) ||
-                                    mr_tree_size(mr_tree_get(tracked->course->snapshot, "nodes")) ==
+                                    mr_tree_size(mr_tree_get(tracked->state->snapshot, "nodes")) ==
                                             0)
                         continue;
                 is_found = true;

@@ -227,11 +227,11 @@ static void emit_waiting(Engine *engine, const Tracked *tracked, const Step *ste
 /* The text is refreshed only once per interval. Otherwise each changing count in it would raise a
  * new warning. */
 static void note_held_up(Tracked *tracked, const Step *step, uint64_t now) {
-        if (now - tracked->course->held_up_usec < HELD_UP_USEC)
+        if (now - tracked->state->held_up_usec < HELD_UP_USEC)
                 return;
-        tracked->course->held_up_usec = now;
-        free(tracked->course->held_up);
-        tracked->course->held_up =
+        tracked->state->held_up_usec = now;
+        free(tracked->state->held_up);
+        tracked->state->held_up =
                 mr_strf("the restart of %s has waited for more than %d minutes: %s", step->subject,
                         HELD_UP_MINUTES, step->waits);
 }
@@ -241,20 +241,20 @@ void engine_emit_waiting(Engine *engine, Tracked *tracked, const Desire *desire,
         uint64_t now = now_usec();
 
         if (!step) {
-                tracked->course->waits_usec = 0;
-                free(TAKE(tracked->course->waits));
-                free(TAKE(tracked->course->held_up));
+                tracked->state->waits_usec = 0;
+                free(TAKE(tracked->state->waits));
+                free(TAKE(tracked->state->held_up));
                 return;
         }
-        if (tracked->course->waits_usec == 0)
-                tracked->course->waits_usec = tracked->course->held_up_usec = now;
+        if (tracked->state->waits_usec == 0)
+                tracked->state->waits_usec = tracked->state->held_up_usec = now;
         note_held_up(tracked, step, now);
-        if (now - tracked->course->waits_usec < PATIENCE_USEC ||
-            mr_streq(tracked->course->waits, step->waits) || engine_waits_for_time(desire, plan))
+        if (now - tracked->state->waits_usec < PATIENCE_USEC ||
+            mr_streq(tracked->state->waits, step->waits) || engine_waits_for_time(desire, plan))
                 return;
-        tracked->course->waits_usec = now;
-        free(tracked->course->waits);
-        tracked->course->waits = mr_strdup(step->waits);
+        tracked->state->waits_usec = now;
+        free(tracked->state->waits);
+        tracked->state->waits = mr_strdup(step->waits);
         emit_waiting(engine, tracked, step);
 }
 

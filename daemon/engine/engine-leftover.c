@@ -29,7 +29,7 @@ int engine_is_gone(const Engine *engine, const char *ns, const char *node, MrErr
                                        "again when 'millctl describe' shows its nodes",
                                        tracked->key, node);
                 if (tracked->document && mr_streq(tracked->document->resource.ns, ns) &&
-                    mr_tree_element(mr_tree_get(tracked->course->snapshot, "nodes"), "name", node))
+                    mr_tree_element(mr_tree_get(tracked->state->snapshot, "nodes"), "name", node))
                         return 0;
         }
         return 1;

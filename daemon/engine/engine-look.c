@@ -40,7 +40,7 @@ bool engine_all_ready(const Desire *desire) {
 bool engine_is_unseen(const Tracked *tracked, const Desire *desire) {
         uint64_t since = views_since(tracked->views);
 
-        return desire->probes.n > 0 && since > 0 && since <= tracked->course->started_usec;
+        return desire->probes.n > 0 && since > 0 && since <= tracked->state->started_usec;
 }
 
 static bool is_waited_for(const Desire *desire) {
@@ -57,7 +57,7 @@ static uint64_t look_interval(const Tracked *tracked, const Desire *desire, cons
              !views_lack_any(tracked->views, &desire->probes)) ||
             resource_is_paused(&tracked->document->resource))
                 return LOOK_SETTLED_USEC;
-        const uint64_t unchanged = now_usec() - tracked->course->changed_usec;
+        const uint64_t unchanged = now_usec() - tracked->state->changed_usec;
         if (unchanged > STUCK_AFTER_USEC)
                 return LOOK_STUCK_USEC;
         if (is_any(desire, facts, MR_NODE_STARTING) || is_any(desire, facts, MR_NODE_STOPPING))

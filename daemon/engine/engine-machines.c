@@ -57,7 +57,7 @@ static bool is_wanted(const Engine *engine, const char *key) {
                 const char *node =
                         tracked->document ? mr_below(key, tracked->document->resource.ns) : NULL;
                 if (node &&
-                    mr_tree_element(mr_tree_get(tracked->course->snapshot, "nodes"), "name", node))
+                    mr_tree_element(mr_tree_get(tracked->state->snapshot, "nodes"), "name", node))
                         return true;
         }
         return false;
@@ -180,21 +180,21 @@ static State state_of(const Engine *engine, const MrResource *host, const MrTree
         return (State){HOST_ONLINE, NULL};
 }
 
-/* `tracked->course->waits` holds the reason of an outage that was reported. */
+/* `tracked->state->waits` holds the reason of an outage that was reported. */
 static void report_outage(Engine *engine, Tracked *tracked, const State *state) {
         const char *name = tracked->document->resource.name;
         bool is_offline = mr_streq(state->reason, HOST_OFFLINE);
 
-        if (is_offline && !tracked->course->waits) {
+        if (is_offline && !tracked->state->waits) {
                 _cleanup_free_ char *text =
                         mr_strf("host %s is offline, and its nodes are left unchanged: %s", name,
                                 state->message);
                 engine_emit_warning(engine, tracked, "HostOffline", text);
-                tracked->course->waits = mr_strdup(state->message);
-        } else if (tracked->course->waits &&
+                tracked->state->waits = mr_strdup(state->message);
+        } else if (tracked->state->waits &&
                    !mr_tree_get(mr_tree_get(machines_seen(engine), name), "offline")) {
                 log_notice(NULL, MSG_HOSTD_REACHED, "Host %s is online again.", name);
-                free(TAKE(tracked->course->waits));
+                free(TAKE(tracked->state->waits));
         }
 }
 

@@ -105,7 +105,7 @@ static int preview_one(Engine *engine, Document *document, const Documents *inst
                          .key = trial_key,
                          .document = document,
                          .instead = instead,
-                         .course = &(Course){},
+                         .state = &(ClusterState){},
                          .views = known ? known->views : NULL};
         MrTree *steps = NULL, *warnings = NULL;
 

@@ -30,7 +30,7 @@ typedef struct Tenants Tenants;
 
 /* What the engine keeps between the passes over a cluster or another resource that is no tenant.
  * Times are monotonic. Observations are numbered; see Engine. */
-typedef struct Course {
+typedef struct ClusterState {
         MrTree *contact; /* see kafka/contact.h */
         Exporter *exporter;
         MrTree *snapshot;              /* what the last pass saw, for describe and metrics */
@@ -51,7 +51,7 @@ typedef struct Course {
         bool are_noted;        /* the current requests are recorded in its status */
         uint64_t noting_usec;  /* start of the wait for that record; 0: no wait */
         char *reloaded;        /* files that the last batch had the system reload */
-} Course;
+} ClusterState;
 
 /* A managed resource and its queue state. */
 typedef struct Tracked {
@@ -62,9 +62,9 @@ typedef struct Tracked {
         Document *document; /* NULL while what is stored cannot be decoded */
         /* In a preview, the documents that replace the stored ones. Otherwise NULL. */
         const Documents *instead;
-        Tenant *tenant; /* the tenant that this is a part of; NULL: it is no tenant */
-        Course *course; /* never NULL. Tenants have no nodes, so they share an empty one */
-        System *system; /* of a cluster; may be NULL */
+        Tenant *tenant;      /* the tenant that this is a part of; NULL: it is no tenant */
+        ClusterState *state; /* never NULL. Tenants have no nodes, so they share an empty one */
+        System *system;      /* of a cluster; may be NULL */
         Views *views;
         CertificateMemo *certificates;
         MrTree *steps;     /* of the last plan; a tenant keeps them as text, see tracked_steps() */
@@ -213,7 +213,7 @@ const char *engine_last_reason(const MrResource *resource);
 bool tracked_is_unplanned(const Tracked *tracked);
 /* A copy of the steps of its last plan: a list. */
 MrTree *tracked_steps(const Tracked *tracked);
-/* Frees neither its key nor its course. */
+/* Frees neither its key nor its state. */
 void tracked_done(Tracked *tracked);
 Tracked *tracked_free(Tracked *tracked);
 DEFINE_CLEANUP(Tracked *, tracked_free);

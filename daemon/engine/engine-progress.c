@@ -101,7 +101,7 @@ bool engine_is_served(const Tracked *tracked, const MrTree *old, const Desire *d
                 return false;
         return mr_streq(engine_activity(old, plan), UPDATING) && !is_stuck(desire, plan, facts) &&
                (engine_all_ready(desire) ||
-                now_usec() - tracked->course->changed_usec < RESTART_PATIENCE_USEC) &&
+                now_usec() - tracked->state->changed_usec < RESTART_PATIENCE_USEC) &&
                are_nodes_serving(desire, facts);
 }
 

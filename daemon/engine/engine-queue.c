@@ -30,9 +30,9 @@ void engine_go(const Engine *engine) {
 
 void engine_due(Engine *engine, Tracked *tracked, bool is_outdated) {
         if (!tracked->is_due)
-                tracked->course->place = engine->n_places++;
+                tracked->state->place = engine->n_places++;
         tracked->is_due = true;
-        tracked->course->due_observation = engine->begun;
+        tracked->state->due_observation = engine->begun;
         if (is_outdated)
                 tracked->needs = engine->begun + 1;
         engine_go(engine);
@@ -91,19 +91,19 @@ static bool is_busy(const Engine *engine) {
 }
 
 static bool may_go(const Engine *engine, const Tracked *tracked, uint64_t now) {
-        return tracked->is_due && now >= tracked->course->retry_usec &&
+        return tracked->is_due && now >= tracked->state->retry_usec &&
                !is_under_way(engine, tracked);
 }
 
 /* Orders by urgency, then by arrival. */
 static bool is_before(const Tracked *a, const Tracked *b) {
         return a->urgency != b->urgency ? a->urgency > b->urgency
-                                        : a->course->place < b->course->place;
+                                        : a->state->place < b->state->place;
 }
 
 static bool is_reading(const Tracked *tracked, uint64_t now) {
-        return !tracked->is_due && tracked->course->reading_usec > 0 &&
-               now < tracked->course->reading_usec + READING_USEC;
+        return !tracked->is_due && tracked->state->reading_usec > 0 &&
+               now < tracked->state->reading_usec + READING_USEC;
 }
 
 bool engine_is_reading(const Engine *engine) {
@@ -187,11 +187,11 @@ uint64_t engine_next_usec(const Engine *engine) {
         for (size_t i = 0; i < engine->tracked.n; i++) {
                 const Tracked *tracked = engine->tracked.items[i];
                 next = engine_earlier(next, tracked->scheduled_usec);
-                if (tracked->course->reading_usec > 0)
+                if (tracked->state->reading_usec > 0)
                         next = engine_earlier(
-                                next, future(tracked->course->reading_usec + READING_USEC, now));
+                                next, future(tracked->state->reading_usec + READING_USEC, now));
                 if (tracked->is_due)
-                        next = engine_earlier(next, future(tracked->course->retry_usec, now));
+                        next = engine_earlier(next, future(tracked->state->retry_usec, now));
                 else if (is_unsettled(tracked))
                         next = engine_earlier(next, unsettled_usec(engine));
         }

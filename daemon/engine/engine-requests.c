@@ -33,7 +33,7 @@ static const MrTree *find(const MrTree *requests, const char *action, const char
 /* `run` keeps naming the pod that the request was made for. */
 static void add_request(const Tracked *tracked, MrTree *list, const char *action,
                         const MrNodeWanted *node, const char *reason) {
-        const MrTree *before = find(tracked->course->requests, action, node->node);
+        const MrTree *before = find(tracked->state->requests, action, node->node);
         const char *run = before ? mr_tree_get_string(before, "run")
                                  : run_of(tracked->engine, node->ns, node->node);
         MrTree *request = mr_tree_append(list, mr_tree_new_map());
@@ -69,8 +69,8 @@ void engine_add_requests(const Tracked *tracked, MrTree *status) {
         /* The requests are not recovered yet. */
         if (engine_takes_over(tracked->engine, tracked->document->resource.ns))
                 return;
-        if (tracked->course->requests)
-                mr_tree_set(status, REQUESTS, mr_tree_copy(tracked->course->requests));
+        if (tracked->state->requests)
+                mr_tree_set(status, REQUESTS, mr_tree_copy(tracked->state->requests));
         else
                 mr_tree_remove(status, REQUESTS);
 }
@@ -92,14 +92,14 @@ static bool is_written(Engine *engine, const MrResource *resource, const MrTree 
 static bool is_noted(Engine *engine, Tracked *tracked) {
         const MrResource *resource = &tracked->document->resource;
 
-        if (!tracked->course->requests || resource->is_deleted ||
+        if (!tracked->state->requests || resource->is_deleted ||
             !engine->args.platform->platform->has_status)
                 return true;
         /* Compare only the requests. The rest of the status may change at any time, and its writes
          * lag. */
-        tracked->course->are_noted = tracked->course->are_noted ||
-                                     is_written(engine, resource, tracked->course->requests);
-        return tracked->course->are_noted && engine_answer_nodes(engine, tracked->course->requests);
+        tracked->state->are_noted =
+                tracked->state->are_noted || is_written(engine, resource, tracked->state->requests);
+        return tracked->state->are_noted && engine_answer_nodes(engine, tracked->state->requests);
 }
 
 const char *engine_note_requests(Tracked *tracked, const UserRequests *requested,
@@ -108,17 +108,17 @@ const char *engine_note_requests(Tracked *tracked, const UserRequests *requested
                                    ? requests_of(tracked, requested, wanted)
                                    : NULL;
 
-        if (!mr_tree_equal(requests, tracked->course->requests))
-                tracked->course->are_noted = false;
-        mr_tree_free(tracked->course->requests);
-        tracked->course->requests = requests;
+        if (!mr_tree_equal(requests, tracked->state->requests))
+                tracked->state->are_noted = false;
+        mr_tree_free(tracked->state->requests);
+        tracked->state->requests = requests;
         if (is_noted(tracked->engine, tracked)) {
-                tracked->course->noting_usec = 0;
+                tracked->state->noting_usec = 0;
                 return NULL;
         }
-        if (tracked->course->noting_usec == 0)
-                tracked->course->noting_usec = now_usec();
-        if (now_usec() - tracked->course->noting_usec >= PATIENCE_USEC)
+        if (tracked->state->noting_usec == 0)
+                tracked->state->noting_usec = now_usec();
+        if (now_usec() - tracked->state->noting_usec >= PATIENCE_USEC)
                 return NULL;
         engine_schedule(tracked, LOOK_USEC);
         return "the request is saved in status.requests first";
@@ -163,8 +163,8 @@ void engine_take_requests(Engine *engine) {
                               document->resource.ns, document->resource.name, &stored, NULL) < 0)
                         continue;
                 const MrTree *requests = mr_tree_get(mr_tree_get(stored.tree, "status"), REQUESTS);
-                mr_tree_free(tracked->course->requests);
-                tracked->course->requests = requests ? mr_tree_copy(requests) : NULL;
+                mr_tree_free(tracked->state->requests);
+                tracked->state->requests = requests ? mr_tree_copy(requests) : NULL;
                 for (size_t k = 0; k < mr_tree_size(requests); k++)
                         take(engine, document->resource.ns, mr_tree_at(requests, k));
         }

@@ -49,7 +49,7 @@ static void look_at(Engine *engine, const Tracked *tracked, const MrTree *node, 
 }
 
 void engine_emit_revivals(Engine *engine, const Tracked *tracked, const MrTree *nodes) {
-        const MrTree *before = mr_tree_get(tracked->course->snapshot, "nodes");
+        const MrTree *before = mr_tree_get(tracked->state->snapshot, "nodes");
 
         for (size_t i = 0; i < mr_tree_size(nodes); i++) {
                 const MrTree *node = mr_tree_at(nodes, i);

@@ -80,14 +80,14 @@ static int check_reload(const Batch *batch, Tracked *tracked, MrError *err) {
         _cleanup_free_ char *files = files_of(batch);
         int r = 0;
 
-        if (files && mr_streq(files, tracked->course->reloaded)) {
+        if (files && mr_streq(files, tracked->state->reloaded)) {
                 r = mr_fail(err, MR_TRANSIENT, NULL,
                             "%s: the node was asked to reload it and has not; its log may say why",
                             files);
                 free(TAKE(files));
         }
-        free(tracked->course->reloaded);
-        tracked->course->reloaded = TAKE(files);
+        free(tracked->state->reloaded);
+        tracked->state->reloaded = TAKE(files);
         return r;
 }
 
@@ -118,5 +118,5 @@ void engine_note_reloads(Tracked *tracked, const Plan *plan, const MrFacts *fact
                         return;
         }
         if (mr_facts_view(facts, "tls"))
-                free(TAKE(tracked->course->reloaded));
+                free(TAKE(tracked->state->reloaded));
 }

@@ -99,14 +99,14 @@ void engine_snapshot(Engine *engine, Tracked *tracked, const Desire *desire, con
                 add_node(nodes, desire, mr_manifests_node_at(desire->wanted, i), facts);
         add_placement(tree, desire, facts);
         engine_emit_revivals(engine, tracked, nodes);
-        if (!mr_tree_equal(tree, tracked->course->snapshot))
-                tracked->course->changed_usec = now_usec();
-        mr_tree_free(tracked->course->snapshot);
-        tracked->course->snapshot = tree;
-        tracked->course->n_nodes = mr_tree_size(nodes);
-        tracked->course->n_ready_nodes = 0;
-        for (size_t i = 0; i < tracked->course->n_nodes; i++)
-                tracked->course->n_ready_nodes +=
+        if (!mr_tree_equal(tree, tracked->state->snapshot))
+                tracked->state->changed_usec = now_usec();
+        mr_tree_free(tracked->state->snapshot);
+        tracked->state->snapshot = tree;
+        tracked->state->n_nodes = mr_tree_size(nodes);
+        tracked->state->n_ready_nodes = 0;
+        for (size_t i = 0; i < tracked->state->n_nodes; i++)
+                tracked->state->n_ready_nodes +=
                         mr_tree_get_bool(mr_tree_at(nodes, i), "ready", false);
 }
 
@@ -117,8 +117,8 @@ EngineCounts engine_count(const Engine *engine) {
         for (size_t i = 0; i < engine->tracked.n; i++) {
                 const Tracked *tracked = engine->tracked.items[i];
                 counts.settled += tracked->is_settled;
-                counts.nodes += tracked->course->n_nodes;
-                counts.ready_nodes += tracked->course->n_ready_nodes;
+                counts.nodes += tracked->state->n_nodes;
+                counts.ready_nodes += tracked->state->n_ready_nodes;
         }
         return counts;
 }

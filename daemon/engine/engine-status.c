@@ -306,8 +306,8 @@ static void report_status(Engine *engine, Tracked *tracked, const Desire *desire
                             system_strays(tracked->system));
         if (!desire)
                 keep_warnings(tracked, status, old);
-        if (tracked->course->held_up)
-                add_warning(engine, tracked, status, old, HELD_UP, tracked->course->held_up);
+        if (tracked->state->held_up)
+                add_warning(engine, tracked, status, old, HELD_UP, tracked->state->held_up);
         engine_sort_warnings(status);
         add_last_version(tracked->document->resource.kind, old, !verdict->missing, status);
         engine_add_requests(tracked, status);

@@ -10,16 +10,16 @@
 #include "model/conditions.h"
 #include "sdk/str.h"
 
-static void course_free(Course *course) {
-        exporter_free(course->exporter);
-        mr_tree_free(course->contact);
-        mr_tree_free(course->snapshot);
-        mr_tree_free(course->requests);
-        free(course->planned_spec);
-        free(course->waits);
-        free(course->held_up);
-        free(course->reloaded);
-        free(course);
+static void cluster_state_free(ClusterState *state) {
+        exporter_free(state->exporter);
+        mr_tree_free(state->contact);
+        mr_tree_free(state->snapshot);
+        mr_tree_free(state->requests);
+        free(state->planned_spec);
+        free(state->waits);
+        free(state->held_up);
+        free(state->reloaded);
+        free(state);
 }
 
 void tracked_done(Tracked *tracked) {
@@ -41,7 +41,7 @@ Tracked *tracked_free(Tracked *tracked) {
         if (!tracked)
                 return NULL;
         tracked_done(tracked);
-        course_free(tracked->course);
+        cluster_state_free(tracked->state);
         free(tracked->key);
         free(tracked);
         return NULL;
@@ -111,8 +111,8 @@ static Tracked *track(Engine *engine, const char *key) {
         tracked = mr_new(Tracked, 1);
         tracked->engine = engine;
         tracked->key = mr_strdup(key);
-        tracked->course = mr_new(Course, 1);
-        tracked->course->arrived_usec = now_usec();
+        tracked->state = mr_new(ClusterState, 1);
+        tracked->state->arrived_usec = now_usec();
         tracked->views = views_new(&(LookMeans){.event = engine->args.event, .memo = engine->tls},
                                    view_changed, tracked);
         tracked->certificates = certificate_memo_new();
@@ -162,7 +162,7 @@ static const char *cluster_of(const MrResource *resource) {
 static void note_urgent(Tracked *tracked, Urgency urgency) {
         tracked->is_in_force = tracked->is_inherited = false;
         tracked->urgency = urgency > tracked->urgency ? urgency : tracked->urgency;
-        tracked->course->retry_usec = 0;
+        tracked->state->retry_usec = 0;
 }
 
 static int found_one(void *userdata _unused_, const char *ns _unused_, const char *name _unused_,
@@ -216,7 +216,7 @@ static void queue_dependents(Engine *engine, const Tracked *tracked, const Docum
                 engine_due_related(tracked);
         }
         if (owner)
-                owner->course->arrived_usec = now_usec();
+                owner->state->arrived_usec = now_usec();
         if (owner && tracked->urgency > URGENCY_NONE)
                 note_urgent(owner, tracked->urgency);
 }
@@ -239,7 +239,7 @@ static void take(Engine *engine, const char *key, MrTree *take_tree) {
         tracked->cluster = mr_strdup(cluster_of(&document->resource));
         note_new_spec(tracked, before);
         tracked->failures = 0;
-        tracked->course->retry_usec = 0;
+        tracked->state->retry_usec = 0;
         tracked->urgency = tracked->is_in_force                ? URGENCY_NONE
                            : is_said_seen(&document->resource) ? URGENCY_UNREADY
                                                                : URGENCY_NEW;

@@ -44,7 +44,7 @@ static void note_failure(Engine *engine, Tracked *tracked, int r, const MrError 
         engine->n_failures++;
         tracked->failures++;
         tracked->urgency = URGENCY_NONE;
-        tracked->course->retry_usec = now_usec() + engine_backoff_usec(tracked->failures);
+        tracked->state->retry_usec = now_usec() + engine_backoff_usec(tracked->failures);
         tracked->is_settled = false;
         engine_due(engine, tracked, true);
         if (is_new)
@@ -56,7 +56,7 @@ static void note_failure(Engine *engine, Tracked *tracked, int r, const MrError 
 static void note_success(Tracked *tracked) {
         free(TAKE(tracked->failed_node));
         tracked->failures = 0;
-        tracked->course->retry_usec = 0;
+        tracked->state->retry_usec = 0;
         free(TAKE(tracked->error));
 }
 
@@ -95,7 +95,7 @@ static int process(Engine *engine, Tracked *tracked, MrError *err) {
                 r = engine_end_renewals(engine, tracked->document->resource.ns, err);
         if (r >= 0)
                 r = engine_make_plan(engine, tracked, facts, &desire, &plan, err);
-        tracked->course->reading_usec = r >= 0 && !plan ? now_usec() : 0;
+        tracked->state->reading_usec = r >= 0 && !plan ? now_usec() : 0;
         if (r < 0 || !plan)
                 return r;
         if (!is_making_secrets(plan))
@@ -120,7 +120,7 @@ static int process(Engine *engine, Tracked *tracked, MrError *err) {
                               !views_lack_any(tracked->views, &desire->probes);
         tracked->is_in_force = tracked->is_in_force || tracked->is_settled;
         /* An old observation is enough to create objects. Stopping anything needs a new one. */
-        if (engine->seen <= tracked->course->due_observation && is_ending_anything(plan)) {
+        if (engine->seen <= tracked->state->due_observation && is_ending_anything(plan)) {
                 engine_due(engine, tracked, true);
                 return 0;
         }
@@ -147,12 +147,12 @@ static void end_deleted_member(Engine *engine, const Tracked *tracked) {
 /* A cluster and its pools arrive one by one and in any order, so the spec may be invalid only for a
  * moment. Returns true if the pass is repeated later, without a report. */
 static bool await_members(Engine *engine, Tracked *tracked, int r, const MrError *err) {
-        uint64_t until_usec = tracked->course->arrived_usec + ARRIVAL_USEC;
+        uint64_t until_usec = tracked->state->arrived_usec + ARRIVAL_USEC;
 
         if (!engine->args.platform->platform->follow || mr_error_kind(err, r) != MR_INVALID ||
             now_usec() >= until_usec)
                 return false;
-        tracked->course->retry_usec = until_usec;
+        tracked->state->retry_usec = until_usec;
         tracked->is_settled = false;
         engine_due(engine, tracked, false);
         return true;
@@ -321,7 +321,7 @@ void engine_acted(Batch *take_batch, int r, const MrError *err) {
         Tracked *tracked = engine_find_key(engine, take_batch->key);
 
         if (tracked && is_starting_any(take_batch))
-                tracked->course->started_usec = now_usec();
+                tracked->state->started_usec = now_usec();
         batch_free(take_batch);
         engine_go(engine);
         if (!tracked)

@@ -60,7 +60,7 @@ static Tracked *add(Engine *engine, const MrKind *kind, const char *ns, const ch
         tenant->tracked = (Tracked){.engine = engine,
                                     .key = memcpy(tenant->texts, key, key_size),
                                     .tenant = tenant,
-                                    .course = &engine->tenants->course,
+                                    .state = &engine->tenants->state,
                                     .certificates = engine->tenants->certificates};
         tenant->kind = kind;
         tenant->ns = memcpy(tenant->texts + key_size, ns, ns_size);

@@ -45,7 +45,8 @@ struct Tenant {
         bool has_certificate, has_objects;
         bool has_written; /* to the platform */
         bool is_counted;  /* in a burst of deletions */
-        bool is_kept; /* it is deleted, and the system has refused for good to remove its entity */
+        bool is_kept; /* it is deleted, and the system has permanently refused to remove its entity
+                       */
         char texts[]; /* its key and its namespace */
 };
 
@@ -96,8 +97,8 @@ struct Tenants {
         size_t n_settled, n_unreadable, n_importing;
         uint64_t wake_usec; /* the earliest wish of a tenant; 0: none */
         CertificateMemo *certificates;
-        Course course;    /* stays empty */
-        MrTree *followed; /* the last one of any tenant; see tenants_share_followed() */
+        ClusterState state; /* stays empty */
+        MrTree *followed;   /* the last one of any tenant; see tenants_share_followed() */
         System *systems, *standalone;
         bool import_has_failed; /* a series of failures is logged once */
 };

@@ -23,7 +23,7 @@ void kafka_view_configs(const MrTree *configs, const char *broker, MrTree *view)
                            *value = mr_tree_get_string(entry, "value");
                 if (!name || is_fixed(name, entry) || mr_tree_get_bool(entry, "is_sensitive", true))
                         continue;
-                /* Without a value it falls back to another key, and can be set all the same. */
+                /* Without a value it falls back to another key, and can still be set. */
                 mr_tree_set(kept, name, mr_tree_new_string(value));
                 if (!value)
                         continue;

@@ -35,7 +35,7 @@ typedef struct Observed {
         MrTree *users;  /* "NS/CLAIM" → set that mounts it → directory; the first set counts */
         MrTree *claims; /* "NS/NODE" → claim that depends on the node, or once did → null */
         MrTree *asks;   /* "MANIFEST/NS/NAME" → an entry of MrObservation.asks */
-        size_t n_converted; /* objects, since the observation was begun anew */
+        size_t n_converted; /* objects, since the last full observation */
 } Observed;
 
 /* So many changes are always recorded, however small the cache is. */

@@ -23,7 +23,7 @@ enum {
         TURN_ONLINE,
         TURN_REPLACED,
         TURN_OFFLINE,
-        TURN_REPLACED_BY_OFFLINE, /* its nodes may have begun anew on the successor */
+        TURN_REPLACED_BY_OFFLINE, /* its nodes may have started empty on the successor */
         _TURN_MAX,
 };
 

@@ -19,31 +19,31 @@ static const char *without_brackets(MrArena *arena, const char *address) {
                                  : address;
 }
 
-const char *former_address(MrArena *arena, const MrFacts *facts, const char *node, const char *told,
-                           unsigned n_ports) {
+const char *former_address(MrArena *arena, const MrFacts *facts, const char *node,
+                           const char *setting, unsigned n_ports) {
         const MrNodeFact *fact = mr_facts_node(facts, node);
-        const char *now = told && fact && fact->state == MR_NODE_RUNNING
+        const char *now = setting && fact && fact->state == MR_NODE_RUNNING
                                   ? address_of_machine(facts, fact)
                                   : NULL;
 
         if (!now)
                 return NULL;
-        size_t n = strcspn(told, ",");
+        size_t n = strcspn(setting, ",");
         while (n > 0 && n_ports > 0)
-                n_ports -= told[--n] == ':';
-        const char *former = mr_arena_strndup(arena, told, n),
+                n_ports -= setting[--n] == ':';
+        const char *former = mr_arena_strndup(arena, setting, n),
                    *bare = without_brackets(arena, former);
         if (mr_streq(bare, without_brackets(arena, now)))
                 return NULL;
         return mr_matches(bare, "[-0-9A-Za-z_.:]+") ? former : NULL;
 }
 
-void former_tell_probe(MrArena *arena, const char *node, const char *former, MrProbe *probe) {
+void former_add_to_probe(MrArena *arena, const char *node, const char *former, MrProbe *probe) {
         if (former)
                 mr_pairs_set(arena, &probe->former, node, without_brackets(arena, former));
 }
 
-void former_tell_health(MrArena *arena, const char *former, MrNodeHealth *health) {
+void former_mark_unready(MrArena *arena, const char *former, MrNodeHealth *health) {
         if (!former)
                 return;
         health->is_ready = false;

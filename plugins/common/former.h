@@ -7,11 +7,11 @@
 #include "operand.h"
 
 /* The address that a running node was started with, if its machine has another one now. Otherwise
- * NULL. `told` begins with the node's own address from its settings, followed by `n_ports` times
+ * NULL. `setting` begins with the node's own address from its settings, followed by `n_ports` times
  * ":PORT". It ends at a comma, and may be NULL. An IPv6 address keeps its brackets. */
-const char *former_address(MrArena *arena, const MrFacts *facts, const char *node, const char *told,
-                           unsigned n_ports);
+const char *former_address(MrArena *arena, const MrFacts *facts, const char *node,
+                           const char *setting, unsigned n_ports);
 /* Both do nothing if `former` is NULL. The second makes the node unready, so it restarts first and
  * does not wait for nodes that cannot reach it. */
-void former_tell_probe(MrArena *arena, const char *node, const char *former, MrProbe *probe);
-void former_tell_health(MrArena *arena, const char *former, MrNodeHealth *health);
+void former_add_to_probe(MrArena *arena, const char *node, const char *former, MrProbe *probe);
+void former_mark_unready(MrArena *arena, const char *former, MrNodeHealth *health);

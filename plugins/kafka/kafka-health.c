@@ -139,7 +139,7 @@ static void judge_node(const KafkaLook *look, const KafkaNode *node, MrNodeHealt
 
         health->node = node->name;
         judge_readiness(look, node, health);
-        former_tell_health(look->cluster->arena, former, health);
+        former_mark_unready(look->cluster->arena, former, health);
         health->in_the_way = stop_waits(look, node, &health->passes_sec);
         health->may_stop = !health->in_the_way;
         judge_data(look, node, health);
@@ -206,8 +206,8 @@ void kafka_probes(const KafkaCluster *cluster, MrProbes *ret) {
         };
 
         for (size_t i = 0; i < cluster->n_nodes; i++)
-                former_tell_probe(arena, cluster->nodes[i].name,
-                                  look_former_address(cluster, &cluster->nodes[i]), &probe);
+                former_add_to_probe(arena, cluster->nodes[i].name,
+                                    look_former_address(cluster, &cluster->nodes[i]), &probe);
         const MrProbe bare = probe;
         for (size_t i = 0; i < cluster->n_nodes; i++)
                 if (cluster->nodes[i].is_broker)

@@ -51,13 +51,13 @@ const char *look_former_address(const KafkaCluster *cluster, const KafkaNode *no
         if (!fact)
                 return NULL;
         const char *advertised = mr_tree_get_string(fact->settings, "advertised.listeners"),
-                   *told = item_after(advertised, LISTENER_REPLICATION "://");
-        if (!told)
-                told = item_after(advertised, LISTENER_CONTROL "://");
-        if (!told && node->is_controller)
-                told = item_after(mr_tree_get_string(fact->settings, "controller.quorum.voters"),
-                                  mr_arena_strf(cluster->arena, "%" PRId64 "@", node->id));
-        return former_address(cluster->arena, cluster->facts, node->name, told, 1);
+                   *setting = item_after(advertised, LISTENER_REPLICATION "://");
+        if (!setting)
+                setting = item_after(advertised, LISTENER_CONTROL "://");
+        if (!setting && node->is_controller)
+                setting = item_after(mr_tree_get_string(fact->settings, "controller.quorum.voters"),
+                                     mr_arena_strf(cluster->arena, "%" PRId64 "@", node->id));
+        return former_address(cluster->arena, cluster->facts, node->name, setting, 1);
 }
 
 /* --- controllers */

@@ -153,7 +153,7 @@ void zookeeper_health(const Ensemble *ensemble, MrHealth *ret) {
                 health->order = !health->is_ready ? ORDER_NOT_SERVING
                                 : is_leader       ? ORDER_LEADER
                                                   : ORDER_FOLLOWER;
-                former_tell_health(arena, former_of(ensemble, (int64_t) i), health);
+                former_mark_unready(arena, former_of(ensemble, (int64_t) i), health);
         }
 }
 
@@ -185,8 +185,8 @@ void zookeeper_probes(const Ensemble *ensemble, MrProbes *ret) {
 
         for (int64_t i = 0; i < ensemble->n; i++) {
                 mr_strings_add(arena, &probe.nodes, ensemble_node(ensemble, i));
-                former_tell_probe(arena, ensemble_node(ensemble, i), former_of(ensemble, i),
-                                  &probe);
+                former_add_to_probe(arena, ensemble_node(ensemble, i), former_of(ensemble, i),
+                                    &probe);
         }
         ret->items = mr_arena_new_array(arena, MrProbe, 2);
         ret->items[ret->n++] = probe;

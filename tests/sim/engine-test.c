@@ -153,7 +153,7 @@ static void a_new_cluster_queues_no_other(void **state) {
         const Tracked *other = sim->engine->tracked.items[0];
 
         sim_run(sim, 5 * SIM_SEC);
-        uint64_t place = other->course->place;
+        uint64_t place = other->state->place;
         lower_of_host = sim->ops.lower;
         sim->ops.lower = lower_without_ports;
         sim->hangs = "d-";
@@ -162,7 +162,7 @@ static void a_new_cluster_queues_no_other(void **state) {
         sim_run(sim, 2 * SIM_SEC);
         _cleanup_(mr_buf_wipe) MrBuf authority = {};
         assert_true(sim_secret(sim, "d-cluster-ca-cert", "ca.crt", &authority));
-        assert_int_equal(other->course->place, place);
+        assert_int_equal(other->state->place, place);
 }
 
 static void a_file_that_was_edited_is_put_back(void **state) {

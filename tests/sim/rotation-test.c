@@ -514,7 +514,7 @@ static Rotation replace_key(const char *yaml, const char *const nodes[3], bool d
         _cleanup_(sim_freep) Sim *sim = begin(yaml);
         _cleanup_free_ char *seen = NULL;
         int pids[SIM_NODES_MAX] = {};
-        Rotation course = {};
+        Rotation rotation = {};
         int stage = 0;
 
         (void) count_starts(sim, pids);
@@ -526,11 +526,11 @@ static Rotation replace_key(const char *yaml, const char *const nodes[3], bool d
                 if (now < stage)
                         fail_msg("%s\nfrom stage %d back to %d", mr_buf_text(&sim->trace), stage,
                                  now);
-                course.n_starts += n_starts;
-                course.stages |= 1 << now;
+                rotation.n_starts += n_starts;
+                rotation.stages |= 1 << now;
                 if (dies && (now > stage || n_starts > 0)) {
                         sim_crash(sim);
-                        course.n_crashes++;
+                        rotation.n_crashes++;
                         free(TAKE(seen));
                         assert_int_equal(look_at_stage(sim, nodes, -1, &seen), now);
                 }
@@ -539,13 +539,13 @@ static Rotation replace_key(const char *yaml, const char *const nodes[3], bool d
         assert_int_equal(stage, 5);
         for (int i = 0; i < 200; i++) {
                 sim_run(sim, SIM_SEC);
-                course.n_starts += count_starts(sim, pids);
+                rotation.n_starts += count_starts(sim, pids);
         }
         settle(sim);
         assert_authority(sim, "c-cluster-ca-cert", "cluster-ca v1");
         sim_check_settled(sim);
         assert_well(sim);
-        return course;
+        return rotation;
 }
 
 /* As often as it dies, each stage comes once, in its order, and costs as many restarts. */

@@ -100,7 +100,7 @@ same_as_before "once more"
 # --- what is there is not lost by a restore
 
 h1 systemctl stop millraced
-check "a restore over a state" eval 'ctl restore /root/backup.host | contains "state.db.before-restore now"'
+check "a restore over a state" eval 'ctl restore /root/backup.host | contains "moved to /var/lib/millrace/state.db.before-restore"'
 h1 systemctl start millraced
 calm "restored over a state: nothing is left to do"
 same_as_before "over a state"

@@ -233,16 +233,19 @@ static bool is_founder(const MrWorkload *workload) {
         return false;
 }
 
-/* Operands rely on every founder having its claims before the first unit exists, so a new unit
- * waits for their hosts. */
+/* Operands rely on every founder having its claims before the first unit exists. With several
+ * machines, a batch can end halfway and one of them can stay offline, so a new unit waits. */
 static const char *founders_pending(const Lowering *lowering, const MrWorkload *workload) {
         const MrNodeFact *fact = mr_facts_node(lowering->facts, workload->node);
 
         for (size_t i = 0; !(fact && fact->applied) && i < lowering->homes.n; i++) {
                 const Home *home = &lowering->homes.items[i];
-                if (home->waits && is_founder(home->workload) &&
-                    !has_storage(lowering, home->workload->node))
-                        return home->waits;
+                const char *node = home->workload->node;
+                if ((home->machine || home->waits) && is_founder(home->workload) &&
+                    !has_storage(lowering, node))
+                        return home->waits
+                                       ? home->waits
+                                       : mr_arena_strf(lowering->arena, "the storage of %s", node);
         }
         return NULL;
 }

@@ -303,7 +303,7 @@ static void schedules_keep_the_safety_rules(void **state _unused_) {
 
 /* These worlds once broke a rule, in ways that no chosen case reaches. */
 static void worlds_that_found_faults(void **state _unused_) {
-        static const uint64_t seeds[] = {1286, 1357};
+        static const uint64_t seeds[] = {1286, 1357, 1957};
 
         for (size_t i = 0; i < MR_ELEMENTS(seeds); i++)
                 assert_true(run_world(seeds[i], false));

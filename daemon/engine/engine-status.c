@@ -200,13 +200,12 @@ static int read_stored(Engine *engine, const Tracked *tracked, StoreResource *re
                        : -EINVAL;
 }
 
-static void write_status(Engine *engine, const Tracked *tracked, const MrTree *status,
-                         const MrTree *old) {
+static void write_status(Engine *engine, const Tracked *tracked, const MrTree *status) {
         _cleanup_free_ char *kind = mr_strdup(tracked->key);
         _cleanup_error_ MrError err = {};
         char *ns, *name;
 
-        if (mr_tree_equal(status, old) || !mr_resource_key_split(kind, &ns, &name))
+        if (!mr_resource_key_split(kind, &ns, &name))
                 return;
         int r = store_update_status(engine->args.store, kind, ns, name, status, 0, &err);
         if (r < 0 && err.kind == MR_INVALID)
@@ -312,7 +311,7 @@ static void report_status(Engine *engine, Tracked *tracked, const Desire *desire
         add_last_version(tracked->document->resource.kind, old, !verdict->missing, status);
         engine_add_requests(tracked, status);
         mr_tree_set_int(status, "observedGeneration", tracked->document->resource.generation);
-        write_status(engine, tracked, status, old);
+        write_status(engine, tracked, status);
 }
 
 /* Writes the status of a member such as a pool. NULL `facts` keeps its previous fields. */
@@ -334,7 +333,7 @@ static void report_member(Engine *engine, const Tracked *member, const MrFacts *
         add_nodes_ready(member, status, old);
         add_warnings(engine, member, status, old, NULL);
         mr_tree_set_int(status, "observedGeneration", resource->generation);
-        write_status(engine, member, status, old);
+        write_status(engine, member, status);
 }
 
 /* Members get their status together with their owner. */
@@ -366,7 +365,7 @@ void engine_report_state(Engine *engine, const Tracked *tracked, MrTree *status,
 
         add_condition(status, old, CONDITION_READY, message ? "False" : "True", reason, message);
         mr_tree_set_int(status, "observedGeneration", tracked->document->resource.generation);
-        write_status(engine, tracked, status, old);
+        write_status(engine, tracked, status);
 }
 
 static bool is_reconciling(const MrTree *status) {
@@ -464,7 +463,7 @@ static void report_undecoded(Engine *engine, const Tracked *tracked, const Verdi
         _cleanup_(mr_tree_freep) MrTree *status = what_is_known(NULL, old);
         add_ready(status, old, verdict);
         mr_tree_set_int(status, "observedGeneration", stored.generation);
-        write_status(engine, tracked, status, old);
+        write_status(engine, tracked, status);
 }
 
 void engine_report_error(Engine *engine, Tracked *tracked, int r, const MrError *err) {

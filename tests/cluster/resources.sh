@@ -30,7 +30,7 @@ check "the controllers run" "$kube/kube" manage "$MILLRACE_STACK"
 daemon_config "$KUBECONFIG"
 : >"$scratch/log"
 check "the daemon begins" daemon_up
-check "kinds that are missing are told with what to do" wait_for 10 "the log" is_logged "does not know kafkas.kafka.strimzi.io; install the CRDs: kubectl apply"
+check "the log names missing kinds, and the remedy" wait_for 10 "the log" is_logged "does not know kafkas.kafka.strimzi.io; install the CRDs: kubectl apply"
 sleep 11
 check "once" same 1 "$(grep -c 'does not know kafkas' "$scratch/log")"
 check "and are found when they are there" eval 'established "$crds"/*.yaml && wait_for 20 "the log" is_logged "Resources of kind KafkaUser are followed"'

@@ -220,7 +220,7 @@ test_window() {
         local before user
         before=$(all_pids) user=$(value my-user user.crt)
         check "certificates of clients are due, outside of the maintenance window" terms "* * * * * ? 2199"
-        check "that is told" wait_for 60 "the warning" warning "it is renewed in the next window of spec.maintenanceTimeWindows"
+        check "a warning says so" wait_for 60 "the warning" warning "it is renewed in the next window of spec.maintenanceTimeWindows"
         calm "it is waited for"
         check "the authority is the same" same "clients-ca v0" "$(trusted clients)"
         check "and so is the user's certificate" same "$user" "$(value my-user user.crt)"

@@ -68,7 +68,7 @@ check "nothing was harmed" lives_on
 mark
 h1 systemctl mask --now millrace-hostd 2>/dev/null
 drift
-check "a masked host service is told, with the way out" error_says "run 'systemctl unmask millrace-hostd'"
+check "the error names a masked host service, and the remedy" error_says "run 'systemctl unmask millrace-hostd'"
 check "readiness says no" refuses
 check "the cluster runs" nothing_harmed
 h1 systemctl unmask millrace-hostd 2>/dev/null

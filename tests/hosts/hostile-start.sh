@@ -111,7 +111,7 @@ check "preflight says the same" contains "FAIL  there is no /nowhere/java; insta
 archive /srv/kafka.tgz "$sum" "java: /opt/java-11/bin/java"
 check "a java that is too old is told" shows my-cluster "is java 11, and 17 is needed; install a Java 17 runtime" 60
 archive /srv/kafka.tgz "$sum" "java: /bin/true"
-check "a java that is none is told" shows my-cluster "see its log" 60
+check "describe reports a java program that is not Java" shows my-cluster "see its log" 60
 squat
 archive /srv/kafka.tgz "$sum"
 check "with java it goes on by itself, to a port that is taken" shows my-cluster "port 9092 is taken by another process; find it with: ss -ltnp" 120

@@ -1,6 +1,6 @@
 #pragma once
 
-/* Follows the custom resources of a fake API server, and records what the core is told. */
+/* Follows the custom resources of a fake API server, and records the reports to the core. */
 
 #include "kubernetes/follow.h"
 #include "kubernetes/pace.h"

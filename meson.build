@@ -90,7 +90,8 @@ libmillrace = shared_library('millrace', files(
   include_directories: include,
   dependencies: [openssl, yaml, jansson, libsystemd, math],
   gnu_symbol_visibility: 'default',
-  # Calls within the library are direct: most of its functions are a few instructions long.
+  # Calls within the library are direct or inlined: most of its functions are a few instructions long.
+  c_args: ['-fno-semantic-interposition'],
   link_args: ['-Wl,-Bsymbolic-functions', '-Wl,--version-script=' + meson.current_source_dir() / 'daemon/libmillrace.map'],
   link_depends: 'daemon/libmillrace.map',
   install: true,

@@ -145,7 +145,9 @@ char *mr_arena_strndup(MrArena *arena, const char *s, size_t n) {
 }
 
 char *mr_arena_strdup(MrArena *arena, const char *s) {
-        return mr_arena_strndup(arena, s, SIZE_MAX);
+        size_t size = s ? strlen(s) + 1 : 0;
+
+        return s ? memcpy(mr_arena_alloc(arena, size), s, size) : NULL;
 }
 
 char *mr_arena_strf(MrArena *arena, const char *format, ...) {

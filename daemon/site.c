@@ -89,7 +89,7 @@ static int api_logs(void *userdata, const MrTree *request, MrAnswered done, void
         const MrPlatformOps *ops = site->platform->platform;
 
         if (!ops->logs)
-                return mr_fail(err, MR_INVALID, NULL, "the platform %s serves no logs",
+                return mr_fail(err, MR_INVALID, NULL, "the platform %s serves no logs or files",
                                site->platform->name);
         return ops->logs(engine_platform(site->engine), request, done, done_userdata, err);
 }

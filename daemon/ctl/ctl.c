@@ -27,9 +27,12 @@ const Verb ctl_verbs[] = {
          "Formats: wide, yaml, json, name. KIND is a kind, its plural or short name, or secrets or "
          "all.\n",
          verb_get},
-        {"describe", "no", "KIND NAME",
+        {"describe", "no", "KIND NAME | node NODE [FILE]",
          "show a resource with its nodes, what they wait for, and recent events",
-         "Formats: json, yaml.\n", verb_describe},
+         "Formats: json, yaml.\n"
+         "With node, it lists the files of a node on any host, or prints one with passwords "
+         "masked.\n",
+         verb_describe},
         {"plan", "fnpo", "[KIND NAME] | [--platform NAME] -f FILE|DIR…",
          "show what would be done next, and why",
          "Formats: text, wide (every object), json, and with --platform also manifests.\n"

@@ -70,24 +70,20 @@ static int request_fill(const Options *options, MrTree *request, MrError *err) {
         return r;
 }
 
-/* Another host wrote the lines, so they must not control the terminal. */
-static void lines_print(Ctl *ctl, const MrTree *lines) {
-        for (size_t i = 0; i < mr_tree_size(lines); i++) {
-                const char *encoded = mr_tree_string(mr_tree_at(lines, i));
-                _cleanup_buf_ MrBuf line = {};
+/* Another host wrote the text, so it must not control the terminal. */
+void host_text_print(Ctl *ctl, const char *encoded) {
+        _cleanup_buf_ MrBuf text = {};
 
-                if (!encoded || mr_unbase64(encoded, strlen(encoded), &line) < 0)
-                        continue;
-                for (size_t k = 0; k < line.size; k++)
-                        if ((unsigned char) line.data[k] < ' ' && line.data[k] != '\t' &&
-                            line.data[k] != '\n')
-                                line.data[k] = '?';
-                fprintf(ctl->out, "%s\n", mr_buf_text(&line));
-        }
+        if (!encoded || mr_unbase64(encoded, strlen(encoded), &text) < 0)
+                return;
+        for (size_t i = 0; i < text.size; i++)
+                if ((unsigned char) text.data[i] < ' ' && text.data[i] != '\t' &&
+                    text.data[i] != '\n')
+                        text.data[i] = '?';
+        fputs(mr_buf_text(&text), ctl->out);
 }
 
-/* Moves the request behind the page. Returns 1 if more lines are there already. */
-static int page_print(Ctl *ctl, MrTree *request, MrError *err) {
+int host_read(Ctl *ctl, const MrTree *request, MrTree **ret, MrError *err) {
         _cleanup_free_ char *target = api_own_target(api_namespace(ctl), "logs", NULL, NULL);
         _cleanup_reply_ ApiReply reply = {};
 
@@ -97,10 +93,25 @@ static int page_print(Ctl *ctl, MrTree *request, MrError *err) {
         if (mr_tree_get_string(reply.body, "error"))
                 return mr_fail(err, MR_TRANSIENT, NULL, "%s",
                                mr_tree_get_string(reply.body, "error"));
-        lines_print(ctl, mr_tree_get(reply.body, "lines"));
-        mr_tree_set_string(request, "after", mr_tree_get_string(reply.body, "cursor"));
+        *ret = TAKE(reply.body);
+        return 0;
+}
+
+/* Moves the request behind the page. Returns 1 if more lines are there already. */
+static int page_print(Ctl *ctl, MrTree *request, MrError *err) {
+        _cleanup_(mr_tree_freep) MrTree *page = NULL;
+
+        int r = host_read(ctl, request, &page, err);
+        if (r < 0)
+                return r;
+        const MrTree *lines = mr_tree_get(page, "lines");
+        for (size_t i = 0; i < mr_tree_size(lines); i++) {
+                host_text_print(ctl, mr_tree_string(mr_tree_at(lines, i)));
+                fputc('\n', ctl->out);
+        }
+        mr_tree_set_string(request, "after", mr_tree_get_string(page, "cursor"));
         mr_tree_remove(request, "lines");
-        return mr_tree_get_bool(reply.body, "more", false);
+        return mr_tree_get_bool(page, "more", false);
 }
 
 /* Like journalctl, it outlasts a restart of the daemon, and also a lost link. */

@@ -90,6 +90,15 @@ int host_brain_check(const MrTree *facts, const char *key, const char *host,
  */
 int host_of_node(Ctl *ctl, const char *node, char **ret, MrError *err) _must_check_;
 int host_logs_print(Ctl *ctl, const char *host, const char *node, MrError *err) _must_check_;
+/* Asks the daemon for a page of a log or for a file; see `logs` in sdk/platform.h. */
+int host_read(Ctl *ctl, const MrTree *request, MrTree **ret, MrError *err) _must_check_;
+/* Prints the base64 text of such an answer. */
+void host_text_print(Ctl *ctl, const char *encoded);
+
+/* node-files.c */
+
+/* Prints a file of the node, or lists its files if `file` is NULL. */
+int node_files_print(Ctl *ctl, const char *node, const char *file, MrError *err) _must_check_;
 
 /* The commands with a file of their own. `words` are their arguments. */
 int host_replace(Ctl *ctl, char **words, size_t n, MrError *err);

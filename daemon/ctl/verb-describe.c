@@ -7,6 +7,7 @@
 
 #include "base/clock.h"
 #include "ctl/ctl-api.h"
+#include "ctl/hosts.h"
 #include "ctl/names.h"
 #include "ctl/nodes.h"
 #include "ctl/table.h"
@@ -317,6 +318,21 @@ static int describe_one(Ctl *ctl, const Name *name) {
         return CTL_OK;
 }
 
+static int describe_node(Ctl *ctl) {
+        _cleanup_error_ MrError err = MR_ERROR_INIT;
+        char **words = ctl->options.arguments;
+        const size_t n = ctl->options.n_arguments;
+
+        if (n < 2 || n > 3 || ctl->options.output)
+                return ctl_misused(ctl, "name one node, without -o: millctl describe node NODE "
+                                        "[FILE]");
+        if (!mr_is_object_name(words[1]))
+                return ctl_misused(ctl, "\"%s\" cannot be the name of a node", words[1]);
+        return node_files_print(ctl, words[1], n > 2 && *words[2] ? words[2] : NULL, &err) < 0
+                       ? ctl_fail(ctl, &err)
+                       : CTL_OK;
+}
+
 int verb_describe(Ctl *ctl) {
         _cleanup_names_ Names names = {};
         _cleanup_error_ MrError err = MR_ERROR_INIT;
@@ -328,6 +344,8 @@ int verb_describe(Ctl *ctl) {
                                    ctl->options.output);
         if (ctl->options.n_arguments == 0)
                 return ctl_misused(ctl, "say what to describe: millctl describe kafka my-cluster");
+        if (mr_streq(ctl->options.arguments[0], "node"))
+                return describe_node(ctl);
         if (names_read(ctl, 0, &names, &err) < 0)
                 return ctl_fail(ctl, &err);
         for (size_t i = 0; i < names.n; i++) {

@@ -196,18 +196,35 @@ static void add_value(MrBuf *secrets, const char *value, const char *end) {
         }
 }
 
+/* Where the value of the line's first setting with a secret name begins, or NULL. */
+static const char *secret_value(const char *line, const char *end) {
+        for (const char *p = line; p < end; p++) {
+                size_t n = strcspn(p, "=: \t\n");
+                const char *sign = p + n + strspn(p + n, " \t");
+                if ((*sign == '=' || *sign == ':') && is_secret_name(p, n))
+                        return sign + 1;
+                p += n;
+        }
+        return NULL;
+}
+
 void host_secrets_add(MrBuf *secrets, const char *text) {
         for (const char *line = text; *line;) {
-                const char *end = line + strcspn(line, "\n");
-                for (const char *p = line; p < end; p++) {
-                        size_t n = strcspn(p, "=: \t\n");
-                        const char *sign = p + n + strspn(p + n, " \t");
-                        if ((*sign == '=' || *sign == ':') && is_secret_name(p, n)) {
-                                add_value(secrets, sign + 1, end);
-                                break;
-                        }
-                        p += n;
-                }
+                const char *end = line + strcspn(line, "\n"), *value = secret_value(line, end);
+                if (value)
+                        add_value(secrets, value, end);
+                line = *end ? end + 1 : end;
+        }
+}
+
+void host_secrets_mask(const char *text, MrBuf *out) {
+        for (const char *line = text; *line;) {
+                const char *end = line + strcspn(line, "\n"), *value = secret_value(line, end);
+                mr_buf_append(out, line, (size_t) ((value ? value : end) - line));
+                mr_buf_puts(out, value ? "…\n" : "\n");
+                /* A backslash continues the value on the next line. */
+                while (value && *end && (end[-1] == '\\' || (end[-1] == '\r' && end[-2] == '\\')))
+                        end += 1 + strcspn(end + 1, "\n");
                 line = *end ? end + 1 : end;
         }
 }

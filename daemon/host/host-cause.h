@@ -25,3 +25,5 @@ char *host_cause_text(const HostCause *cause, const MrBuf *secrets);
 /* Scans a node's file for settings with names like "password" and appends their values, each
  * terminated by NUL. */
 void host_secrets_add(MrBuf *secrets, const char *text);
+/* Appends the file with the values of such settings replaced by "…". */
+void host_secrets_mask(const char *text, MrBuf *out);

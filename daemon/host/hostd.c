@@ -14,6 +14,7 @@
 #include "host-brain.h"
 #include "host-logs.h"
 #include "host-observe.h"
+#include "host-show.h"
 #include "hostd-call.h"
 #include "hostd-job.h"
 #include "hostd-watch.h"
@@ -268,6 +269,18 @@ static int method_logs(sd_bus_message *m, void *userdata, sd_bus_error *ret_erro
         return r < 0 ? reply_error(m, r, &err) : sd_bus_reply_method_return(m, "s", page.data);
 }
 
+static int method_show(sd_bus_message *m, void *userdata, sd_bus_error *ret_error _unused_) {
+        Hostd *hostd = userdata;
+        _cleanup_error_ MrError err = MR_ERROR_INIT;
+        _cleanup_buf_ MrBuf answer = {};
+        const char *text = "";
+
+        int r = call_read(hostd, m, &text, &err);
+        if (r >= 0)
+                r = host_show(hostd->args.root, text, &answer, &err);
+        return r < 0 ? reply_error(m, r, &err) : sd_bus_reply_method_return(m, "s", answer.data);
+}
+
 /* --- the brain */
 
 /* The signal makes the former brain observe, and so learn that it was replaced. */
@@ -424,6 +437,8 @@ static const sd_bus_vtable hostd_vtable[] = {
                                 SD_BUS_VTABLE_UNPRIVILEGED),
         SD_BUS_METHOD_WITH_ARGS("Logs", SD_BUS_ARGS("s", request), SD_BUS_RESULT("s", page),
                                 method_logs, SD_BUS_VTABLE_UNPRIVILEGED),
+        SD_BUS_METHOD_WITH_ARGS("Show", SD_BUS_ARGS("s", request), SD_BUS_RESULT("s", answer),
+                                method_show, SD_BUS_VTABLE_UNPRIVILEGED),
         SD_BUS_METHOD_WITH_ARGS("Subscribe", SD_BUS_NO_ARGS, SD_BUS_NO_RESULT, method_subscribe,
                                 SD_BUS_VTABLE_UNPRIVILEGED),
         SD_BUS_METHOD_WITH_ARGS("Unsubscribe", SD_BUS_NO_ARGS, SD_BUS_NO_RESULT, method_unsubscribe,

@@ -233,8 +233,10 @@ struct MrPlatformOps {
          * has `is_machine`, sorted by name. The list is borrowed. */
         void (*set_machines)(MrPlatform *platform, const MrTree *documents);
         /* May be NULL. Reads one page of a node's log on a machine. `request` is {host, namespace,
-         * node, lines, since, after}, and the answer {lines, cursor, more}. After a successful call
-         * `done` is called once, at the latest by `close`. */
+         * node, lines, since, after}, and the answer {lines, cursor, more}. A request with `file`
+         * gets that file as {content}, or {files} for an empty name. Without `host` it reads on the
+         * daemon's machine. After a successful call `done` is called once, at the latest by
+         * `close`. */
         int (*logs)(MrPlatform *platform, const MrTree *request, MrAnswered done, void *userdata,
                     MrError *err);
 };

@@ -1,5 +1,5 @@
-/* The log of a node on another host. The answer comes later, so it is a stream of one object: a
- * page, or {"error"}. */
+/* The log and the files of a node, from its host. The answer comes later, so it is a stream of one
+ * object: what the host sent, or {"error"}. */
 
 #include "sdk/alloc.h"
 #include "sdk/str.h"
@@ -28,7 +28,7 @@ void api_handle_logs(Call *call) {
                 return;
         const char *host = mr_tree_get_string(body, "host"),
                    *node = mr_tree_get_string(body, "node");
-        if (!host || !node || !mr_is_object_name(host) || !mr_is_object_name(node))
+        if (!node || !mr_is_object_name(node) || (host && !mr_is_object_name(host)))
                 return call_fail(call, 400, "name the host and the node");
         if (!call->api->ops->logs)
                 return call_fail(call, 501, "logs cannot be read here");

@@ -30,6 +30,7 @@
  *       GET: the storage that is kept of removed nodes
  *   /apis/millrace.io/v1/namespaces/NS/logs
  *       POST {host, node, lines, since, after}: one page of a node's log, or {error}
+ *       POST {host, node, file}: a file of the node, or their list for an empty name
  *   /version /api /apis … (discovery), /healthz /readyz /metrics */
 
 #include "io/http-server.h"

@@ -91,6 +91,11 @@ _millctl() {
                 return
         fi
 
+        if [[ $verb == describe && ${words[0]:-} == node ]]; then
+                ((${#words[@]} > 1)) || _millctl_words nodes
+                return
+        fi
+
         case $verb in
         help) _millctl_words verbs ;;
         hold | release | logs | renew | discard) _millctl_words nodes ;;

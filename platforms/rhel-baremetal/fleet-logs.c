@@ -1,10 +1,10 @@
-/* Passes a request for a node's log to its host. */
+/* Passes a request for a node's log or files to its host. */
 
 #include "fleet-private.h"
 #include "names.h"
 
 int fleet_logs(Fleet *fleet, const MrTree *request, MrAnswered done, void *userdata, MrError *err) {
-        static const char *const passed[] = {"lines", "since", "after"};
+        static const char *const passed[] = {"lines", "since", "after", "file"};
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
         _cleanup_(mr_tree_freep) MrTree *call = mr_tree_new_map();
         const char *host = mr_tree_get_string(request, "host");
@@ -13,8 +13,8 @@ int fleet_logs(Fleet *fleet, const MrTree *request, MrAnswered done, void *userd
         if (!member)
                 return mr_fail(err, MR_INVALID, NULL, "there is no host %s", host);
         if (member->offline)
-                return mr_fail(err, MR_TRANSIENT, NULL, "host %s is not connected: %s", host,
-                               member->offline);
+                return mr_fail(err, MR_TRANSIENT, NULL, "host %s is not connected: %s",
+                               member->name, member->offline);
         mr_tree_set_string(call, "instance",
                            instance_name(arena, mr_tree_get_string(request, "namespace"),
                                          mr_tree_get_string(request, "node")));

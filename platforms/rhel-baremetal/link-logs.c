@@ -1,4 +1,4 @@
-/* Requests for logs. Any number may be under way, each on a slot that the bus owns. */
+/* Requests for logs and files. Any number may be under way, each on a slot that the bus owns. */
 
 #include "link-private.h"
 
@@ -38,8 +38,9 @@ int link_logs(Link *link, const MrTree *request, MrAnswered done, void *userdata
                 return r;
         *reading = (Reading){done, userdata};
         mr_json_write(request, 0, &text);
-        r = sd_bus_call_method_async(link->bus, &slot, HOSTD_NAME, HOSTD_PATH, HOSTD_NAME, "Logs",
-                                     on_page, reading, "s", text.data);
+        r = sd_bus_call_method_async(link->bus, &slot, HOSTD_NAME, HOSTD_PATH, HOSTD_NAME,
+                                     mr_tree_get(request, "file") ? "Show" : "Logs", on_page,
+                                     reading, "s", text.data);
         if (r < 0)
                 return mr_fail_errno(err, -r, NULL, "cannot call millrace-hostd");
         reading = NULL;

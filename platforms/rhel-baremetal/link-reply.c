@@ -34,6 +34,9 @@ int reply_check(sd_bus_message *reply, MrError *err) {
         if (sd_bus_error_has_name(error, "org.freedesktop.systemd1.UnitMasked"))
                 return mr_fail(err, MR_TRANSIENT, NULL,
                                "millrace-hostd is masked; run 'systemctl unmask millrace-hostd'");
+        if (sd_bus_error_has_name(error, SD_BUS_ERROR_UNKNOWN_METHOD))
+                return mr_fail(err, MR_TRANSIENT, NULL,
+                               "millrace-hostd is too old for this; run 'millctl host upgrade'");
         if (sd_bus_error_has_name(error, SD_BUS_ERROR_ACCESS_DENIED))
                 return mr_fail(err, MR_DENIED, NULL,
                                "millrace-hostd refuses this program: %s; it must run as root or as "

@@ -35,7 +35,7 @@ int link_apply(Link *link, const MrAction *actions, size_t n, MrApplied done, vo
 /* Asks the bus of the machine for a sign of life, so a busy hostd does not delay it. `done` is
  * called only if one arrives. A new ping cancels the last one. */
 void link_ping(Link *link, LinkChanged done, void *userdata);
-/* Calls hostd's Logs, under the same condition. Unlike other callbacks, `done` is called when the
- * link is freed too, so it must not use the link. */
+/* Calls hostd's Logs, or Show for a request with "file", under the same condition. Unlike other
+ * callbacks, `done` is called when the link is freed too, so it must not use the link. */
 int link_logs(Link *link, const MrTree *request, MrAnswered done, void *userdata,
               MrError *err) _must_check_;

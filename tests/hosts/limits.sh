@@ -94,7 +94,8 @@ test_tools() {
 test_logs() {
         local pid
         check "what a node wrote can be read" eval 'ctl logs "$node" | contains "Kafka Server started"'
-        check "or the last of it" eval 'same 3 "$(ctl logs "$node" --lines 3 | wc -l)"'
+        check "and so can its files" eval 'ctl describe node "$node" server.properties | contains "node.id="'
+        check "or the last of its log" eval 'same 3 "$(ctl logs "$node" --lines 3 | wc -l)"'
         check "or what is new" eval 'ctl logs "$node" --since "1 hour ago" | contains "Kafka Server started" && ! ctl logs "$node" --since now | contains "Kafka Server started"'
         timeout 60 "$MILLRACE_REPOSITORY/tests/stack/host" exec h1 timeout 50 millctl logs "$node" -f --lines 1 >"$scratch/followed" 2>&1 &
         pid=$!

@@ -60,6 +60,10 @@ kill "$follower"
 
 check "describe has the unit and the process" host_says "kafka@$node.service, pid $(h2 systemctl show -P MainPID "kafka@$node")" \
         h1 millctl describe kafka my-cluster
+check "describe node lists the files of its host" host_says server.properties h1 millctl describe node "$node"
+check "and prints one" same "$(h2 cat "/etc/millrace/nodes/$node/server.properties")" \
+        "$(h1 millctl describe node "$node" server.properties)"
+check "but no key" host_refuses "may hold a secret" h1 millctl describe node "$node" "$node.pem"
 h2 systemctl kill --signal=KILL "kafka@$node"
 check "an exit comes with advice that works here" wait_for 10 "the advice" \
         eval 'h1 journalctl -u millraced | contains "see: millctl logs $node" || host_says "see: millctl logs $node" h1 millctl describe kafka my-cluster'

@@ -14,5 +14,7 @@
 MrTree *batch_of_actions(const MrAction *actions, size_t n, int64_t protocol);
 /* Negotiates the version from a reply to Observe. Returns -EAGAIN if there is no common one. */
 int protocol_agree(const MrTree *observed, int64_t *ret, MrError *err) _must_check_;
+/* Fails if the reply lacks a section. */
+int answer_check(const MrTree *observed, MrError *err) _must_check_;
 /* `observed` is consumed. */
 int observation_of_host(MrTree *take_observed, MrObservation *ret, MrError *err) _must_check_;

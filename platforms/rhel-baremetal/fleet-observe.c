@@ -183,9 +183,15 @@ static uint64_t deadline_of(const Fleet *fleet) {
 static void on_answer(void *userdata, int r, const MrError *err, MrTree *take_answer) {
         Member *member = userdata;
         Fleet *fleet = member->fleet;
+        _cleanup_error_ MrError incomplete = {};
         bool was_awaited = member->is_awaited, is_news = true;
 
         member->is_asked = member->is_awaited = false;
+        /* The last complete answer stays, or the nodes of the machine would seem to be gone. */
+        if (r >= 0 && (r = answer_check(take_answer, &incomplete)) < 0) {
+                mr_tree_free(take_answer);
+                err = &incomplete;
+        }
         if (r < 0) {
                 is_news = note_failure(member, err);
                 fleet_schedule_retry(fleet);

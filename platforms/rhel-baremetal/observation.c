@@ -260,18 +260,26 @@ int protocol_agree(const MrTree *observed, int64_t *ret, MrError *err) {
         return 0;
 }
 
+int answer_check(const MrTree *observed, MrError *err) {
+        if (mr_tree_get_int(observed, "version", 0) < 1 ||
+            mr_tree_type(mr_tree_get(observed, "instances")) != MR_TREE_MAP ||
+            mr_tree_type(mr_tree_get(observed, "claims")) != MR_TREE_MAP ||
+            mr_tree_type(mr_tree_get(observed, "host")) != MR_TREE_MAP)
+                return mr_fail(err, MR_TRANSIENT, NULL,
+                               "the answer of millrace-hostd is incomplete; nothing is changed "
+                               "until a complete one arrives");
+        return 0;
+}
+
 int observation_of_host(MrTree *take_observed, MrObservation *ret, MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *observed = take_observed;
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
         const MrTree *instances = mr_tree_get(observed, "instances"),
                      *claims = mr_tree_get(observed, "claims");
 
-        if (mr_tree_get_int(observed, "version", 0) < 1 || mr_tree_type(instances) != MR_TREE_MAP ||
-            mr_tree_type(claims) != MR_TREE_MAP ||
-            mr_tree_type(mr_tree_get(observed, "host")) != MR_TREE_MAP)
-                return mr_fail(err, MR_TRANSIENT, NULL,
-                               "the answer of millrace-hostd is incomplete; nothing is changed "
-                               "until a complete one arrives");
+        int r = answer_check(observed, err);
+        if (r < 0)
+                return r;
         *ret = (MrObservation){
                 .found = mr_manifests_new(),
                 .nodes = mr_tree_new_map(),

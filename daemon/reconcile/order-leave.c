@@ -38,6 +38,19 @@ bool order_has_data(const Order *order, const char *node) {
         return false;
 }
 
+bool order_begins_anew(const Order *order, const char *node) {
+        if (!order_discard_reason(order, node))
+                return false;
+        for (size_t i = 0; i < mr_manifests_size(order->input->found); i++) {
+                const MrManifest *found = mr_manifests_at(order->input->found, i);
+                if (holds_data(order, found, node) &&
+                    !mr_tree_get_bool(mr_facts_claim(order->input->facts, found->name), "lost",
+                                      false))
+                        return false;
+        }
+        return true;
+}
+
 /* A node that never ran has no data and has cast no vote, so its next start needs no gate. */
 static bool has_run(const Order *order, const char *node) {
         const PlanInput *input = order->input;

@@ -122,7 +122,7 @@ static void add_ways(Order *order, const char *node, const char *turn) {
  * for a discard that still has its data. */
 static int64_t grace_left(Order *order, const MrNodeFact *fact) {
         if (!fact || fact->state != MR_NODE_STOPPED || fact->since == 0 ||
-            (order_discard_reason(order, fact->node) && !order_has_data(order, fact->node)))
+            order_begins_anew(order, fact->node))
                 return 0;
         int64_t left = fact->since + order->input->grace_sec - mr_facts_now(order->input->facts);
         return left > 0 ? left : 0;
@@ -131,7 +131,7 @@ static int64_t grace_left(Order *order, const MrNodeFact *fact) {
 static const char *start_reason(Order *order, const MrNodeFact *fact) {
         MrArena *arena = plan_arena(order->plan);
 
-        if (fact && order_discard_reason(order, fact->node) && !order_has_data(order, fact->node))
+        if (fact && order_begins_anew(order, fact->node))
                 return mr_arena_strf(arena, "its data was discarded: %s",
                                      order_discard_reason(order, fact->node));
         if (fact && fact->state == MR_NODE_FAILED && fact->message &&
@@ -174,8 +174,7 @@ static void plan_start(Order *order, const MrNodeWanted *wanted) {
                         .waits = waits,
                         .is_repair = fact && !wanted->placed &&
                                      (fact->state == MR_NODE_FAILED || fact->since > 0),
-                        .begins_anew = order_discard_reason(order, wanted->node) &&
-                                       !order_has_data(order, wanted->node),
+                        .begins_anew = order_begins_anew(order, wanted->node),
                 });
 }
 

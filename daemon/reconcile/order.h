@@ -36,4 +36,6 @@ void order_removals(Order *order);
 void order_leaves(Order *order);
 /* The reason that a user gave for discarding the node's data, or NULL. */
 const char *order_discard_reason(const Order *order, const char *node);
+/* Whether the node's next start completes its discard: its data is removed, or was lost. */
+bool order_begins_anew(const Order *order, const char *node);
 bool order_has_data(const Order *order, const char *node);

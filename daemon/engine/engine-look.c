@@ -5,15 +5,15 @@
 #include "model/annotations.h"
 
 #define SEC UINT64_C(1000000)
-/* The probe interval while something is not ready. It grows when nothing changes, because a wait
- * for a user can last days. */
+/* The probe interval while something is not ready. It grows to a twelfth of the time without a
+ * change, up to LOOK_STUCK_USEC, because a wait for a user can last days. */
 #define LOOK_UNSETTLED_USEC (250 * UINT64_C(1000))
+#define LOOK_SHARE 12
 /* Probe rarely while a node starts or stops, or when only time has to pass. The platform reports
  * state changes, and handshakes are expensive for a starting JVM. */
 #define LOOK_MOVING_USEC (15 * SEC)
 #define LOOK_STUCK_USEC (5 * SEC)
-#define STUCK_AFTER_USEC (60 * SEC)
-#define STUCK_OFFLINE_AFTER_USEC SEC
+#define STUCK_DOWN_AFTER_USEC SEC
 #define LOOK_SETTLED_USEC (60 * SEC)
 
 static bool is_any(const Desire *desire, const MrFacts *facts, MrNodeState state) {
@@ -24,6 +24,11 @@ static bool is_any(const Desire *desire, const MrFacts *facts, MrNodeState state
                         return true;
         }
         return false;
+}
+
+static bool is_any_down(const Desire *desire, const MrFacts *facts) {
+        return is_any(desire, facts, MR_NODE_UNKNOWN) || is_any(desire, facts, MR_NODE_FAILED) ||
+               is_any(desire, facts, MR_NODE_STOPPED);
 }
 
 bool engine_has_running_node(const Desire *desire, const MrFacts *facts) {
@@ -58,17 +63,18 @@ static uint64_t look_interval(const Tracked *tracked, const Desire *desire, cons
             resource_is_paused(&tracked->document->resource))
                 return LOOK_SETTLED_USEC;
         const uint64_t unchanged = now_usec() - tracked->state->changed_usec;
-        if (unchanged > STUCK_AFTER_USEC)
+        if (unchanged / LOOK_SHARE > LOOK_STUCK_USEC)
                 return LOOK_STUCK_USEC;
         if (is_any(desire, facts, MR_NODE_STARTING) || is_any(desire, facts, MR_NODE_STOPPING))
                 return LOOK_MOVING_USEC;
-        /* The platform reports the return of an offline machine. */
-        if (unchanged > STUCK_OFFLINE_AFTER_USEC && is_any(desire, facts, MR_NODE_UNKNOWN))
+        /* The platform reports the return of an offline machine or of a node that is down. */
+        if (unchanged > STUCK_DOWN_AFTER_USEC && is_any_down(desire, facts))
                 return LOOK_STUCK_USEC;
-        return plan_ready(plan) == 0 && engine_all_ready(desire) &&
-                               engine_waits_for_time(desire, plan)
-                       ? LOOK_MOVING_USEC
-                       : LOOK_UNSETTLED_USEC;
+        if (plan_ready(plan) == 0 && engine_all_ready(desire) &&
+            engine_waits_for_time(desire, plan))
+                return LOOK_MOVING_USEC;
+        return unchanged / LOOK_SHARE > LOOK_UNSETTLED_USEC ? unchanged / LOOK_SHARE
+                                                            : LOOK_UNSETTLED_USEC;
 }
 
 void engine_look(Tracked *tracked, const Desire *desire, const Plan *plan, const MrFacts *facts) {

@@ -1045,7 +1045,7 @@ if cmocka.found() and get_option('buildtype') != 'release'
       suite: 'golden', env: test_environment, timeout: 120, workdir: meson.current_source_dir())
   endforeach
   # Where time is short they run in the optimized build: sanitized, these alone take as long as all other tests of this file.
-  simulates_weeks = ['authorities', 'fleet', 'machines', 'renewals', 'rotation', 'shapes', 'votes']
+  simulates_weeks = ['authorities', 'fleet', 'machines', 'outages', 'renewals', 'rotation', 'shapes', 'votes']
   foreach path : [
       'tests/sim/authorities-test.c',
       'tests/sim/changes-test.c',
@@ -1060,6 +1060,7 @@ if cmocka.found() and get_option('buildtype') != 'release'
       'tests/sim/machines-test.c',
       'tests/sim/members-test.c',
       'tests/sim/merge-test.c',
+      'tests/sim/outages-test.c',
       'tests/sim/owners-test.c',
       'tests/sim/preview-test.c',
       'tests/sim/renewals-test.c',

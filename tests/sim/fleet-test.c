@@ -1,5 +1,6 @@
-/* Chosen cases with several machines, and the cost of fifty. Times are those of the simulation.
- * The CPU time includes the simulated hosts, and excludes ssh and the parsing of answers. */
+/* Chosen cases in which nodes are placed, moved or emptied, and the cost of fifty machines. Times
+ * are those of the simulation. The CPU time includes the simulated hosts, and excludes ssh and the
+ * parsing of answers. */
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -10,74 +11,13 @@
 
 #include <cmocka.h>
 
-#include "several-hosts.h"
+#include "fleet-cases.h"
 
 #define MANY 50
 #define IDLE_MINUTES 10
 
-static void assert_safe(const Sim *sim) {
-        if (sim->violation)
-                fail_msg("%s", mr_buf_text(&sim->trace));
-}
-
-static void settle(Sim *sim) {
-        must_settle(sim, 1800);
-        sim_check_fingerprints(sim);
-        assert_safe(sim);
-}
-
-static Sim *cluster_on(size_t n_hosts, const Spec *spec) {
-        Sim *sim = sim_new(1);
-
-        start_hosts(sim, n_hosts, false);
-        apply_spec(sim, spec);
-        settle(sim);
-        return sim;
-}
-
-static size_t count_of(const Sim *sim, const char *step) {
-        for (size_t i = 0; i < sim->n_happened; i++)
-                if (mr_streq(sim->happened[i].what, step))
-                        return sim->happened[i].n;
-        return 0;
-}
-
 static double cpu_sec(void) {
         return (double) clock() / CLOCKS_PER_SEC;
-}
-
-static void a_roll_waits_for_a_host_that_is_cut_off(void **state _unused_) {
-        for (Shape shape = 0; shape < N_SHAPES; shape++) {
-                Spec spec = {shape, .brokers = 3, .voters = 3};
-                _cleanup_(sim_freep) Sim *sim = cluster_on(3, &spec);
-
-                spec.heap = 64;
-                sim->has_cause_to_restart = true;
-                apply_spec(sim, &spec);
-                for (int i = 0; i < 1000 && count_of(sim, "restart") == 0; i++)
-                        sim_run(sim, 10 * SIM_MSEC);
-                SimMachine *machine = sim->machines[1];
-                for (size_t i = 0; i < sim->n_nodes; i++)
-                        if (sim->nodes[i]->by_us && sim->nodes[i]->machine == machine)
-                                machine = sim->machines[2];
-                sim_machine_connect(sim, machine, true, false);
-                assert_false(sim_settle(sim, 300));
-                assert_in_range(count_of(sim, "restart"), 1, sim->n_nodes - 1);
-                sim_machine_connect(sim, machine, false, false);
-                settle(sim);
-                assert_int_equal(count_of(sim, "restart"), sim->n_nodes);
-        }
-}
-
-static void an_offline_host_slows_the_probes(void **state _unused_) {
-        const Spec spec = {COMBINED, .voters = 3};
-        _cleanup_(sim_freep) Sim *sim = cluster_on(3, &spec);
-
-        sim_machine_power(sim, sim->machines[1], false);
-        sim_run(sim, 30 * SIM_SEC);
-        const uint64_t rounds = sim->engine->n_rounds;
-        sim_run(sim, 30 * SIM_SEC);
-        assert_in_range(sim->engine->n_rounds - rounds, 1, 30);
 }
 
 static void a_drain_moves_nodes_to_a_new_host(void **state _unused_) {
@@ -97,19 +37,6 @@ static void a_drain_moves_nodes_to_a_new_host(void **state _unused_) {
                 assert_int_equal(sim_machine_count(sim, sim->machines[1]), 0);
                 assert_int_equal(sim_machine_count(sim, spare), sim->n_nodes / 3);
         }
-}
-
-static void an_unknown_address_restarts_no_node(void **state _unused_) {
-        const Spec spec = {COMBINED, .voters = 3};
-        _cleanup_(sim_freep) Sim *sim = cluster_on(3, &spec);
-        const size_t steps = sim->n_actions;
-
-        sim->observe_fails = 100;
-        sim_run(sim, 60 * SIM_SEC);
-        sim->observe_fails = 0;
-        sim_run(sim, 60 * SIM_SEC);
-        settle(sim);
-        assert_int_equal(sim->n_actions, steps);
 }
 
 static void a_discarded_voter_waits_for_a_majority(void **state _unused_) {
@@ -266,13 +193,59 @@ static void a_drain_spares_the_last_two_voters(void **state _unused_) {
         assert_true(sim_node_is_up(sim_node(sim, "c-a-1")));
 }
 
-static void assert_status_has(Sim *sim, const char *text) {
-        _cleanup_(mr_tree_freep) MrTree *status = sim_status(sim, "Kafka", "c");
-        _cleanup_buf_ MrBuf json = {};
+static void a_discard_of_a_lost_disk_applies_once(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = cluster_on(3, &(Spec){SEPARATE, .brokers = 3, .voters = 3});
+        SimNode *node = sim_node(sim, "c-b-3");
 
-        mr_json_write(status, 0, &json);
-        if (!strstr(mr_buf_text(&json), text))
-                fail_msg("%s", mr_buf_text(&json));
+        /* Without a view of the cluster, the removal of the claim waits. */
+        sim->look_fails = 100;
+        sim_node_down(sim, node, SIM_FAILED);
+        sim_lose_disk(sim, sim_claim_of(sim, node), false);
+        sim_run(sim, 10 * SIM_SEC);
+        sim->discarded = node->instance;
+        assert_int_equal(sim_discard(sim, node->instance), 0);
+        sim_run(sim, 10 * SIM_SEC);
+        assert_true(sim_node_is_up(node));
+        sim->look_fails = 0;
+        settle(sim);
+        assert_int_equal(count_of(sim, "remove Volume"), 0);
+}
+
+static void no_unit_is_made_before_every_founder_has_its_claim(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = sim_new(1);
+
+        start_hosts(sim, 3, false);
+        for (size_t i = 0; i < sim->n_machines; i++)
+                for (size_t k = 0; k < mr_tree_size(sim->machines[i]->distributions); k++)
+                        mr_tree_set_string(mr_tree_at(sim->machines[i]->distributions, k), "state",
+                                           "ready");
+        apply_spec(sim, &(Spec){COMBINED, .voters = 3});
+        for (int i = 0; i < 5000 && count_of(sim, "create Unit") == 0; i++)
+                sim_run(sim, SIM_MSEC);
+        assert_int_equal(count_of(sim, "create Volume"), 3);
+        settle(sim);
+}
+
+static void a_replaced_node_may_run_on_its_old_host_meanwhile(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = cluster_on(3, &(Spec){COMBINED, .voters = 3});
+        SimMachine *lost = sim->machines[1];
+
+        sim->has_cause_to_restart = true;
+        sim_machine_power(sim, lost, false);
+        sim_run(sim, 30 * SIM_SEC);
+        sim->apply_fails = 100;
+        SimMachine *successor = sim_machine_replace(sim, lost);
+        sim_run(sim, 5 * SIM_SEC);
+        sim_machine_power(sim, successor, false);
+        sim_run(sim, 30 * SIM_SEC);
+        sim->apply_fails = 0;
+        sim_machine_power(sim, lost, true);
+        sim_run(sim, 30 * SIM_SEC);
+        sim_machine_power(sim, lost, false);
+        sim_run(sim, 30 * SIM_SEC);
+        sim_machine_power(sim, successor, true);
+        settle(sim);
+        assert_int_equal(sim_machine_count(sim, successor), 1);
 }
 
 static void rules_of_the_template_place_new_nodes(void **state _unused_) {
@@ -292,25 +265,6 @@ static void rules_of_the_template_place_new_nodes(void **state _unused_) {
         settle(sim);
         assert_int_equal(sim_machine_count(sim, sim->machines[3]), 1);
 }
-
-/* A cluster with the one node NAME-NAME-0. */
-static void apply_single(Sim *sim, const char *name, const char *pod) {
-        _cleanup_free_ char *text = mr_strf(
-                "apiVersion: kafka.strimzi.io/v1\nkind: KafkaNodePool\n"
-                "metadata: {name: %s, labels: {strimzi.io/cluster: %s}}\n"
-                "spec: {replicas: 1, roles: [controller, broker], template: {pod: {%s}}, " STORAGE
-                "}\n---\napiVersion: kafka.strimzi.io/v1\nkind: Kafka\nmetadata: {name: %s}\n"
-                "spec: {kafka: {version: 4.3.1, listeners: [{name: plain, port: 9092, "
-                "type: internal, tls: false}]}}\n",
-                name, name, pod, name);
-
-        sim_apply(sim, text);
-}
-
-#define BY_HOST(affinity, cluster)                                                                 \
-        "affinity: {" affinity ": {requiredDuringSchedulingIgnoredDuringExecution: "               \
-        "[{topologyKey: kubernetes.io/hostname, "                                                  \
-        "labelSelector: {matchLabels: {strimzi.io/cluster: " cluster "}}}]}}"
 
 static void rules_see_the_nodes_of_other_resources(void **state _unused_) {
         _cleanup_(sim_freep) Sim *sim = sim_new(1);
@@ -337,117 +291,6 @@ static void rules_see_the_nodes_of_other_resources(void **state _unused_) {
         sim_run(sim, 30 * SIM_SEC);
         assert_safe(sim);
         assert_ptr_equal(sim_home_of(sim, "c-c-0"), sim->machines[1]);
-}
-
-/* Begins a roll, and returns while h2 is in the middle of a batch. */
-static SimMachine *busy_machine(Sim *sim, Spec *spec) {
-        SimMachine *machine = sim->machines[1];
-
-        machine->step_usec = 15 * SIM_SEC;
-        spec->heap = 64;
-        sim->has_cause_to_restart = true;
-        mr_buf_clear(&sim->trace);
-        apply_spec(sim, spec);
-        for (int i = 0; i < 1000 && !strstr(mr_buf_text(&sim->trace), "h2: "); i++)
-                sim_run(sim, 100 * SIM_MSEC);
-        assert_non_null(sim->engine->batches);
-        return machine;
-}
-
-static void a_host_that_dies_in_a_batch_delays_no_other_cluster(void **state _unused_) {
-        Spec spec = {COMBINED, .voters = 3};
-        _cleanup_(sim_freep) Sim *sim = cluster_on(3, &spec);
-
-        sim_machine_power(sim, busy_machine(sim, &spec), false);
-        apply_single(sim, "d", "");
-        sim_run(sim, 4 * SIM_SEC);
-        assert_non_null(sim_home_of(sim, "d-d-0"));
-}
-
-static bool is_offline(const Sim *sim, const SimMachine *machine) {
-        const MrTree *machines = mr_tree_get(sim->engine->observation.host, "machines");
-
-        return mr_tree_get(mr_tree_get(machines, machine->name), "offline");
-}
-
-/* Fails `node`, and cuts the link to the host of `cut`. Returns how many starts were sent before
- * that host was offline. */
-static size_t starts_before_offline(Sim *sim, const char *node, const char *cut) {
-        SimMachine *machine = sim_home_of(sim, cut);
-        const size_t starts = count_of(sim, "start");
-        size_t n = 0;
-
-        assert_ptr_not_equal(sim_home_of(sim, node), machine);
-        sim_machine_connect(sim, machine, true, false);
-        sim_node_down(sim, sim_node(sim, node), SIM_FAILED);
-        for (int i = 0; i < 3000 && !is_offline(sim, machine); i++) {
-                n = count_of(sim, "start") - starts;
-                sim_run(sim, 10 * SIM_MSEC);
-        }
-        assert_true(is_offline(sim, machine));
-        return n;
-}
-
-static void a_silent_host_delays_no_other_cluster(void **state _unused_) {
-        _cleanup_(sim_freep) Sim *sim = sim_new(1);
-
-        /* The simulation has only one quorum, so the nodes must not come up. */
-        sim->start_usec = 3600 * SIM_SEC;
-        start_hosts(sim, 2, true);
-        apply_single(sim, "a", "");
-        apply_single(sim, "b", BY_HOST("podAntiAffinity", "a"));
-        sim_run(sim, 10 * SIM_SEC);
-        assert_int_equal(starts_before_offline(sim, "a-a-0", "b-b-0"), 1);
-}
-
-static void a_cluster_is_not_planned_from_an_old_answer(void **state _unused_) {
-        const Spec spec = {COMBINED, .voters = 3};
-        _cleanup_(sim_freep) Sim *sim = cluster_on(3, &spec);
-
-        assert_int_equal(starts_before_offline(sim, "c-a-2", "c-a-1"), 0);
-        sim_run(sim, 60 * SIM_SEC);
-        assert_true(sim_node_is_up(sim_node(sim, "c-a-2")));
-}
-
-static void a_slow_batch_is_not_given_up(void **state _unused_) {
-        Spec spec = {COMBINED, .voters = 3};
-        _cleanup_(sim_freep) Sim *sim = cluster_on(3, &spec);
-
-        busy_machine(sim, &spec);
-        settle(sim);
-        assert_int_equal(sim->engine->n_failures, 0);
-}
-
-static void a_host_is_not_observed_during_a_batch_that_was_given_up(void **state _unused_) {
-        Spec spec = {COMBINED, .voters = 3};
-        _cleanup_(sim_freep) Sim *sim = cluster_on(3, &spec);
-        SimMachine *machine = busy_machine(sim, &spec);
-        const size_t observed = machine->n_observed;
-
-        sim_machine_connect(sim, machine, true, false);
-        sim_run(sim, 5 * SIM_SEC);
-        assert_status_has(sim, "h2");
-        sim_machine_connect(sim, machine, false, false);
-        sim_run(sim, 9 * SIM_SEC);
-        assert_int_equal(machine->n_observed, observed);
-        settle(sim);
-        assert_int_equal(count_of(sim, "restart"), sim->n_nodes);
-}
-
-static void a_late_answer_does_not_end_a_batch_that_was_given_up(void **state _unused_) {
-        _cleanup_(sim_freep) Sim *sim = cluster_on(4, &(Spec){COMBINED, .voters = 3});
-        SimMachine *spare = sim->machines[3];
-
-        assert_int_equal(sim_machine_count(sim, spare), 0);
-        spare->step_usec = 5 * SIM_SEC;
-        sim_machine_connect(sim, spare, true, false);
-        sim->has_cause_to_restart = true;
-        sim_kick(sim);
-        sim_run(sim, SIM_SEC / 2);
-        apply_spec(sim, &(Spec){COMBINED, .voters = 4});
-        sim_run(sim, 6 * SIM_SEC);
-        sim_machine_connect(sim, spare, false, false);
-        settle(sim);
 }
 
 static void idle(Sim *sim) {
@@ -502,10 +345,7 @@ static void fifty_hosts(void **state _unused_) {
 
 int main(void) {
         const struct CMUnitTest tests[] = {
-                cmocka_unit_test(a_roll_waits_for_a_host_that_is_cut_off),
-                cmocka_unit_test(an_offline_host_slows_the_probes),
                 cmocka_unit_test(a_drain_moves_nodes_to_a_new_host),
-                cmocka_unit_test(an_unknown_address_restarts_no_node),
                 cmocka_unit_test(a_discarded_voter_waits_for_a_majority),
                 cmocka_unit_test(renew_starts_a_discarded_voter_without_a_majority),
                 cmocka_unit_test(an_empty_voter_still_waits_after_a_failed_start),
@@ -515,14 +355,11 @@ int main(void) {
                 cmocka_unit_test(a_quorum_is_founded_only_when_all_its_hosts_answer),
                 cmocka_unit_test(a_node_never_returns_to_its_old_data),
                 cmocka_unit_test(a_drain_spares_the_last_two_voters),
+                cmocka_unit_test(a_discard_of_a_lost_disk_applies_once),
+                cmocka_unit_test(no_unit_is_made_before_every_founder_has_its_claim),
+                cmocka_unit_test(a_replaced_node_may_run_on_its_old_host_meanwhile),
                 cmocka_unit_test(rules_of_the_template_place_new_nodes),
                 cmocka_unit_test(rules_see_the_nodes_of_other_resources),
-                cmocka_unit_test(a_host_that_dies_in_a_batch_delays_no_other_cluster),
-                cmocka_unit_test(a_silent_host_delays_no_other_cluster),
-                cmocka_unit_test(a_cluster_is_not_planned_from_an_old_answer),
-                cmocka_unit_test(a_slow_batch_is_not_given_up),
-                cmocka_unit_test(a_host_is_not_observed_during_a_batch_that_was_given_up),
-                cmocka_unit_test(a_late_answer_does_not_end_a_batch_that_was_given_up),
                 cmocka_unit_test(fifty_hosts),
         };
 

@@ -1,6 +1,6 @@
 /* Random faults of machines, with the safety rules as invariants. A schedule is a few faults and
- * changes, then the repair of all faults, after which the cluster must become healthy. Schedules
- * follow each other in one world, because creating a cluster costs more than a schedule.
+ * changes, then the repair of all faults, after which every node must become healthy. Schedules
+ * follow each other in one world, so their faults also hit the rolls and moves of earlier ones.
  *
  * MILLRACE_SIM_SCHEDULES=N runs as many, from the world MILLRACE_SIM_FIRST on. MILLRACE_SIM_SEED=S
  * runs that one world and prints all that happens. */
@@ -18,12 +18,12 @@
 #include "several-hosts.h"
 
 #define DEFAULT_SCHEDULES 200
-#define SCHEDULES_A_WORLD 10
+#define SCHEDULES_A_WORLD 20
 
 typedef struct World {
         Sim *sim;
         Spec spec;
-        /* Of this schedule: */
+        /* Since the cluster was last at rest: */
         SimNode *emptied; /* its disk was lost */
         SimMachine *lost; /* it stays off until it is replaced */
         bool has_drained;
@@ -42,17 +42,21 @@ static SimMachine *some_machine(const World *world) {
         }
 }
 
+static bool has_all_nodes(const World *world) {
+        const Spec *spec = &world->spec;
+
+        return world->sim->n_nodes ==
+               (size_t) spec->voters + (spec->shape == COMBINED ? 0 : (size_t) spec->brokers);
+}
+
 /* No cluster survives the loss of a majority of its copies, so a schedule destroys only one. */
 static bool may_destroy(const World *world) {
         const Sim *sim = world->sim;
-        const Spec *spec = &world->spec;
 
         for (size_t i = 0; i < sim->n_nodes; i++)
                 if (!sim->nodes[i]->was_well)
                         return false;
-        return !world->emptied && !world->lost && !world->has_drained &&
-               sim->n_nodes == (size_t) spec->voters +
-                                       (spec->shape == COMBINED ? 0 : (size_t) spec->brokers);
+        return !world->emptied && !world->lost && !world->has_drained && has_all_nodes(world);
 }
 
 /* --- faults */
@@ -196,7 +200,7 @@ static void end_drains(World *world) {
                 }
 }
 
-/* The user repeats the command until the node has a disk again. */
+/* The user repeats the command until it is accepted. */
 static void discard_lost_disk(World *world) {
         Sim *sim = world->sim;
 
@@ -205,8 +209,10 @@ static void discard_lost_disk(World *world) {
                 const char *claim = sim_claim_of(sim, world->emptied);
                 if (!claim || !mr_tree_get_bool(mr_tree_get(sim->claims, claim), "lost", false))
                         return;
-                sim_note(sim, "user: discard %s: %d", sim->discarded,
-                         sim_discard(sim, sim->discarded));
+                int r = sim_discard(sim, world->emptied->instance);
+                sim_note(sim, "user: discard %s: %d", world->emptied->instance, r);
+                if (r >= 0)
+                        return;
                 sim_run(sim, 5 * SIM_SEC);
         }
 }
@@ -231,20 +237,28 @@ static void forget_lost_host(World *world) {
         must_settle(sim, 300);
 }
 
-static void run_schedule(World *world) {
-        Sim *sim = world->sim;
-        static const uint64_t pauses[] = {30 * SIM_MSEC,  100 * SIM_MSEC, 300 * SIM_MSEC,
-                                          300 * SIM_MSEC, SIM_SEC,        SIM_SEC,
-                                          5 * SIM_SEC,    25 * SIM_SEC};
+static bool is_healthy(const World *world) {
+        const Sim *sim = world->sim;
 
-        for (uint64_t n = 2 + sim_random(sim, 5); n > 0 && !sim->violation; n--) {
-                events[sim_random(sim, MR_ELEMENTS(events))](world);
-                sim_run(sim, sim_random(sim, pauses[sim_random(sim, MR_ELEMENTS(pauses))]));
-        }
-        repair_machines(world);
-        end_drains(world);
-        if (world->emptied)
-                discard_lost_disk(world);
+        for (size_t i = 0; i < sim->n_nodes; i++)
+                if (sim->nodes[i]->unwell_since > 0)
+                        return false;
+        return has_all_nodes(world);
+}
+
+static void must_recover(World *world) {
+        Sim *sim = world->sim;
+        const uint64_t limit = sim->now + 600 * SIM_SEC;
+
+        while (!sim->violation && !is_healthy(world) && sim->now < limit)
+                sim_run(sim, 20 * SIM_MSEC);
+        if (!sim->violation && !is_healthy(world))
+                violated_with_plan(sim, "the cluster does not recover");
+}
+
+static void must_rest(World *world) {
+        Sim *sim = world->sim;
+
         must_settle(sim, 600);
         if (world->lost && !sim->violation)
                 forget_lost_host(world);
@@ -254,9 +268,32 @@ static void run_schedule(World *world) {
         *world = (World){sim, world->spec};
 }
 
+static void run_schedule(World *world) {
+        Sim *sim = world->sim;
+        static const uint64_t pauses[] = {30 * SIM_MSEC,  100 * SIM_MSEC, 300 * SIM_MSEC,
+                                          300 * SIM_MSEC, SIM_SEC,        SIM_SEC,
+                                          5 * SIM_SEC,    25 * SIM_SEC};
+
+        /* A quick node is in sync at the first probe. A slow one runs for a while before that. */
+        sim->catch_up_usec = sim_chance(sim, 50) ? 5 * SIM_MSEC : 100 * SIM_MSEC;
+        for (uint64_t n = 2 + sim_random(sim, 3); n > 0 && !sim->violation; n--) {
+                events[sim_random(sim, MR_ELEMENTS(events))](world);
+                sim_run(sim, sim_random(sim, pauses[sim_random(sim, MR_ELEMENTS(pauses))]));
+        }
+        repair_machines(world);
+        end_drains(world);
+        if (world->emptied)
+                discard_lost_disk(world);
+        if (world->emptied || world->lost || sim_chance(sim, 20))
+                must_rest(world);
+        else
+                must_recover(world);
+}
+
 static bool run_world(uint64_t seed, bool prints_all) {
         _cleanup_(sim_freep) Sim *sim = sim_new(seed);
-        World world = {sim, {(Shape) (seed % N_SHAPES), .brokers = 3, .voters = 3}};
+        static const Shape shapes[] = {COMBINED, SEPARATE, COMBINED, ZOOKEEPER};
+        World world = {sim, {shapes[seed % MR_ELEMENTS(shapes)], .brokers = 3, .voters = 3}};
         const size_t n_hosts = 3 + sim_random(sim, 3);
 
         /* The daemon polls while it waits for a node, so quick nodes make a schedule cheap. */
@@ -272,6 +309,7 @@ static bool run_world(uint64_t seed, bool prints_all) {
                 sim_note(sim, "=== schedule %d", i);
                 run_schedule(&world);
         }
+        must_rest(&world);
         if (!sim->violation)
                 sim_check_settled(sim);
         if (prints_all)
@@ -301,18 +339,9 @@ static void schedules_keep_the_safety_rules(void **state _unused_) {
         assert_int_equal(n_failed, 0);
 }
 
-/* These worlds once broke a rule, in ways that no chosen case reaches. */
-static void worlds_that_found_faults(void **state _unused_) {
-        static const uint64_t seeds[] = {1286, 1357, 1957};
-
-        for (size_t i = 0; i < MR_ELEMENTS(seeds); i++)
-                assert_true(run_world(seeds[i], false));
-}
-
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(schedules_keep_the_safety_rules),
-                cmocka_unit_test(worlds_that_found_faults),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -48,6 +48,7 @@ bool sim_node_has_data(const Sim *sim, const SimNode *node);
 /* sim-rules.c: the safety rules. Each reports a violation unless the action is allowed now. */
 void sim_rule_take_down(Sim *sim, SimNode *node, bool is_restart);
 void sim_rule_remove(Sim *sim, const SimNode *node, bool is_data);
+void sim_rule_take_vote(Sim *sim, const SimNode *node);
 void sim_rule_start(Sim *sim, const SimNode *node);
 void sim_rule_write(Sim *sim, const char *content);
 bool sim_node_votes(const Sim *sim, const SimNode *node);

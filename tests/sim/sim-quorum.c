@@ -5,7 +5,7 @@
 
 #include "base/clock.h"
 #include "sdk/str.h"
-#include "sim.h"
+#include "sim-machines.h"
 
 static bool is_controller(const Sim *sim, const SimNode *node) {
         return sim_node_has_role(sim, node, "controller");
@@ -204,11 +204,13 @@ static void give_vote(Sim *sim, const char *id, const char *directory) {
 
 /* Kafka would take any, also one that the others need. */
 static void take_vote(Sim *sim, const char *id, const char *directory) {
-        size_t well = voters_that(sim, controller_of(sim, id), true),
-               left = sim_quorum_size(sim) - 1;
+        const SimNode *node = controller_of(sim, id);
+        size_t well = voters_that(sim, node, true), left = sim_quorum_size(sim) - 1;
 
         if (!mr_streq(mr_tree_get_string(sim->voters, id), directory))
                 return;
+        if (node && sim->n_machines > 0)
+                sim_rule_take_vote(sim, node);
         if (well < left / 2 + 1)
                 sim_violated(sim, "controller %s loses its vote, and %zu of the other %zu are well",
                              id, well, left);

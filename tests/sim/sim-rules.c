@@ -100,6 +100,13 @@ void sim_rule_remove(Sim *sim, const SimNode *node, bool is_data) {
                              node->instance);
 }
 
+void sim_rule_take_vote(Sim *sim, const SimNode *node) {
+        if (sim_quorum_has(sim, node) && sim_node_has_data(sim, node) &&
+            !is_leaving(sim, sim_home_of(sim, sim_claim_of(sim, node))) &&
+            !mr_streq(sim->discarded, node->instance))
+                sim_violated(sim, "%s loses its vote, and still has its disk", node->instance);
+}
+
 /* An empty voter that meets one stale voter could elect it, and lose what was committed. */
 void sim_rule_start(Sim *sim, const SimNode *node) {
         const MrTree *unit = mr_tree_get(mr_tree_get(sim->instances, node->instance), "unit"),

@@ -148,6 +148,9 @@ static void change_node(Sim *sim, SimNode *node, const MrTree *step) {
                 sim_happened(sim, "restart", NULL);
         } else {
                 sim_rule_start(sim, node);
+                /* A discard applies once. */
+                if (mr_streq(sim->discarded, node->instance) && !sim_node_has_data(sim, node))
+                        sim->discarded = NULL;
                 sim_host_carry_out(sim, step);
         }
         sim_nodes_review(sim);

@@ -189,9 +189,18 @@ static const SimNode *controller_of(const Sim *sim, const char *id) {
         return NULL;
 }
 
-static void give_vote(Sim *sim, const char *id, const char *directory) {
+/* Whether it failed after the daemon last looked. */
+static bool has_just_failed(const Sim *sim, const SimNode *node) {
+        return !node->has_caught_up && !node->is_down_by_us &&
+               node->unwell_since > sim_knowledge_usec(sim);
+}
+
+/* Kafka's leader refuses a controller that does not follow it. */
+static bool give_vote(Sim *sim, const char *id, const char *directory) {
         const SimNode *node = controller_of(sim, id);
 
+        if (node && has_just_failed(sim, node))
+                return false;
         if (!node || !node->has_caught_up)
                 sim_violated(sim, "controller %s gets a vote, and has not caught up", id);
         else if (!mr_streq(mr_tree_get_string(sim->directories, id), directory))
@@ -200,6 +209,7 @@ static void give_vote(Sim *sim, const char *id, const char *directory) {
                 sim_violated(sim, "controller %s gets a vote, and has one for another disk", id);
         else
                 mr_tree_set_string(sim->voters, id, directory);
+        return true;
 }
 
 /* Kafka would take any, also one that the others need. */
@@ -209,6 +219,9 @@ static void take_vote(Sim *sim, const char *id, const char *directory) {
 
         if (!mr_streq(mr_tree_get_string(sim->voters, id), directory))
                 return;
+        for (size_t i = 0; i < sim->n_nodes; i++)
+                well += sim->nodes[i] != node && sim_quorum_has(sim, sim->nodes[i]) &&
+                        has_just_failed(sim, sim->nodes[i]);
         if (node && sim->n_machines > 0)
                 sim_rule_take_vote(sim, node);
         if (well < left / 2 + 1)
@@ -218,16 +231,16 @@ static void take_vote(Sim *sim, const char *id, const char *directory) {
                 mr_tree_remove(sim->voters, id);
 }
 
-/* "ID/DIRECTORY" gets a vote, or loses it where there is no listener. False: nobody leads. */
+/* "ID/DIRECTORY" gets a vote, or loses it where there is no listener. False: Kafka refuses. */
 bool sim_quorum_alter(Sim *sim, const char *key, const char *listener) {
         const char *slash = strchr(key, '/'), *directory = slash ? slash + 1 : "";
         _cleanup_free_ char *id = mr_strndup(key, strcspn(key, "/"));
 
         if (leader_of(sim) < 0)
                 return false;
-        if (listener)
-                give_vote(sim, id, directory);
-        else
+        if (listener && !give_vote(sim, id, directory))
+                return false;
+        if (!listener)
                 take_vote(sim, id, directory);
         sim->n_votes++;
         return true;

@@ -128,6 +128,12 @@ static void remove_file(Sim *sim, SimNode *node, const char *file) {
         sim_happened(sim, "remove", "File");
 }
 
+/* The daemon could not know of this loss when it decided on the batch. */
+static bool has_just_lost_its_disk(const Sim *sim, const SimNode *node) {
+        return sim->lost_usec >= sim->batch_seen_usec &&
+               mr_tree_get_bool(mr_tree_get(sim->claims, sim_claim_of(sim, node)), "lost", false);
+}
+
 static void change_node(Sim *sim, SimNode *node, const MrTree *step) {
         if (is_op(step, "file.remove")) {
                 remove_file(sim, node, text(step, "name"));
@@ -140,6 +146,9 @@ static void change_node(Sim *sim, SimNode *node, const MrTree *step) {
                 sim_rule_take_down(sim, node, false);
                 sim_node_down(sim, node, SIM_DOWN);
                 sim_happened(sim, "stop", NULL);
+        } else if (has_just_lost_its_disk(sim, node)) {
+                sim_note(sim, "the launcher of %s refuses the empty disk", node->instance);
+                sim_node_down(sim, node, SIM_FAILED);
         } else if (is_op(step, "restart")) {
                 sim_rule_take_down(sim, node, true);
                 sim_rule_start(sim, node);

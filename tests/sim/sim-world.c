@@ -289,6 +289,7 @@ int sim_list_kept(Sim *sim, MrTree **ret) {
 }
 
 void sim_lose_disk(Sim *sim, const char *claim, bool altogether) {
+        sim->lost_usec = sim->now;
         if (altogether)
                 mr_tree_remove(sim->claims, claim);
         else

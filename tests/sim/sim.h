@@ -94,6 +94,7 @@ struct Sim {
         MrPlatform *platform;     /* of the present life */
         uint64_t batch_seen_usec; /* when the look began that the batch under way was decided by; 0:
                                      none */
+        uint64_t lost_usec;       /* when the last disk was lost */
         bool observed_well;
         bool in_deletion, may_delete_data;
         const char *discarded; /* the node whose data may be given up; NULL: none */

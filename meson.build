@@ -413,6 +413,7 @@ host = static_library('host', files(
   'daemon/host/host-units.c',
   'daemon/host/host-usage.c',
   'daemon/host/hostd-call.c',
+  'daemon/host/hostd-config.c',
   'daemon/host/hostd-job-claims.c',
   'daemon/host/hostd-job.c',
   'daemon/host/hostd-watch.c',

@@ -16,6 +16,7 @@
 #include "host-observe.h"
 #include "host-show.h"
 #include "hostd-call.h"
+#include "hostd-config.h"
 #include "hostd-job.h"
 #include "hostd-watch.h"
 #include "peers.h"
@@ -59,58 +60,11 @@ static bool hostd_is_busy(const Hostd *hostd) {
         return hostd->n_queued > 0 || host_observer_is_busy(hostd->observer);
 }
 
-/* --- configuration: reloaded after a change, once nothing borrows from it */
-
-static bool config_changed(Hostd *hostd, const char *path) {
-        struct stat st = {};
-
-        if (stat(path, &st) < 0)
-                st = (struct stat){};
-        bool same = st.st_ino == hostd->config_stat.st_ino &&
-                    st.st_size == hostd->config_stat.st_size &&
-                    st.st_mtim.tv_sec == hostd->config_stat.st_mtim.tv_sec &&
-                    st.st_mtim.tv_nsec == hostd->config_stat.st_mtim.tv_nsec &&
-                    st.st_ctim.tv_nsec == hostd->config_stat.st_ctim.tv_nsec;
-        hostd->config_stat = st;
-        return !same;
-}
-
-/* Logs the problems once. Every observation also reports them. */
-static void problems_log(const HostConfig *config) {
-        for (size_t i = 0; i < mr_tree_size(config->problems); i++)
-                log_warning(NULL, MSG_HOSTD_REFUSED, "%s",
-                            mr_tree_get_string(mr_tree_at(config->problems, i), "message"));
-}
-
-/* Keeps the last valid configuration for observing, and adds a problem that blocks all batches. */
-static void config_break(Hostd *hostd, const MrError *err) {
-        const HostConfig *config = hostd->config;
-        MrTree *problems = config ? config->problems : NULL;
-
-        while (mr_tree_size(problems) > 0)
-                mr_tree_remove_at(problems, 0);
-        if (!config && host_config_parse("", 0, HOST_CONFIG_PATH, &hostd->config, NULL) < 0)
-                return;
-        (void) host_problem_add(hostd->config->problems, NULL, NULL, err);
-}
-
+/* A batch or an observation borrows from the configuration, so it is reloaded only between them. */
 static void config_need(Hostd *hostd) {
-        _cleanup_free_ char *path = mr_strf("%s" HOST_CONFIG_PATH, hostd->args.root);
-        _cleanup_error_ MrError err = MR_ERROR_INIT;
-        HostConfig *config = NULL;
-
-        if (hostd->config && (hostd_is_busy(hostd) || !config_changed(hostd, path)))
-                return;
-        if (host_config_read(path, &config, &err) < 0) {
-                config_break(hostd, &err);
-                if (err.kind == MR_TRANSIENT)
-                        hostd->config_stat = (struct stat){};
-        } else {
-                host_config_free(hostd->config);
-                hostd->config = config;
-        }
-        problems_log(hostd->config);
-        host_observer_reconfigured(hostd->observer);
+        if ((!hostd->config || !hostd_is_busy(hostd)) &&
+            hostd_config_refresh(hostd->args.root, &hostd->config, &hostd->config_stat))
+                host_observer_reconfigured(hostd->observer);
 }
 
 /* --- idleness */

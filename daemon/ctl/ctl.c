@@ -27,7 +27,7 @@ const Verb ctl_verbs[] = {
          "Formats: wide, yaml, json, name. KIND is a kind, its plural or short name, or secrets or "
          "all.\n",
          verb_get},
-        {"describe", "no", "KIND NAME | node NODE [FILE]",
+        {"describe", "no", "KIND NAME | node NAME [FILE]",
          "show a resource with its nodes, what they wait for, and recent events",
          "Formats: json, yaml.\n"
          "With node, it lists the files of a node on any host, or prints one with passwords "

@@ -324,7 +324,7 @@ static int describe_node(Ctl *ctl) {
         const size_t n = ctl->options.n_arguments;
 
         if (n < 2 || n > 3 || ctl->options.output)
-                return ctl_misused(ctl, "name one node, without -o: millctl describe node NODE "
+                return ctl_misused(ctl, "give one name, without -o: millctl describe node NAME "
                                         "[FILE]");
         if (!mr_is_object_name(words[1]))
                 return ctl_misused(ctl, "\"%s\" cannot be the name of a node", words[1]);

@@ -130,6 +130,13 @@ check "until it is admitted" eval 'admit && wait_for 10 "the status" is_in_statu
 check_fails "when nothing is told any more" is_warned my-cluster-kafka-rth-bootstrap
 check "nodes name no user" wait_for 20 "the set" eval 'kubectl -n millrace get statefulset my-cluster-mixed-0 -o json >"$scratch/set" &&
         jq -e ".spec.template.spec.securityContext == {runAsNonRoot: true, seccompProfile: {type: \"RuntimeDefault\"}}" "$scratch/set"'
+secret_value() { kubectl -n millrace get secret "$1" -o json | jq -er --arg key "$2" '.data[$key] | @base64d'; } # NAME KEY
+is_signed() { openssl verify -CAfile <(secret_value my-cluster-clients-ca-cert ca.crt) <(secret_value ann user.crt); }
+check "a KafkaUser" kubectl -n millrace apply -f - <<<'{"apiVersion": "kafka.strimzi.io/v1", "kind": "KafkaUser",
+        "metadata": {"name": "ann", "labels": {"strimzi.io/cluster": "my-cluster"}}, "spec": {"authentication": {"type": "tls"}}}'
+check "gets a certificate of the clients CA" wait_for 20 "its Secret" is_signed
+check "and loses it when it is deleted" eval 'kubectl -n millrace delete kafkauser ann --wait=false &&
+        wait_for 20 "the Secret to go" fails kubectl -n millrace get secret ann'
 sleep 1
 check "nothing it needs is forbidden" eval '! grep forbidden "$scratch/log"'
 without_routes() {

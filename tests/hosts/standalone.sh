@@ -1,5 +1,5 @@
 #!/bin/bash
-# The standalone mode on a host: the daemon of h2 manages topics and users over mTLS, in a Kafka that h1 runs.
+# The standalone mode on a host: the daemon of h2 manages topics and users over mTLS and TLS, in a Kafka that h1 runs.
 . "$(dirname "$0")/../stack/lib.sh"
 . "$(dirname "$0")/../stack/cluster.sh"
 . "$(dirname "$0")/../stack/tenants.sh"
@@ -19,6 +19,7 @@ cluster_spec() {
   kafka: {version: $KAFKA_VERSION, authorization: {type: simple, superUsers: [ANONYMOUS]},
     config: {auto.create.topics.enable: false, offsets.topic.replication.factor: 1, min.insync.replicas: 1},
     listeners: [{name: plain, port: 9092, type: internal, tls: false},
+      {name: tls, port: 9093, type: internal, tls: true},
       {name: mtls, port: 9094, type: internal, tls: true, authentication: {type: tls}}]}}}"
         tenant KafkaUser operator "authentication: {type: tls}, authorization: {type: simple, acls: [
   {resource: {type: cluster}, operations: [All]}, {resource: {type: topic, name: '*'}, operations: [All]}]}"
@@ -58,3 +59,7 @@ check "the daemon restarts" on h2 systemctl restart millraced
 check "resources are deleted" eval 'res delete kafkatopic orders --timeout=60s && res delete kafkauser ann --timeout=60s'
 check "the topic is gone" gets_shape orders ""
 check "only the daemon's rights are left" eval 'same User:CN=operator "$(acls | grep -o "User:[^,]*" | sort -u)"'
+
+sed -i -e 's/h1:9094/h1:9093/' -e '/^  \(certificate_\|key_name\)/d' "$(root_of h2)/etc/millrace/millraced.yaml"
+check "the daemon starts with TLS alone" eval 'res delete secret login && on h2 systemctl restart millraced'
+check "and creates a topic" eval 'put KafkaTopic payments "partitions: 2" && gets_shape payments "2 1"'

@@ -29,7 +29,7 @@ void api_handle_logs(Call *call) {
         const char *host = mr_tree_get_string(body, "host"),
                    *node = mr_tree_get_string(body, "node");
         if (!node || !mr_is_object_name(node) || (host && !mr_is_object_name(host)))
-                return call_fail(call, 400, "name the host and the node");
+                return call_fail(call, 400, "give a valid name for the node and its host");
         if (!call->api->ops->logs)
                 return call_fail(call, 501, "logs cannot be read here");
         mr_tree_set_string(body, "namespace", call->ns);

@@ -92,6 +92,8 @@ int kafka_storage_check(const KafkaCluster *cluster, MrError *err);
 /* kafka-quorum.c: the kind of quorum, and which nodes may be controllers. */
 int kafka_quorum_check(KafkaCluster *cluster, MrError *err);
 void kafka_roles_settle(KafkaCluster *cluster);
+/* Whether the node formats its disk with the list of initial voters. */
+bool kafka_founds(const KafkaCluster *cluster, const KafkaNode *node);
 /* Records the initial voters, so that one created late is still recognized. */
 void kafka_note_founders(const KafkaCluster *cluster, MrPairs *notes);
 /* The voter list in the first configured controller: "0@host:9090,1@host:9090". NULL if there is

@@ -166,9 +166,8 @@ static void add_preparation(const KafkaCluster *cluster, const KafkaNode *node,
                 mr_strings_add(arena, arguments, common[i]);
         if (!cluster->is_dynamic || !node->is_controller)
                 return;
-        /* Only a founder has a directory id before its disk is formatted. */
-        bool is_founder = !node->joins && kafka_directory_id(cluster, node);
-        const char *founders = is_founder ? kafka_initial_controllers(cluster) : NULL;
+        const char *founders =
+                kafka_founds(cluster, node) ? kafka_initial_controllers(cluster) : NULL;
         if (!founders) {
                 mr_strings_add(arena, arguments, "--no-initial-controllers");
                 return;

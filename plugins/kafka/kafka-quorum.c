@@ -198,6 +198,16 @@ const char *kafka_vote_of(const KafkaCluster *cluster, int64_t id) {
         return NULL;
 }
 
+/* A renewed claim keeps the directory id of its founder, although the node has since voted with
+ * another one. */
+bool kafka_founds(const KafkaCluster *cluster, const KafkaNode *node) {
+        const char *directory = node->joins ? NULL : kafka_directory_id(cluster, node),
+                   *vote = kafka_vote_of(cluster, node->id);
+
+        return directory && (!vote || mr_ends_with(vote, directory) ||
+                             mr_tree_get_bool(metadata_claim(cluster, node), "prepared", true));
+}
+
 /* Whether the controller is an observer with a different disk than its voter entry. The directory
  * is compared because a new voter stays listed as an observer for a while. */
 static bool follows_with_another(const KafkaCluster *cluster, const KafkaNode *node) {

@@ -211,6 +211,22 @@ static void a_discard_of_a_lost_disk_applies_once(void **state _unused_) {
         assert_int_equal(count_of(sim, "remove Volume"), 0);
 }
 
+static void a_founder_that_joined_again_never_founds(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = cluster_on(3, &(Spec){COMBINED, .voters = 3});
+        SimNode *node = sim_node(sim, "c-a-1");
+
+        /* The first time, the node loses its vote before it is renewed. */
+        for (int i = 0; i < 2; i++) {
+                sim->apply_fails = i == 0 ? 0 : 100;
+                sim_node_down(sim, node, SIM_FAILED);
+                sim_lose_disk(sim, sim_claim_of(sim, node), false);
+                sim_run(sim, 5 * SIM_SEC);
+                sim->apply_fails = 0;
+                assert_int_equal(sim_renew(sim, node->instance), 0);
+                settle(sim);
+        }
+}
+
 static void no_unit_is_made_before_every_founder_has_its_claim(void **state _unused_) {
         _cleanup_(sim_freep) Sim *sim = sim_new(1);
 
@@ -356,6 +372,7 @@ int main(void) {
                 cmocka_unit_test(a_node_never_returns_to_its_old_data),
                 cmocka_unit_test(a_drain_spares_the_last_two_voters),
                 cmocka_unit_test(a_discard_of_a_lost_disk_applies_once),
+                cmocka_unit_test(a_founder_that_joined_again_never_founds),
                 cmocka_unit_test(no_unit_is_made_before_every_founder_has_its_claim),
                 cmocka_unit_test(a_replaced_node_may_run_on_its_old_host_meanwhile),
                 cmocka_unit_test(rules_of_the_template_place_new_nodes),

@@ -5,8 +5,7 @@
 #include <systemd/sd-journal.h>
 
 #include "host-cause.h"
-#include "host-config.h"
-#include "host-files.h"
+#include "host-node.h"
 #include "sdk/str.h"
 
 /* An error older than this did not cause the exit. */
@@ -111,11 +110,10 @@ static bool is_text(const char *name) {
 
 /* Returns false if the node's files cannot be read, so its secrets are unknown. */
 static bool secrets_of(const char *root, const char *instance, MrBuf *secrets) {
-        _cleanup_dir_ HostDir nodes = HOST_DIR_INIT, node = HOST_DIR_INIT;
+        _cleanup_dir_ HostDir node = HOST_DIR_INIT;
         _cleanup_names_ HostNames names = {};
 
-        if (host_dir_open(root, HOST_NODES_DIRECTORY, false, &nodes, NULL) < 0 || nodes.fd < 0 ||
-            host_dir_open_beneath(&nodes, instance, &node, NULL) < 0 || node.fd < 0 ||
+        if (host_node_open(root, instance, &node, NULL) < 0 || node.fd < 0 ||
             host_dir_list(&node, false, &names, NULL) < 0)
                 return false;
         for (size_t i = 0; i < names.n; i++) {

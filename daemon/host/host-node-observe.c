@@ -342,12 +342,10 @@ static void class_guess(const HostDir *dir, const HostConfig *config, HostNode *
 int host_node_observe(const char *root, const HostConfig *config, HostDigests *digests,
                       const char *instance, HostNode *ret, MrError *err) {
         _cleanup_(host_node_done) HostNode node = {.files = mr_tree_new_map()};
-        _cleanup_dir_ HostDir nodes = HOST_DIR_INIT, dir = HOST_DIR_INIT;
+        _cleanup_dir_ HostDir dir = HOST_DIR_INIT;
         _cleanup_error_ MrError damage = MR_ERROR_INIT;
 
-        int r = host_dir_open(root, HOST_NODES_DIRECTORY, false, &nodes, err);
-        if (r >= 0 && nodes.fd >= 0)
-                r = host_dir_open_beneath(&nodes, instance, &dir, err);
+        int r = host_node_open(root, instance, &dir, err);
         if (r < 0)
                 return r;
         if (dir.fd >= 0) {

@@ -15,7 +15,7 @@
 #define FILE_MODE 0640
 #define PRIVATE_MODE 0600
 
-static int node_open(const char *root, const char *instance, HostDir *ret, MrError *err) {
+int host_node_open(const char *root, const char *instance, HostDir *ret, MrError *err) {
         _cleanup_dir_ HostDir nodes = HOST_DIR_INIT;
 
         int r = host_dir_open(root, HOST_NODES_DIRECTORY, false, &nodes, err);
@@ -56,7 +56,7 @@ int host_node_file_write(const char *root, const HostStep *step, MrError *err) {
 int host_node_file_remove(const char *root, const HostStep *step, MrError *err) {
         _cleanup_dir_ HostDir node = HOST_DIR_INIT;
 
-        int r = node_open(root, step->instance, &node, err);
+        int r = host_node_open(root, step->instance, &node, err);
         return r < 0 || node.fd < 0 ? r : host_file_remove(&node, step->name, err);
 }
 
@@ -127,7 +127,7 @@ int host_node_known_write(const char *root, const char *instance, const MrTree *
 
         if (mr_tree_size(markers) == 0)
                 return 0;
-        int r = node_open(root, instance, &node, err);
+        int r = host_node_open(root, instance, &node, err);
         if (r >= 0 && node.fd >= 0)
                 r = host_markers_read(&node, found, err);
         if (r < 0 || node.fd < 0)

@@ -65,3 +65,6 @@ int host_node_observe(const char *root, const HostConfig *config, HostDigests *d
  * file, so treat the result as untrusted data. */
 MrTree *host_node_running(const char *root, HostDigests *digests, const char *class_name,
                           const char *instance);
+
+/* Opens the directory of a node. If it is missing, returns 0 with fd -1. */
+int host_node_open(const char *root, const char *instance, HostDir *ret, MrError *err) _must_check_;

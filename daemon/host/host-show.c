@@ -6,7 +6,7 @@
 
 #include "host-batch.h"
 #include "host-cause.h"
-#include "host-files.h"
+#include "host-node.h"
 #include "sdk/str.h"
 
 #define FILE_MAX (1024U * 1024)
@@ -76,13 +76,9 @@ static int read_file(const HostDir *node, const char *name, MrTree *answer, MrEr
 }
 
 static int node_open(const char *root, const char *instance, HostDir *ret, MrError *err) {
-        _cleanup_dir_ HostDir nodes = HOST_DIR_INIT;
-
         if (!host_name_is_valid(instance))
                 return mr_fail(err, MR_INVALID, "instance", "this is not the name of a node");
-        int r = host_dir_open(root, HOST_NODES_DIRECTORY, false, &nodes, err);
-        if (r >= 0 && nodes.fd >= 0)
-                r = host_dir_open_beneath(&nodes, instance, ret, err);
+        int r = host_node_open(root, instance, ret, err);
         if (r >= 0 && ret->fd < 0)
                 return mr_fail(err, MR_INVALID, NULL,
                                "there is no node %s; 'millctl describe KIND NAME' lists the nodes "

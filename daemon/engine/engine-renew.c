@@ -167,8 +167,8 @@ void engine_forget_node(Engine *engine, const char *ns, const char *node) {
                 mr_pairs_set(arena, &forgotten,
                              mr_arena_strf(arena, "%s/%s/%s", prefixes[i], ns, node), NULL);
         mr_pairs_set(arena, &forgotten, mr_arena_strf(arena, TRAITS_KEY, ns, node), NULL);
-        if (store_remembered(engine->args.store, mr_arena_strf(arena, "claim/%s/", ns), &all,
-                             NULL) < 0)
+        if (store_remembered_as(engine->args.store, mr_arena_strf(arena, "claim/%s/", ns), node,
+                                &all, NULL) < 0)
                 return;
         for (size_t i = 0; i < mr_tree_size(all); i++) {
                 const char *remembered = mr_tree_string(mr_tree_at(all, i));

@@ -43,14 +43,8 @@ Tracked *tenants_find(const Engine *engine, const char *key) {
         return tracked_list_find(&engine->tenants->all, key);
 }
 
-/* A tree has a limited number of owners, so the newest copy is kept. */
 MrTree *tenants_share_followed(Tenants *tenants, MrTree *take_names) {
-        MrTree *last = tenants->followed;
-
-        tenants->followed = mr_tree_share(mr_tree_equal(last, take_names) ? last : take_names);
-        mr_tree_free(last);
-        mr_tree_free(take_names);
-        return mr_tree_share(tenants->followed);
+        return mr_tree_share_equal(&tenants->followed, take_names);
 }
 
 static Tracked *add(Engine *engine, const MrKind *kind, const char *ns, const char *key) {

@@ -34,6 +34,8 @@ MrTree *mr_tree_new_map(void);
 MrTree *mr_tree_copy(const MrTree *tree);
 /* Adds a reference, which its holder frees like a copy. A shared tree must not be modified. */
 MrTree *mr_tree_share(MrTree *tree);
+/* Returns the tree, or a share of `*last` if that is equal. It then keeps a share in `*last`. */
+MrTree *mr_tree_share_equal(MrTree **last, MrTree *take_tree);
 MrTree *mr_tree_free(MrTree *tree); /* returns NULL; takes NULL */
 DEFINE_CLEANUP(MrTree *, mr_tree_free);
 

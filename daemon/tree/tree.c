@@ -159,6 +159,16 @@ MrTree *mr_tree_share(MrTree *tree) {
         return tree;
 }
 
+/* A tree has a limited number of owners, so the newest copy is kept. */
+MrTree *mr_tree_share_equal(MrTree **last, MrTree *take_tree) {
+        MrTree *old = *last;
+
+        *last = mr_tree_share(mr_tree_equal(old, take_tree) ? old : take_tree);
+        mr_tree_free(old);
+        mr_tree_free(take_tree);
+        return mr_tree_share(*last);
+}
+
 MrTree *mr_tree_free(MrTree *tree) {
         if (!tree)
                 return NULL;

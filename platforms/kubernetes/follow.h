@@ -99,6 +99,7 @@ struct Follow {
         ReferenceGroup **groups; /* see reference.h */
         size_t n_groups, allocated_groups;
         MrTree *referrers; /* map: key of a resource → list of the keys that it refers to */
+        MrTree *last_keys; /* the newest of those lists; thousands of users share an equal one */
         sd_event_source *sweep;
 };
 

@@ -87,33 +87,37 @@ static int on_sweep(sd_event_source *source _unused_, void *userdata) {
 
 /* Removes the referrer from all references that are not in `names`. */
 static void leave(Follow *follow, const char *referrer, const MrStrings *names) {
-        MrTree *keys = mr_tree_get(follow->referrers, referrer);
+        const MrTree *keys = mr_tree_get(follow->referrers, referrer);
 
-        for (size_t i = mr_tree_size(keys); i-- > 0;) {
+        for (size_t i = 0; i < mr_tree_size(keys); i++) {
                 if (mr_strings_has(names, mr_tree_string(mr_tree_at(keys, i))))
                         continue;
                 mr_tree_remove(known_at(follow, keys, i)->referrers, referrer);
-                mr_tree_remove_at(keys, i);
                 (void) sd_event_source_set_enabled(follow->sweep, SD_EVENT_ONESHOT);
         }
-        if (mr_tree_size(keys) == 0)
-                mr_tree_remove(follow->referrers, referrer);
 }
 
+/* It goes on after an error, because the list must name every reference that has the referrer. */
 int references_set(Follow *follow, const char *referrer, const MrStrings *names, MrError *err) {
+        _cleanup_(mr_tree_freep) MrTree *keys = mr_tree_new_list();
+        int r = 0;
+
         leave(follow, referrer, names);
         for (size_t i = 0; i < names->n; i++) {
                 Reference *reference;
-                int r = need(follow, names->items[i], &reference, err);
-                if (r < 0)
-                        return r;
-                if (!reference || mr_tree_get(reference->referrers, referrer))
+                int own = need(follow, names->items[i], &reference, r < 0 ? NULL : err);
+                r = r < 0 ? r : own;
+                if (!reference || mr_tree_has_string(keys, names->items[i]))
                         continue;
                 mr_tree_set(reference->referrers, referrer, mr_tree_new_null());
-                mr_tree_append(mr_tree_need_list(follow->referrers, referrer),
-                               mr_tree_new_string(names->items[i]));
+                mr_tree_append(keys, mr_tree_new_string(names->items[i]));
         }
-        return state_for(follow, referrer, err);
+        if (mr_tree_size(keys) == 0)
+                mr_tree_remove(follow->referrers, referrer);
+        else if (!mr_tree_equal(keys, mr_tree_get(follow->referrers, referrer)))
+                mr_tree_set(follow->referrers, referrer,
+                            mr_tree_share_equal(&follow->last_keys, TAKE(keys)));
+        return r < 0 ? r : state_for(follow, referrer, err);
 }
 
 int references_new(Follow *follow, MrError *err) {
@@ -130,4 +134,5 @@ void references_done(Follow *follow) {
                 reference_group_free(follow->groups[i]);
         free(follow->groups);
         mr_tree_free(follow->referrers);
+        mr_tree_free(follow->last_keys);
 }

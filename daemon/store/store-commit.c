@@ -65,12 +65,9 @@ static int write_one(Store *store, Write *write, bool in_memory, MrError *err) {
         ObjectKey key;
 
         int r = object_key(write->object, &key, err);
-        if (r == 0 && in_memory)
-                write->version = ++store->version;
-        else if (r == 0)
-                r = store_next_version(store, &write->version, err);
         if (r < 0)
                 return r;
+        write->version = ++store->version;
         write_stamp(write, write->version);
         mr_buf_clear(&write->json);
         mr_json_write(write->object, 0, &write->json);
@@ -90,7 +87,7 @@ static void write_tell(Store *store, Write *write) {
 
         /* Other objects may come from YAML, with positions that the stored text lacks. */
         if (write->is_status_only)
-                store_note_last(store, mr_buf_text(&write->json), write->object);
+                store_note_last(store, mr_buf_text(&write->json), mr_tree_share(write->object));
         store_emit(store, event, mr_buf_take(&write->json));
 }
 
@@ -103,6 +100,8 @@ static int write_to_disk(Store *store, Write *writes, size_t n, MrError *err) {
                 r = unsaved_save(store, err);
         for (size_t i = 0; i < n && r >= 0; i++)
                 r = write_one(store, &writes[i], false, err);
+        if (r >= 0)
+                r = store_save_version(store, err);
         if (r >= 0)
                 r = store_commit(&transaction, err);
         if (r >= 0)

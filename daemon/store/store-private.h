@@ -84,11 +84,13 @@ int store_begin_lazy(Store *store, Transaction *ret, MrError *err);
 int store_commit(Transaction *transaction, MrError *err);
 void store_transaction_done(Transaction *transaction);
 #define _cleanup_transaction_ _cleanup_(store_transaction_done)
-/* Allocates the next resource version. Needs a transaction. */
+/* Stores `version`. Needs a transaction, whose rollback restores the old one. */
+int store_save_version(Store *store, MrError *err);
+/* Allocates and stores the next resource version. */
 int store_next_version(Store *store, int64_t *ret, MrError *err);
 
-/* Sets `last_json` and `last_tree` to copies. */
-void store_note_last(Store *store, const char *json, const MrTree *tree);
+/* Sets `last_json` and `last_tree`. The tree may be NULL. */
+void store_note_last(Store *store, const char *json, MrTree *take_tree);
 
 /* Queues an event, and delivers it unless a delivery is under way. Takes json. */
 void store_emit(Store *store, StoreEvent event, char *take_json);

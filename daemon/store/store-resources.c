@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "sdk/alloc.h"
+#include "sdk/resource.h"
 #include "sdk/str.h"
 #include "store/store-resources.h"
 
@@ -24,11 +25,11 @@ void store_resources_done(StoreResources *resources) {
         *resources = (StoreResources){};
 }
 
-void store_note_last(Store *store, const char *json, const MrTree *tree) {
+void store_note_last(Store *store, const char *json, MrTree *take_tree) {
         free(store->last_json);
         mr_tree_free(store->last_tree);
         store->last_json = mr_strdup(json);
-        store->last_tree = mr_tree_copy(tree);
+        store->last_tree = take_tree;
 }
 
 #define COLUMNS "SELECT kind, ns, name, uid, source, generation, version, json FROM "
@@ -41,13 +42,14 @@ void store_note_last(Store *store, const char *json, const MrTree *tree) {
 #define THIS "WHERE kind = ? AND ns = ? AND name = ?"
 #define THESE "WHERE (?1 IS NULL OR kind = ?1) AND (?2 IS NULL OR ns = ?2) ORDER BY kind, ns, name"
 
+/* Most resources are read only once in a row, so a tree is kept from the second time on. */
 static MrTree *tree_of(Store *store, const char *json) {
-        if (mr_streq(json, store->last_json))
-                return mr_tree_copy(store->last_tree);
-        MrTree *tree = mr_json_parse(json);
-        if (tree)
-                store_note_last(store, json, tree);
-        return tree;
+        if (!mr_streq(json, store->last_json)) {
+                store_note_last(store, json, NULL);
+                return mr_json_parse(json);
+        }
+        store->last_tree = store->last_tree ? store->last_tree : mr_json_parse(json);
+        return store->last_tree ? mr_tree_copy(store->last_tree) : NULL;
 }
 
 static StoreResource names_from_row(sqlite3_stmt *row) {
@@ -88,6 +90,15 @@ int store_get(Store *store, const char *kind, const char *ns, const char *name, 
                 return store_fail(err, ENOENT, MR_INVALID, "there is no %s %s in namespace %s",
                                   kind, name, ns);
         return resource_from_row(store, statement, ret, err);
+}
+
+int store_get_key(Store *store, const char *key, StoreResource *ret, MrError *err) {
+        _cleanup_free_ char *kind = mr_strdup(key);
+        char *ns, *name;
+
+        return mr_resource_key_split(kind, &ns, &name)
+                       ? store_get(store, kind, ns, name, ret, err)
+                       : store_fail(err, ENOENT, MR_INVALID, "there is no resource %s", key);
 }
 
 static int list_rows(Store *store, const char *kind, const char *ns, bool with_trees,

@@ -252,11 +252,20 @@ int store_preview(Store *store, const MrTree *object, MrTree **ret, MrError *err
         return r;
 }
 
+/* The write takes the stored tree and borrows the rest. */
+static Write write_status(StoreResource *stored, MrTree *take_status) {
+        mr_tree_set(stored->tree, "status", take_status);
+        return (Write){.change = STORE_MODIFIED,
+                       .source = stored->source,
+                       .is_status_only = true,
+                       .is_lazy = true,
+                       .object = TAKE(stored->tree),
+                       .generation = stored->generation};
+}
+
 int store_update_status(Store *store, const char *kind, const char *ns, const char *name,
                         const MrTree *status, int64_t expected, MrError *err) {
         _cleanup_resource_ StoreResource stored = {};
-        _cleanup_write_ Write write = {
-                .change = STORE_MODIFIED, .is_status_only = true, .is_lazy = true};
 
         int r = store_get(store, kind, ns, name, &stored, err);
         if (r < 0)
@@ -265,12 +274,27 @@ int store_update_status(Store *store, const char *kind, const char *ns, const ch
                 return fail_stale(&stored, err);
         if (mr_tree_equal(status, mr_tree_get(stored.tree, "status")))
                 return 0;
-        write.source = stored.source;
-        write.generation = stored.generation;
-        write.object = TAKE(stored.tree);
-        mr_tree_set(write.object, "status", mr_tree_copy(status));
+        _cleanup_write_ Write write = write_status(&stored, mr_tree_copy(status));
         r = write_commit(store, &write, NULL, err);
         return r < 0 ? r : 1;
+}
+
+int store_update_statuses(Store *store, MrTree *take_statuses, MrError *err) {
+        _cleanup_(mr_tree_freep) MrTree *statuses = take_statuses;
+        size_t n = mr_tree_size(statuses), n_writes = 0;
+        _cleanup_resources_ StoreResources stored = {mr_new(StoreResource, n), n};
+        _cleanup_free_ Write *writes = mr_new(Write, n);
+
+        for (size_t i = 0; i < n; i++) {
+                MrTree *status = mr_tree_at(statuses, i);
+                if (store_get_key(store, mr_tree_key(statuses, i), &stored.items[i], NULL) >= 0 &&
+                    !mr_tree_equal(status, mr_tree_get(stored.items[i].tree, "status")))
+                        writes[n_writes++] = write_status(&stored.items[i], mr_tree_share(status));
+        }
+        int r = write_commit_all(store, writes, n_writes, err);
+        for (size_t i = 0; i < n_writes; i++)
+                write_done(&writes[i]);
+        return r;
 }
 
 int write_deletion(Store *store, StoreResource *stored, MrError *err) {

@@ -216,13 +216,16 @@ void store_transaction_done(Transaction *transaction) {
         store_wait_again(store);
 }
 
-int store_next_version(Store *store, int64_t *ret, MrError *err) {
+int store_save_version(Store *store, MrError *err) {
         int r = store_execute(store, err, "UPDATE meta SET value = ? WHERE key = 'version'", "i",
-                              store->version + 1);
-        if (r < 0)
-                return r;
+                              store->version);
+
+        return r < 0 ? r : 0;
+}
+
+int store_next_version(Store *store, int64_t *ret, MrError *err) {
         *ret = ++store->version;
-        return 0;
+        return store_save_version(store, err);
 }
 
 int64_t store_version(const Store *store) {

@@ -75,6 +75,8 @@ void store_resources_done(StoreResources *resources);
 /* Readers. `kind` and `ns` may be NULL in a list: any. */
 int store_get(Store *store, const char *kind, const char *ns, const char *name, StoreResource *ret,
               MrError *err);
+/* The same for a key of mr_resource_key(). */
+int store_get_key(Store *store, const char *key, StoreResource *ret, MrError *err);
 int store_list(Store *store, const char *kind, const char *ns, StoreResources *ret, MrError *err);
 /* As store_list(), but parses no document, so `tree` and `is_deleting` are not set. */
 int store_list_names(Store *store, const char *kind, StoreResources *ret, MrError *err);
@@ -95,6 +97,8 @@ int store_apply(Store *store, const MrTree *object, StoreResource *ret, MrError 
  * status is based on, or 0 for any. Returns 1 if it changed, otherwise 0. */
 int store_update_status(Store *store, const char *kind, const char *ns, const char *name,
                         const MrTree *status, int64_t expected, MrError *err);
+/* Writes a map key → status in one commit. Skips resources that are gone or unreadable. */
+int store_update_statuses(Store *store, MrTree *take_statuses, MrError *err);
 /* Asks for deletion: sets metadata.deletionTimestamp, once. Refused for resources that come from a
  * file or from the platform. Returns 1 when it was set now, 0 when it was set before. */
 int store_delete(Store *store, const char *kind, const char *ns, const char *name, MrError *err);

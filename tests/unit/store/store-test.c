@@ -160,6 +160,33 @@ static int on_statement(unsigned type, void *userdata, void *statement, void *te
         return 0;
 }
 
+static int count_commit(void *userdata) {
+        ++*(size_t *) userdata;
+        return 0;
+}
+
+static void many_statuses_share_one_commit(void **state) {
+        static const char text[] = "{Kafka/default/a: {x: 1}, Kafka/default/b: {x: 2}, "
+                                   "Kafka/default/gone: {x: 3}}";
+        StoreFixture *fixture = *state;
+        _cleanup_tree_ MrTree *a = kafka_of("a", 1), *b = kafka_of("b", 1);
+        _cleanup_resource_ StoreResource stored = {};
+        size_t n_commits = 0;
+
+        assert_int_equal(store_create(fixture->store, a, NULL, NULL), 0);
+        assert_int_equal(store_create(fixture->store, b, NULL, NULL), 0);
+        int64_t version = store_version(fixture->store);
+        sqlite3_commit_hook(fixture->store->db, count_commit, &n_commits);
+        assert_int_equal(store_update_statuses(fixture->store, object_of(text), NULL), 0);
+        assert_int_equal(store_update_statuses(fixture->store, object_of(text), NULL), 0);
+        assert_int_equal(n_commits, 1);
+        store_fixture_reopen(fixture);
+        assert_int_equal(store_version(fixture->store), version + 2);
+        assert_int_equal(store_get_key(fixture->store, "Kafka/default/b", &stored, NULL), 0);
+        assert_int_equal(stored.version, version + 2);
+        assert_int_equal(mr_tree_get_int(mr_tree_get(stored.tree, "status"), "x", 0), 2);
+}
+
 static void only_what_comes_again_is_not_waited_for(void **state) {
         StoreFixture *fixture = *state;
         _cleanup_tree_ MrTree *one = kafka_of("a", 3), *two = kafka_of("b", 3),
@@ -250,6 +277,8 @@ int main(void) {
                                                 store_fixture_begin, store_fixture_end),
                 cmocka_unit_test_setup_teardown(deletion_is_marked_first_and_ended_later,
                                                 store_fixture_begin, store_fixture_end),
+                cmocka_unit_test_setup_teardown(many_statuses_share_one_commit, store_fixture_begin,
+                                                store_fixture_end),
                 cmocka_unit_test_setup_teardown(only_what_comes_again_is_not_waited_for,
                                                 store_fixture_begin, store_fixture_end),
                 cmocka_unit_test_setup_teardown(what_is_immutable_is_made_anew_or_stays,

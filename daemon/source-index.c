@@ -54,16 +54,21 @@ void source_index_add(SourceIndex *index, const char *path, const Documents *doc
                 mr_tree_set_bool(keys, mr_tree_key(documents->places, i), true);
 }
 
+bool source_index_has_all(const SourceIndex *index, const char *path) {
+        const MrTree *keys = mr_tree_get(index->stored, path);
+
+        for (size_t i = 0; i < mr_tree_size(keys); i++)
+                if (!mr_tree_bool(mr_tree_at(keys, i), false))
+                        return false;
+        return mr_tree_size(keys) > 0;
+}
+
 int source_index_is_stored(const SourceIndex *index, const char *key, const char *path,
                            MrError *err) {
         _cleanup_resource_ StoreResource stored = {};
         _cleanup_error_ MrError why = {};
-        _cleanup_free_ char *kind = mr_strdup(key);
-        char *ns, *name;
 
-        int r = mr_resource_key_split(kind, &ns, &name)
-                        ? store_get(index->store, kind, ns, name, &stored, &why)
-                        : -ENOENT;
+        int r = store_get_key(index->store, key, &stored, &why);
         if (r == -ENOENT)
                 return 0;
         if (r < 0) {

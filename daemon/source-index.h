@@ -21,6 +21,8 @@ int source_index_init(SourceIndex *index, const Registry *registry, Store *store
 void source_index_done(SourceIndex *index);
 /* Records that these documents are the accepted version of the file. */
 void source_index_add(SourceIndex *index, const char *path, const Documents *documents);
+/* Whether the accepted version of the file has resources, and has lost none. */
+bool source_index_has_all(const SourceIndex *index, const char *path);
 /* Returns 1 if the store has the resource from this file. Returns 0 if it is gone or being deleted,
  * or if another file took it over. */
 int source_index_is_stored(const SourceIndex *index, const char *key, const char *path,

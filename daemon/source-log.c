@@ -7,6 +7,9 @@
 #include "reconcile/ignored.h"
 #include "sdk/str.h"
 
+/* More tenants of one file are counted, not named. The journal drops messages after a flood. */
+#define TENANTS_NAMED_MAX 100U
+
 void source_log_errors(const char *path, const MrError *err, const char *advice) {
         for (const MrError *one = err; one; one = one->next) {
                 _cleanup_free_ char *text = mr_error_text_one(one);
@@ -34,10 +37,21 @@ static void report_warnings(const Document *document) {
         }
 }
 
-void source_log_accepted(const char *path, const Document *document) {
-        const MrResource *resource = &document->resource;
+void source_log_accepted(const char *path, const Documents *documents, const StoreFilePut *puts) {
+        size_t n_tenants = 0;
 
-        log_notice(NULL, MSG_RESOURCE_ACCEPTED, "%s: accepted %s %s/%s.", path,
-                   resource->kind->name, resource->ns, resource->name);
-        report_warnings(document);
+        for (size_t i = 0; i < documents->n; i++)
+                n_tenants += puts[i].has_changed && documents->items[i]->resource.kind->about_kind;
+        if (n_tenants > TENANTS_NAMED_MAX)
+                log_notice(NULL, MSG_RESOURCE_ACCEPTED,
+                           "%s: accepted %zu new or changed resources.", path, n_tenants);
+        for (size_t i = 0; i < documents->n; i++) {
+                const MrResource *resource = &documents->items[i]->resource;
+                if (!puts[i].has_changed)
+                        continue;
+                if (n_tenants <= TENANTS_NAMED_MAX || !resource->kind->about_kind)
+                        log_notice(NULL, MSG_RESOURCE_ACCEPTED, "%s: accepted %s %s/%s.", path,
+                                   resource->kind->name, resource->ns, resource->name);
+                report_warnings(documents->items[i]);
+        }
 }

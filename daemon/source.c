@@ -128,11 +128,10 @@ static int put_all(Source *source, const char *path, const Documents *documents,
                 puts[i].object = resource->tree;
         }
         int r = store_put_file(source->store, path, puts, documents->n, err);
-        if (r >= 0)
-                source_index_add(&source->index, path, documents);
-        for (size_t i = 0; i < documents->n && r >= 0; i++)
-                if (puts[i].has_changed)
-                        source_log_accepted(path, documents->items[i]);
+        if (r < 0)
+                return r;
+        source_index_add(&source->index, path, documents);
+        source_log_accepted(path, documents, puts);
         return r;
 }
 
@@ -221,6 +220,8 @@ static int drop_missing(Source *source, const char *path, MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *stored = NULL;
         const MrTree *there;
 
+        if (source_index_has_all(&source->index, path))
+                return 0;
         int parsed = source_index_parsed(&source->index, path, &there);
         if (parsed < 0 && parsed != -ENOENT)
                 return 0;

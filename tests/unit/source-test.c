@@ -313,6 +313,18 @@ static void use_a_folder(World *w, size_t n) {
         restart(w);
 }
 
+static void a_file_that_has_lost_nothing_is_parsed_once(void **state) {
+        World *w = *state;
+
+        n_parsed = 0;
+        put_many(w, "f", 0, 10);
+        scan(w, false);
+        assert_int_equal(n_parsed, 10);
+        put_many(w, "f", 1, 10);
+        scan(w, false);
+        assert_true(is_deleting(w, "f0"));
+}
+
 /* Processor time in user mode. That of the kernel depends on the file system. */
 static double cost_of(void (*use)(World *w, size_t n), size_t n) {
         struct rusage before, after;
@@ -360,6 +372,7 @@ int main(void) {
                 TEST(but_it_stays_if_it_moved_there),
                 TEST(a_second_file_takes_over_when_the_first_lets_go),
                 TEST(a_file_is_accepted_when_the_former_resource_is_gone),
+                TEST(a_file_that_has_lost_nothing_is_parsed_once),
                 cmocka_unit_test(a_large_file_takes_linear_time),
                 cmocka_unit_test(a_large_folder_takes_linear_time),
                 TEST(a_file_that_is_half_written_loses_no_more),

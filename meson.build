@@ -260,6 +260,7 @@ core = static_library('core', files(
   'daemon/engine/engine-revival.c',
   'daemon/engine/engine-settings.c',
   'daemon/engine/engine-snapshot.c',
+  'daemon/engine/engine-status-write.c',
   'daemon/engine/engine-status.c',
   'daemon/engine/engine-throttle.c',
   'daemon/engine/engine-track.c',

@@ -154,7 +154,10 @@ struct Engine {
         char *logged_error;         /* the platform error that was logged last */
         uint64_t logged_error_usec; /* when it was logged */
         char *state_line;           /* the last status line sent to systemd */
+        uint64_t state_line_usec;   /* when it was sent */
         char *status_error;         /* why the last status could not be written; NULL: it could */
+        MrTree *statuses;           /* map: key → status that waits for its commit; may be NULL */
+        bool gathers_statuses;
         unsigned platform_failures;
         bool first_round_done;
         Batch *batches; /* under way, at most one for each resource */
@@ -295,6 +298,12 @@ int engine_add_taken(Engine *engine, const MrTree *ports, MrError *err) _must_ch
 int engine_follow_annotations(Engine *engine, const Tracked *tracked, MrError *err);
 /* Whether a resource, of a kind whose owner reports for it, belongs to this one. */
 bool engine_is_member(const MrResource *resource, const MrResource *owner);
+
+/* engine-status-write.c. While statuses are gathered, they reach the store with the next commit. */
+void engine_write_status(const Tracked *tracked, MrTree *take_status);
+void engine_gather_statuses(Engine *engine, bool is_on);
+void engine_commit_statuses(Engine *engine);
+
 /* engine-status.c: the node's health according to its operand, or NULL. */
 const MrNodeHealth *engine_health_of(const Desire *desire, const char *node);
 /* Adds Ready to `status`, and writes it. A NULL `message` means ready. */
@@ -430,6 +439,8 @@ void tenants_data_changed(Engine *engine, const MrResource *data);
 void tenants_platform_changed(Engine *engine, const char *ns, const char *name);
 void tenants_observed(Engine *engine);
 bool tenants_want_observation(const Engine *engine);
+/* Whether another time slice for tenants follows. */
+bool tenants_are_queued(const Engine *engine);
 /* Runs passes until that time, then sends requests. Returns whether more passes are ready. */
 bool tenants_run(Engine *engine, uint64_t until_usec);
 void tenants_wake(Engine *engine);

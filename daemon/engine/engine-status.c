@@ -1,11 +1,8 @@
 /* Builds a resource's status from a pass: Strimzi's conditions and the operands' fields. */
 
-#include <errno.h>
 #include <string.h>
 
 #include "base/clock.h"
-#include "base/log.h"
-#include "base/message-ids.h"
 #include "engine-private.h"
 #include "model/annotations.h"
 #include "model/conditions.h"
@@ -190,39 +187,12 @@ static void keep_warnings(const Tracked *tracked, MrTree *status, const MrTree *
         }
 }
 
-/* What is stored under the key, also when it cannot be decoded. */
-static int read_stored(Engine *engine, const Tracked *tracked, StoreResource *ret) {
-        _cleanup_free_ char *kind = mr_strdup(tracked->key);
-        char *ns, *name;
-
-        return mr_resource_key_split(kind, &ns, &name)
-                       ? store_get(engine->args.store, kind, ns, name, ret, NULL)
-                       : -EINVAL;
-}
-
-static void write_status(Engine *engine, const Tracked *tracked, const MrTree *status) {
-        _cleanup_free_ char *kind = mr_strdup(tracked->key);
-        _cleanup_error_ MrError err = {};
-        char *ns, *name;
-
-        if (!mr_resource_key_split(kind, &ns, &name))
-                return;
-        int r = store_update_status(engine->args.store, kind, ns, name, status, 0, &err);
-        if (r < 0 && err.kind == MR_INVALID)
-                return;
-        /* A full disk is logged once, not with every pass. */
-        if (r < 0 && !mr_streq(engine->status_error, err.message))
-                log_warning(NULL, NULL, "Cannot write the status of %s: %s", tracked->key,
-                            err.message);
-        free(engine->status_error);
-        engine->status_error = r < 0 ? mr_strdup(err.message) : NULL;
-}
-
 /* NULL: it has none. */
 static MrTree *old_status(Engine *engine, const Tracked *tracked) {
         _cleanup_resource_ StoreResource stored = {};
 
-        if (read_stored(engine, tracked, &stored) < 0 || !mr_tree_get(stored.tree, "status"))
+        if (store_get_key(engine->args.store, tracked->key, &stored, NULL) < 0 ||
+            !mr_tree_get(stored.tree, "status"))
                 return NULL;
         return mr_tree_share(mr_tree_get(stored.tree, "status"));
 }
@@ -311,7 +281,8 @@ static void report_status(Engine *engine, Tracked *tracked, const Desire *desire
         add_last_version(tracked->document->resource.kind, old, !verdict->missing, status);
         engine_add_requests(tracked, status);
         mr_tree_set_int(status, "observedGeneration", tracked->document->resource.generation);
-        write_status(engine, tracked, status);
+        if (!mr_tree_equal(status, old))
+                engine_write_status(tracked, TAKE(status));
 }
 
 /* Writes the status of a member such as a pool. NULL `facts` keeps its previous fields. */
@@ -333,7 +304,7 @@ static void report_member(Engine *engine, const Tracked *member, const MrFacts *
         add_nodes_ready(member, status, old);
         add_warnings(engine, member, status, old, NULL);
         mr_tree_set_int(status, "observedGeneration", resource->generation);
-        write_status(engine, member, status);
+        engine_write_status(member, TAKE(status));
 }
 
 /* Members get their status together with their owner. */
@@ -365,7 +336,7 @@ void engine_report_state(Engine *engine, const Tracked *tracked, MrTree *status,
 
         add_condition(status, old, CONDITION_READY, message ? "False" : "True", reason, message);
         mr_tree_set_int(status, "observedGeneration", tracked->document->resource.generation);
-        write_status(engine, tracked, status);
+        engine_write_status(tracked, mr_tree_copy(status));
 }
 
 static bool is_reconciling(const MrTree *status) {
@@ -457,13 +428,13 @@ char *engine_error_text(int r, const MrError *err) {
 static void report_undecoded(Engine *engine, const Tracked *tracked, const Verdict *verdict) {
         _cleanup_resource_ StoreResource stored = {};
 
-        if (read_stored(engine, tracked, &stored) < 0)
+        if (store_get_key(engine->args.store, tracked->key, &stored, NULL) < 0)
                 return;
         const MrTree *old = mr_tree_get(stored.tree, "status");
         _cleanup_(mr_tree_freep) MrTree *status = what_is_known(NULL, old);
         add_ready(status, old, verdict);
         mr_tree_set_int(status, "observedGeneration", stored.generation);
-        write_status(engine, tracked, status);
+        engine_write_status(tracked, TAKE(status));
 }
 
 void engine_report_error(Engine *engine, Tracked *tracked, int r, const MrError *err) {

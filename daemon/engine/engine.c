@@ -180,8 +180,12 @@ static void take_turn(Engine *engine, Tracked *tracked) {
                 note_failure(engine, tracked, r, &err);
 }
 
-/* Sends the line for `systemctl status millraced` when it changes. */
+/* Sends the line for `systemctl status millraced` when it changes. Each line wakes systemd, so a
+ * long queue of tenants sends one a second. */
 static void notify_state(Engine *engine, EngineCounts counts) {
+        if (tenants_are_queued(engine) && now_usec() < engine->state_line_usec + SEC)
+                return;
+        engine->state_line_usec = now_usec();
         char *text = engine->platform_error
                              ? mr_strf("STATUS=%s", engine->platform_error)
                              : mr_strf("STATUS=%zu resources, %zu settled; %zu of %zu nodes ready.",

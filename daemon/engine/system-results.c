@@ -1,6 +1,7 @@
 /* The answers of a running system: they update its inventory and send tenants on. */
 
 #include "base/log.h"
+#include "base/message-ids.h"
 #include "sdk/str.h"
 #include "tenants.h"
 
@@ -8,6 +9,7 @@
 #define SWEEP_USEC (30 * SEC)
 #define SWEEP_EACH_USEC (SEC / 100)
 #define SWEEP_SOONEST_USEC (SEC / 2)
+#define CREATIONS_AN_ENTRY 50U
 
 void system_wake_unsettled(System *system) {
         const TrackedList *all = &system->engine->tenants->all;
@@ -146,9 +148,37 @@ void system_described(void *userdata, MrTree *take_result) {
 
 /* --- changes */
 
+static bool is_created(const MrTree *change, const MrTree *result) {
+        return !mr_tree_get(change, "found") && !mr_tree_get(result, "error");
+}
+
+/* The journal drops messages after a flood, errors too. So many creations share their entries.
+ * Returns whether they were logged here. */
+static bool log_creations(const Write *write, const MrTree *results) {
+        const Tracked *cluster = write->system->cluster;
+        _cleanup_buf_ MrBuf names = {};
+        size_t n = mr_tree_size(results), n_created = 0;
+
+        if (write->tenants.n <= TENANTS_MANY)
+                return false;
+        for (size_t i = 0; i < n; i++) {
+                const MrTree *change = mr_tree_at(write->changes, i);
+                if (is_created(change, mr_tree_at(results, i)) && !mr_tree_get(change, "own"))
+                        mr_buf_printf(&names, "%s%s", n_created++ > 0 ? ", " : "",
+                                      mr_tree_get_string(change, "subject"));
+                if (n_created < CREATIONS_AN_ENTRY && (n_created == 0 || i + 1 < n))
+                        continue;
+                log_info(&(LogScope){.station = "apply"}, MSG_PART_APPLIED, "%s: create %s",
+                         cluster ? cluster->key : "Standalone", mr_buf_text(&names));
+                mr_buf_clear(&names);
+                n_created = 0;
+        }
+        return true;
+}
+
 /* Records a step that succeeded, or adds its error. */
 static void report_change(const Tracked *tracked, const MrTree *change, const MrTree *result,
-                          MrBuf *errors) {
+                          bool is_logged, MrBuf *errors) {
         const char *error = mr_tree_get_string(result, "error");
         Step step = {
                 .verb = !mr_tree_get(change, "found")   ? MR_VERB_CREATE
@@ -164,7 +194,8 @@ static void report_change(const Tracked *tracked, const MrTree *change, const Mr
                 return;
         }
         tracked->engine->n_steps++;
-        engine_emit_step(tracked->engine, tracked, &step);
+        if (!is_logged)
+                engine_emit_step(tracked->engine, tracked, &step);
 }
 
 /* A failed change may be partly applied, so its entity is unknown until it is read again. After
@@ -183,7 +214,7 @@ static void note_change(System *system, const MrTree *change, const MrTree *resu
                             mr_tree_get_string(mr_tree_get(change, "wanted"), MR_ENTITY_REVISION),
                             mr_tree_get(result, MR_ENTITY_ANSWER));
         if (mr_tree_get(change, "own"))
-                report_change(system->cluster, change, result, &error);
+                report_change(system->cluster, change, result, false, &error);
         if (error.size > 0 && !(entry->own && mr_streq(entry->own->error, error.data)))
                 engine_emit_warning(system->engine, system->cluster, "Failed", mr_buf_text(&error));
         system_end_own(system, change, error.data);
@@ -201,14 +232,16 @@ static bool lets_go(Tenant *tenant, const MrTree *change, const MrTree *result) 
         return true;
 }
 
-static void report_changes(Tenant *tenant, const MrTree *changes, const MrTree *results) {
+static void report_changes(Tenant *tenant, const MrTree *changes, const MrTree *results,
+                           bool are_creations_logged) {
         _cleanup_buf_ MrBuf errors = {};
         bool may_pass = false;
 
         for (size_t i = tenant->first; i < tenant->first + tenant->count; i++) {
                 const MrTree *change = mr_tree_at(changes, i), *result = mr_tree_at(results, i);
                 if (!lets_go(tenant, change, result))
-                        report_change(&tenant->tracked, change, result, &errors);
+                        report_change(&tenant->tracked, change, result,
+                                      are_creations_logged && is_created(change, result), &errors);
                 may_pass |=
                         mr_tree_get(result, "error") && !mr_tree_get_bool(result, "invalid", false);
         }
@@ -222,8 +255,9 @@ void system_changed(void *userdata, MrTree *take_results) {
 
         for (size_t i = 0; i < mr_tree_size(write->changes); i++)
                 note_change(system, mr_tree_at(write->changes, i), mr_tree_at(results, i));
+        bool are_logged = log_creations(write, results);
         while (write->tenants.first)
-                report_changes(write->tenants.first, write->changes, results);
+                report_changes(write->tenants.first, write->changes, results, are_logged);
         write_free(write);
         system->changed_usec = now_usec();
         if (system->protocol->lists_all)

@@ -146,12 +146,43 @@ static void begin_write(System *system) {
         link_change(system->link, write->changes, system_changed, write);
 }
 
+/* A list is much cheaper than many names, but may lag or hide what is denied. That does no harm to
+ * new tenants of entities that were never seen: their creation fails and is retried. */
+static bool may_list(System *system, const MrTree *query) {
+        if (!system->is_listed || system->to_read.n <= TENANTS_MANY)
+                return false;
+        for (const Tenant *tenant = system->to_read.first; tenant; tenant = tenant->next)
+                if (tenant->has_status)
+                        return false;
+        for (size_t i = 0; i < mr_tree_size(query); i++) {
+                const char *kind = mr_tree_key(query, i);
+                const MrTree *names = mr_tree_at(query, i);
+                if (inventory_count(&system->inventory, kind) > mr_tree_size(names))
+                        return false;
+                for (size_t k = 0; k < mr_tree_size(names); k++)
+                        if (inventory_need(&system->inventory, kind, mr_tree_key(names, k))->json)
+                                return false;
+        }
+        return true;
+}
+
+static MrTree *whole_kinds(const MrTree *query) {
+        MrTree *all = mr_tree_new_map();
+
+        for (size_t i = 0; i < mr_tree_size(query); i++)
+                mr_tree_set_bool(all, mr_tree_key(query, i), true);
+        return all;
+}
+
 static void begin_read(System *system, MrTree *take_query) {
+        _cleanup_(mr_tree_freep) MrTree *sent =
+                may_list(system, take_query) ? whole_kinds(take_query) : mr_tree_share(take_query);
+
         system->request = take_query;
         system->request_usec = now_usec();
         tenant_queue_move(&system->to_read, &system->reading);
         if (open_link(system))
-                link_describe(system->link, system->request, system_described, system);
+                link_describe(system->link, sent, system_described, system);
 }
 
 static void begin_sweep(System *system) {

@@ -47,6 +47,7 @@ static void note_rank(Tenant *tenant, const MrResource *resource) {
                 mr_tree_get_string(mr_tree_get(resource->tree, "metadata"), "creationTimestamp");
 
         (void) snprintf(tenant->created, sizeof(tenant->created), "%s", created ? created : "");
+        tenant->has_status = mr_tree_get(resource->tree, "status");
         tenant->has_lost = mr_streq(engine_last_reason(resource), MR_REASON_CONFLICT);
         free(tenant->tracked.cluster);
         tenant->tracked.cluster =

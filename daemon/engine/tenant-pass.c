@@ -23,6 +23,8 @@ int tenant_load(Tracked *tracked, MrError *err) {
         Engine *engine = tracked->engine;
         _cleanup_resource_ StoreResource stored = {};
 
+        if (mr_tree_get(engine->statuses, tracked->key))
+                engine_commit_statuses(engine);
         int r = store_get(engine->args.store, tenant->kind->name, tenant->ns, tenant->name, &stored,
                           err);
         if (r >= 0)
@@ -204,6 +206,18 @@ static void hold_resource(const Tenant *tenant) {
                 ops->hold(engine->platform, tenant->kind->name, tenant->ns, tenant->name);
 }
 
+/* Requests to the system leave after the commit that ends the time slice. Other steps begin at
+ * once, and a change must know whether the platform has its status. */
+static bool needs_status_now(const Plan *plan) {
+        for (size_t i = 0; i < plan_size(plan); i++) {
+                const Step *step = plan_at(plan, i);
+                if (!step->waits &&
+                    (step->verb != MR_VERB_CREATE || step->manifest->carrier != MR_CARRIER_SYSTEM))
+                        return true;
+        }
+        return false;
+}
+
 /* The status records which changes are ours. If a new daemon lacked that record, it would take them
  * for changes by another client. A creation is recognized without it. */
 static bool waits_for_status(const Tenant *tenant, const Plan *plan) {
@@ -260,6 +274,8 @@ static int pass(Tenant *tenant, MrError *err) {
         }
         if (!keeps_status(tenant, is_unknown) && !is_too_early(tenant, plan))
                 engine_report_tenant(engine, tracked, desire, plan, facts, reason);
+        if (needs_status_now(plan))
+                engine_commit_statuses(engine);
         hold_resource(tenant);
         keep_steps(tracked, plan);
         tenant_set_settled(tenant, plan_size(plan) == 0 && desire->recheck_sec == 0);

@@ -8,7 +8,7 @@
 #define ACTING_MAX 32U
 /* So many changes are sent while further tenants are still being planned. The cluster and the
  * worker threads then work beside the loop. */
-#define WRITE_EARLY 256U
+#define WRITE_EARLY 1000U
 /* After so many turns or listed entities, several MiB are free. */
 #define TRIM_AFTER 2000U
 /* Wishes that are this close share one walk over all tenants. */
@@ -106,17 +106,23 @@ static void trim_at_rest(Tenants *tenants) {
         (void) malloc_trim(0);
 }
 
+bool tenants_are_queued(const Engine *engine) {
+        return may_run(engine) && engine->tenants->ready.first &&
+               engine->tenants->acting.n < ACTING_MAX;
+}
+
 bool tenants_run(Engine *engine, uint64_t until_usec) {
         Tenants *tenants = engine->tenants;
         bool has_more;
 
         if (!may_run(engine))
                 return false;
-        while ((has_more = tenants->ready.first && tenants->acting.n < ACTING_MAX) &&
-               now_usec() < until_usec) {
+        engine_gather_statuses(engine, true);
+        while ((has_more = tenants_are_queued(engine)) && now_usec() < until_usec) {
                 tenants->n_handled++;
                 tenant_take_turn(tenants->ready.first);
         }
+        engine_gather_statuses(engine, false);
         for (System *system = tenants->systems; system; system = system->next)
                 if (!has_more || system->to_write.n >= WRITE_EARLY)
                         system_run(system);

@@ -18,6 +18,8 @@
 #include "protocol.h"
 
 #define SEC UINT64_C(1000000)
+/* More new tenants in one request are read and logged in bulk. */
+#define TENANTS_MANY 100U
 
 typedef struct TenantQueue {
         Tenant *first, *last;
@@ -42,7 +44,7 @@ struct Tenant {
         bool is_deleted, is_passive,
                 has_lost; /* these and `created` rank the owners of an entity */
         bool is_read_only, is_unreadable;
-        bool has_certificate, has_objects;
+        bool has_status, has_certificate, has_objects;
         bool has_written; /* to the platform */
         bool is_counted;  /* in a burst of deletions */
         bool is_kept; /* it is deleted, and the system has permanently refused to remove its entity

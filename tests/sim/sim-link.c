@@ -79,6 +79,7 @@ static MrTree *describe(Sim *sim, const MrTree *query) {
         for (size_t i = 0; i < mr_tree_size(query); i++) {
                 const char *kind = mr_tree_key(query, i);
                 const MrTree *all = mr_tree_get(sim->entities, kind), *names = mr_tree_at(query, i);
+                sim->n_named_entities += mr_tree_size(names);
                 if (mr_streq(kind, sim->denied_kind)) {
                         mr_tree_set_string(mr_tree_need_map(result, "errors"), kind, "denied");
                         continue;

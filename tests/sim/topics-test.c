@@ -1,6 +1,9 @@
 /* Topics in both directions. The first tests follow the table of the three-way sync: a name says
  * which of base, resource and topic exist. Those about deletion are in deletions-test.c. */
 
+#include <unistd.h>
+
+#include "base/log.h"
 #include "reconcile/offline.h"
 #include "tenant-cluster.h"
 
@@ -243,6 +246,14 @@ static void other_namespaces_need_the_consent_of_the_cluster(void **state) {
         assert_false(sim_is_stored(sim, TOPIC, "t"));
 }
 
+static void put_many(Sim *sim, const char *prefix, int n, const char *spec) {
+        for (int i = 0; i < n; i++) {
+                _cleanup_free_ char *name = mr_strf("%s%d", prefix, i);
+                put(sim, TOPIC, name, spec);
+        }
+        sim_run(sim, SIM_SEC / 2);
+}
+
 static void many_topics_share_requests_and_keep_their_own_results(void **state) {
         Sim *sim = *state;
 
@@ -250,17 +261,77 @@ static void many_topics_share_requests_and_keep_their_own_results(void **state) 
         size_t n_requests = sim->n_link_requests;
         sim->refuses = "t7";
         sim->refusal = MR_TRANSIENT;
-        for (int i = 0; i < 300; i++) {
-                _cleanup_free_ char *name = mr_strf("t%d", i);
-                put(sim, TOPIC, name, "");
-        }
-        sim_run(sim, SIM_SEC / 2);
+        put_many(sim, "t", 300, "");
         assert_int_equal(sim->n_link_requests - n_requests, 2);
         assert_int_equal(sim->n_entity_changes, 299);
         sweep(sim);
         assert_unready(sim, TOPIC, "t7", "topic t7: refused by a policy\",\"reason\":\"KafkaError");
         sim->refuses = NULL;
         assert_true(sim_settle(sim, 30));
+}
+
+/* Only a read by name may show that a known topic is gone. */
+static void only_many_new_topics_are_looked_up_in_a_list(void **state) {
+        Sim *sim = *state;
+
+        sweep(sim);
+        sim_put_entity(sim, "Topic", "t5", tree_of("partitions: 4"));
+        put_many(sim, "t", 200, "");
+        assert_int_equal(sim->n_named_entities, 0);
+        assert_int_equal(sim->n_entity_changes, 199);
+        assert_ready(sim, TOPIC, "t5");
+        assert_string_equal(in_kafka(sim, "Topic", "t5", "partitions"), "4");
+
+        put_many(sim, "t", 200, "config: {x: 1}");
+        assert_int_equal(sim->n_named_entities, 200);
+        put_many(sim, "fewer-than-exist-", 150, "");
+        assert_int_equal(sim->n_named_entities, 350);
+}
+
+static void many_creations_share_log_entries_that_name_them(void **state) {
+        Sim *sim = *state;
+        FILE *log = tmpfile();
+        int original = dup(STDERR_FILENO);
+        size_t n_entries = 0, n_names = 0;
+        char line[4096];
+
+        sweep(sim);
+        sim->refuses = "t7";
+        assert_true(log && dup2(fileno(log), STDERR_FILENO) >= 0);
+        log_set_level(LOG_INFO);
+        put_many(sim, "t", 120, "");
+        log_set_level(LOG_EMERG);
+        assert_true(dup2(original, STDERR_FILENO) >= 0 && close(original) == 0);
+        assert_int_equal(fseek(log, 0, SEEK_SET), 0);
+        while (fgets(line, sizeof(line), log)) {
+                const char *at = strstr(line, ": create topic ");
+                n_entries += at != NULL;
+                while (at && (at = strstr(at + 1, "topic t")))
+                        n_names++;
+        }
+        assert_int_equal(fclose(log), 0);
+        assert_int_equal(n_entries, 3);
+        assert_int_equal(n_names, 119);
+}
+
+static void note_stored_at_creation(void *userdata, const StoreEvent *event) {
+        Sim *sim = userdata;
+
+        if (event->is_status_only && strstr(event->json, "\"Creating\""))
+                assert_null(sim_entity(sim, "Topic", event->name));
+}
+
+/* Without that status, a resource that is deleted at once would leave its topic behind. */
+static void statuses_are_stored_before_their_topics_are_created(void **state) {
+        Sim *sim = *state;
+
+        sweep(sim);
+        int64_t version = store_version(sim->store);
+        StoreSubscription *subscription = store_subscribe(sim->store, note_stored_at_creation, sim);
+        put_many(sim, "t", 200, "");
+        store_unsubscribe(subscription);
+        /* The resource, "Creating" and "Ready". */
+        assert_int_equal(store_version(sim->store) - version, 3 * 200);
 }
 
 static void a_preview_shows_the_change_and_makes_none(void **state) {
@@ -378,6 +449,9 @@ int main(void) {
                 TENANT_TEST(a_paused_or_unmanaged_topic_is_left_alone),
                 TENANT_TEST(other_namespaces_need_the_consent_of_the_cluster),
                 TENANT_TEST(many_topics_share_requests_and_keep_their_own_results),
+                TENANT_TEST(only_many_new_topics_are_looked_up_in_a_list),
+                TENANT_TEST(many_creations_share_log_entries_that_name_them),
+                TENANT_TEST(statuses_are_stored_before_their_topics_are_created),
                 TENANT_TEST(a_preview_shows_the_change_and_makes_none),
                 TENANT_TEST(an_invalid_change_waits_for_a_new_spec_or_a_long_time),
                 TENANT_TEST(a_watched_namespace_is_accepted_for_its_kind_only),

@@ -103,7 +103,9 @@ users() { # tls|scram N READY RESOURCES
         took=$(difference "$first" "$last")
         users_took[$1]=$took
         load save-user "$1" "$scratch/$1"
-        note "$statuses statuses and $(load writes "$first" secrets | cut -d' ' -f1) Secrets in $took s; the daemon used $(difference "$spent" "$(cpu)") s of CPU"
+        read -r secrets _ < <(load writes "$first" secrets)
+        [ "$secrets" -ge "$2" ] || die "only $secrets of $2 Secrets were written in the measured time"
+        note "$statuses statuses and $secrets Secrets in $took s; the daemon used $(difference "$spent" "$(cpu)") s of CPU"
 }
 
 users_and_idle() { # N

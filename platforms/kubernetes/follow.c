@@ -223,7 +223,6 @@ static int watch_all(Followed *kind, MrError *err) {
 
         drop_watches(kind);
         free(kind->group);
-        mr_tree_free(kind->finalizers);
         kind->group =
                 mr_strf("/apis/%s/%s", kind->kind->group, kind->kind->versions[kind->version]);
         kind->api = (ApiKind){.kind = kind->kind->name,

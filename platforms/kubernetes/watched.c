@@ -234,21 +234,13 @@ static uint64_t number_of(const char *version) {
 }
 
 bool watched_has_finalizer(const Watched *watched, const char *name) {
-        for (size_t i = 0; i < mr_tree_size(watched->finalizers); i++)
-                if (mr_streq(mr_tree_string(mr_tree_at(watched->finalizers, i)), name))
-                        return true;
-        return false;
+        return mr_tree_has_string(watched->finalizers, name);
 }
 
-/* A tree has a limited number of owners, so the kind keeps the newest copy. */
 static MrTree *share_finalizers(Followed *kind, const MrTree *finalizers) {
-        if (mr_tree_size(finalizers) == 0)
-                return NULL;
-        MrTree *list = mr_tree_equal(kind->finalizers, finalizers) ? mr_tree_share(kind->finalizers)
-                                                                   : mr_tree_copy(finalizers);
-        mr_tree_free(kind->finalizers);
-        kind->finalizers = mr_tree_share(list);
-        return list;
+        return mr_tree_size(finalizers) > 0
+                       ? mr_tree_share_equal(&kind->finalizers, mr_tree_copy(finalizers))
+                       : NULL;
 }
 
 static void fill(Watched *watched, const MrTree *metadata, const MrTree *status) {

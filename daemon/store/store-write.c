@@ -284,17 +284,23 @@ int store_update_statuses(Store *store, MrTree *take_statuses, MrError *err) {
         size_t n = mr_tree_size(statuses), n_writes = 0;
         _cleanup_resources_ StoreResources stored = {mr_new(StoreResource, n), n};
         _cleanup_free_ Write *writes = mr_new(Write, n);
+        const char *unreadable = NULL;
 
         for (size_t i = 0; i < n; i++) {
                 MrTree *status = mr_tree_at(statuses, i);
-                if (store_get_key(store, mr_tree_key(statuses, i), &stored.items[i], NULL) >= 0 &&
-                    !mr_tree_equal(status, mr_tree_get(stored.items[i].tree, "status")))
+                int r = store_get_key(store, mr_tree_key(statuses, i), &stored.items[i], NULL);
+                if (r < 0 && r != -ENOENT)
+                        unreadable = mr_tree_key(statuses, i);
+                else if (r >= 0 &&
+                         !mr_tree_equal(status, mr_tree_get(stored.items[i].tree, "status")))
                         writes[n_writes++] = write_status(&stored.items[i], mr_tree_share(status));
         }
         int r = write_commit_all(store, writes, n_writes, err);
         for (size_t i = 0; i < n_writes; i++)
                 write_done(&writes[i]);
-        return r;
+        /* Repeat the read to get the error message. */
+        _cleanup_resource_ StoreResource again = {};
+        return r >= 0 && unreadable ? store_get_key(store, unreadable, &again, err) : r;
 }
 
 int write_deletion(Store *store, StoreResource *stored, MrError *err) {

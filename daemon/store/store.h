@@ -97,7 +97,8 @@ int store_apply(Store *store, const MrTree *object, StoreResource *ret, MrError 
  * status is based on, or 0 for any. Returns 1 if it changed, otherwise 0. */
 int store_update_status(Store *store, const char *kind, const char *ns, const char *name,
                         const MrTree *status, int64_t expected, MrError *err);
-/* Writes a map key → status in one commit. Skips resources that are gone or unreadable. */
+/* Writes a map key → status in one commit. Skips resources that are gone. An unreadable one is an
+ * error, but the others are written. */
 int store_update_statuses(Store *store, MrTree *take_statuses, MrError *err);
 /* Asks for deletion: sets metadata.deletionTimestamp, once. Refused for resources that come from a
  * file or from the platform. Returns 1 when it was set now, 0 when it was set before. */

@@ -185,6 +185,14 @@ static void many_statuses_share_one_commit(void **state) {
         assert_int_equal(store_get_key(fixture->store, "Kafka/default/b", &stored, NULL), 0);
         assert_int_equal(stored.version, version + 2);
         assert_int_equal(mr_tree_get_int(mr_tree_get(stored.tree, "status"), "x", 0), 2);
+
+        assert_int_equal(
+                store_run(fixture->store, "UPDATE resources SET json = '{' WHERE name = 'a'", NULL),
+                0);
+        assert_true(store_update_statuses(fixture->store,
+                                          object_of("{Kafka/default/a: {}, Kafka/default/b: {}}"),
+                                          NULL) < 0);
+        assert_int_equal(store_version(fixture->store), version + 3);
 }
 
 static void only_what_comes_again_is_not_waited_for(void **state) {

@@ -12,6 +12,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "kafka/wire.h"
 #include "sdk/buf.h"
 #include "sdk/error.h"
 #include "sdk/tree.h"
@@ -62,6 +63,10 @@ int codec_encode(const CodecField *fields, CodecForm form, const MrTree *tree, M
 /* All bytes must be used up. */
 int codec_decode(const CodecField *fields, CodecForm form, const void *data, size_t size,
                  MrTree **ret, MrError *err) _must_check_;
+
+/* Reads past the fields of a message that come before the one with this name. */
+int codec_skip_to(const CodecField *fields, CodecForm form, const char *name, WireReader *reader,
+                  MrError *err) _must_check_;
 
 /* Shrinks a large response while it is decoded, so that its full tree never exists. It applies to
  * the structs of every list called `list`. */

@@ -7,7 +7,7 @@
 #include <systemd/sd-event.h>
 
 #include "io/tls.h"
-#include "kafka/messages.h"
+#include "kafka/exchange.h"
 
 typedef struct KafkaConnection KafkaConnection;
 
@@ -46,6 +46,7 @@ typedef struct KafkaQuestion {
         const MrTree *body;        /* borrowed until the reply or until forgotten */
         bool is_optional;          /* a broker that does not know the request is no error */
         const CodecFilter *filter; /* static; may be NULL */
+        KafkaExchange *exchange;   /* borrowed like the body; may be NULL */
         KafkaReply reply;
         void *userdata;
 } KafkaQuestion;

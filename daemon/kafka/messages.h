@@ -4,6 +4,7 @@
  * directions, and the frame around them: size, header, body. */
 
 #include "kafka/codec.h"
+#include "sdk/str.h"
 
 /* How long a broker may work on a request that has a timeout of its own. */
 #define KAFKA_WRITE_TIMEOUT_MS 45000
@@ -67,6 +68,14 @@ CodecForm kafka_message_form(const KafkaMessage *message, int16_t version);
 int kafka_request_encode(const KafkaMessage *message, int16_t version, int32_t correlation,
                          const char *client_id, const MrTree *body, MrBuf *out,
                          MrError *err) _must_check_;
+/* The same for a body that is encoded already. */
+int kafka_request_frame(const KafkaMessage *message, int16_t version, int32_t correlation,
+                        const char *client_id, const MrBuf *body, MrBuf *out,
+                        MrError *err) _must_check_;
 /* `data` is a frame without its size. Fails when it answers another request than `correlation`. */
 int kafka_response_decode(const KafkaMessage *message, int16_t version, int32_t correlation,
                           const void *data, size_t size, MrTree **ret, MrError *err) _must_check_;
+/* A digest of the same frame's body. For Metadata it covers only the topics. */
+int kafka_response_digest(const KafkaMessage *message, int16_t version, int32_t correlation,
+                          const void *data, size_t size, char ret[MR_DIGEST_MAX],
+                          MrError *err) _must_check_;

@@ -120,7 +120,7 @@ struct Sim {
         unsigned n_formatted;   /* disks of controllers that joined */
         MrTree *entities;       /* KIND → NAME → body */
         const char *cluster_id; /* NULL: "first" */
-        size_t n_topics, n_entity_changes, n_link_requests, n_named_entities;
+        size_t n_topics, n_entity_changes, n_link_requests, n_listed_entities, n_named_entities;
         /* With several machines: */
         SimMachine **machines;
         size_t n_machines, allocated_machines;

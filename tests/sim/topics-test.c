@@ -115,6 +115,37 @@ static void all_three_are_merged_and_the_resource_wins(void **state) {
         assert_at_rest(sim);
 }
 
+static void an_unchanged_list_is_not_read_again(void **state) {
+        Sim *sim = *state;
+
+        create(sim, "config: {x: 1}");
+        sweep(sim);
+        size_t before = sim->n_listed_entities;
+        sweep(sim);
+        sweep(sim);
+        assert_int_equal(sim->n_listed_entities, before);
+}
+
+/* The list is then the same as before the write. The delays put a sweep at every distance. */
+static void a_write_that_a_tool_undoes_is_noticed(void **state) {
+        Sim *sim = *state;
+
+        create(sim, "config: {x: 1}");
+        for (uint64_t delay = 0; delay < 31 * SIM_SEC; delay += 700 * SIM_MSEC) {
+                size_t before = sim->n_link_requests;
+                while (sim->n_link_requests == before)
+                        sim_run(sim, 100 * SIM_MSEC);
+                sim_run(sim, delay);
+                sim_patch(sim, TOPIC, "t", "spec: {config: {x: 2}}");
+                sim_run(sim, 200 * SIM_MSEC);
+                assert_string_equal(in_kafka(sim, "Topic", "t", "config.x"), "2");
+                mr_tree_set_string(config_of(sim), "x", "1");
+                sweep(sim);
+                sweep(sim);
+                assert_string_equal(stored(sim, TOPIC, "t", "spec.config.x"), "1");
+        }
+}
+
 static void another_spelling_is_no_change(void **state) {
         Sim *sim = *state;
 
@@ -440,6 +471,8 @@ int main(void) {
                 TENANT_TEST(a_new_topic_stays_ready_while_a_broker_lags),
                 TENANT_TEST(both_without_a_base_are_merged),
                 TENANT_TEST(all_three_are_merged_and_the_resource_wins),
+                TENANT_TEST(an_unchanged_list_is_not_read_again),
+                TENANT_TEST(a_write_that_a_tool_undoes_is_noticed),
                 TENANT_TEST(another_spelling_is_no_change),
                 TENANT_TEST(annotations_and_the_spec_make_it_one_way),
                 TENANT_TEST(a_file_takes_over_an_import_and_is_one_way),

@@ -17,6 +17,9 @@ typedef struct Reader {
         const char *at, *end;
         size_t n_values;
         MrBuf unescaped;
+        /* The members of all open lists and maps, so that each gets its array in one allocation. */
+        TreeEntry *members;
+        size_t n_members, allocated;
 } Reader;
 
 static char peek(Reader *reader) {
@@ -112,36 +115,50 @@ static MrTree *read_integer(Reader *reader) {
         return mr_tree_new_int(is_negative ? -value : value);
 }
 
-static MrTree *read_list(Reader *reader, unsigned depth) {
-        _cleanup_(mr_tree_freep) MrTree *list = mr_tree_new_list();
+/* `take_key` is NULL in a list. */
+static bool read_member(Reader *reader, TreeKey *take_key, unsigned depth) {
+        MrTree *value = read_value(reader, depth);
 
-        while (!skip(reader, ']')) {
-                MrTree *item = list->n == 0 || skip(reader, ',') ? read_value(reader, depth) : NULL;
-                if (!item)
+        MR_GROW(reader->members, reader->n_members, reader->allocated);
+        reader->members[reader->n_members++] = (TreeEntry){take_key, value};
+        return value;
+}
+
+static MrTree *read_list(Reader *reader, unsigned depth) {
+        size_t first = reader->n_members;
+
+        while (!skip(reader, ']'))
+                if ((reader->n_members > first && !skip(reader, ',')) ||
+                    !read_member(reader, NULL, depth))
                         return NULL;
-                mr_tree_append(list, item);
-        }
-        tree_trim(list);
-        return TAKE(list);
+        MrTree *list = mr_tree_new_list();
+        list->n = list->allocated = (uint32_t) (reader->n_members - first);
+        list->items = list->n > 0 ? mr_malloc(list->n * sizeof(MrTree *)) : NULL;
+        for (size_t i = 0; i < list->n; i++)
+                list->items[i] = reader->members[first + i].value;
+        reader->n_members = first;
+        return list;
 }
 
 static MrTree *read_map(Reader *reader, unsigned depth) {
-        _cleanup_(mr_tree_freep) MrTree *map = mr_tree_new_map();
+        size_t first = reader->n_members;
 
         while (!skip(reader, '}')) {
                 size_t size;
-                const char *name =
-                        map->n == 0 || skip(reader, ',') ? read_text(reader, &size) : NULL;
-                if (!name || size > MR_KEY_MAX || !skip(reader, ':'))
+                const char *name = reader->n_members == first || skip(reader, ',')
+                                           ? read_text(reader, &size)
+                                           : NULL;
+                if (!name || size > MR_KEY_MAX || !skip(reader, ':') ||
+                    !read_member(reader, tree_key_new(name, size, 0, 0), depth))
                         return NULL;
-                _cleanup_free_ TreeKey *key = tree_key_new(name, size, 0, 0);
-                MrTree *value = read_value(reader, depth);
-                if (!value)
-                        return NULL;
-                tree_add_unsorted(map, TAKE(key), value);
         }
-        tree_trim(map);
-        return tree_sort(map) ? NULL : TAKE(map);
+        MrTree *map = mr_tree_new_map();
+        map->n = map->allocated = (uint32_t) (reader->n_members - first);
+        map->entries = map->n > 0 ? mr_malloc(map->n * sizeof(TreeEntry)) : NULL;
+        for (size_t i = 0; i < map->n; i++)
+                map->entries[i] = reader->members[first + i];
+        reader->n_members = first;
+        return tree_sort(map) ? mr_tree_free(map) : map;
 }
 
 static MrTree *read_value(Reader *reader, unsigned depth) {
@@ -166,6 +183,11 @@ MrTree *json_read_quickly(const char *text, size_t size) {
         Reader reader = {.at = text, .end = text + size};
         MrTree *tree = read_value(&reader, 0);
 
+        for (size_t i = 0; i < reader.n_members; i++) {
+                free(reader.members[i].key);
+                mr_tree_free(reader.members[i].value);
+        }
+        free(reader.members);
         /* The text may hold secrets. */
         mr_buf_wipe(&reader.unescaped);
         (void) peek(&reader);

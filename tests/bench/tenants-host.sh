@@ -114,11 +114,13 @@ restart() {
         figure "(u) its writes, to the store and to Kafka" $(($(version) - before + $(metric millrace_steps_total))) "" 0
 }
 
+# The log shows the cause of any write.
 rest() {
-        local spent=$(cpu) before=$(($(version) + $(metric millrace_steps_total)))
+        local since=$EPOCHSECONDS spent=$(cpu) before=$(($(version) + $(metric millrace_steps_total)))
         sleep "$idle"
         figure "(u) CPU, idle for $idle s" "$(rate "$(difference "$spent" "$(cpu)")" "$(rate "$idle" 100)")" % 0.2
         figure "(u) writes, idle" $(($(version) + $(metric millrace_steps_total) - before)) "" 0
+        journalctl -q -u millraced -o cat -n 5 --since "@$since" | sed 's/^/# /' >&2
         figure "(u) RssAnon, idle" "$(anonymous)" MiB 64
 }
 

@@ -4,7 +4,7 @@
 #include "tenants.h"
 
 /* Bounds the memory of one request, and the time that the next one waits. */
-#define CHANGES_MAX 2000U
+#define CHANGES_MAX 1000U
 
 System *system_new(Engine *engine, Tracked *cluster, const MrTenantOps *ops) {
         System *system = mr_new(System, 1);

@@ -8,7 +8,7 @@
 #define ACTING_MAX 32U
 /* So many changes are sent while further tenants are still being planned. The cluster and the
  * worker threads then work beside the loop. */
-#define WRITE_EARLY 1000U
+#define WRITE_EARLY 200U
 /* After so many turns or listed entities, several MiB are free. */
 #define TRIM_AFTER 2000U
 /* Wishes that are this close share one walk over all tenants. */

@@ -59,7 +59,7 @@ static void on_read(void *userdata, MrTree *take_result) {
                         operation->current[n++] = change;
         }
         operation->n_current = n;
-        if (!found || (n > 0 && !(is_worth_waiting(operation) && kafka_job_retry(&operation->job))))
+        if (!found || (n > 0 && !kafka_job_retry(&operation->job)))
                 entities_note_unseen(operation, true);
         kafka_job_release(&operation->job);
 }
@@ -71,7 +71,7 @@ static void read_back(KafkaJob *job) {
         _cleanup_(mr_tree_freep) MrTree *query = mr_tree_new_map();
         KafkaEntities *operation = job->owner;
 
-        if (operation->unreachable.message)
+        if (operation->unreachable.message || !is_worth_waiting(operation))
                 return entities_note_unseen(operation, true);
         if (job->cursor == 0)
                 entities_note_unseen(operation, false);

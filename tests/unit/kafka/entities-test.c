@@ -134,9 +134,8 @@ static void a_flood_of_topics_does_not_wait_for_the_broker(void **state) {
 
         world->keeps_client = true;
         create_many(world, LAGS, "found");
-        assert_int_equal(fake_broker_asked(world->broker, KAFKA_CREATE_PARTITIONS), 1);
         play(world, "[{kind: Topic, name: t, wanted: {}}]", LAGS);
-        assert_int_equal(fake_broker_asked(world->broker, KAFKA_CREATE_PARTITIONS), 2);
+        assert_int_equal(fake_broker_asked(world->broker, KAFKA_METADATA), 0);
         world->keeps_client = false;
         play(world, "Topic: true", LAGS);
         expect_words(world, "found.Topic.t7.error", "not caught up");

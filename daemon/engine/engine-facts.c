@@ -113,7 +113,7 @@ static int need_secret(Engine *engine, Tracked *tracked, const char *name, MrFac
         if (r < 0 || !facts_is_made(facts, name))
                 return r;
         tracked->secrets = tracked->secrets ? tracked->secrets : mr_tree_new_map();
-        mr_tree_set(tracked->secrets, name, mr_tree_new_null());
+        mr_tree_set(tracked->secrets, name, NULL);
         return 1;
 }
 

@@ -12,7 +12,7 @@
 #include "sdk/str.h"
 
 #define BLOCK_SIZE ((size_t) 32 * 1024)
-#define SLOTS 48
+#define SLOTS 32
 #define LEVEL 1
 
 typedef struct Block {

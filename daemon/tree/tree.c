@@ -12,6 +12,9 @@
 
 _Static_assert(sizeof(MrTree) <= 24, "a node no longer fits the smallest allocation");
 
+/* The value of each key in a map that is used as a set. It is never changed or freed. */
+static const MrTree no_value = {.type = MR_TREE_NULL};
+
 MrTree *tree_new(MrTreeType type) {
         MrTree *tree = mr_malloc(sizeof(*tree));
 
@@ -170,7 +173,7 @@ MrTree *mr_tree_share_equal(MrTree **last, MrTree *take_tree) {
 }
 
 MrTree *mr_tree_free(MrTree *tree) {
-        if (!tree)
+        if (!tree || tree == &no_value)
                 return NULL;
         if ((is_list(tree) || is_map(tree)) && tree->n_others > 0) {
                 tree->n_others--;
@@ -241,7 +244,7 @@ unsigned mr_tree_column(const MrTree *tree) {
 }
 
 void mr_tree_set_position(MrTree *tree, unsigned line, unsigned column) {
-        if (!tree)
+        if (!tree || tree == &no_value)
                 return;
         tree->line = line;
         tree->column = column < UINT16_MAX ? (uint16_t) column : UINT16_MAX;
@@ -361,7 +364,7 @@ MrTree *mr_tree_set(MrTree *map, const char *key, MrTree *take_value) {
 
         if (!is_map(map) || !key)
                 return mr_tree_free(take_value);
-        MrTree *value = take_value ? take_value : mr_tree_new_null();
+        MrTree *value = take_value ? take_value : (MrTree *) (uintptr_t) &no_value;
         if (tree_search(map, key, &i)) {
                 if (map->entries[i].value != value)
                         mr_tree_free(map->entries[i].value);

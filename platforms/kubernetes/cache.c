@@ -10,8 +10,6 @@
 #include "str.h"
 
 static Object *object_free(Object *object) {
-        free(object->ns);
-        free(object->name);
         free(object->uid);
         mr_tree_free(object->body);
         mr_tree_free(object->state);
@@ -134,9 +132,12 @@ static void drop_at(Cache *cache, size_t i) {
 
 static Object *insert(Cache *cache, size_t i, const ApiKind *kind, const char *ns,
                       const char *name) {
-        Object *object = mr_new(Object, 1);
+        size_t ns_size = strlen(ns) + 1, name_size = strlen(name) + 1;
+        Object *object = mr_calloc(1, sizeof(Object) + ns_size + name_size);
 
-        *object = (Object){.kind = kind, .ns = mr_strdup(ns), .name = mr_strdup(name)};
+        object->kind = kind;
+        object->ns = memcpy(object->texts, ns, ns_size);
+        object->name = memcpy(object->texts + ns_size, name, name_size);
         MR_GROW(cache->items, cache->n, cache->allocated);
         memmove(&cache->items[i + 1], &cache->items[i], (cache->n++ - i) * sizeof(Object *));
         cache->items[i] = object;

@@ -26,6 +26,7 @@ typedef struct Object {
         bool is_refused; /* the server rejected the last change */
         /* The first and the last time that its eviction was refused. */
         uint64_t refused_usec, refused_last_usec;
+        char texts[]; /* of `ns` and `name` */
 } Object;
 
 /* What is needed to update the last observation; see observe-changes.c. All are maps. */

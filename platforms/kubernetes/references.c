@@ -109,7 +109,7 @@ int references_set(Follow *follow, const char *referrer, const MrStrings *names,
                 r = r < 0 ? r : own;
                 if (!reference || mr_tree_has_string(keys, names->items[i]))
                         continue;
-                mr_tree_set(reference->referrers, referrer, mr_tree_new_null());
+                mr_tree_set(reference->referrers, referrer, NULL);
                 mr_tree_append(keys, mr_tree_new_string(names->items[i]));
         }
         if (mr_tree_size(keys) == 0)

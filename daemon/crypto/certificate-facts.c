@@ -216,27 +216,3 @@ bool certificate_facts_has_name(const CertificateFacts *facts, const char *name)
                         return true;
         return false;
 }
-
-int certificate_facts(const char *pem, MrTree **ret, MrError *err) {
-        _cleanup_certificate_facts_ CertificateFacts facts = {};
-        int r = certificate_facts_read(pem, &facts, err);
-
-        if (r < 0)
-                return r;
-
-        MrTree *map = mr_tree_new_map();
-        mr_tree_set_string(map, "common_name", facts.common_name);
-        mr_tree_set_string(map, "organization", facts.organization);
-        mr_tree_set_string(map, "issuer", facts.issuer);
-        mr_tree_set_string(map, "serial", facts.serial);
-        mr_tree_set_string(map, "key", facts.key_kind);
-        mr_tree_set_string(map, "digest", facts.digest);
-        mr_tree_set_bool(map, "is_authority", facts.is_authority);
-        mr_tree_set_int(map, "not_before", facts.not_before);
-        mr_tree_set_int(map, "not_after", facts.not_after);
-        MrTree *names = mr_tree_need_list(map, "names");
-        for (size_t i = 0; i < facts.n_names; i++)
-                mr_tree_append(names, mr_tree_new_string(facts.names[i]));
-        *ret = map;
-        return 0;
-}

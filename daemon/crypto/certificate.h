@@ -7,7 +7,6 @@
 
 #include "sdk/error.h"
 #include "sdk/field.h"
-#include "sdk/tree.h"
 
 /* A certificate is backdated a little, because the clocks of hosts differ. */
 #define CERTIFICATE_SKEW_SEC 300
@@ -54,9 +53,6 @@ int certificate_facts_read(const char *pem, CertificateFacts *ret, MrError *err)
 void certificate_facts_done(CertificateFacts *facts);
 #define _cleanup_certificate_facts_ _cleanup_(certificate_facts_done)
 bool certificate_facts_has_name(const CertificateFacts *facts, const char *name);
-/* Returns the facts as a map, for comparing and printing. The map holds no secrets. The caller
- * frees it. */
-int certificate_facts(const char *pem, MrTree **ret, MrError *err) _must_check_;
 
 /* Normalizes a name for comparison. Returns NULL if it is neither a DNS name nor an address. The
  * caller frees the result. */

@@ -126,20 +126,6 @@ static void facts_of_a_leaf_read_back(void **state) {
         assert_false(certificate_facts_has_name(&facts, "10.0.0.2"));
 }
 
-static void facts_are_a_map(void **state) {
-        Fixture *f = *state;
-        _cleanup_(mr_tree_freep) MrTree *map = NULL, *again = NULL;
-
-        assert_int_equal(certificate_facts(f->authority, &map, NULL), 0);
-        assert_int_equal(certificate_facts(f->authority, &again, NULL), 0);
-        assert_true(mr_tree_equal(map, again));
-        assert_string_equal(mr_tree_get_string(map, "common_name"), "cluster-ca v0");
-        assert_true(mr_tree_get_bool(map, "is_authority", false));
-        assert_int_equal(mr_tree_get_int(map, "not_after", 0),
-                         NOW + 365 * (int64_t) CERTIFICATE_DAY_SEC);
-        assert_int_equal(mr_tree_size(mr_tree_get(map, "names")), 0);
-}
-
 static void serial_numbers_differ(void **state) {
         Fixture *f = *state;
         CertificateRequest request = leaf_request();
@@ -364,7 +350,6 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(a_chain_is_valid_to_a_strict_peer),
                 cmocka_unit_test(facts_of_a_leaf_read_back),
-                cmocka_unit_test(facts_are_a_map),
                 cmocka_unit_test(serial_numbers_differ),
                 cmocka_unit_test(keys_and_signers_are_told_apart),
                 cmocka_unit_test(a_memo_knows_nothing_better),

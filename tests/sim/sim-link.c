@@ -198,5 +198,8 @@ void link_describe(Link *link, const MrTree *query, LinkDone done, void *userdat
 }
 
 void link_change(Link *link, const MrTree *changes, LinkDone done, void *userdata) {
+        for (size_t i = 0; sim_now->on_entity_change && i < mr_tree_size(changes); i++)
+                sim_now->on_entity_change(sim_now,
+                                          mr_tree_get_string(mr_tree_at(changes, i), "name"));
         link_describe(link, changes, done, userdata);
 }

@@ -345,11 +345,9 @@ static void many_creations_share_log_entries_that_name_them(void **state) {
         assert_int_equal(n_names, 119);
 }
 
-static void note_stored_at_creation(void *userdata, const StoreEvent *event) {
-        Sim *sim = userdata;
-
-        if (event->is_status_only && strstr(event->json, "\"Creating\""))
-                assert_null(sim_entity(sim, "Topic", event->name));
+static void assert_creating(Sim *sim, const char *name) {
+        assert_string_equal(stored(sim, TOPIC, name, "status.conditions[Ready].reason"),
+                            "Creating");
 }
 
 /* Without that status, a resource that is deleted at once would leave its topic behind. */
@@ -358,11 +356,10 @@ static void statuses_are_stored_before_their_topics_are_created(void **state) {
 
         sweep(sim);
         int64_t version = store_version(sim->store);
-        StoreSubscription *subscription = store_subscribe(sim->store, note_stored_at_creation, sim);
-        put_many(sim, "t", 200, "");
-        store_unsubscribe(subscription);
+        sim->on_entity_change = assert_creating;
+        put_many(sim, "t", 500, "");
         /* The resource, "Creating" and "Ready". */
-        assert_int_equal(store_version(sim->store) - version, 3 * 200);
+        assert_int_equal(store_version(sim->store) - version, 3 * 500);
 }
 
 static void a_preview_shows_the_change_and_makes_none(void **state) {

@@ -36,7 +36,17 @@ static const MrKind fish = {
         .spec = fields,
         .spec_size = sizeof(Fish),
 };
-static const MrKind *const kinds[] = {&fish, NULL};
+static const MrKind flea = {
+        .group = "sea.example.com",
+        .versions = versions,
+        .name = "Flea",
+        .plural = "fleas",
+        .spec = fields,
+        .spec_size = sizeof(Fish),
+        .about_kind = "Fish",
+        .about_label = "fish",
+};
+static const MrKind *const kinds[] = {&fish, &flea, NULL};
 static size_t n_parsed;
 
 static int count_parsed(const MrResource *resource _unused_, const void *spec _unused_,
@@ -134,6 +144,28 @@ static void what_is_for_others_is_told_once(void **state) {
         assert_string_equal(again, "");
         assert_true(is_there(w, "a"));
         assert_int_equal(source_errors(w->source), 0);
+}
+
+static char *log_of_fleas(World *w, size_t n) {
+        _cleanup_buf_ MrBuf text = {};
+
+        mr_buf_puts(&text, FISH("a", "{}"));
+        for (size_t i = 0; i < n; i++)
+                mr_buf_printf(&text,
+                              "---\n{apiVersion: sea.example.com/v1, kind: Flea, metadata: {name: "
+                              "f%zu}, spec: {}}\n",
+                              i);
+        return said_of(w, mr_buf_text(&text));
+}
+
+static void many_new_tenants_are_counted_and_few_are_named(void **state) {
+        _cleanup_free_ char *many = log_of_fleas(*state, 101), *few = log_of_fleas(*state, 102);
+
+        assert_non_null(strstr(many, "f.yaml: accepted 101 new or changed resources.\n"));
+        assert_non_null(strstr(many, "f.yaml: accepted Fish default/a.\n"));
+        assert_null(strstr(many, "Flea"));
+        assert_non_null(strstr(few, "f.yaml: accepted Flea default/f101.\n"));
+        assert_null(strstr(few, "new or changed"));
 }
 
 static void what_holds_nothing_is_told_and_no_error(void **state) {
@@ -364,6 +396,7 @@ static void a_large_folder_takes_linear_time(void **state _unused_) {
 int main(void) {
         const struct CMUnitTest tests[] = {
                 TEST(what_is_for_others_is_told_once),
+                TEST(many_new_tenants_are_counted_and_few_are_named),
                 TEST(what_holds_nothing_is_told_and_no_error),
                 TEST(a_file_with_only_others_left_takes_nothing_down),
                 TEST(each_error_has_its_entry),

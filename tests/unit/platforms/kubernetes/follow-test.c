@@ -65,6 +65,34 @@ static void who_may_not_read_them_is_told(void **state) {
         assert_int_equal(w->told.size, 0);
 }
 
+#define HELD_FISH(name)                                                                            \
+        "{\"metadata\": {\"namespace\": \"sea\", \"name\": \"" name "\", \"uid\": \"u\", "         \
+        "\"resourceVersion\": \"2\", \"finalizers\": [\"example.com/net\"]}}"
+
+/* Resources share their list of finalizers, which must outlive the watches of one version. */
+static void finalizers_outlive_a_change_of_the_version(void **state) {
+        static const char *const versions[] = {"v1", "v2", NULL};
+        static const MrKind kind = {
+                .group = "example.com", .versions = versions, .name = "Fish", .plural = "fishes"};
+        static const MrKind *const kinds[] = {&kind, NULL};
+        World *w = *state;
+
+        mr_tree_remove(w->settings, "namespace_selector");
+        w->following.kinds = kinds;
+        fake_api_answer(w->fake.api, (FakeAnswer){.request = "/v1/fishes?&limit",
+                                                  .body = LIST(HELD_FISH("cod"))});
+        fake_api_answer(
+                w->fake.api,
+                (FakeAnswer){.request = "/v1/fishes?", .status = "404 No", .repeats = true});
+        fake_api_answer(w->fake.api, (FakeAnswer){.request = "/v2/fishes?&limit",
+                                                  .body = LIST(HELD_FISH("eel")),
+                                                  .repeats = true});
+        begin(w);
+        wait_for(w, "seen sea/eel\n");
+        assert_true(mr_tree_has_string(follow_find(w->follow, "Fish", "sea", "eel")->finalizers,
+                                       "example.com/net"));
+}
+
 /* --- kinds that cannot be read */
 
 static void begin_without(World *w, const char *request, const char *status) {
@@ -296,6 +324,7 @@ int main(void) {
                 TEST(only_chosen_namespaces_are_our_business),
                 TEST(a_new_list_of_namespaces_replaces_the_former),
                 TEST(who_may_not_read_them_is_told),
+                TEST(finalizers_outlive_a_change_of_the_version),
                 TEST(a_kind_that_cannot_be_read_stops_no_other),
                 TEST(nor_does_one_that_has_no_tenants),
                 TEST(but_those_that_need_it),

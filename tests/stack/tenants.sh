@@ -62,6 +62,9 @@ try_topics() {
         check "the move ends" gets kafkatopic/orders '.status.replicasChange == null'
         check "Kafka has only the new option, and no throttle" eval 'same segment.ms=600000 "$(configs --describe --topic orders | awk "/sensitive=/ {print \$1}")"'
         check "the messages are there" eval 'same 500 "$(client "kcat -C -q -e -b $plain -t orders" | wc -l)"'
+        # From here on the list of topics is so large that the daemon compares digests of it.
+        for id in {1..25}; do tenant KafkaTopic "filler-$id" "partitions: 1, replicas: 1"; done | res apply -f - >/dev/null
+        check "25 more topics are listed twice" eval 'ready kafkatopic/filler-25 && sleep 5'
         check "a tool changes an option" configs --alter --topic orders --add-config retention.ms=3600000
         check "the resource follows" gets kafkatopic/orders '.spec.config == {"retention.ms": "3600000", "segment.ms": 600000}'
         check "a tool creates a topic" topics --create --topic by.tool --partitions 4

@@ -6,6 +6,9 @@
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 
+/* A new warning needs at least a quarter of its rate in the latest samples. */
+#define SLOWER_MAX 4
+
 typedef struct Followed {
         char *name, *path;
         GrowthLine line;
@@ -37,6 +40,13 @@ static int64_t left_sec(const GrowthLine *line, size_t samples) {
                        : 1 + (int64_t) ((double) now * (double) elapsed / (double) (before - now));
 }
 
+/* A burst that has ended, such as thousands of new topics, must not raise a warning later. */
+static bool is_still_filling(const GrowthLine *line, int64_t limit_sec) {
+        int64_t left = left_sec(line, windows[0].samples);
+
+        return left > 0 && left < limit_sec * SLOWER_MAX;
+}
+
 int64_t growth_line_add(GrowthLine *line, int64_t free_bytes) {
         int64_t limit = 0;
 
@@ -48,7 +58,8 @@ int64_t growth_line_add(GrowthLine *line, int64_t free_bytes) {
                 /* Hysteresis: keep the last forecast until it is clearly wrong. */
                 if (line->limit_sec == most)
                         most += most / 2;
-                if (left > 0 && left < most)
+                if (left > 0 && left < most &&
+                    (line->limit_sec == windows[i].limit_sec || is_still_filling(line, most)))
                         limit = windows[i].limit_sec;
         }
         line->limit_sec = limit;

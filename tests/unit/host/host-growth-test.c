@@ -32,6 +32,26 @@ static void what_is_full_soon_is_told_soon(void **state _unused_) {
         assert_true(left > GIB);
 }
 
+static void a_burst_that_has_ended_raises_no_warning(void **state _unused_) {
+        GrowthLine line = {};
+        int64_t left = 4 * GIB;
+
+        assert_int_equal(fill(&line, &left, 40 * MIB, 12), 0);
+        for (int i = 0; i < 400; i++)
+                assert_int_equal(fill(&line, &left, MIB / 50, 1), 0);
+}
+
+static void bursts_that_repeat_raise_a_steady_warning(void **state _unused_) {
+        GrowthLine line = {};
+        int64_t left = 100 * GIB;
+
+        for (int i = 0; i < 10; i++) {
+                int64_t in_burst = fill(&line, &left, 4 * GIB, 1), after = fill(&line, &left, 0, 9);
+                if (i >= 3 && i < 6)
+                        assert_true(in_burst > 0 && after == 7200);
+        }
+}
+
 static void slow_growth_is_told_a_day_before(void **state _unused_) {
         GrowthLine line = {};
         int64_t left = 200 * GIB;
@@ -76,6 +96,8 @@ static void a_full_disk_is_full(void **state _unused_) {
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(what_is_full_soon_is_told_soon),
+                cmocka_unit_test(a_burst_that_has_ended_raises_no_warning),
+                cmocka_unit_test(bursts_that_repeat_raise_a_steady_warning),
                 cmocka_unit_test(slow_growth_is_told_a_day_before),
                 cmocka_unit_test(bursts_and_what_is_deleted_are_not),
                 cmocka_unit_test(what_was_told_holds_until_it_is_over),

@@ -59,7 +59,7 @@ int64_t growth_line_add(GrowthLine *line, int64_t free_bytes) {
                 if (line->limit_sec == most)
                         most += most / 2;
                 if (left > 0 && left < most &&
-                    (line->limit_sec == windows[i].limit_sec || is_still_filling(line, most)))
+                    (line->limit_sec > 0 || is_still_filling(line, most)))
                         limit = windows[i].limit_sec;
         }
         line->limit_sec = limit;

@@ -52,6 +52,15 @@ static void bursts_that_repeat_raise_a_steady_warning(void **state _unused_) {
         }
 }
 
+static void an_urgent_warning_does_not_vanish_between_bursts(void **state _unused_) {
+        GrowthLine line = {};
+        int64_t left = 100 * GIB;
+
+        assert_int_equal(fill(&line, &left, 0, 40), 0);
+        assert_int_equal(fill(&line, &left, 20 * GIB, 1), 600);
+        assert_int_equal(fill(&line, &left, 0, 5), 7200);
+}
+
 static void slow_growth_is_told_a_day_before(void **state _unused_) {
         GrowthLine line = {};
         int64_t left = 200 * GIB;
@@ -98,6 +107,7 @@ int main(void) {
                 cmocka_unit_test(what_is_full_soon_is_told_soon),
                 cmocka_unit_test(a_burst_that_has_ended_raises_no_warning),
                 cmocka_unit_test(bursts_that_repeat_raise_a_steady_warning),
+                cmocka_unit_test(an_urgent_warning_does_not_vanish_between_bursts),
                 cmocka_unit_test(slow_growth_is_told_a_day_before),
                 cmocka_unit_test(bursts_and_what_is_deleted_are_not),
                 cmocka_unit_test(what_was_told_holds_until_it_is_over),

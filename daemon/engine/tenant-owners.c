@@ -115,6 +115,8 @@ static MrTree *view_of_entry(const System *system, const Entry *entry, const Ten
                 mr_tree_set_string(view, "unknown", "the cluster has not been read yet");
         else if (body)
                 mr_tree_set(view, "found", TAKE(body));
+        if (mr_tree_get(body, MR_ENTITY_BEHIND))
+                mr_tree_set_bool(view, MR_ENTITY_BEHIND, true);
         return view;
 }
 
@@ -154,11 +156,11 @@ void tenant_add_facts(Engine *engine, const MrResource *resource, MrFacts *facts
         facts_take_system(facts, view);
 }
 
-bool tenant_view_is_unknown(const MrFacts *facts) {
+bool tenant_view_has(const MrFacts *facts, const char *key) {
         const MrTree *entities = mr_tree_get(mr_facts_view(facts, MR_SYSTEM_VIEW), "entities");
 
         for (size_t i = 0; i < mr_tree_size(entities); i++)
-                if (mr_tree_get(mr_tree_at(entities, i), "unknown"))
+                if (mr_tree_get(mr_tree_at(entities, i), key))
                         return true;
         return false;
 }

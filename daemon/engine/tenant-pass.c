@@ -155,13 +155,16 @@ static void schedule(Tenant *tenant, const Desire *desire, bool is_unknown) {
                 retry_after(tenant, UNKNOWN_RETRY_USEC);
 }
 
-/* An outage of the cluster, or a start of the daemon, must not rewrite thousands of statuses. */
-static bool keeps_status(const Tenant *tenant, bool is_unknown) {
+/* An outage of the cluster, a lagging node or a start of the daemon must not rewrite thousands of
+ * statuses. */
+static bool keeps_status(const Tenant *tenant, const MrFacts *facts) {
         const MrResource *resource = &tenant->tracked.document->resource;
 
-        return is_unknown &&
-               (mr_streq(engine_last_reason(resource), REASON_UNCONFIRMED) ||
-                (system_trouble(tenant->system) && engine_is_said_in_force(resource)));
+        if (!tenant_view_has(facts, "unknown"))
+                return false;
+        bool will_pass = system_trouble(tenant->system) || tenant_view_has(facts, MR_ENTITY_BEHIND);
+        return mr_streq(engine_last_reason(resource), REASON_UNCONFIRMED) ||
+               (will_pass && engine_is_said_in_force(resource));
 }
 
 /* A new tenant begins with its secrets. They take a moment, and the next pass has more to say. */
@@ -261,18 +264,17 @@ static int pass(Tenant *tenant, MrError *err) {
                 return r < 0 ? r : 0;
         if (tenant->is_deleted && plan_size(plan) == 0)
                 return 1;
-        bool is_unknown = tenant_view_is_unknown(facts);
         tracked->scheduled_usec = 0;
         engine_throttle_repairs(tracked, plan);
         engine->tenants->wake_usec =
                 engine_earlier(engine->tenants->wake_usec, tracked->scheduled_usec);
-        schedule(tenant, desire, is_unknown);
+        schedule(tenant, desire, tenant_view_has(facts, "unknown"));
         const char *reason = tenant_guard_deletion(tenant, plan);
         if (plan_ready(plan) == 0) {
                 tracked->failures = tenant->rounds = 0;
                 free(TAKE(tracked->error));
         }
-        if (!keeps_status(tenant, is_unknown) && !is_too_early(tenant, plan))
+        if (!keeps_status(tenant, facts) && !is_too_early(tenant, plan))
                 engine_report_tenant(engine, tracked, desire, plan, facts, reason);
         if (needs_status_now(plan))
                 engine_commit_statuses(engine);

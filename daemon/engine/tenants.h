@@ -122,8 +122,9 @@ void tenant_set_settled(Tenant *tenant, bool is_settled);
 bool tenant_index(Tenant *tenant);
 void tenant_unindex(Tenant *tenant);
 void entry_wake_owners(const Entry *entry);
-/* Whether any entity in the view of a tenant could not be read. */
-bool tenant_view_is_unknown(const MrFacts *facts);
+/* Whether any entity in the view of a tenant has the key: "unknown" if it could not be read, and
+ * MR_ENTITY_BEHIND if the reason is a lagging node. */
+bool tenant_view_has(const MrFacts *facts, const char *key);
 
 /* tenant-pass.c. The tenant may be freed. */
 void tenant_take_turn(Tenant *tenant);

@@ -79,6 +79,9 @@ static void a_new_topic_stays_ready_while_a_broker_lags(void **state) {
         sim_put_entity(sim, "Topic", "t", tree_of("{error: not caught up, behind: true}"));
         sweep(sim);
         assert_ready(sim, TOPIC, "t");
+        sim_crash(sim);
+        sweep(sim);
+        assert_ready(sim, TOPIC, "t");
         sim_put_entity(sim, "Topic", "t", tree_of("error: denied"));
         sweep(sim);
         assert_unready(sim, TOPIC, "t", "denied");

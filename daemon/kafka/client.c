@@ -219,8 +219,7 @@ static bool call_lost_controller(KafkaCall *call, const MrError *err) {
                 return false;
         call->client->controller_id = -1;
         /* The retry must record its own response. A repeated request never fails its check. */
-        if (call->request.exchange)
-                call->request.exchange->digest[0] = '\0';
+        kafka_exchange_forget(call->request.exchange);
         call_retry(call, err);
         return true;
 }

@@ -6,6 +6,11 @@ bool kafka_exchange_is_recorded(const KafkaExchange *exchange) {
         return exchange->digest[0] != '\0';
 }
 
+void kafka_exchange_forget(KafkaExchange *exchange) {
+        if (exchange)
+                exchange->digest[0] = '\0';
+}
+
 int kafka_exchange_encode(KafkaExchange *exchange, const KafkaMessage *message, int16_t version,
                           int32_t correlation, const char *client_id, const MrTree *body,
                           MrBuf *out, MrError *err) {
@@ -15,10 +20,9 @@ int kafka_exchange_encode(KafkaExchange *exchange, const KafkaMessage *message, 
         if (!kafka_exchange_is_recorded(exchange)) {
                 exchange->version = version;
                 mr_buf_clear(&exchange->body);
-                int r = codec_encode(message->request, kafka_message_form(message, version), body,
-                                     &exchange->body, err);
+                int r = kafka_request_body(message, version, body, &exchange->body, err);
                 if (r < 0)
-                        return mr_error_within(err, r, "%s", message->name);
+                        return r;
         } else if (version != exchange->version)
                 return mr_fail(err, MR_INVALID, message->name, "was recorded in another version");
         return kafka_request_frame(message, version, correlation, client_id, &exchange->body, out,

@@ -13,6 +13,8 @@ typedef struct KafkaExchange {
 } KafkaExchange;
 
 bool kafka_exchange_is_recorded(const KafkaExchange *exchange);
+/* Makes it empty again. Takes NULL. */
+void kafka_exchange_forget(KafkaExchange *exchange);
 
 /* As kafka_request_encode() and kafka_response_decode(), which is all they do with a NULL
  * `exchange`. With a recorded one `body` is ignored, and the response is a boolean: whether it is

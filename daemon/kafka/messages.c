@@ -105,14 +105,20 @@ int kafka_request_frame(const KafkaMessage *message, int16_t version, int32_t co
         return 0;
 }
 
+int kafka_request_body(const KafkaMessage *message, int16_t version, const MrTree *body, MrBuf *out,
+                       MrError *err) {
+        int r = codec_encode(message->request, kafka_message_form(message, version), body, out,
+                             err);
+        return r < 0 ? mr_error_within(err, r, "%s", message->name) : 0;
+}
+
 int kafka_request_encode(const KafkaMessage *message, int16_t version, int32_t correlation,
                          const char *client_id, const MrTree *body, MrBuf *out, MrError *err) {
         _cleanup_(mr_buf_wipe) MrBuf encoded = {};
 
-        int r = codec_encode(message->request, kafka_message_form(message, version), body, &encoded,
-                             err);
+        int r = kafka_request_body(message, version, body, &encoded, err);
         if (r < 0)
-                return mr_error_within(err, r, "%s", message->name);
+                return r;
         return kafka_request_frame(message, version, correlation, client_id, &encoded, out, err);
 }
 

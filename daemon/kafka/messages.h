@@ -68,7 +68,9 @@ CodecForm kafka_message_form(const KafkaMessage *message, int16_t version);
 int kafka_request_encode(const KafkaMessage *message, int16_t version, int32_t correlation,
                          const char *client_id, const MrTree *body, MrBuf *out,
                          MrError *err) _must_check_;
-/* The same for a body that is encoded already. */
+/* Its two steps, for a body that is sent more than once. */
+int kafka_request_body(const KafkaMessage *message, int16_t version, const MrTree *body, MrBuf *out,
+                       MrError *err) _must_check_;
 int kafka_request_frame(const KafkaMessage *message, int16_t version, int32_t correlation,
                         const char *client_id, const MrBuf *body, MrBuf *out,
                         MrError *err) _must_check_;

@@ -306,9 +306,9 @@ void act_set_grace(const Act *act, MrTree *options) {
         const MrAction *action = action_of(act);
         const Object *set =
                 action->node ? cache_set(cache_of(act), action->ns, action->node) : NULL;
-        const MrTree *metadata = set ? mr_tree_get(set->body, "metadata") : NULL;
-        const char *text =
-                mr_tree_get_string(mr_tree_get(metadata, "annotations"), STOP_ANNOTATION);
+        _cleanup_(mr_tree_freep) MrTree *body = set ? mr_body_unpack(set->body) : NULL;
+        const char *text = mr_tree_get_string(
+                mr_tree_get(mr_tree_get(body, "metadata"), "annotations"), STOP_ANNOTATION);
         int64_t seconds;
 
         if (action->verb == MR_VERB_RESTART && text && mr_parse_int(text, &seconds) == 0)

@@ -166,8 +166,12 @@ static MrTree *body_of(const ApiKind *kind, const MrTree *tree) {
         return body;
 }
 
-/* The result can be compared with the object's body. */
+/* The result can be compared with the object's body. As trees, the bodies of all nodes would
+ * fragment the heap, and every allocation would be slower beside many clusters. */
 static MrTree *as_kept(Cache *cache, const Object *object, MrTree *take_body) {
+        if (mr_streq(object->kind->manifest, "StatefulSet") ||
+            mr_streq(object->kind->manifest, "ConfigMap"))
+                return mr_body_pack(take_body);
         if (!mr_streq(object->kind->manifest, SECRET_OBJECT))
                 return take_body;
         cache->models = cache->models ? cache->models : mr_tree_new_list();
@@ -206,6 +210,20 @@ static bool replace(MrTree **tree, MrTree *take_new) {
         return differs;
 }
 
+/* A pod usually has the settings of its set, which are a large part of both states. */
+static MrTree *state_for(const Cache *cache, const Object *object, const MrTree *tree) {
+        MrTree *state = state_of(object->kind, tree);
+        const char *name = mr_tree_get_string(state, "set");
+        const Object *set =
+                name ? cache_find(cache, api_kind_of_manifest("StatefulSet"), object->ns, name)
+                     : NULL;
+        MrTree *settings = set ? mr_tree_get(set->state, "settings") : NULL;
+
+        if (settings && mr_tree_equal(settings, mr_tree_get(state, "settings")))
+                mr_tree_set(state, "settings", mr_tree_share(settings));
+        return state;
+}
+
 /* Returns true if anything relevant changed. */
 static bool fill(Cache *cache, Object *object, const MrTree *tree) {
         const MrTree *metadata = mr_tree_get(tree, "metadata");
@@ -214,7 +232,7 @@ static bool fill(Cache *cache, Object *object, const MrTree *tree) {
 
         index_fields(object, body);
         bool is_changed = replace(&object->body, as_kept(cache, object, body));
-        is_changed |= replace(&object->state, state_of(object->kind, tree));
+        is_changed |= replace(&object->state, state_for(cache, object, tree));
         object->version = version_of(metadata);
         object->is_deleting = mr_tree_get_string(metadata, "deletionTimestamp") != NULL;
         object->is_seen = true;

@@ -11,7 +11,7 @@ typedef struct Object {
         uint64_t version;
         bool is_deleting; /* has a deletionTimestamp */
         bool is_seen;     /* in the current list */
-        MrTree *body;     /* the fields that we own; packed for Secrets, which may be thousands */
+        MrTree *body;     /* the fields that we own; packed for Secrets, ConfigMaps and sets */
         MrTree *state;    /* map; see state.h */
         /* Labels and annotations of `body`; may be NULL. */
         char *instance, *component, *node, *resource;

@@ -72,7 +72,7 @@ static const char *refusal_of(const Seen *seen, const char *ns, const char *set)
 static void add_node(Seen *seen, const char *ns, const char *name, const Object *set,
                      const Object *pod) {
         const Object *any = set ? set : pod;
-        MrTree *node = mr_tree_need_map(seen->out->nodes, seen_key(seen, ns, name));
+        MrTree *node = mr_tree_set(seen->out->nodes, seen_key(seen, ns, name), mr_tree_new_map());
 
         mr_tree_set_string(node, "state", mr_node_state_name(node_state(set, pod)));
         mr_tree_set_string(node, "owner", seen_owner_of(seen, any, name));

@@ -29,10 +29,10 @@ bool object_is(const Object *object, const char *manifest) {
 }
 
 void copy_field(MrTree *to, const char *key, const MrTree *from, const char *from_key) {
-        const MrTree *value = mr_tree_get(from, from_key);
+        MrTree *value = mr_tree_get(from, from_key);
 
         if (value)
-                mr_tree_set(to, key, mr_tree_copy(value));
+                mr_tree_set(to, key, mr_tree_share(value));
 }
 
 /* The node whose files or certificate the Secret holds. A user's Secret may have the name of a

@@ -21,6 +21,7 @@ const char *seen_owner_of(const Seen *seen, const Object *object, const char *no
 /* Adds the manifest, with the kind, name and rank of the object. */
 void seen_add(Seen *seen, const Object *object, MrManifest take_manifest);
 bool object_is(const Object *object, const char *manifest);
+/* A list or map is shared, so it must not be changed. */
 void copy_field(MrTree *to, const char *key, const MrTree *from, const char *from_key);
 /* Replaces all that is derived from one object, which may be gone. Nodes are left out. */
 void observe_object(Seen *seen, const ApiKind *kind, const char *ns, const char *name);

@@ -9,8 +9,9 @@
 #define FOREGROUND "foregroundDeletion"
 
 static bool is_cluster_gone(const MrPlatform *platform, const Object *set) {
+        _cleanup_(mr_tree_freep) MrTree *body = mr_body_unpack(set->body);
         const MrTree *owner =
-                mr_tree_at(mr_tree_get(mr_tree_get(set->body, "metadata"), "ownerReferences"), 0);
+                mr_tree_at(mr_tree_get(mr_tree_get(body, "metadata"), "ownerReferences"), 0);
         const Watched *watched = follow_find(platform->follow, mr_tree_get_string(owner, "kind"),
                                              set->ns, mr_tree_get_string(owner, "name"));
 
@@ -27,7 +28,8 @@ static void on_answer(void *userdata _unused_, int r _unused_, const MrError *er
 }
 
 static void end(const MrPlatform *platform, const Object *set, const Object *pod) {
-        const MrTree *template = mr_tree_get(mr_tree_get(set->body, "spec"), "template");
+        _cleanup_(mr_tree_freep) MrTree *body = mr_body_unpack(set->body);
+        const MrTree *template = mr_tree_get(mr_tree_get(body, "spec"), "template");
         int64_t grace = mr_tree_get_int(mr_tree_get(template, "spec"),
                                         "terminationGracePeriodSeconds", GRACE_SEC);
         _cleanup_free_ char *path = api_path(pod->kind, pod->ns, pod->name);

@@ -12,6 +12,12 @@
 #include "kubernetes/kinds.c"
 #include "unit/platforms/kubernetes/objects.h"
 
+static void assert_data(const Object *object, const char *value) {
+        _cleanup_(mr_tree_freep) MrTree *kept = object_body(object), *body = mr_body_unpack(kept);
+
+        assert_string_equal(mr_tree_get_string(mr_tree_get(body, "data"), "k"), value);
+}
+
 static void older_news_are_none(void **state _unused_) {
         _cleanup_(cache_done) Cache cache = {};
         const ApiKind *kind = api_kind_of_manifest("ConfigMap");
@@ -21,8 +27,7 @@ static void older_news_are_none(void **state _unused_) {
         assert_false(put(&cache, "ConfigMap", "9", named, "\"data\": {\"k\": \"0\"}"));
         assert_false(put(&cache, "ConfigMap", "11", named, "\"data\": {\"k\": \"1\"}"));
         assert_true(put(&cache, "ConfigMap", "12", named, "\"data\": {\"k\": \"2\"}"));
-        const Object *object = cache_find(&cache, kind, "d", "n");
-        assert_string_equal(mr_tree_get_string(mr_tree_get(object->body, "data"), "k"), "2");
+        assert_data(cache_find(&cache, kind, "d", "n"), "2");
         assert_int_equal(cache.n, 1);
 }
 
@@ -100,17 +105,15 @@ static void a_list_replaces_what_is_known(void **state _unused_) {
 static void what_was_sent_counts_until_it_changes(void **state _unused_) {
         _cleanup_(cache_done) Cache cache = {};
         static const char named[] = "\"name\": \"n\", " OURS("{\"f:data\": {}}");
-        _cleanup_(mr_tree_freep) MrTree *sent = mr_tree_new_map(), *same = NULL, *other = NULL;
+        _cleanup_(mr_tree_freep) MrTree *sent = mr_tree_new_map();
 
         assert_true(put(&cache, "ConfigMap", "1", named, "\"data\": {\"k\": \"1\"}"));
         Object *object = cache_find(&cache, api_kind_of_manifest("ConfigMap"), "d", "n");
         mr_tree_set_string(mr_tree_need_map(sent, "data"), "k", "1000m");
         cache_sent(&cache, object, sent);
-        same = object_body(object);
-        assert_true(mr_tree_equal(same, sent));
+        assert_data(object, "1000m");
         assert_true(put(&cache, "ConfigMap", "2", named, "\"data\": {\"k\": \"2\"}"));
-        other = object_body(object);
-        assert_string_equal(mr_tree_get_string(mr_tree_get(other, "data"), "k"), "2");
+        assert_data(object, "2");
 }
 
 /* Its change was told before the answer to ours came, which is older. */
@@ -118,7 +121,7 @@ static void what_somebody_else_made_of_it_is_not_what_was_sent(void **state _unu
         static const char metadata[] = "\"name\": \"n\", " OURS("{\"f:data\": {}}");
         const ApiKind *kind = api_kind_of_manifest("ConfigMap");
         _cleanup_(cache_done) Cache cache = {}, others = {};
-        _cleanup_(mr_tree_freep) MrTree *answer = NULL, *sent = mr_tree_new_map(), *body = NULL;
+        _cleanup_(mr_tree_freep) MrTree *answer = NULL, *sent = mr_tree_new_map();
         _cleanup_free_ char *text =
                 mr_strf("{\"apiVersion\": \"v1\", \"kind\": \"ConfigMap\", \"metadata\": "
                         "{\"namespace\": \"d\", \"uid\": \"u\", \"resourceVersion\": \"5\", %s}, "
@@ -129,14 +132,48 @@ static void what_somebody_else_made_of_it_is_not_what_was_sent(void **state _unu
         mr_tree_set_string(mr_tree_need_map(sent, "data"), "k", "sent");
         assert_true(put(&cache, "ConfigMap", "6", metadata, "\"data\": {\"k\": \"theirs\"}"));
         cache_written(&cache, kind, answer, sent);
-        body = object_body(cache_find(&cache, kind, "d", "n"));
-        assert_string_equal(mr_tree_get_string(mr_tree_get(body, "data"), "k"), "theirs");
+        assert_data(cache_find(&cache, kind, "d", "n"), "theirs");
         /* What others add beside ours does not matter. */
         assert_true(put(&others, "ConfigMap", "6", metadata, "\"data\": {\"k\": \"ours\"}"));
         cache_written(&others, kind, answer, sent);
-        mr_tree_free(body);
-        body = object_body(cache_find(&others, kind, "d", "n"));
-        assert_true(mr_tree_equal(body, sent));
+        assert_data(cache_find(&others, kind, "d", "n"), "sent");
+}
+
+static void the_objects_of_a_node_are_packed(void **state _unused_) {
+        _cleanup_(cache_done) Cache cache = {};
+        static const char named[] = "\"name\": \"n\", " OURS("{\"f:data\": {}}");
+        static const char *const kinds[] = {"StatefulSet", "ConfigMap"};
+
+        for (size_t i = 0; i < 2; i++) {
+                assert_true(put(&cache, kinds[i], "1", named, "\"data\": {\"k\": \"1\"}"));
+                const Object *object = cache_find(&cache, api_kind_of_manifest(kinds[i]), "d", "n");
+                assert_int_equal(mr_tree_type(object->body), MR_TREE_LIST);
+                assert_data(object, "1");
+        }
+}
+
+#define SETTING(value) "\"annotations\": {\"millrace.io/settings\": \"{\\\"k\\\": " value "}\"}"
+#define TEMPLATE(value) "\"spec\": {\"template\": {\"metadata\": {" SETTING(value) "}}}"
+
+static const MrTree *settings_of(const Cache *cache, const char *manifest) {
+        return mr_tree_get(cache_find(cache, api_kind_of_manifest(manifest), "d", "n")->state,
+                           "settings");
+}
+
+/* The pod keeps the old settings until it restarts. */
+static void a_pod_shares_only_equal_settings_with_its_set(void **state _unused_) {
+        static const char pod[] =
+                "\"name\": \"n\", \"ownerReferences\": [{\"kind\": \"StatefulSet\", "
+                "\"name\": \"n\", \"controller\": true}], " SETTING("1");
+        _cleanup_(cache_done) Cache cache = {};
+
+        assert_true(put(&cache, "StatefulSet", "1", "\"name\": \"n\"", TEMPLATE("1")));
+        assert_true(put(&cache, "Pod", "2", pod, ""));
+        assert_ptr_equal(settings_of(&cache, "Pod"), settings_of(&cache, "StatefulSet"));
+        assert_true(put(&cache, "StatefulSet", "3", "\"name\": \"n\"", TEMPLATE("2")));
+        assert_false(put(&cache, "Pod", "4", pod, ""));
+        assert_int_equal(mr_tree_get_int(settings_of(&cache, "Pod"), "k", 0), 1);
+        assert_int_equal(mr_tree_get_int(settings_of(&cache, "StatefulSet"), "k", 0), 2);
 }
 
 int main(void) {
@@ -148,6 +185,8 @@ int main(void) {
                 cmocka_unit_test(a_list_replaces_what_is_known),
                 cmocka_unit_test(what_was_sent_counts_until_it_changes),
                 cmocka_unit_test(what_somebody_else_made_of_it_is_not_what_was_sent),
+                cmocka_unit_test(the_objects_of_a_node_are_packed),
+                cmocka_unit_test(a_pod_shares_only_equal_settings_with_its_set),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

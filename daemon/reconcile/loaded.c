@@ -29,7 +29,7 @@ static const MrManifest *find_file(const MrManifests *manifests, const MrFile *f
 
 static bool is_written(const Loading *loading, const MrFile *file) {
         const MrManifest *wanted = find_file(loading->wanted, file),
-                         *found = find_file(loading->observed, file);
+                         *found = wanted ? find_file(loading->observed, file) : NULL;
 
         return !wanted || (found && mr_tree_equal(wanted->body, found->body));
 }
@@ -147,7 +147,7 @@ const char *loaded_waits(const Loading *loading, const MrFile *file) {
                 return mr_arena_strf(loading->arena, "%s cannot be observed", file->node);
         if (is_up(fact))
                 return waits_of_running(loading, file, fact);
-        if (!find_file(loading->observed, file) || is_written(loading, file))
+        if (is_written(loading, file) || !find_file(loading->observed, file))
                 return NULL;
         return mr_arena_strf(loading->arena, "%s does not have its %s yet", file->node, file->name);
 }

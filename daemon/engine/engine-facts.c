@@ -7,6 +7,7 @@
 #include "crypto/secret.h"
 #include "engine-private.h"
 #include "model/core-kinds.h"
+#include "sdk/claim.h"
 #include "sdk/str.h"
 
 static int add_value(void *userdata, const char *ns, const char *name, const char *key,
@@ -59,7 +60,8 @@ static int add_own_records(Engine *engine, const MrResource *resource, MrFacts *
         int r = add_remembered_of(engine, "signs", resource->ns, own, "", facts, err);
         if (r < 0 || resource->kind->about_kind)
                 return r;
-        return add_remembered_of(engine, "claim", resource->ns, "", own, facts, err);
+        r = add_remembered_of(engine, MR_FILLED_KEY, resource->ns, own, "", facts, err);
+        return r < 0 ? r : add_remembered_of(engine, "claim", resource->ns, "", own, facts, err);
 }
 
 static int add_remembered(Engine *engine, const char *ns, MrFacts *facts, MrError *err) {

@@ -158,7 +158,8 @@ static bool may_come_back(const Engine *engine, const char *ns, const char *reme
 }
 
 void engine_forget_node(Engine *engine, const char *ns, const char *node) {
-        static const char *const prefixes[] = {"run", "counts", MR_MACHINE_KEY, MR_MOVE_KEY};
+        static const char *const prefixes[] = {"run", "counts", MR_FILLED_KEY, MR_MACHINE_KEY,
+                                               MR_MOVE_KEY};
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
         _cleanup_(mr_tree_freep) MrTree *all = NULL;
         MrPairs forgotten = {};

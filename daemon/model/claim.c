@@ -22,14 +22,24 @@ static bool can_tell(const MrTree *found) {
  * an earlier one of its name has left. Version 0.1 looks for "prepared" at the end. */
 void mr_claim_remember(MrManifests *manifests, const char *ns, const MrVolume *volume,
                        const MrTree *found) {
-        _cleanup_free_ char *key = key_of("claim", ns, volume->claim);
+        bool is_prepared = mr_tree_get_bool(found, PREPARED, false);
+        _cleanup_free_ char *key = key_of("claim", ns, volume->claim),
+                            *filled = key_of(MR_FILLED_KEY, ns, volume->node);
         _cleanup_free_ char *value =
                 mr_strf("%s %s%s%s", volume->node, volume->cluster_id ? volume->cluster_id : "",
-                        volume->cluster_id ? " " : "",
-                        mr_tree_get_bool(found, PREPARED, false) ? PREPARED : "made");
+                        volume->cluster_id ? " " : "", is_prepared ? PREPARED : "made");
 
         if (can_tell(found))
                 mr_manifests_remember(manifests, key, value);
+        if (is_prepared && volume->cluster_id)
+                mr_manifests_remember(manifests, filled, volume->cluster_id);
+}
+
+bool mr_claim_node_had_data(const MrFacts *facts, const char *ns, const char *node,
+                            const char *cluster_id) {
+        _cleanup_free_ char *key = key_of(MR_FILLED_KEY, ns, node);
+
+        return cluster_id && mr_streq(mr_facts_remembered(facts, key), cluster_id);
 }
 
 bool mr_claim_held_data(const char *remembered, const char *cluster_id) {

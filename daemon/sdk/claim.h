@@ -11,6 +11,10 @@
 #define MR_MARK_EMPTIED " emptied"
 #define MR_MARK_REPLACES " replaces"
 
+/* Records the id of the cluster whose data a node has held. A claim's record ends with the claim's
+ * data; this one ends with the node. */
+#define MR_FILLED_KEY "filled"
+
 /* The cursor for mr_facts_next_claim() at the first claim whose name is not less than `name`. */
 size_t mr_claim_cursor(const MrFacts *facts, const char *name);
 /* Records the claim's owner and whether it held data. The record is kept off the disk, because the
@@ -24,6 +28,9 @@ void mr_claim_remember(MrManifests *manifests, const char *ns, const MrVolume *v
 bool mr_claim_held_data(const char *remembered, const char *cluster_id);
 /* Whether the claim ever held data. `ns` is the namespace of the facts. */
 bool mr_claim_is_known(const MrFacts *facts, const char *ns, const MrVolume *volume);
+/* Whether the node ever held data of this cluster, also before it was renewed or discarded. */
+bool mr_claim_node_had_data(const MrFacts *facts, const char *ns, const char *node,
+                            const char *cluster_id);
 /* Whether the claim has lost its data. */
 bool mr_claim_is_lost(const MrFacts *facts, const char *ns, const MrVolume *volume);
 /* Whether the node may start with an empty disk: no data is lost by that, or a user requested

@@ -3,6 +3,8 @@
 
 #include "kafka-cluster.h"
 
+#include "claim.h"
+
 #include <inttypes.h>
 #include <string.h>
 
@@ -198,14 +200,38 @@ const char *kafka_vote_of(const KafkaCluster *cluster, int64_t id) {
         return NULL;
 }
 
-/* A renewed claim keeps the directory id of its founder, although the node has since voted with
- * another one. */
-bool kafka_founds(const KafkaCluster *cluster, const KafkaNode *node) {
-        const char *directory = node->joins ? NULL : kafka_directory_id(cluster, node),
-                   *vote = kafka_vote_of(cluster, node->id);
+static bool has_data(const KafkaCluster *cluster, const KafkaNode *node) {
+        const MrTree *claim = metadata_claim(cluster, node);
 
-        return directory && (!vote || mr_ends_with(vote, directory) ||
-                             mr_tree_get_bool(metadata_claim(cluster, node), "prepared", true));
+        return mr_tree_get_bool(claim, "prepared", false) &&
+               !mr_tree_get_bool(claim, "lost", false);
+}
+
+/* Whether a majority of the controllers still have their logs. This needs no answer from Kafka. The
+ * disk of a machine that is offline is unknown, not gone. */
+static bool majority_has_data(const KafkaCluster *cluster) {
+        size_t n = 0;
+
+        for (size_t i = 0; i < cluster->n_nodes; i++) {
+                const KafkaNode *node = &cluster->nodes[i];
+                const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
+                n += node->is_controller &&
+                     (has_data(cluster, node) || (fact && fact->state == MR_NODE_UNKNOWN));
+        }
+        return n > kafka_controllers(cluster) / 2;
+}
+
+/* With its old directory id, an emptied founder would vote as if it still had its log, and could
+ * help to elect a leader that lacks records. So it joins, unless the quorum is lost without it. */
+static bool must_join_again(const KafkaCluster *cluster, const KafkaNode *node) {
+        return !has_data(cluster, node) &&
+               mr_claim_node_had_data(cluster->facts, cluster->resource->ns, node->name,
+                                      cluster->id) &&
+               (majority_has_data(cluster) || kafka_majority_without(cluster, node));
+}
+
+bool kafka_founds(const KafkaCluster *cluster, const KafkaNode *node) {
+        return !node->joins && kafka_directory_id(cluster, node) && !must_join_again(cluster, node);
 }
 
 /* Whether the controller is an observer with a different disk than its voter entry. The directory

@@ -227,6 +227,64 @@ static void a_founder_that_joined_again_never_founds(void **state _unused_) {
         }
 }
 
+typedef enum Hindrance {
+        NOTHING_FAILS,
+        WRITES_FAIL,
+        LOOKS_FAIL,
+        N_HINDRANCES,
+} Hindrance;
+
+static void check_joins(Hindrance hindrance, bool is_discarded, bool is_claim_gone, int after_sec) {
+        _cleanup_(sim_freep) Sim *sim = cluster_on(3, &(Spec){COMBINED, .voters = 3});
+        SimNode *node = sim_node(sim, "c-a-1");
+        _cleanup_free_ char *former = mr_strdup(mr_tree_get_string(sim->voters, "1"));
+
+        sim->apply_fails = hindrance == WRITES_FAIL ? 100 : 0;
+        sim->look_fails = hindrance == LOOKS_FAIL ? 100 : 0;
+        sim_node_down(sim, node, SIM_FAILED);
+        sim_lose_disk(sim, sim_claim_of(sim, node), is_claim_gone);
+        sim_run(sim, after_sec * SIM_SEC);
+        sim->discarded = is_discarded ? node->instance : NULL;
+        for (int i = 0; (is_discarded ? sim_discard : sim_renew)(sim, node->instance) < 0; i++) {
+                assert_true(i < 10000);
+                sim_run(sim, 10 * SIM_MSEC);
+        }
+        sim_run(sim, 20 * SIM_SEC);
+        sim->apply_fails = sim->look_fails = 0;
+        settle(sim);
+        assert_int_equal(mr_tree_size(sim->voters), 3);
+        if (mr_streq(mr_tree_get_string(sim->voters, "1"), former))
+                fail_msg("it kept its id: hindrance %d, discarded %d, claim gone %d, after %d s",
+                         hindrance, is_discarded, is_claim_gone, after_sec);
+}
+
+/* The request may come before the old vote is removed, or while Kafka does not answer. */
+static void an_emptied_founder_never_votes_with_its_old_id(void **state _unused_) {
+        for (Hindrance hindrance = 0; hindrance < N_HINDRANCES; hindrance++)
+                for (int i = 0; i < 8; i++)
+                        check_joins(hindrance, i & 1, i & 2, i & 4 ? 4 : 0);
+}
+
+static void founders_found_again_after_the_majority_is_lost(void **state _unused_) {
+        for (int voters = 1; voters <= 3; voters += 2) {
+                _cleanup_(sim_freep) Sim *sim = cluster_on(3, &(Spec){COMBINED, .voters = voters});
+                size_t n_lost = (size_t) voters / 2 + 1;
+
+                for (size_t i = 0; i < n_lost; i++) {
+                        sim_node_down(sim, sim->nodes[i], SIM_FAILED);
+                        sim_lose_disk(sim, sim_claim_of(sim, sim->nodes[i]), false);
+                        /* The safety rules forbid this start, which only the user may decide. */
+                        sim->nodes[i]->was_well = false;
+                }
+                sim_run(sim, 60 * SIM_SEC);
+                for (size_t i = 0; i < n_lost; i++)
+                        assert_int_equal(sim_renew(sim, sim->nodes[i]->instance), 0);
+                settle(sim);
+                for (size_t i = 0; i < n_lost; i++)
+                        assert_true(sim->nodes[i]->has_caught_up);
+        }
+}
+
 static void no_unit_is_made_before_every_founder_has_its_claim(void **state _unused_) {
         _cleanup_(sim_freep) Sim *sim = sim_new(1);
 
@@ -373,6 +431,8 @@ int main(void) {
                 cmocka_unit_test(a_drain_spares_the_last_two_voters),
                 cmocka_unit_test(a_discard_of_a_lost_disk_applies_once),
                 cmocka_unit_test(a_founder_that_joined_again_never_founds),
+                cmocka_unit_test(an_emptied_founder_never_votes_with_its_old_id),
+                cmocka_unit_test(founders_found_again_after_the_majority_is_lost),
                 cmocka_unit_test(no_unit_is_made_before_every_founder_has_its_claim),
                 cmocka_unit_test(a_replaced_node_may_run_on_its_old_host_meanwhile),
                 cmocka_unit_test(rules_of_the_template_place_new_nodes),

@@ -290,9 +290,10 @@ int sim_list_kept(Sim *sim, MrTree **ret) {
 
 void sim_lose_disk(Sim *sim, const char *claim, bool altogether) {
         sim->lost_usec = sim->now;
-        if (altogether)
+        if (altogether) {
+                mr_tree_remove(sim->homes, claim);
                 mr_tree_remove(sim->claims, claim);
-        else
+        } else
                 mr_tree_set_bool(mr_tree_need_map(sim->claims, claim), "lost", true);
         sim_host_changed(sim);
 }

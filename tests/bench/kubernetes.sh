@@ -14,7 +14,7 @@ bench=$MILLRACE_REPOSITORY/tests/bench
 . "$bench/kubernetes-lib.sh"
 # Beside a single cluster; beside several a tenth of it is enough.
 idle=${MILLRACE_BENCH_IDLE:-600}
-trap 'daemon_down; "$kube/kube" down "$MILLRACE_STACK"; rm -rf "$scratch"' EXIT
+trap 'daemon_down; lone_down; "$kube/kube" down "$MILLRACE_STACK"; rm -rf "$scratch"' EXIT
 
 # --- a fresh server, and a daemon that is somebody of its own
 
@@ -34,7 +34,10 @@ begin() { # [REQUESTS-A-SECOND]: of the controllers
         fresh_server
         "$kube/kube" manage "$MILLRACE_STACK" "$@" || die "the controllers do not start"
         until_managed
-        daemon_config "$directory/daemon.conf" "lease: {namespace: default, identity: bench}"
+        bench_config default
+}
+bench_config() { # NAMESPACE
+        daemon_config "$directory/daemon.conf" "namespaces: [$1], lease: {namespace: $1, identity: bench}"
         sed -i "s|^state:.*|state: ':memory:'|" "$scratch/millraced.yaml"
 }
 load() { "$bench/kubernetes-load" "$directory" "$@"; }
@@ -54,7 +57,7 @@ against() { # NAME VALUE UNIT STRIMZI
 }
 
 many_and_idle() { # CLUSTERS STRIMZI: seconds, requests, CPU seconds a minute, requests a minute, MiB
-        local n=$1 first last spent idle=$idle
+        local n=$1 first last spent idle_cpu idle=$idle
         [ "$n" = 1 ] || idle=$((idle / 10))
         begin
         daemon_up || die "the daemon does not start"
@@ -63,8 +66,7 @@ many_and_idle() { # CLUSTERS STRIMZI: seconds, requests, CPU seconds a minute, r
         first=$(load make "$n" bench)
         until_all_pods "$n"
         sleep 2
-        took=$(difference "$first" "$(load last "$first" pods)")
-        against "(k) apply to last pod, $n" "$took" s "$2"
+        against "(k) apply to last pod, $n" "$(difference "$first" "$(load last "$first" pods)")" s "$2"
         last=$(load last "$first" statefulsets)
         told "(k) apply to last set, $n" "$(difference "$first" "$last")" s
         against "(k) requests for that, $n" "$(load count "$first" "$last")" "" "$3"
@@ -97,9 +99,26 @@ plain_seconds() { # CLUSTERS [apply]
         awk -v a="$applied" -v b="$(difference "$first" "$(load last "$first" pods)")" 'BEGIN {print a + b}'
 }
 
-by_plain_requests() { # CLUSTERS SECONDS: which the daemon took
-        begin
-        figure_against "(k) the same by plain requests, $1" "$2" s "$(plain_seconds "$1")" 1.3 0
+daemon_seconds() { # CLUSTERS
+        local first
+        daemon_up || die "the daemon does not start"
+        sleep 1
+        first=$(load make "$1" bench)
+        until_all_pods "$1"
+        difference "$first" "$(load last "$first" pods)"
+        daemon_down
+}
+
+# Single runs differ by a third, so the daemon and the plain requests take turns.
+by_plain_requests() { # CLUSTERS
+        local i ours plain
+        for i in 1 2 3 4 5; do
+                begin >&2
+                ours=$(daemon_seconds "$1") || exit
+                begin >&2
+                echo "$ours $(plain_seconds "$1")"
+        done >"$scratch/figures"
+        against_pairs "(k) apply to last pod, against plain, $1" s 1.3 <"$scratch/figures"
         begin
         told "(k) plain requests with server-side apply, $1" "$(plain_seconds "$1" apply)" s
 }
@@ -121,13 +140,16 @@ by_default() { # CLUSTERS STRIMZI: seconds, requests
 # --- (c) from the start to the first write, and (d) from a changed spec to the first write
 
 # The controllers and the collector are done with the one before, and beside the new one there are as many as each time.
-leave() { # CLUSTER
-        kubectl delete kafka,kafkanodepools -l "strimzi.io/cluster=$1" >/dev/null 2>&1
-        kubectl delete kafka "$1" >/dev/null
-        until_true 120 is_without "$1" || die "what $1 has made stays"
-        kubectl delete persistentvolumeclaims -l "strimzi.io/cluster=$1" >/dev/null
+leave() { # CLUSTER [NAMESPACE]
+        local ns=${2:-default}
+        kubectl -n "$ns" delete kafka,kafkanodepools -l "strimzi.io/cluster=$1" >/dev/null 2>&1
+        kubectl -n "$ns" delete kafka "$1" >/dev/null
+        until_true 120 is_without "$1" "$ns" || die "what $1 has made stays"
+        kubectl -n "$ns" delete persistentvolumeclaims -l "strimzi.io/cluster=$1" >/dev/null
 }
-is_without() { [ -z "$(kubectl get statefulsets,pods,secrets,configmaps -l "strimzi.io/cluster=$1" --no-headers 2>/dev/null)" ]; }
+is_without() { # CLUSTER NAMESPACE
+        [ -z "$(kubectl -n "$2" get statefulsets,pods,secrets,configmaps -l "strimzi.io/cluster=$1" --no-headers 2>/dev/null)" ]
+}
 
 ms_to_first() { awk -v a="$1" -v b="$(load first "$@")" 'BEGIN {printf "%.1f\n", (b - a) * 1e3}'; } # SINCE [KIND]
 
@@ -154,20 +176,43 @@ starts() { # CLUSTERS BOUND: beside so many that run
         told "(k) its lists alone by plain requests, $1, median" "$(for i in {1..7}; do load lists; done | median)" ms
 }
 
-# The CPU time for one more cluster, without what the daemon spends on the others in the same time.
+# The reference is a second daemon, whose namespace has one cluster. Both get a new cluster at the same moment, so the
+# processor's speed and the server's load are the same for both.
+lone_up() {
+        local scratch=$scratch/lone daemon
+        kubectl create namespace lone >/dev/null
+        bench_config lone
+        daemon_up || die "the second daemon does not start"
+        lone=$daemon
+}
+lone_down() { [ -z "${lone:-}" ] || { kill "$lone" && wait "$lone"; lone=; }; }
+in_lone() { MILLRACE_BENCH_NAMESPACE=lone "$@"; }
+
+# Prints the CPU seconds of both daemons. Those of the first include its periodic work on the other clusters.
+one_more_pair() { # PREFIX
+        local begun=$EPOCHREALTIME among alone
+        among=$(cpu) alone=$(daemon=$lone cpu)
+        in_lone load make 1 "$1" >/dev/null &
+        load make 1 "$1" >/dev/null
+        wait $!
+        load pods 12 "$begun" || die "not all pods are made"
+        sleep 2
+        echo "$(difference "$among" "$(cpu)") $(difference "$alone" "$(daemon=$lone cpu)")"
+}
+
 one_more() { # CLUSTERS: that exist
-        local i t0 t1 c0 c1 value
-        for i in 1 2 3; do
-                t0=$EPOCHREALTIME c0=$(cpu)
-                load make 1 "more-$i" >/dev/null
-                load pods 6 "$t0" || die "not all pods are made"
-                sleep 2
-                t1=$EPOCHREALTIME c1=$(cpu)
+        local i
+        lone_up
+        in_lone load make 1 first >/dev/null
+        sleep 5
+        for i in {1..7}; do
+                one_more_pair "more-$i"
                 leave "more-$i-1"
-                awk -v spent="$(difference "$c0" "$c1")" -v s="$(difference "$t0" "$t1")" -v idle="$idle_cpu" 'BEGIN {print spent - idle * s / 60}'
+                leave "more-$i-1" lone
         done >"$scratch/figures"
-        value=$(median <"$scratch/figures")
-        figure_against "(k) CPU for one more, beside $1, median" "$value" s "${one_more_first:=$value}" 1.25 0
+        against_pairs "(k) CPU for one more, beside $1, median" s 1.25 <"$scratch/figures"
+        leave first-1 lone
+        lone_down
 }
 
 changes() {
@@ -201,14 +246,14 @@ thousand() {
 
 for n in ${*:-1 10 50}; do
         case $n in
-        1) many_and_idle 1 3.79 110 0.65 150 250; one_more 1; starts 1 150; changes ;;
+        1) many_and_idle 1 3.79 110 0.65 150 250; starts 1 150; changes ;;
         10) many_and_idle 10 "" "" 2.93 934 279; starts 10 150 ;;
         50) many_and_idle 50 "" "" 2.25 4414 455; one_more 50; starts 50 150 ;;
         1000) ;;
         *) many_and_idle "$n" "" "" "" "" "" ;;
         esac
         daemon_down
-        [ "$n" = 1000 ] || by_plain_requests "$n" "$took"
+        [ "$n" = 1000 ] || by_plain_requests "$n"
         case $n in
         1) by_default 1 3.79 110 ;;
         1000) ;;

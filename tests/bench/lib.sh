@@ -49,6 +49,15 @@ strimzi_topics=56 strimzi_certificates=7 strimzi_passwords=94
 # one. A processor that is shared changes its speed from round to round, and less within one.
 middle_pair() { awk '{print $1 / $2, $1, $2}' | sort -g | awk '{pair[NR] = $2 " " $3} END {print pair[int(NR / 2) + 1]}'; }
 
+# The figure of the middle pair, and the ratios of all pairs. Standard input has the pairs.
+against_pairs() { # NAME UNIT FACTOR
+        local pairs value reference
+        pairs=$(cat)
+        read -r value reference < <(middle_pair <<<"$pairs")
+        figure_against "$1" "$value" "$2" "$reference" "$3" 0
+        note "all pairs: $(awk '{printf "%.2f\n", $1 / $2}' <<<"$pairs" | sort -g | xargs)"
+}
+
 median() { sort -g | awk '{v[NR] = $1} END {print NR % 2 ? v[(NR + 1) / 2] : (v[NR / 2] + v[NR / 2 + 1]) / 2}'; }
 
 # --- the daemon

@@ -18,6 +18,12 @@ static void assert_data(const Object *object, const char *value) {
         assert_string_equal(mr_tree_get_string(mr_tree_get(body, "data"), "k"), value);
 }
 
+static void assert_body(const Object *object, const MrTree *expected) {
+        _cleanup_(mr_tree_freep) MrTree *kept = object_body(object), *body = mr_body_unpack(kept);
+
+        assert_true(mr_tree_equal(body, expected));
+}
+
 static void older_news_are_none(void **state _unused_) {
         _cleanup_(cache_done) Cache cache = {};
         const ApiKind *kind = api_kind_of_manifest("ConfigMap");
@@ -111,7 +117,7 @@ static void what_was_sent_counts_until_it_changes(void **state _unused_) {
         Object *object = cache_find(&cache, api_kind_of_manifest("ConfigMap"), "d", "n");
         mr_tree_set_string(mr_tree_need_map(sent, "data"), "k", "1000m");
         cache_sent(&cache, object, sent);
-        assert_data(object, "1000m");
+        assert_body(object, sent);
         assert_true(put(&cache, "ConfigMap", "2", named, "\"data\": {\"k\": \"2\"}"));
         assert_data(object, "2");
 }
@@ -136,7 +142,7 @@ static void what_somebody_else_made_of_it_is_not_what_was_sent(void **state _unu
         /* What others add beside ours does not matter. */
         assert_true(put(&others, "ConfigMap", "6", metadata, "\"data\": {\"k\": \"ours\"}"));
         cache_written(&others, kind, answer, sent);
-        assert_data(cache_find(&others, kind, "d", "n"), "sent");
+        assert_body(cache_find(&others, kind, "d", "n"), sent);
 }
 
 static void the_objects_of_a_node_are_packed(void **state _unused_) {

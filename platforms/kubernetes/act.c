@@ -304,14 +304,15 @@ MrTree *removal_of(const Object *object) {
 
 void act_set_grace(const Act *act, MrTree *options) {
         const MrAction *action = action_of(act);
-        const Object *set =
-                action->node ? cache_set(cache_of(act), action->ns, action->node) : NULL;
+        const Object *set = action->verb == MR_VERB_RESTART && action->node
+                                    ? cache_set(cache_of(act), action->ns, action->node)
+                                    : NULL;
         _cleanup_(mr_tree_freep) MrTree *body = set ? mr_body_unpack(set->body) : NULL;
         const char *text = mr_tree_get_string(
                 mr_tree_get(mr_tree_get(body, "metadata"), "annotations"), STOP_ANNOTATION);
         int64_t seconds;
 
-        if (action->verb == MR_VERB_RESTART && text && mr_parse_int(text, &seconds) == 0)
+        if (text && mr_parse_int(text, &seconds) == 0)
                 mr_tree_set_int(options, "gracePeriodSeconds", seconds);
 }
 

@@ -72,6 +72,16 @@ Object *cache_find(const Cache *cache, const ApiKind *kind, const char *ns, cons
         return is_there ? cache->items[i] : NULL;
 }
 
+const Object *cache_set(const Cache *cache, const char *ns, const char *node) {
+        return cache_find(cache, api_kind_of_manifest("StatefulSet"), ns, node);
+}
+
+const Object *cache_pod(const Cache *cache, const char *ns, const char *node) {
+        _cleanup_free_ char *name = mr_strf("%s-0", node);
+
+        return cache_find(cache, api_kind_of_manifest("Pod"), ns, name);
+}
+
 static bool is_of(const Object *object, const ApiKind *kind, const char *ns) {
         return object->kind == kind && (!ns || mr_streq(object->ns, ns));
 }
@@ -166,8 +176,8 @@ static MrTree *body_of(const ApiKind *kind, const MrTree *tree) {
         return body;
 }
 
-/* The result can be compared with the object's body. As trees, the bodies of all nodes would
- * fragment the heap, and every allocation would be slower beside many clusters. */
+/* The result can be compared with the object's body. Each node has a set and a ConfigMap, and each
+ * user a Secret, so those are packed to save memory. */
 static MrTree *as_kept(Cache *cache, const Object *object, MrTree *take_body) {
         if (mr_streq(object->kind->manifest, "StatefulSet") ||
             mr_streq(object->kind->manifest, "ConfigMap"))
@@ -214,9 +224,7 @@ static bool replace(MrTree **tree, MrTree *take_new) {
 static MrTree *state_for(const Cache *cache, const Object *object, const MrTree *tree) {
         MrTree *state = state_of(object->kind, tree);
         const char *name = mr_tree_get_string(state, "set");
-        const Object *set =
-                name ? cache_find(cache, api_kind_of_manifest("StatefulSet"), object->ns, name)
-                     : NULL;
+        const Object *set = name ? cache_set(cache, object->ns, name) : NULL;
         MrTree *settings = set ? mr_tree_get(set->state, "settings") : NULL;
 
         if (settings && mr_tree_equal(settings, mr_tree_get(state, "settings")))

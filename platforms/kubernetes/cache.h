@@ -58,6 +58,9 @@ typedef struct Cache {
 
 void cache_done(Cache *cache);
 Object *cache_find(const Cache *cache, const ApiKind *kind, const char *ns, const char *name);
+/* The pod and the set of a node, or NULL. */
+const Object *cache_pod(const Cache *cache, const char *ns, const char *node);
+const Object *cache_set(const Cache *cache, const char *ns, const char *node);
 /* The objects whose names have this prefix. Valid until the cache changes. */
 typedef struct CacheRange {
         Object *const *items;

@@ -52,9 +52,6 @@ struct MrPlatform {
 void observation_update(Cache *cache, const MrTree *host, MrObservation *observation);
 /* observe.c: the name of the cluster that the object belongs to, or NULL. */
 const char *object_cluster(const Cache *cache, const Object *object);
-/* The pod of a node, NULL when there is none. */
-const Object *cache_pod(const Cache *cache, const char *ns, const char *node);
-const Object *cache_set(const Cache *cache, const char *ns, const char *node);
 /* act.c: DeleteOptions that match only this object's uid. The caller frees them. */
 MrTree *removal_of(const Object *object);
 /* orphans.c: if this set is deleted with its cluster, shortens its pod's grace period. */

@@ -14,16 +14,6 @@ const char *seen_key(const Seen *seen, const char *ns, const char *name) {
         return mr_arena_strf(seen->arena, "%s/%s", ns, name);
 }
 
-const Object *cache_set(const Cache *cache, const char *ns, const char *node) {
-        return cache_find(cache, api_kind_of_manifest("StatefulSet"), ns, node);
-}
-
-const Object *cache_pod(const Cache *cache, const char *ns, const char *node) {
-        _cleanup_free_ char *name = mr_strf("%s-0", node);
-
-        return cache_find(cache, api_kind_of_manifest("Pod"), ns, name);
-}
-
 bool object_is(const Object *object, const char *manifest) {
         return mr_streq(object->kind->manifest, manifest);
 }

@@ -153,7 +153,7 @@ static void caught_up(Sim *sim, void *data) {
         _cleanup_free_ Life *life = data;
         SimNode *node = life->node;
 
-        if (life->epoch != node->epoch || sim->is_ending)
+        if (sim->is_ending || life->epoch != node->epoch)
                 return;
         if (!has_quorum(sim, node)) {
                 after(sim, node, 300 * SIM_MSEC, caught_up);
@@ -226,13 +226,13 @@ static void prepare_claims(Sim *sim, const SimNode *node) {
 static void started(Sim *sim, void *data) {
         _cleanup_free_ Life *life = data;
         SimNode *node = life->node;
+
+        if (sim->is_ending || life->epoch != node->epoch)
+                return;
         bool may_run = !node->is_broken &&
                        (is_zookeeper(node) ||
                         count(sim, "zookeeper", true) > count(sim, "zookeeper", false) / 2 ||
                         count(sim, "zookeeper", false) == 0);
-
-        if (life->epoch != node->epoch || sim->is_ending)
-                return;
         if (!may_run) {
                 after(sim, node, 500 * SIM_MSEC, started);
                 return;
@@ -283,7 +283,7 @@ void sim_node_down(Sim *sim, SimNode *node, SimState state) {
 static void start_again(Sim *sim, void *data) {
         _cleanup_free_ Life *life = data;
 
-        if (life->epoch != life->node->epoch || sim->is_ending)
+        if (sim->is_ending || life->epoch != life->node->epoch)
                 return;
         if (life->node->is_masked)
                 sim_node_down(sim, life->node, SIM_DOWN);

@@ -328,7 +328,7 @@ static void no_step_runs_until_the_api_server_has_the_record(void **state) {
 
 static void a_record_of_another_version_is_kept_until_it_is_cancelled(void **state) {
         patch_status(*state,
-                     "procedure: {kind: ScaleDown, version: 2, phase: Moving, since: 1, data: {}}");
+                     "procedure: {kind: Moves, version: 2, phase: Moving, since: 1, data: {}}");
         scale(*state, 3);
         assert_stays(*state, "cannot continue status.procedure");
         assert_string_equal(phase(*state), "Moving");
@@ -347,8 +347,8 @@ static void a_damaged_record_ends_without_a_move(void **state) {
 
         for (size_t i = 0; i < MR_ELEMENTS(batches); i++) {
                 _cleanup_free_ char *patch =
-                        mr_strf("procedure: {kind: ScaleDown, version: 1, phase: Moving, since: 1, "
-                                "data: {rate: -1, batch: %s}}",
+                        mr_strf("procedure: {kind: Moves, version: 1, phase: Moving, since: 1, "
+                                "data: {purpose: scale-down, rate: -1, batch: %s}}",
                                 batches[i]);
                 patch_status(*state, patch);
                 sim_crash(*state);

@@ -17,7 +17,7 @@
 #include "plugins/kafka/listeners/listener.h"
 #include "plugins/kafka/listeners/oauth.h"
 #include "plugins/kafka/policy.h"
-#include "plugins/kafka/rebalance/scale-down.h"
+#include "plugins/kafka/rebalance/moves.h"
 #include "serving.h"
 
 #include <inttypes.h>
@@ -316,7 +316,7 @@ int kafka_desire(const MrResource *resource, const KafkaSpec *spec, const MrFact
         kafka_probes(&cluster, &ret->probes);
         kafka_health(&cluster, &ret->health);
         kafka_serving(&cluster, ret);
-        scale_down_desire(&cluster, ret);
+        moves_desire(&cluster, ret);
         kafka_status(&cluster, ret->status);
         ret->sweep_ms = policy_interval_ms(resource);
         if (!resource->is_deleted)

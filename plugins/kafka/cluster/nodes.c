@@ -7,7 +7,7 @@
 #include <strings.h>
 
 #include "plugins/common/nodes/pools.h"
-#include "plugins/kafka/rebalance/scale-down.h"
+#include "plugins/kafka/rebalance/moves.h"
 #include "strays.h"
 
 #define RESIZING_ANNOTATION "strimzi.io/in-place-resizing"
@@ -65,7 +65,7 @@ static const char *reason_to_keep(const KafkaCluster *cluster, const KafkaNode *
                 return "it is not known yet whether it hosts partitions";
         if (n > 0)
                 return kafka_hosted_text(cluster, node->id);
-        return scale_down_throttles(cluster, node->id) ? "its throttle is removed first" : NULL;
+        return moves_throttle(cluster, node->id) ? "its throttle is removed first" : NULL;
 }
 
 static void add_surplus(KafkaCluster *cluster, KafkaNode node) {
@@ -74,7 +74,7 @@ static void add_surplus(KafkaCluster *cluster, KafkaNode node) {
                 return;
         /* A node that stays for its partitions stays a voter too. */
         node.leaves = node.is_controller && partitions_of(cluster, &node) == 0 &&
-                      !scale_down_throttles(cluster, node.id);
+                      !moves_throttle(cluster, node.id);
         cluster->nodes[cluster->n_nodes++] = node;
 }
 

@@ -1,0 +1,238 @@
+#include "moves.h"
+
+#include "scale-down.h"
+
+#define NAMED_MAX 10
+
+static const MrProcedureKind moves_kind = {"Moves", 1, batch_phases};
+
+/* The most urgent comes first. */
+static const Purpose *const purposes[] = {
+        &scale_down_purpose,
+};
+
+#define N_PURPOSES MR_ELEMENTS(purposes)
+
+bool moves_throttle(const KafkaCluster *cluster, int64_t id) {
+        _cleanup_(mr_tree_freep) MrTree *record = mr_procedure_stored(cluster->facts);
+
+        return mr_tree_get(mr_tree_find(record, "data.batch.rates", false),
+                           kafka_id_text(cluster, id));
+}
+
+/* --- for purposes */
+
+bool moves_is_target(const KafkaCluster *cluster, int64_t id) {
+        for (const KafkaNode *node = cluster->nodes; node < cluster->nodes + cluster->n_nodes;
+             node++)
+                if (node->id == id)
+                        return node->is_broker && !node->kept_because && !node->sheds_broker_role;
+        return false;
+}
+
+Rebalance moves_input(const Mover *mover, Replicas leaving) {
+        const KafkaCluster *cluster = mover->cluster;
+        RebalanceBroker *brokers =
+                mr_arena_new_array(cluster->arena, RebalanceBroker, cluster->n_nodes);
+
+        for (size_t i = 0; i < cluster->n_nodes; i++) {
+                brokers[i] = layout_broker(cluster, &mover->layout, &cluster->nodes[i]);
+                brokers[i].leaves = replicas_have(leaving, brokers[i].id);
+                brokers[i].is_closed |= !moves_is_target(cluster, brokers[i].id);
+        }
+        return (Rebalance){brokers, cluster->n_nodes, mover->layout.partitions, mover->layout.n};
+}
+
+const char *moves_obstacle(const Mover *mover) {
+        static const char *const texts[][2] = {
+                [REBALANCE_LACKS_BROKERS] = {"too few brokers", "lower the replication factor"},
+                [REBALANCE_LACKS_RACKS] = {"too few racks", "move them by hand"},
+                [REBALANCE_LACKS_SPACE] = {"too little disk space", "enlarge the disks"},
+        };
+
+        for (RebalanceLack lack = REBALANCE_LACKS_BROKERS; lack < MR_ELEMENTS(texts); lack++) {
+                _cleanup_buf_ MrBuf topics = {};
+                const char *last = NULL;
+                for (size_t i = 0, n = 0; i < mover->layout.n && n <= NAMED_MAX; i++) {
+                        const RebalancePartition *partition = &mover->layout.partitions[i];
+                        if (partition->lack != lack || mr_streq(partition->topic, last))
+                                continue;
+                        if (n++ == NAMED_MAX)
+                                mr_buf_puts(&topics, " and other topics");
+                        else
+                                mr_buf_printf(&topics, "%s%s", last ? ", " : "", partition->topic);
+                        last = partition->topic;
+                }
+                if (last)
+                        return mr_arena_strf(
+                                mover->cluster->arena,
+                                "%s would remain for the replicas of %s; %s, or keep more brokers",
+                                texts[lack][0], mr_buf_text(&topics), texts[lack][1]);
+        }
+        return NULL;
+}
+
+/* --- between batches */
+
+static const char *find_unready(const KafkaCluster *cluster, const MrHealth *health) {
+        for (size_t i = 0; i < cluster->n_nodes; i++) {
+                const KafkaNode *node = &cluster->nodes[i];
+                /* A controller that leaves is unready once it has lost its vote. */
+                if (node->leaves || batch_is_lost(cluster, node))
+                        continue;
+                if (!health->items[i].is_ready)
+                        return mr_arena_strf(cluster->arena, "%s is not ready", node->name);
+                if (node->is_broker &&
+                    !layout_seen(cluster, "disks", kafka_id_text(cluster, node->id)))
+                        return mr_arena_strf(cluster->arena, "%s does not report its disks",
+                                             node->name);
+        }
+        return NULL;
+}
+
+static bool is_current(const Mover *mover, const Purpose *purpose) {
+        return mr_streq(mr_tree_get_string(mover->procedure->data, "purpose"), purpose->name);
+}
+
+static void count_bytes(const Purpose *purpose, const Job *job) {
+        MrProcedure *procedure = job->mover->procedure;
+        int64_t moved = mr_tree_get_int(procedure->data, "moved", 0);
+
+        procedure->bytes_done =
+                is_current(job->mover, purpose) && moved > 0 && moved < INT64_MAX / 2 ? moved : 0;
+        procedure->bytes_left = purpose->bytes_left(job);
+}
+
+/* Returns what the purpose waits for, or NULL if the record has changed. */
+static const char *try_purpose(const Purpose *purpose, Job *job) {
+        const MrTree *others = mr_tree_get(kafka_view(job->cluster), "reassignments");
+        _cleanup_(mr_tree_freep) MrTree *notes = mr_tree_copy(job->notes);
+        Mover *mover = job->mover;
+
+        if (mover->unready)
+                return mover->unready;
+        if (mr_tree_size(others) > 0)
+                return mr_arena_strf(job->cluster->arena, "another reassignment of %s ends first",
+                                     mr_tree_key(others, 0));
+        job->obstacle = purpose->plan(job);
+        if (job->obstacle || !mr_tree_equal(notes, job->notes))
+                return job->obstacle;
+        if (mover->procedure->request == MR_PROCEDURE_PAUSE)
+                return "it is paused; remove the annotation millrace.io/procedure";
+        const char *waits = batch_begin(mover);
+        if (!waits && !is_current(mover, purpose)) {
+                mr_tree_set_string(mover->procedure->data, "purpose", purpose->name);
+                mr_tree_remove(mover->procedure->data, "moved");
+        }
+        return waits;
+}
+
+static void begin_batch(Mover *mover, Job *jobs) {
+        MrProcedure *procedure = mover->procedure;
+        const char *waits = "";
+
+        procedure->is_blocked = true;
+        for (size_t i = 0; waits && i < N_PURPOSES; i++) {
+                if (!jobs[i].is_wanted)
+                        continue;
+                /* The layout has the plan of another purpose. */
+                if (*waits)
+                        (void) layout_read(mover->cluster, &mover->layout);
+                waits = try_purpose(purposes[i], &jobs[i]);
+                if (waits && !procedure->is_blocked)
+                        continue;
+                count_bytes(purposes[i], &jobs[i]);
+                procedure->is_blocked = jobs[i].obstacle;
+                procedure->activity =
+                        waits ? mr_arena_strf(mover->cluster->arena, "the %s waits: %s",
+                                              purposes[i]->name, waits)
+                              : "moving partitions";
+        }
+}
+
+/* --- the procedure */
+
+static bool keeps_batch(const Purpose *purpose, const Job *job) {
+        for (size_t i = 0; i < batch_size(job->mover); i++) {
+                Move move = batch_move(job->mover, i);
+                if (move.partition && !replicas_equal(move.partition->replicas, move.to) &&
+                    !purpose->keeps(job, move))
+                        return false;
+        }
+        return job->mover->procedure->request != MR_PROCEDURE_CANCEL;
+}
+
+static void advance(Mover *mover, Job *jobs) {
+        MrProcedure *procedure = mover->procedure;
+        bool is_kept = false;
+
+        if (!mover->layout.partitions) {
+                procedure->activity = "reading the sizes of partitions";
+                procedure->lacks_view = kafka_view(mover->cluster);
+                return;
+        }
+        if (procedure->phase == BATCH_PLANNING)
+                return begin_batch(mover, jobs);
+        procedure->activity = "moving partitions";
+        for (size_t i = 0; i < N_PURPOSES; i++)
+                if (jobs[i].has_batch) {
+                        count_bytes(purposes[i], &jobs[i]);
+                        is_kept = keeps_batch(purposes[i], &jobs[i]);
+                }
+        batch_continue(mover, !is_kept);
+}
+
+static void begin_or_end(const Mover *mover, bool is_wanted) {
+        MrProcedure *procedure = mover->procedure;
+
+        if (!procedure->kind && !procedure->foreign && is_wanted && kafka_view(mover->cluster)) {
+                procedure->kind = &moves_kind;
+                procedure->data = mr_parts_own(mover->parts, mr_tree_new_map());
+                mr_procedure_enter(procedure, BATCH_PLANNING, mover->cluster->facts);
+        }
+        if (procedure->kind == &moves_kind && procedure->phase == BATCH_PLANNING && !is_wanted)
+                procedure->kind = NULL;
+}
+
+static void open_notes(const Purpose *purpose, Job *job) {
+        MrProcedure *procedure = job->mover->procedure;
+
+        if (procedure->kind != &moves_kind)
+                job->is_wanted = false;
+        else if (job->is_wanted)
+                job->notes =
+                        mr_tree_need_map(mr_tree_need_map(procedure->data, "notes"), purpose->name);
+        else
+                mr_tree_remove(mr_tree_need_map(procedure->data, "notes"), purpose->name);
+}
+
+void moves_desire(const KafkaCluster *cluster, MrDesired *out) {
+        MrProcedure *procedure = &out->procedure;
+        Mover mover = {cluster, procedure, out->parts};
+        Job jobs[N_PURPOSES];
+        bool is_wanted = false;
+
+        if (cluster->resource->is_deleted)
+                return;
+        *procedure = mr_procedure_read(&moves_kind, cluster->resource, cluster->facts, out->parts);
+        if (layout_read(cluster, &mover.layout))
+                mover.unready = find_unready(cluster, &out->health);
+        for (size_t i = 0; i < N_PURPOSES; i++) {
+                jobs[i] = (Job){cluster, &mover, out};
+                jobs[i].has_batch =
+                        procedure->phase != BATCH_PLANNING && is_current(&mover, purposes[i]);
+                jobs[i].is_wanted =
+                        purposes[i]->wants(&jobs[i]) && procedure->request != MR_PROCEDURE_CANCEL;
+                is_wanted |= jobs[i].is_wanted;
+        }
+        begin_or_end(&mover, is_wanted);
+        for (size_t i = 0; i < N_PURPOSES; i++)
+                open_notes(purposes[i], &jobs[i]);
+        if (procedure->kind == &moves_kind) {
+                mr_strings_add(cluster->arena, &out->probes.items[0].also, "replicas");
+                advance(&mover, jobs);
+        }
+        for (size_t i = 0; i < N_PURPOSES; i++)
+                if (purposes[i]->report)
+                        purposes[i]->report(&jobs[i]);
+}

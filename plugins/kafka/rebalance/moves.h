@@ -1,0 +1,56 @@
+#pragma once
+
+/* The one procedure that moves replicas. Each reason to move them is a Purpose, with a row in the
+ * table of moves.c. A batch serves one purpose: the first that can move something. So a purpose
+ * that is stuck does not hold back the others.
+ *
+ * In the data of the record, beside that of batch.h:
+ *
+ *      purpose: NAME           of the current or last batch
+ *      notes: {NAME: {…}}      see Job.notes */
+
+#include "batch.h"
+
+/* One purpose during one pass. */
+typedef struct Job {
+        const KafkaCluster *cluster;
+        Mover *mover;
+        MrDesired *out;
+        void *own; /* for the purpose; from the cluster's arena */
+        /* A map in the record, which lasts while the purpose is wanted. It is NULL in wants() and
+         * for an unwanted purpose. A change by plan() is saved before a batch begins. */
+        MrTree *notes;
+        bool is_wanted;       /* it has work, and the procedure runs */
+        bool has_batch;       /* the current batch is its own */
+        const char *obstacle; /* what plan() returned in this pass */
+} Job;
+
+typedef struct Purpose {
+        const char *name; /* as in "the scale-down waits" */
+        /* Whether it has work. Called first in every pass, also without a view. layout.partitions
+         * is NULL until a running procedure has read them. */
+        bool (*wants)(Job *job);
+        /* Called between batches while all nodes are ready. Sets `target` and `reason` of each
+         * partition of the layout that should move. Returns what only a user can mend, or NULL. */
+        const char *(*plan)(Job *job);
+        /* Whether an unfinished move of its batch is still wanted. If not, the batch is cancelled.
+         * Also called when wants() said no. */
+        bool (*keeps)(const Job *job, Move move);
+        /* The bytes of its unfinished moves, including those of the batch. */
+        int64_t (*bytes_left)(const Job *job);
+        /* Adds warnings and status. Called last in every pass. May be NULL. */
+        void (*report)(const Job *job);
+} Purpose;
+
+/* Sets the procedure, and adds its steps and its question to the probe. `out` must have the probes
+ * and the health. */
+void moves_desire(const KafkaCluster *cluster, MrDesired *out);
+/* Whether the current batch has a rate on the broker. Only a running broker can drop it. */
+bool moves_throttle(const KafkaCluster *cluster, int64_t id);
+
+/* Whether the spec wants this id as a broker. */
+bool moves_is_target(const KafkaCluster *cluster, int64_t id);
+/* The planner's input for the layout, with one broker for each node. Only targets are open. */
+Rebalance moves_input(const Mover *mover, Replicas leaving);
+/* Names the topics whose forced moves the planner found impossible. NULL: there are none. */
+const char *moves_obstacle(const Mover *mover);

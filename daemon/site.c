@@ -3,7 +3,7 @@
 #include "site.h"
 
 #include "api/api.h"
-#include "api/http-server.h"
+#include "api/http/server.h"
 #include "base/log.h"
 #include "engine/engine.h"
 #include "reconcile/ignored.h"

@@ -15,7 +15,7 @@
  *   /apis/millrace.io/v1/namespaces/NS/PLURAL/NAME/{plan,describe,events,record}
  *       GET
  *   /apis/millrace.io/v1/namespaces/NS/PLURAL/NAME/{fresh,ok-to-stop}?since=N
- *       GET: the status, or whether a Host may stop, from new observations; see fresh.c
+ *       GET: the status, or whether a Host may stop, from new observations; see operations/fresh.c
  *   /apis/millrace.io/v1/previews
  *       POST {items: resources}: returns the plans for these resources and stores nothing
  *   /apis/millrace.io/v1/namespaces/NS/holds[/NODE]
@@ -41,7 +41,7 @@
  *       GET, POST {accept: keys}: the resources that wait for consent after a restore
  *   /version /api /apis … (discovery), /healthz /readyz /metrics */
 
-#include "api/http-server.h"
+#include "api/http/server.h"
 #include "sdk/field.h"
 #include "sdk/platform.h"
 #include "store/store.h"

@@ -1,17 +1,8 @@
 core_sources += files(
   'api.c',
-  'discovery.c',
-  'fresh.c',
-  'http-guests.c',
-  'http-listen.c',
-  'http-request.c',
-  'http-server.c',
-  'http-stream.c',
-  'logs.c',
-  'operations.c',
-  'options.c',
-  'resources.c',
-  'secrets.c',
-  'selector.c',
-  'watch.c',
 )
+
+subdir('discovery')
+subdir('http')
+subdir('objects')
+subdir('operations')

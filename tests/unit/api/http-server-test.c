@@ -18,7 +18,7 @@
 
 #include <cmocka.h>
 
-#include "api/http-server.h"
+#include "api/http/server.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 

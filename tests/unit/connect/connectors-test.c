@@ -11,7 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "api/http-server.h"
+#include "api/http/server.h"
 #include "connect/connectors.h"
 #include "connect/view.h"
 #include "sdk/alloc.h"

@@ -15,7 +15,7 @@
 
 #include <cmocka.h>
 
-#include "api/http-server.h"
+#include "api/http/server.h"
 #include "io/net/http-client.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"

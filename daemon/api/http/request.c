@@ -4,7 +4,7 @@
 #include <ctype.h>
 #include <string.h>
 
-#include "api/http-server.h"
+#include "api/http/server.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "api/http-stream.h"
+#include "api/http/stream.h"
 #include "sdk/alloc.h"
 
 struct HttpStream {

@@ -1,4 +1,4 @@
-#include "api/http-guests.h"
+#include "api/http/guests.h"
 
 #include <stdbool.h>
 #include <sys/socket.h>

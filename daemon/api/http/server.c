@@ -11,8 +11,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "api/http-guests.h"
-#include "api/http-server.h"
+#include "api/http/guests.h"
+#include "api/http/server.h"
 #include "sdk/alloc.h"
 #include "sdk/list.h"
 #include "sdk/str.h"

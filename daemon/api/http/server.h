@@ -9,7 +9,7 @@
 #include <stdint.h>
 #include <systemd/sd-event.h>
 
-#include "api/http-stream.h"
+#include "api/http/stream.h"
 #include "sdk/buf.h"
 #include "sdk/error.h"
 #include "sdk/tree.h"

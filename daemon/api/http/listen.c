@@ -12,7 +12,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "api/http-server.h"
+#include "api/http/server.h"
 #include "sdk/alloc.h"
 #include "sdk/fd.h"
 #include "sdk/str.h"

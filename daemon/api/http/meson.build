@@ -1,0 +1,7 @@
+core_sources += files(
+  'guests.c',
+  'listen.c',
+  'request.c',
+  'server.c',
+  'stream.c',
+)

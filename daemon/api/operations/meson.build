@@ -1,0 +1,5 @@
+core_sources += files(
+  'fresh.c',
+  'logs.c',
+  'operations.c',
+)

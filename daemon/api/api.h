@@ -3,43 +3,7 @@
 /* The local API serves the store with the conventions of the Kubernetes API. The HTTP server calls
  * api_handle(), which maps a request to a response, so tests need no socket. Data from the engine
  * (plan, describe, metrics …) comes through the callbacks in ApiOps.
- *
- *   /apis/GROUP/VERSION/namespaces/NS/PLURAL[/NAME[/status]]
- *       get list watch create update patch delete
- *   /apis/GROUP/VERSION/PLURAL
- *       list and watch across namespaces
- *   /api/v1/namespaces/NS/secrets[/NAME]
- *       all verbs except watch; CA keys are hidden and generated Secrets are read-only
- *   /api/v1/namespaces/NS/configmaps[/NAME]  /apis/storage.k8s.io/v1/storageclasses[/NAME]
- *       like other resources, without status
- *   /apis/millrace.io/v1/namespaces/NS/PLURAL/NAME/{plan,describe,events,record}
- *       GET
- *   /apis/millrace.io/v1/namespaces/NS/PLURAL/NAME/{fresh,ok-to-stop}?since=N
- *       GET: the status, or whether a Host may stop, from new observations; see operations/fresh.c
- *   /apis/millrace.io/v1/previews
- *       POST {items: resources}: returns the plans for these resources and stores nothing
- *   /apis/millrace.io/v1/namespaces/NS/holds[/NODE]
- *       GET, PUT {reason}, DELETE
- *   /apis/millrace.io/v1/namespaces/NS/restarts
- *       POST {node | cluster, reason}
- *   /apis/millrace.io/v1/namespaces/NS/renewals
- *       POST {node, reason}
- *   /apis/millrace.io/v1/namespaces/NS/discards
- *       POST {node, reason}
- *   /apis/millrace.io/v1/namespaces/NS/moves
- *       POST {node, host}
- *   /apis/millrace.io/v1/namespaces/NS/leftovers
- *       GET: the storage that is kept of removed nodes
- *   /apis/millrace.io/v1/namespaces/NS/logs
- *       POST {host, node, lines, since, after}: one page of a node's log, or {error}
- *       POST {host, node, file}: a file of the node, or their list for an empty name
- *   /apis/millrace.io/v1/fileerrors
- *       GET: the files of resources.d that are refused
- *   /apis/millrace.io/v1/backups
- *       POST {saved}: refreshes the second copy of the state; `saved` records a backup
- *   /apis/millrace.io/v1/reviews
- *       GET, POST {accept: keys}: the resources that wait for consent after a restore
- *   /version /api /apis … (discovery), /healthz /readyz /metrics */
+ * routes.c lists the paths. */
 
 #include "api/http/server.h"
 #include "sdk/field.h"

@@ -1,5 +1,8 @@
 core_sources += files(
   'api.c',
+  'call.c',
+  'match.c',
+  'routes.c',
 )
 
 subdir('discovery')

@@ -3,6 +3,7 @@
 /* Internals of the local API: a parsed request, and the helpers that answer it. */
 
 #include "api/api.h"
+#include "api/routes.h"
 #include "sdk/list.h"
 
 typedef struct Watch Watch;
@@ -31,6 +32,7 @@ typedef struct Call {
         Api *api;
         const HttpRequest *request;
         HttpResponse *response;
+        const Route *route;
         char *path; /* the buffer that the segments point into */
         const char *segments[API_SEGMENTS_MAX];
         size_t n_segments;
@@ -51,8 +53,6 @@ void call_fail_error(Call *call, int r, const MrError *err);
 void call_refuse_method(Call *call);
 /* Parses the body as a map. On failure, sends the response and returns a negative errno. */
 int call_body(Call *call, MrTree **ret);
-/* The same for a route that takes only POST. */
-int call_posted_body(Call *call, MrTree **ret);
 
 /* Validates the object and adds its warnings to the response. If the object is refused, sends the
  * response and returns a negative errno. */
@@ -76,20 +76,6 @@ void api_hide_values(MrTree *object);
 void api_handle_discovery(Call *call);
 void api_handle_resource(Call *call);
 void api_handle_secrets(Call *call);
-void api_handle_holds(Call *call);
-void api_handle_restarts(Call *call);
-void api_handle_renewals(Call *call);
-void api_handle_discards(Call *call);
-void api_handle_moves(Call *call);
-void api_handle_leftovers(Call *call);
-void api_handle_file_errors(Call *call);
-void api_handle_fresh(Call *call);
-void api_handle_logs(Call *call);
-void api_handle_backups(Call *call);
-void api_handle_reviews(Call *call);
-void api_handle_previews(Call *call);
-void api_handle_view(Call *call); /* plan, describe, events */
-void api_handle_health(Call *call);
 
 const MrKind *api_kind(const Api *api, const char *group, const char *plural);
 bool api_kind_serves(const MrKind *kind, const char *version);

@@ -142,8 +142,6 @@ static void answer_version(Call *call) {
 }
 
 void api_handle_discovery(Call *call) {
-        if (!call_is(call, "GET"))
-                return call_refuse_method(call);
         if (mr_streq(call->segments[0], "version"))
                 return answer_version(call);
         if (mr_streq(call->segments[0], "api")) {

@@ -1,7 +1,7 @@
 /* Routes whose answer must be newer than the first question. The client polls with the `since` of
  * the last answer until that has no `pending`. */
 
-#include "api/private.h"
+#include "api/operations/operations.h"
 #include "base/clock.h"
 #include "sdk/str.h"
 
@@ -13,9 +13,6 @@ void api_handle_fresh(Call *call) {
         ApiFresh ask = mr_streq(call->sub, "fresh") ? api->ops->fresh : api->ops->ok_to_stop;
         int64_t since = 0;
 
-        call->kind = api_kind(api, NULL, call->plural);
-        if (!call_is(call, "GET"))
-                return call_refuse_method(call);
         if (!call->kind)
                 return call_fail(call, 404, "there is no resource kind %s", call->plural);
         /* No observation could satisfy a time in the future. */

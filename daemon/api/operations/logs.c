@@ -1,7 +1,7 @@
 /* The log and the files of a node, from its host. The answer comes later, so it is a stream of one
  * object: what the host sent, or {"error"}. */
 
-#include "api/private.h"
+#include "api/operations/operations.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 
@@ -24,7 +24,7 @@ void api_handle_logs(Call *call) {
         _cleanup_(mr_tree_freep) MrTree *body = NULL;
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 
-        if (call_posted_body(call, &body) < 0)
+        if (call_body(call, &body) < 0)
                 return;
         const char *host = mr_tree_get_string(body, "host"),
                    *node = mr_tree_get_string(body, "node");

@@ -2,7 +2,7 @@
 
 #include <errno.h>
 
-#include "api/private.h"
+#include "api/operations/operations.h"
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/message-ids.h"
@@ -82,13 +82,11 @@ static void delete_hold(Call *call) {
 }
 
 void api_handle_holds(Call *call) {
-        if (!call->name && call_is(call, "GET"))
+        if (call_is(call, "GET"))
                 return list_holds(call);
-        if (call->name && call->ns && call_is(call, "PUT"))
+        if (call_is(call, "PUT"))
                 return put_hold(call);
-        if (call->name && call->ns && call_is(call, "DELETE"))
-                return delete_hold(call);
-        call_refuse_method(call);
+        delete_hold(call);
 }
 
 void api_handle_restarts(Call *call) {
@@ -96,7 +94,7 @@ void api_handle_restarts(Call *call) {
         _cleanup_error_ MrError err = MR_ERROR_INIT;
         const Api *api = call->api;
 
-        if (call_posted_body(call, &body) < 0)
+        if (call_body(call, &body) < 0)
                 return;
         const char *node = mr_tree_get_string(body, "node"),
                    *cluster = mr_tree_get_string(body, "cluster");
@@ -118,7 +116,7 @@ static void begin_anew(Call *call, Asking ask, const char *answer) {
         _cleanup_(mr_tree_freep) MrTree *body = NULL;
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 
-        if (call_posted_body(call, &body) < 0)
+        if (call_body(call, &body) < 0)
                 return;
         const char *node = mr_tree_get_string(body, "node");
         if (!node)
@@ -144,7 +142,7 @@ void api_handle_moves(Call *call) {
         _cleanup_(mr_tree_freep) MrTree *body = NULL;
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 
-        if (call_posted_body(call, &body) < 0)
+        if (call_body(call, &body) < 0)
                 return;
         const char *node = mr_tree_get_string(body, "node"),
                    *host = mr_tree_get_string(body, "host");
@@ -162,8 +160,6 @@ void api_handle_leftovers(Call *call) {
         _cleanup_error_ MrError err = MR_ERROR_INIT;
         MrTree *items = NULL;
 
-        if (!call_is(call, "GET"))
-                return call_refuse_method(call);
         if (!call->api->ops->leftovers)
                 return call_fail(call, 501, "kept storage cannot be listed here");
         int r = call->api->ops->leftovers(call->api->userdata, call->ns, &items, &err);
@@ -173,8 +169,6 @@ void api_handle_leftovers(Call *call) {
 }
 
 void api_handle_file_errors(Call *call) {
-        if (!call_is(call, "GET"))
-                return call_refuse_method(call);
         if (!call->api->ops->file_errors)
                 return call_fail(call, 501, "refused files cannot be listed here");
         answer_list(call, "FileErrorList", call->api->ops->file_errors(call->api->userdata));
@@ -186,8 +180,6 @@ void api_handle_backups(Call *call) {
         const Api *api = call->api;
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 
-        if (!call_is(call, "POST"))
-                return call_refuse_method(call);
         if (read_reason(call, &body) < 0)
                 return;
         int r = mr_tree_get_bool(body, "saved", false)
@@ -207,7 +199,7 @@ void api_handle_reviews(Call *call) {
         _cleanup_(mr_tree_freep) MrTree *body = NULL, *review = NULL;
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 
-        if (!call_is(call, "GET") && call_posted_body(call, &body) < 0)
+        if (!call_is(call, "GET") && call_body(call, &body) < 0)
                 return;
         if (!call->api->ops->review)
                 return call_fail(call, 501, "restores cannot be reviewed here");
@@ -236,9 +228,6 @@ void api_handle_view(Call *call) {
         const Api *api = call->api;
         View view = view_named(api->ops, call->sub);
 
-        call->kind = api_kind(api, NULL, call->plural);
-        if (!call_is(call, "GET"))
-                return call_refuse_method(call);
         if (!call->kind)
                 return call_fail(call, 404, "there is no resource kind %s", call->plural);
         if (!view)
@@ -274,8 +263,6 @@ void api_handle_previews(Call *call) {
         _cleanup_error_ MrError err = MR_ERROR_INIT;
         MrTree *items = NULL;
 
-        if (!call_is(call, "POST"))
-                return call_refuse_method(call);
         if (!call->api->ops->preview)
                 return call_fail(call, 501, "previews are not available here");
         if (call_body(call, &body) < 0 ||
@@ -299,8 +286,6 @@ static void answer_health(Call *call, bool ready) {
 }
 
 void api_handle_health(Call *call) {
-        if (!call_is(call, "GET") && !call_is(call, "HEAD"))
-                return call_refuse_method(call);
         if (!mr_streq(call->segments[0], "metrics"))
                 return answer_health(call, mr_streq(call->segments[0], "readyz"));
         call->response->status = 200;

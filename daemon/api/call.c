@@ -1,0 +1,115 @@
+/* Reads the body of a request, and answers with errors. */
+
+#include <errno.h>
+#include <string.h>
+
+#include "api/private.h"
+#include "sdk/alloc.h"
+#include "sdk/str.h"
+
+bool call_is(const Call *call, const char *method) {
+        return mr_streq(call->request->method, method);
+}
+
+void call_fail(Call *call, unsigned status, const char *format, ...) {
+        va_list args;
+        va_start(args, format);
+        _cleanup_free_ char *text = mr_vstrf(format, args);
+        va_end(args);
+        http_response_fail(call->response, status, NULL, text, NULL);
+}
+
+void call_refuse_method(Call *call) {
+        call_fail(call, 405, "%s is not possible at %s", call->request->method,
+                  call->request->path);
+}
+
+static void error_status(int r, const MrError *err, unsigned *ret_status, const char **ret_reason) {
+        static const unsigned statuses[_MR_ERROR_KIND_MAX] = {
+                [MR_OK] = 500,       [MR_INVALID] = 422, [MR_TRANSIENT] = 503,
+                [MR_CONFLICT] = 409, [MR_DENIED] = 403,  [MR_BUG] = 500,
+        };
+
+        *ret_reason = NULL;
+        if (r == -ENOENT) {
+                *ret_status = 404;
+        } else if (r == -EEXIST) {
+                *ret_status = 409;
+                *ret_reason = "AlreadyExists";
+        } else {
+                *ret_status = statuses[mr_error_kind(err, r)];
+        }
+}
+
+/* Line and column locate the first error in the request body. */
+static MrTree *error_details(const Call *call, const MrError *err) {
+        MrTree *details = mr_tree_new_map(), *causes = mr_tree_need_list(details, "causes");
+
+        for (const MrError *one = err; one; one = one->next) {
+                MrTree *cause = mr_tree_append(causes, mr_tree_new_map());
+                mr_tree_set_string(cause, "field", one->path);
+                mr_tree_set_string(cause, "message", one->message);
+                mr_tree_set_string(cause, "reason", "FieldValueInvalid");
+        }
+        mr_tree_set_string(details, "name", call->name);
+        mr_tree_set_string(details, "group", call->group);
+        mr_tree_set_string(details, "kind", call->kind ? call->kind->name : NULL);
+        if (err->line > 0) {
+                mr_tree_set_int(details, "line", err->line);
+                mr_tree_set_int(details, "column", err->column);
+        }
+        return details;
+}
+
+/* A line for each error. */
+static void put_messages(int r, const MrError *err, MrBuf *out) {
+        for (const MrError *one = err; one; one = one->next)
+                mr_buf_printf(out, "%s%s%s%s", one == err ? "" : "\n", one->path ? one->path : "",
+                              one->path ? ": " : "", one->message ? one->message : strerror(-r));
+}
+
+void call_fail_error(Call *call, int r, const MrError *err) {
+        _cleanup_buf_ MrBuf text = {};
+        const char *reason = NULL;
+        unsigned status = 500;
+
+        error_status(r, err, &status, &reason);
+        put_messages(r, err, &text);
+        http_response_fail(call->response, status, reason, mr_buf_text(&text),
+                           err->path ? error_details(call, err) : NULL);
+}
+
+static int body_read_yaml(const MrBuf *body, MrTree **ret, MrError *err) {
+        _cleanup_(mr_tree_freep) MrTree *documents = NULL;
+
+        int r = mr_yaml_read(mr_buf_text(body), body->size, NULL, &documents, NULL, err);
+        if (r < 0)
+                return r;
+        if (mr_tree_size(documents) != 1)
+                return mr_fail(err, MR_INVALID, NULL,
+                               "the request must hold exactly one document, not %zu",
+                               mr_tree_size(documents));
+        *ret = mr_tree_copy(mr_tree_at(documents, 0));
+        return 0;
+}
+
+int call_body(Call *call, MrTree **ret) {
+        const MrBuf *body = &call->request->body;
+        const char *type = call->request->content_type;
+        _cleanup_(mr_tree_freep) MrTree *tree = NULL;
+        _cleanup_error_ MrError err = MR_ERROR_INIT;
+
+        bool is_json = type && mr_ends_with(type, "json");
+        int r = is_json ? mr_json_read(mr_buf_text(body), body->size, NULL, &tree, &err)
+                        : body_read_yaml(body, &tree, &err);
+        if (r == 0 && mr_tree_type(tree) != MR_TREE_MAP)
+                r = mr_fail(&err, MR_INVALID, NULL, "the request must hold an object, not %s",
+                            mr_tree_type_name(mr_tree_type(tree)));
+        if (r < 0) {
+                _cleanup_free_ char *text = mr_error_text(&err);
+                call_fail(call, 400, "%s", text);
+                return r;
+        }
+        *ret = TAKE(tree);
+        return 0;
+}

@@ -1,0 +1,25 @@
+#pragma once
+
+/* The handlers of routes that Kubernetes does not have. Braces show the body of a request. */
+
+#include "api/private.h"
+
+void api_handle_health(Call *call);
+void api_handle_holds(Call *call);       /* {reason} */
+void api_handle_restarts(Call *call);    /* {node | cluster, reason} */
+void api_handle_renewals(Call *call);    /* {node, reason} */
+void api_handle_discards(Call *call);    /* {node, reason} */
+void api_handle_moves(Call *call);       /* {node, host} */
+void api_handle_leftovers(Call *call);   /* lists the storage that is kept of removed nodes */
+void api_handle_file_errors(Call *call); /* lists the files of resources.d that are refused */
+/* {host, node, lines, since, after} returns one page of a node's log, or {error}. {host, node,
+ * file} returns a file of the node, or their list for an empty name. */
+void api_handle_logs(Call *call);
+/* {saved}: refreshes the second copy of the state. `saved` records a backup. */
+void api_handle_backups(Call *call);
+/* {accept: keys}: the resources that wait for consent after a restore. */
+void api_handle_reviews(Call *call);
+/* {items: resources}: returns their plans and stores nothing. */
+void api_handle_previews(Call *call);
+void api_handle_view(Call *call); /* plan, describe, events, record */
+void api_handle_fresh(Call *call);

@@ -1,0 +1,55 @@
+#include "api/routes.h"
+
+#include "api/operations/operations.h"
+
+#define OWN "/apis/millrace.io/v1"
+
+const Route api_routes[] = {
+        {"GET HEAD", "/healthz", ROLE_VIEW, ROUTE_MONITORING, api_handle_health},
+        {"GET HEAD", "/readyz", ROLE_VIEW, ROUTE_MONITORING, api_handle_health},
+        {"GET HEAD", "/metrics", ROLE_VIEW, ROUTE_MONITORING, api_handle_health},
+
+        /* Operations. operations.h describes their bodies. */
+        {"GET", OWN "/{ns?}/holds", ROLE_VIEW, 0, api_handle_holds},
+        {"PUT DELETE", OWN "/{ns}/holds/{name}", ROLE_EDIT, 0, api_handle_holds},
+        {"POST", OWN "/{ns}/restarts", ROLE_EDIT, 0, api_handle_restarts},
+        {"POST", OWN "/{ns}/renewals", ROLE_EDIT, 0, api_handle_renewals},
+        {"POST", OWN "/{ns}/discards", ROLE_EDIT, 0, api_handle_discards},
+        {"POST", OWN "/{ns}/moves", ROLE_EDIT, 0, api_handle_moves},
+        {"GET", OWN "/{ns}/leftovers", ROLE_VIEW, 0, api_handle_leftovers},
+        {"POST", OWN "/{ns}/logs", ROLE_EDIT, ROUTE_READS, api_handle_logs},
+        {"POST", OWN "/previews", ROLE_EDIT, ROUTE_READS | ROUTE_FILTERS, api_handle_previews},
+        {"GET", OWN "/fileerrors", ROLE_EDIT, 0, api_handle_file_errors},
+        {"POST", OWN "/backups", ROLE_LOCAL, 0, api_handle_backups},
+        {"GET POST", OWN "/reviews", ROLE_LOCAL, 0, api_handle_reviews},
+        {"GET", OWN "/{ns}/{plural}/{name}/plan", ROLE_VIEW, 0, api_handle_view},
+        {"GET", OWN "/{ns}/{plural}/{name}/describe", ROLE_VIEW, 0, api_handle_view},
+        {"GET", OWN "/{ns}/{plural}/{name}/events", ROLE_VIEW, 0, api_handle_view},
+        {"GET", OWN "/{ns}/{plural}/{name}/record", ROLE_EDIT, ROUTE_ALL_NAMESPACES,
+         api_handle_view},
+        {"GET", OWN "/{ns}/{plural}/{name}/fresh", ROLE_VIEW, 0, api_handle_fresh},
+        {"GET", OWN "/{ns}/{plural}/{name}/ok-to-stop", ROLE_VIEW, ROUTE_ALL_NAMESPACES,
+         api_handle_fresh},
+
+        /* Discovery. */
+        {"GET", "/version", ROLE_VIEW, ROUTE_STATIC, api_handle_discovery},
+        {"GET", "/api", ROLE_VIEW, ROUTE_STATIC, api_handle_discovery},
+        {"GET", "/apis", ROLE_VIEW, ROUTE_STATIC, api_handle_discovery},
+        {"GET", "/apis/{group}", ROLE_VIEW, ROUTE_STATIC, api_handle_discovery},
+        {"GET", "/{api}", ROLE_VIEW, ROUTE_STATIC, api_handle_discovery},
+
+        /* Stored objects. These paths match any plural, so they come last. */
+        {"GET POST", "/api/v1/{ns?}/secrets", ROLE_EDIT, ROUTE_FILTERS | ROUTE_DRY_RUN,
+         api_handle_secrets},
+        {"GET PUT PATCH DELETE", "/api/v1/{ns?}/secrets/{name}", ROLE_EDIT, ROUTE_DRY_RUN,
+         api_handle_secrets},
+        {"GET", "/{api}/{ns?}/{plural}", ROLE_VIEW, ROUTE_FILTERS, api_handle_resource},
+        {"POST", "/{api}/{ns?}/{plural}", ROLE_EDIT, ROUTE_DRY_RUN, api_handle_resource},
+        {"GET", "/{api}/{ns?}/{plural}/{name}", ROLE_VIEW, 0, api_handle_resource},
+        {"PUT PATCH DELETE", "/{api}/{ns?}/{plural}/{name}", ROLE_EDIT, ROUTE_DRY_RUN,
+         api_handle_resource},
+        {"GET", "/{api}/{ns?}/{plural}/{name}/status", ROLE_VIEW, 0, api_handle_resource},
+        {"PUT PATCH", "/{api}/{ns?}/{plural}/{name}/status", ROLE_LOCAL, ROUTE_DRY_RUN,
+         api_handle_resource},
+        {},
+};

@@ -295,6 +295,17 @@ static KafkaRequest alter_reassignments(const char *name, const MrTree *changes)
                               .check = check_reassignments};
 }
 
+/* The result for a partition is not checked: its preferred leader may lead by now, or be down. */
+static KafkaRequest elect_leaders(const char *name, const MrTree *changes) {
+        MrTree *body = mr_tree_new_map(),
+               *topic = tree_add_named(body, "topic_partitions", "topic", name);
+
+        for (size_t i = 0; i < mr_tree_size(changes); i++)
+                mr_tree_append(mr_tree_need_list(topic, "partitions"),
+                               mr_tree_new_int(number_or(mr_tree_key(changes, i), -1)));
+        return (KafkaRequest){KAFKA_ELECT_LEADERS, KAFKA_CONTROLLER, body};
+}
+
 static const KafkaSubjectRow rows[] = {
         {"broker", NULL, 0, true, describe_options, keep_options, alter_options},
         {"logger", "loggers", KAFKA_ASK_LOGGERS, true, describe_loggers, keep_loggers,
@@ -310,6 +321,7 @@ static const KafkaSubjectRow rows[] = {
         {NULL, "replicas", KAFKA_ASK_REPLICAS, true, describe_log_dirs, kafka_view_sizes},
         {"reassignment", "replicas", KAFKA_ASK_REPLICAS, false, describe_reassignments,
          kafka_view_reassignments, alter_reassignments},
+        {"leader", "replicas", KAFKA_ASK_REPLICAS, .alter = elect_leaders},
         {"topic", "replicas", KAFKA_ASK_REPLICAS, .alter = alter_topic},
 };
 

@@ -5,10 +5,7 @@ library_sources += files(
   'error.c',
   'file.c',
   'log.c',
+  'pattern.c',
   'pkcs8.c',
   'str.c',
-)
-
-core_sources += files(
-  'pattern.c',
 )

@@ -6,6 +6,7 @@
 
 #include "sdk/alloc.h"
 #include "sdk/str.h"
+#include "sdk/user-pattern.h"
 
 #define STEPS_MAX 4096
 #define DEPTH_MAX 32U
@@ -284,4 +285,11 @@ bool pattern_search(const Pattern *pattern, const char *text) {
                 reach(pattern, reached, 0, false, !*text);
         }
         return reached[pattern->n];
+}
+
+int mr_pattern_match(const char *pattern, const char *text, MrError *err) {
+        _cleanup_(pattern_freep) Pattern *compiled = NULL;
+
+        int r = pattern_new_whole(pattern, &compiled, err);
+        return compiled ? pattern_search(compiled, text) : r;
 }

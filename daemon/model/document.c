@@ -156,7 +156,8 @@ static int read_name(const MrTree *metadata, const char *field, size_t longest, 
 static int check_owner(const MrResource *resource, MrError *err) {
         const MrKind *kind = resource->kind;
 
-        if (!kind->owner_label || !mr_is_empty(mr_pairs_get(&resource->labels, kind->owner_label)))
+        if (!kind->owner_label || kind->is_task ||
+            !mr_is_empty(mr_pairs_get(&resource->labels, kind->owner_label)))
                 return 0;
         return mr_fail(err, MR_INVALID, "labels",
                        "a %s belongs to a %s; add the label %s with its name", kind->name,

@@ -22,4 +22,5 @@ library_sources += files(
   'records.c',
   'registry.c',
   'resource.c',
+  'task.c',
 )

@@ -91,6 +91,8 @@ static int ask_operand(Scope *scope, const MrOperandOps *ops, const void *spec, 
                 desire->recheck_sec = desired.recheck_sec;
                 desire->condition = desired.condition;
                 desire->answered = desired.answered;
+                desire->tasks = desired.tasks;
+                desire->computation = desired.computation;
                 desire->procedure = desired.procedure;
         }
         return 0;

@@ -20,6 +20,8 @@ typedef struct Desire {
         const char *condition;
         MrStrings answered;
         MrProcedure procedure;
+        const MrTaskReport *tasks;
+        MrComputation computation;
 } Desire;
 
 /* `observed` is everything the platform has seen, or NULL for an offline plan. */

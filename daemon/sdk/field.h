@@ -275,6 +275,7 @@ typedef struct MrKind {
         /* Of a tenant: keeps a deleted resource on an API server until its entities are gone. */
         const char *finalizer;
         bool is_spec_optional;
+        bool is_task; /* see task.h; it needs `owner_kind`, and may lack the label */
         /* May be NULL. Rewrites the errors and warnings of decoding, for example to show the
          * current form of an old field. `err` is NULL for an accepted document. */
         void (*explain)(const MrTree *document, MrTree *warnings, MrError *err);

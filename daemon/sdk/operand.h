@@ -7,6 +7,7 @@
 #include "facts.h"
 #include "part.h"
 #include "procedure.h"
+#include "task.h"
 #include "tenant.h"
 
 /* An operand may own a part of another operand's kind, for example spec.zookeeper of Kafka. */
@@ -90,6 +91,8 @@ typedef struct MrDesired {
          * from a file. So the status must record them, too. */
         MrStrings answered;
         MrProcedure procedure;
+        MrTaskReport *tasks;
+        MrComputation computation; /* only while it has a procedure */
 } MrDesired;
 
 /* `spec` is the decoded struct of the kind or of the section. */

@@ -107,7 +107,7 @@ static void note_owner(const Resources *resources, const MrKind *kind, const MrT
                                                        kind->owner_label)
                                   : NULL;
 
-        if (!name || !kind->owner_kind || !refusal_has_run(resource) ||
+        if (!name || !kind->owner_kind || kind->is_task || !refusal_has_run(resource) ||
             !is_absent(resources, kind, resource))
                 return;
         _cleanup_free_ char *owner =
@@ -165,7 +165,7 @@ static int delete_stored(Resources *resources, const MrKind *kind, const char *n
         _cleanup_error_ MrError err = {};
         int r = store_delete_platform_resource(resources->store, kind->name, ns, name, &err);
 
-        if (r > 0 && !kind->is_data && !kind->about_kind)
+        if (r > 0 && !kind->is_data && !kind->is_task && !kind->about_kind)
                 log_notice(NULL, MSG_RESOURCE_DELETED,
                            "%s %s/%s %s and is taken down; its storage stays unless the spec says "
                            "deleteClaim.",
@@ -227,7 +227,7 @@ static int check(const Resources *resources, const MrTree *resource, MrError *er
 static void put_stand_in(Resources *resources, const MrKind *kind, const MrTree *resource) {
         _cleanup_(document_freep) Document *document = NULL;
 
-        if (!refusal_has_run(resource) || !is_absent(resources, kind, resource) ||
+        if (kind->is_task || !refusal_has_run(resource) || !is_absent(resources, kind, resource) ||
             decode(resources, resource, &document, NULL) < 0)
                 return;
         _cleanup_(mr_tree_freep) MrTree *copy = mr_tree_copy(resource);

@@ -34,5 +34,10 @@ bool applier_has_new_records(const MrManifests *wanted, const MrFacts *facts);
 int applier_begin(Applier *applier, Tracked *tracked, Desire **desire, Plan **plan,
                   const MrFacts *facts, MrError *err);
 
+/* Writes the ConfigMaps of its tasks and removes their annotations. The store may replace their
+ * documents. A failure holds nothing back, and the next pass tries again. */
+void applier_serve_tasks(Applier *applier, Tracked *tracked, const Desire *desire);
+/* Deletes the ConfigMap of a deleted task. An API server does that itself. */
+void applier_end_task(Applier *applier, const MrResource *task);
 /* Ends a pass: the store may replace the document of `tracked`. See `answered` in MrDesired. */
 void applier_remove_answered(Applier *applier, const Tracked *tracked, const Desire *desire);

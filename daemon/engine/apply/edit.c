@@ -4,31 +4,30 @@
 #include "model/annotations.h"
 #include "private.h"
 
-static MrTree *config_map_of(const MrManifest *manifest) {
+static MrTree *config_map_of(const char *ns, const char *name, const MrTree *data) {
         MrTree *map = mr_tree_new_map(), *metadata = mr_tree_need_map(map, "metadata");
 
         mr_tree_set_string(map, "apiVersion", "v1");
-        mr_tree_set_string(map, "kind", manifest->kind);
-        mr_tree_set_string(metadata, "name", manifest->name);
-        mr_tree_set_string(metadata, "namespace", manifest->ns);
-        mr_tree_set(map, "data", mr_tree_copy(manifest->body));
+        mr_tree_set_string(map, "kind", "ConfigMap");
+        mr_tree_set_string(metadata, "name", name);
+        mr_tree_set_string(metadata, "namespace", ns);
+        mr_tree_set(map, "data", mr_tree_copy(data));
         return map;
 }
 
-/* Other keys of the ConfigMap stay. */
-static int set_config_keys(Batch *batch, const Step *step, MrError *err) {
-        Applier *applier = batch->applier;
+/* Other keys of the ConfigMap stay. Returns 1 if `done` will be called. */
+static int write_config(Applier *applier, const MrTree *map, MrApplied done, void *userdata,
+                        MrError *err) {
         const MrPlatformOps *ops = applier->args->platform->platform;
-        const MrManifest *manifest = step->manifest;
-        _cleanup_(mr_tree_freep) MrTree *map = config_map_of(manifest);
+        const MrTree *metadata = mr_tree_get(map, "metadata");
         _cleanup_resource_ StoreResource stored = {};
 
-        int r = store_get(applier->args->store, manifest->kind, manifest->ns, manifest->name,
-                          &stored, NULL);
+        int r = store_get(applier->args->store, "ConfigMap",
+                          mr_tree_get_string(metadata, "namespace"),
+                          mr_tree_get_string(metadata, "name"), &stored, NULL);
         if (ops->edit && applier->args->following) {
                 r = ops->edit(observer_platform(applier->observer),
-                              r < 0 ? MR_VERB_CREATE : MR_VERB_UPDATE, map, batch_applied, batch,
-                              err);
+                              r < 0 ? MR_VERB_CREATE : MR_VERB_UPDATE, map, done, userdata, err);
                 return r < 0 ? r : 1;
         }
         if (r < 0) {
@@ -37,10 +36,18 @@ static int set_config_keys(Batch *batch, const Step *step, MrError *err) {
                 stored.tree = mr_tree_merge_patch(stored.tree, map);
                 r = store_update(applier->args->store, stored.tree, NULL, err);
         }
-        if (r < 0)
-                return r;
-        batch_step_done(batch, step);
-        return 0;
+        return r < 0 ? r : 0;
+}
+
+static int set_config_keys(Batch *batch, const Step *step, MrError *err) {
+        const MrManifest *manifest = step->manifest;
+        _cleanup_(mr_tree_freep) MrTree *map =
+                config_map_of(manifest->ns, manifest->name, manifest->body);
+
+        int r = write_config(batch->applier, map, batch_applied, batch, err);
+        if (r == 0)
+                batch_step_done(batch, step);
+        return r;
 }
 
 int batch_begin_edit(Batch *batch, MrError *err) {
@@ -73,17 +80,16 @@ int batch_begin_edit(Batch *batch, MrError *err) {
 }
 
 /* After a failure the annotation stays, and the next pass tries again. */
-void applier_remove_answered(Applier *applier, const Tracked *tracked, const Desire *desire) {
-        const MrResource *resource = &tracked->document->resource;
+static void remove_annotations(Applier *applier, const MrResource *resource, MrStrings answered) {
         _cleanup_resource_ StoreResource stored = {};
 
-        if (desire->answered.n == 0 || resource_is_paused(resource) ||
+        if (answered.n == 0 || resource_is_paused(resource) ||
             store_get(applier->args->store, resource->kind->name, resource->ns, resource->name,
                       &stored, NULL) < 0)
                 return;
         bool is_of_platform = mr_streq(stored.source, STORE_SOURCE_PLATFORM);
-        for (size_t i = 0; i < desire->answered.n; i++) {
-                const char *annotation = desire->answered.items[i];
+        for (size_t i = 0; i < answered.n; i++) {
+                const char *annotation = answered.items[i];
                 if (is_of_platform)
                         applier->args->platform->platform->answer(
                                 observer_platform(applier->observer), stored.kind, stored.ns,
@@ -93,4 +99,59 @@ void applier_remove_answered(Applier *applier, const Tracked *tracked, const Des
         }
         if (!is_of_platform)
                 (void) store_update(applier->args->store, stored.tree, NULL, NULL);
+}
+
+void applier_remove_answered(Applier *applier, const Tracked *tracked, const Desire *desire) {
+        remove_annotations(applier, &tracked->document->resource, desire->answered);
+}
+
+/* --- tasks */
+
+static void config_written(void *userdata _unused_, int r, const MrError *err,
+                           MrResults results _unused_) {
+        if (r < 0)
+                log_warning(NULL, NULL, "Cannot write the ConfigMap of a task: %s", err->message);
+}
+
+static void write_task_config(Applier *applier, const MrResource *task, const MrTree *data) {
+        _cleanup_(mr_tree_freep) MrTree *map = config_map_of(task->ns, task->name, data);
+        MrTree *owner =
+                mr_tree_append(mr_tree_need_list(mr_tree_get(map, "metadata"), "ownerReferences"),
+                               mr_tree_new_map());
+        _cleanup_error_ MrError err = {};
+
+        mr_tree_set_string(owner, "apiVersion", task->api_version);
+        mr_tree_set_string(owner, "kind", task->kind->name);
+        mr_tree_set_string(owner, "name", task->name);
+        mr_tree_set_string(owner, "uid", task->uid);
+        config_written(NULL, write_config(applier, map, config_written, NULL, &err), &err,
+                       mr_results_after(0));
+}
+
+void applier_serve_tasks(Applier *applier, Tracked *tracked, const Desire *desire) {
+        const MrPlatformOps *ops = applier->args->platform->platform;
+
+        for (const MrTaskReport *report = desire->tasks; report; report = report->next) {
+                const MrResource *task = report->resource;
+                const char *answered = report->answered;
+                if (report->config)
+                        write_task_config(applier, task, report->config);
+                if (!answered)
+                        continue;
+                if (ops->has_status && !ops->has_status(observer_platform(applier->observer),
+                                                        task->kind->name, task->ns, task->name))
+                        workqueue_add_after(tracked, SEC);
+                else
+                        remove_annotations(applier, task, (MrStrings){&answered, 1});
+        }
+}
+
+void applier_end_task(Applier *applier, const MrResource *task) {
+        _cleanup_resource_ StoreResource stored = {};
+
+        if (store_get(applier->args->store, "ConfigMap", task->ns, task->name, &stored, NULL) >=
+                    0 &&
+            !mr_streq(stored.source, STORE_SOURCE_PLATFORM) && mr_task_owns(task, stored.tree))
+                (void) store_delete(applier->args->store, stored.kind, stored.ns, stored.name,
+                                    NULL);
 }

@@ -142,7 +142,7 @@ Tracked *cache_next_member(const ResourceCache *cache, const MrResource *owner, 
 }
 
 bool cache_lasts_with_owner(const ResourceCache *cache, const MrResource *member) {
-        const char *name = member->kind->owner_label
+        const char *name = member->kind->owner_label && !member->kind->is_task
                                    ? mr_pairs_get(&member->labels, member->kind->owner_label)
                                    : NULL;
         const Tracked *owner =

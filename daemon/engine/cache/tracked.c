@@ -41,7 +41,7 @@ bool resource_is_member(const MrResource *resource, const MrResource *owner) {
         const MrKind *kind = resource->kind;
 
         return mr_streq(kind->owner_kind, owner->kind->name) && mr_streq(resource->ns, owner->ns) &&
-               kind->owner_label &&
+               kind->owner_label && !kind->is_task &&
                mr_streq(mr_pairs_get(&resource->labels, kind->owner_label), owner->name);
 }
 

@@ -281,6 +281,7 @@ static int run_pass(Engine *engine, Tracked *tracked, MrError *err) {
                 return r < 0 ? r : PASS_WAITS;
         if (hooks->idle)
                 hooks->idle(&pass);
+        applier_serve_tasks(&engine->applier, tracked, pass.desire);
         applier_remove_answered(&engine->applier, tracked, pass.desire);
         return PASS_GOES_ON;
 }
@@ -290,6 +291,8 @@ static void reconcile_unplanned(Engine *engine, Tracked *tracked) {
         const MrResource *resource = &tracked->document->resource;
 
         workqueue_set_priority(tracked, PRIORITY_NORMAL);
+        if (resource->kind->is_task && resource->is_deleted)
+                applier_end_task(&engine->applier, resource);
         if (resource->kind->is_machine)
                 hosts_reconcile(&engine->hosts, tracked);
         else if (!resource->is_deleted)

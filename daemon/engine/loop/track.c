@@ -70,6 +70,9 @@ static void queue_dependents(Engine *engine, const Tracked *tracked, const Docum
                                              resource->ns, tracked->cluster)
                                  : NULL;
 
+        if (resource->kind->is_task)
+                return workqueue_add_all(engine->queue, resource->ns, tracked->cluster, 0,
+                                         "a task changed");
         if (resource->kind->is_data) {
                 queue_readers(engine, resource, before);
         } else if (resource->kind->is_machine) {

@@ -1,3 +1,4 @@
 core_sources += files(
+  'compute.c',
   'procedures.c',
 )

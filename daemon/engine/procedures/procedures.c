@@ -2,6 +2,7 @@
 
 #include <inttypes.h>
 
+#include "compute.h"
 #include "engine/queue/queue.h"
 #include "reconcile/order/gates.h"
 
@@ -13,11 +14,14 @@
 typedef struct ProcedureState {
         MrTree *record; /* as stored when the last pass began; may be NULL */
         bool is_saved;
+        Computing computing;
 } ProcedureState;
 
 void procedures_forget(Tracked *tracked) {
-        if (tracked->procedure)
-                mr_tree_free(tracked->procedure->record);
+        if (!tracked->procedure)
+                return;
+        computing_done(&tracked->procedure->computing);
+        mr_tree_free(tracked->procedure->record);
         free(TAKE(tracked->procedure));
 }
 
@@ -40,6 +44,29 @@ static void add_fact(MrFacts *facts, const char *key, const MrTree *value) {
         facts_remember(facts, key, mr_buf_text(&text));
 }
 
+static int add_tasks(Procedures *procedures, const Tracked *cluster, MrFacts *facts, MrError *err) {
+        for (const MrKind *const *kind = registry_kinds(procedures->args->registry); *kind;
+             kind++) {
+                const MrResource *const *tasks = NULL;
+                size_t n = (*kind)->is_task
+                                   ? mr_facts_members(facts, (*kind)->name, cluster->name, &tasks)
+                                   : 0;
+                for (size_t i = 0; i < n; i++) {
+                        _cleanup_free_ char *key =
+                                mr_resource_key((*kind)->name, cluster->ns, tasks[i]->name);
+                        _cleanup_resource_ StoreResource stored = {};
+                        /* The task of a preview may not be stored. */
+                        int r = cache_get_key(procedures->cache, key)
+                                        ? store_get_key(procedures->args->store, key, &stored, err)
+                                        : 0;
+                        if (r < 0)
+                                return r;
+                        add_fact(facts, key, mr_tree_get(stored.tree, "status"));
+                }
+        }
+        return 0;
+}
+
 static int load(Procedures *procedures, Tracked *cluster, MrFacts *facts, MrError *err) {
         _cleanup_resource_ StoreResource stored = {};
 
@@ -53,6 +80,11 @@ static int load(Procedures *procedures, Tracked *cluster, MrFacts *facts, MrErro
         mr_tree_free(state->record);
         state->record = mr_tree_type(record) == MR_TREE_MAP ? mr_tree_copy(record) : NULL;
         add_fact(facts, MR_SPECIFIED_KEY, mr_tree_get(status, MR_SPECIFIED_KEY));
+        add_fact(facts, cluster->key, status);
+        if (!record)
+                computing_done(&state->computing);
+        if (state->computing.result)
+                facts_set_view(facts, MR_COMPUTED_VIEW, state->computing.result);
         return 0;
 }
 
@@ -75,6 +107,8 @@ int procedures_add_facts(Procedures *procedures, const MrResource *resource, MrF
         /* Tenants are many. The copy is enough for them: no step runs under a newer record. */
         int r = owner == resource || !cluster->procedure ? load(procedures, cluster, facts, err)
                                                          : 0;
+        if (r >= 0 && owner == resource)
+                r = add_tasks(procedures, cluster, facts, err);
         if (r >= 0)
                 add_fact(facts, MR_PROCEDURE_KEY, cluster->procedure->record);
         return r;
@@ -147,10 +181,13 @@ static void change_record(Procedures *procedures, Tracked *tracked, const PlanIn
 
 void procedures_guard(Procedures *procedures, Tracked *tracked, const PlanInput *input,
                       Desire *desire, Plan *plan) {
-        const ProcedureState *state = tracked->procedure;
+        ProcedureState *state = tracked->procedure;
 
         if (!state || input->is_deleted)
                 return;
+        if (desire->computation.key && !tracked->instead)
+                computing_begin(&state->computing, tracked, procedures->args->worker,
+                                &desire->computation);
         /* Each write makes the view incomplete for a moment, which is no news. */
         if (desire->procedure.lacks_view && mr_procedure_progress(state->record))
                 return keep_record(tracked, desire, NULL);

@@ -314,6 +314,29 @@ static void report_members(Reporter *reporter, const Tracked *owner, const MrFac
                 report_member(reporter, member, facts, verdict);
 }
 
+/* The next pass of the owner acts on a new status. */
+static void report_task(Reporter *reporter, Tracked *owner, const MrTaskReport *report) {
+        const MrResource *resource = report->resource;
+        const Tracked *task =
+                cache_get(reporter->cache, resource->kind->name, resource->ns, resource->name);
+        _cleanup_(mr_tree_freep) MrTree *old = old_status(reporter, task),
+                                        *status = mr_tree_copy(report->status);
+
+        add_condition(status, old, report->state, "True", report->reason, report->message);
+        if (!mr_streq(report->state, CONDITION_READY))
+                add_condition(status, old, CONDITION_READY, "False",
+                              report->reason ? report->reason : report->state, report->message);
+        add_warnings(reporter, task, status, old, NULL);
+        if (report->warning.value)
+                add_warning(reporter, task, status, old, report->warning.key,
+                            report->warning.value);
+        mr_tree_set_int(status, "observedGeneration", resource->generation);
+        if (mr_tree_equal(status, old))
+                return;
+        status_write(reporter->writer, task, TAKE(status));
+        workqueue_add_after(owner, SEC / 4);
+}
+
 void status_report_stray(Reporter *reporter, const Tracked *member) {
         const MrResource *resource = &member->document->resource;
         const MrKind *kind = resource->kind;
@@ -392,6 +415,8 @@ void status_report(Reporter *reporter, Tracked *tracked, const Desire *desire, c
         emitter_waiting(reporter->emitter, tracked, desire, plan);
         report_status(reporter, tracked, desire, &verdict, old);
         report_members(reporter, tracked, facts, &verdict);
+        for (const MrTaskReport *task = desire->tasks; task; task = task->next)
+                report_task(reporter, tracked, task);
 }
 
 /* A failure stands until its steps succeed. A paused tenant records no intent, as it does not act.

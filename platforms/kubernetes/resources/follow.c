@@ -46,7 +46,7 @@ static bool is_needed(const Followed *kind) {
                 if (mr_streq(follow->kinds[i].kind->owner_kind, name) ||
                     (mr_streq(follow->kinds[i].kind->about_kind, name) && follow->kinds[i].n > 0))
                         return true;
-        return kind->kind->owner_kind;
+        return kind->kind->owner_kind && !kind->kind->is_task;
 }
 
 /* Returns 1 if planning need not wait for this kind, 0 while listing, or a negative errno. */

@@ -123,7 +123,7 @@ static void pace_tenant(Watched *watched, const MrTree *status) {
 static bool is_progress(const Watched *watched, const MrTree *status) {
         const MrTree *ready = mr_tree_find(status, "conditions[Ready]", false);
 
-        return watched->of->kind->owner_kind
+        return watched->of->kind->owner_kind && !watched->of->kind->is_task
                        ? mr_streq(mr_tree_get_string(ready, "status"), "False")
                        : mr_streq(mr_tree_get_string(ready, "reason"), "Creating");
 }

@@ -92,7 +92,8 @@ bool watched_is_selected(const Watched *watched, const MrTree *resource) {
 
         if (follow->chosen && !namespaces_has(follow->chosen, watched->ns))
                 return false;
-        if (!follow->selector)
+        /* Any cluster may refer to a task without an owner. */
+        if (!follow->selector || (kind->is_task && !watched->owner))
                 return true;
         if (!owner_kind || !follow_find_kind(follow, owner_kind))
                 return mr_labels_match(follow->selector, resource);

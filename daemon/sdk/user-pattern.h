@@ -1,0 +1,7 @@
+#pragma once
+
+#include "error.h"
+
+/* Matches a user's regular expression against the whole text, in bounded time. Returns 1 or 0, and
+ * fails for a pattern that it cannot use. */
+int mr_pattern_match(const char *pattern, const char *text, MrError *err) _must_check_;

@@ -84,6 +84,30 @@ static void add_replica(MrTree *partitions, const Partition *partition, int64_t 
                 name_blocking(partitions, text, partition);
 }
 
+/* Records how many of its replicas in one rack the partition can spare at once. */
+static void add_racks(MrTree *partitions, const Partition *partition, const MrTree *racks) {
+        _cleanup_(mr_tree_freep) MrTree *by_rack = mr_tree_new_map();
+        int64_t spare = (int64_t) partition->n_in_sync - (int64_t) partition->n_leaving -
+                        (partition->minimum > 1 ? partition->minimum : 1);
+
+        TREE_EACH_IN (replica, partition->tree, "replica_nodes") {
+                const char *id = NUMBER_KEY(mr_tree_int(replica, -1)),
+                           *rack = mr_tree_get_string(racks, id);
+                if (rack)
+                        count(mr_tree_need_map(by_rack, rack), id);
+        }
+        TREE_EACH (ids, by_rack) {
+                _cleanup_buf_ MrBuf key = {};
+                if (mr_tree_size(ids) < 2)
+                        continue;
+                for (size_t i = 0; i < mr_tree_size(ids); i++)
+                        mr_buf_printf(&key, " %s", mr_tree_key(ids, i));
+                MrTree *all = mr_tree_need_map(partitions, "in_one_rack");
+                if (spare <= mr_tree_get_int(all, mr_buf_text(&key), spare))
+                        mr_tree_set_int(all, mr_buf_text(&key), spare);
+        }
+}
+
 static void add_partition(MrTree *partitions, const char *topic, const MrTree *tree,
                           int64_t minimum, const MrTree *moves) {
         const MrTree *replicas = mr_tree_get(tree, "replica_nodes");
@@ -109,6 +133,8 @@ static void add_partition(MrTree *partitions, const char *topic, const MrTree *t
                 count(partitions, "offline");
         for (size_t i = 0; i < partition.n_replicas; i++)
                 add_replica(partitions, &partition, mr_tree_int(mr_tree_at(replicas, i), -1));
+        if (mr_tree_get(partitions, "racks"))
+                add_racks(partitions, &partition, mr_tree_get(partitions, "racks"));
 }
 
 MrTree *kafka_view_partitions(const MrTree *metadata, const MrTree *minimums,
@@ -123,6 +149,11 @@ MrTree *kafka_view_partitions(const MrTree *metadata, const MrTree *minimums,
                 mr_tree_set_int(partitions, counts[i], 0);
         for (size_t i = 0; i < MR_ELEMENTS(maps); i++)
                 (void) mr_tree_need_map(partitions, maps[i]);
+        TREE_EACH_IN (broker, metadata, "brokers")
+                if (!mr_is_empty(mr_tree_get_string(broker, "rack")))
+                        tree_carry(mr_tree_need_map(partitions, "racks"),
+                                   NUMBER_KEY(mr_tree_get_int(broker, "node_id", -1)), broker,
+                                   "rack");
         for (size_t i = 0; i < mr_tree_size(topics); i++) {
                 const MrTree *topic = mr_tree_at(topics, i);
                 _cleanup_(mr_tree_freep) MrTree *list = kafka_layout_partitions(topic);

@@ -177,6 +177,7 @@ static void on_metadata(KafkaJob *job, const KafkaAnswer *answer) {
         view->metadata = mr_tree_new_map();
         mr_tree_set(view->metadata, "topics",
                     mr_tree_share(mr_tree_get(answer->response, "topics")));
+        tree_carry(view->metadata, "brokers", answer->response, "brokers");
         tree_carry(view->tree, "cluster_id", answer->response, "cluster_id");
         tree_carry(view->tree, "controller", answer->response, "controller_id");
         TREE_EACH_IN (broker, answer->response, "brokers") {

@@ -347,11 +347,19 @@ static int remove_pod(Act *act) {
         return act_remove(act);
 }
 
-/* An unready pod serves no clients, so it is deleted without consulting the budget. */
+static bool follows_restart(const Act *act) {
+        for (size_t i = 0; i < act->at; i++)
+                if (act->batch->actions[i].verb == MR_VERB_RESTART)
+                        return true;
+        return false;
+}
+
+/* An unready pod serves no clients, so it is deleted without consulting the budget. Of nodes that
+ * restart together, the first uses up the budget, which keeps drains away from all of them. */
 static int evict_pod(Act *act) {
         const Object *pod = cache_pod(cache_of(act), action_of(act)->ns, action_of(act)->node);
 
-        if (!pod || !mr_tree_get_bool(pod->state, "ready", false))
+        if (!pod || !mr_tree_get_bool(pod->state, "ready", false) || follows_restart(act))
                 return remove_pod(act);
         set_target(act, "Pod", pod->name);
         return act_evict(act);

@@ -251,6 +251,10 @@ void sim_see_replicas(Sim *sim, const MrProbe *probe, MrTree *view) {
                 describe_fixed(sim, metadata);
         TREE_EACH_IN (partition, sim->replicas, "partitions")
                 describe(sim, partition, metadata, moves);
+        TREE_EACH_IN (rack, sim->replicas, "racks")
+                mr_tree_set_int(tree_add_named(metadata, "brokers", "rack", mr_tree_string(rack)),
+                                "node_id",
+                                atoi(mr_tree_key(mr_tree_get(sim->replicas, "racks"), rack_at)));
         TREE_EACH_IN (topic, metadata, "topics") {
                 const char *name = mr_tree_get_string(topic, "name");
                 mr_tree_append(mr_tree_need_list(packed, "topics"),

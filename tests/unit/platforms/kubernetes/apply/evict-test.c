@@ -45,6 +45,30 @@ static void a_node_that_runs_restarts_when_its_budget_allows_it(void **state) {
         assert_true(pod->is_deleting);
 }
 
+static void the_first_eviction_of_a_batch_decides_for_all_its_pods(void **state) {
+        static const char *const answers[] = {"429 Too Many Requests", "201 Created"};
+        MrAction actions[] = {{.verb = MR_VERB_RESTART, .ns = "d", .node = "n"},
+                              {.verb = MR_VERB_RESTART, .ns = "d", .node = "m"}};
+        char other[] = READY_POD;
+        World *w = *state;
+
+        *strstr(other, "n-0") = 'm';
+        (void) put(w, "Pod", READY_POD);
+        (void) put(w, "Pod", other);
+        for (size_t i = 0; i < MR_ELEMENTS(answers); i++) {
+                fake_api_answer(
+                        w->api,
+                        (FakeAnswer){.request = EVICTION, .status = answers[i], .body = "{}"});
+                w->is_done = false;
+                assert_int_equal(kubernetes_apply(&w->platform, actions, 2, on_applied, w, NULL),
+                                 0);
+                while (!w->is_done)
+                        assert_true(sd_event_run(w->platform.event, 20 * SEC) > 0);
+                assert_int_equal(fake_api_heard(w->api, "DELETE /api/v1/namespaces/d/pods/m-0"), i);
+        }
+        assert_int_equal(fake_api_heard(w->api, "POST /api/v1/namespaces/d/pods/m-0/eviction"), 0);
+}
+
 /* However long that of its set is, which holds when a whole cluster ends. */
 static void it_has_the_time_a_restart_may_take(void **state) {
         World *w = *state;
@@ -207,6 +231,7 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 TEST(a_node_that_runs_restarts_when_its_budget_allows_it),
                 TEST(it_has_the_time_a_restart_may_take),
+                TEST(the_first_eviction_of_a_batch_decides_for_all_its_pods),
                 TEST(a_server_without_evictions_is_asked_for_a_deletion),
                 TEST(a_server_that_is_not_well_is_asked_again),
                 TEST(an_eviction_that_is_never_decided_is_a_deletion_in_the_end),

@@ -67,6 +67,7 @@ typedef struct MrNodeHealth {
          * not wait for other nodes, because they may need this one to become ready. `may_stop`
          * accounts for that. */
         bool has_expired;
+        bool leads; /* it leads the nodes of its role, as an active controller does; for display */
         int64_t passes_sec; /* seconds until the obstacle clears by itself; 0: it does not */
         /* What clients lose while it is down, even if all other nodes are ready; NULL: nothing. */
         const char *interrupts;

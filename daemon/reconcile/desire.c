@@ -39,7 +39,8 @@ static void join_health(Desire *desire, const MrHealth *health) {
                 memcpy(items, desire->health.items, desire->health.n * sizeof(MrNodeHealth));
         if (health->n > 0)
                 memcpy(items + desire->health.n, health->items, health->n * sizeof(MrNodeHealth));
-        desire->health = (MrHealth){.items = items, .n = desire->health.n + health->n};
+        desire->health = (MrHealth){items, desire->health.n + health->n,
+                                    health->roll ? health->roll : desire->health.roll};
 }
 
 static void join_strings(MrArena *arena, MrStrings *to, const MrStrings *from) {
@@ -91,6 +92,7 @@ static int ask_operand(Scope *scope, const MrOperandOps *ops, const void *spec, 
                 desire->recheck_sec = desired.recheck_sec;
                 desire->condition = desired.condition;
                 desire->answered = desired.answered;
+                desire->request = desired.request;
                 desire->tasks = desired.tasks;
                 desire->computation = desired.computation;
                 desire->procedure = desired.procedure;

@@ -22,6 +22,7 @@ typedef struct Desire {
         MrProcedure procedure;
         const MrTaskReport *tasks;
         MrComputation computation;
+        const MrTree *request;
 } Desire;
 
 /* `observed` is everything the platform has seen, or NULL for an offline plan. */

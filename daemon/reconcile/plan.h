@@ -31,6 +31,7 @@ typedef struct Step {
         const char *reason;
         const char *change; /* the spec change that caused it, or NULL; set by the engine */
         const char *waits;  /* NULL: may be carried out now */
+        int64_t delay_sec;  /* a restart waits at least this long, for a window or a pause */
         bool is_repair;     /* repairs drift, as opposed to following a changed spec */
         Outcome outcome;
         bool follows_spec; /* a spec change may be its cause; false if it has a cause of its own */

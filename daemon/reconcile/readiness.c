@@ -49,7 +49,7 @@ const Step *plan_waiting_restart(const Plan *plan) {
 
         for (size_t i = 0; i < plan_size(plan); i++) {
                 const Step *step = plan_at(plan, i);
-                if (step->verb != MR_VERB_RESTART)
+                if (step->verb != MR_VERB_RESTART || step->delay_sec > 0)
                         continue;
                 if (!step->waits)
                         return NULL;

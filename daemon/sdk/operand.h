@@ -76,6 +76,7 @@ typedef struct MrNodeHealth {
 typedef struct MrHealth {
         MrNodeHealth *items;
         size_t n;
+        const struct MrRoll *roll; /* see roll.h; may be NULL */
 } MrHealth;
 
 /* The result of one pass over a resource. Memory comes from the arena of `parts`. */
@@ -94,6 +95,7 @@ typedef struct MrDesired {
         MrProcedure procedure;
         MrTaskReport *tasks;
         MrComputation computation; /* only while it has a procedure */
+        const MrTree *request;     /* of a tenant, to its cluster; see request.h. May be NULL */
 } MrDesired;
 
 /* `spec` is the decoded struct of the kind or of the section. */

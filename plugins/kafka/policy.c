@@ -6,6 +6,7 @@
 #include "labels.h"
 #include "plugins/common/nodes/cluster.h"
 #include "plugins/common/nodes/pools.h"
+#include "plugins/kafka/health/pace.h"
 #include "plugins/kafka/topic/topic.h"
 #include "plugins/kafka/user/user.h"
 
@@ -214,5 +215,6 @@ int policy_admit(const MrResource *resource, MrError *err) {
                                        "%s has an unknown value; use %s", rules[i].key,
                                        rules[i].form);
         }
-        return resource->kind == &kafka_kind ? admit_prefix(resource, err) : 0;
+        int r = kafka_pace_admit(resource, err);
+        return r >= 0 && resource->kind == &kafka_kind ? admit_prefix(resource, err) : r;
 }

@@ -2,6 +2,7 @@
 
 #include "gates.h"
 
+#include "pace.h"
 #include "reconcile/report/advice.h"
 #include "records.h"
 #include "str.h"
@@ -140,7 +141,8 @@ static const char *lock_waits(const PlanInput *input, const MrNodeHealth *health
 const char *gates_who_stops(const PlanInput *input, const Plan *plan) {
         for (size_t i = 0; i < plan_size(plan); i++) {
                 const Step *step = plan_at(plan, i);
-                if ((step->verb == MR_VERB_RESTART && !gates_hold(input, step->node)) ||
+                if ((step->verb == MR_VERB_RESTART && !gates_hold(input, step->node) &&
+                     !pace_is_distant(step)) ||
                     (step->verb == MR_VERB_STOP && !step->waits))
                         return step->node;
         }
@@ -168,9 +170,7 @@ const char *gates_discard(const PlanInput *input, Plan *plan, const char *node) 
         return health->only_here ? health->only_here : "its data is nowhere else";
 }
 
-/* Other nodes may depend on this restart: the node's certificate has expired, or it serves no
- * clients and all nodes may share its bad configuration. */
-static bool is_urgent(const PlanInput *input, const char *node) {
+bool gates_is_urgent(const PlanInput *input, const char *node) {
         const MrNodeHealth *health = gates_health(input, node);
 
         return gates_has_expired(input, node) || (health && !health->is_ready && health->may_stop);
@@ -207,7 +207,7 @@ const char *gates_turn(const PlanInput *input, Plan *plan, const MrNodeWanted *w
         const char *other = fact->state == MR_NODE_STARTING
                                     ? NULL
                                     : who_is_not_ready(input, plan, wanted->node,
-                                                       is_urgent(input, wanted->node));
+                                                       gates_is_urgent(input, wanted->node));
         other = other ? other : lock_waits(input, health);
         if (other)
                 return other;

@@ -14,6 +14,9 @@ const char *gates_unseen(const PlanInput *input, const char *node);
 const char *gates_hold(const PlanInput *input, const char *node);
 /* Peers reject an expired certificate, so they may not become ready until this node restarts. */
 bool gates_has_expired(const PlanInput *input, const char *node);
+/* Other nodes may depend on this restart: the node's certificate has expired, or it serves no
+ * clients and all nodes may share its bad configuration. */
+bool gates_is_urgent(const PlanInput *input, const char *node);
 /* Why the node cannot restart yet. Inputs that its new configuration lacks are not considered. */
 const char *gates_turn(const PlanInput *input, Plan *plan, const MrNodeWanted *wanted);
 /* Makes all steps on held and unseen nodes wait, including repairs. Deleting a cluster ignores

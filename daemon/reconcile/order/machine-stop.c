@@ -4,6 +4,7 @@
 #include "machine-stop.h"
 
 #include "gates.h"
+#include "pace.h"
 #include "str.h"
 
 #define DUTY_DATA "data"
@@ -114,7 +115,7 @@ static void judge_steps(const Judge *judge, const Plan *plan) {
                         continue;
                 const MrNodeFact *fact = mr_facts_node(judge->input->facts, step->node);
                 if (!fact || mr_streq(fact->host, judge->machine) ||
-                    gates_hold(judge->input, step->node))
+                    gates_hold(judge->input, step->node) || pace_is_distant(step))
                         continue;
                 add(judge->waits, mr_strf("%s is about to %s; see 'millctl plan'", step->node,
                                           mr_verb_name(step->verb)));

@@ -3,6 +3,7 @@ core_sources += files(
   'leave.c',
   'machine-stop.c',
   'order.c',
+  'pace.c',
   'removals.c',
   'ways.c',
 )

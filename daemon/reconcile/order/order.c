@@ -6,6 +6,7 @@
  * 4. Running nodes whose fingerprint differs restart one at a time: unready ones first, then in
  *    the operand's order. Each waits until all nodes are ready and the operand allows the stop,
  *    so the first failure halts the roll. Nodes that fail to start do not wait for others.
+ *    An operand may ask for batches, pauses and windows; see pace.c.
  * 5. A node with an expired certificate restarts first, because others may depend on it. It waits
  *    for them only as long as a start takes.
  * 6. A node's objects change with its restart. Its ways (services, routes) are created before and
@@ -16,6 +17,7 @@
 
 #include "order.h"
 #include "gates.h"
+#include "pace.h"
 #include "reconcile/report/advice.h"
 #include "str.h"
 
@@ -241,39 +243,64 @@ static bool restarts_for_config(const Order *order, const MrNodeWanted *wanted) 
         return wanted->is_moving || !mr_streq(wanted->fingerprint, fact->fingerprint);
 }
 
+/* The restarts that are planned so far. */
+typedef struct Roll {
+        const char *first;         /* the node that the others wait for, or NULL */
+        int64_t weight, delay_sec; /* of that node */
+        MrStrings batch;           /* the nodes that restart now */
+} Roll;
+
+/* Only nodes of one weight share a batch, so the leader of a quorum still comes last. */
+static Delay turn_of(Order *order, const Roll *roll, const MrNodeWanted *wanted, int64_t weight) {
+        if (roll->first &&
+            (weight != roll->weight || !pace_joins(order->input, &roll->batch, wanted->node)))
+                return (Delay){
+                        mr_arena_strf(plan_arena(order->plan), "%s comes first", roll->first),
+                        roll->delay_sec};
+        const char *waits = gates_turn(order->input, order->plan, wanted);
+        return waits ? (Delay){waits} : pace_pause(order->input, order->plan, wanted->node);
+}
+
+static void plan_restart(Order *order, Roll *roll, const MrNodeWanted *wanted, int64_t weight) {
+        Delay window = pace_window(order->input, order->plan, wanted->node),
+              turn = window.waits ? window : turn_of(order, roll, wanted, weight);
+        const char *waits = turn.waits ? turn.waits : wanted->pending;
+
+        add_ways(order, wanted->node, turn.waits);
+        add_changes(order, wanted->node, turn.waits, waits, true);
+        plan_add(order->plan, (Step){
+                                      .verb = MR_VERB_RESTART,
+                                      .ns = wanted->ns,
+                                      .node = wanted->node,
+                                      .role = wanted->role,
+                                      .subject = wanted->node,
+                                      .reason = roll_reason(order, wanted),
+                                      .follows_spec = restarts_for_config(order, wanted),
+                                      .waits = waits,
+                                      .delay_sec = turn.sec,
+                                      .outcome = OUTCOME_ROLL,
+                                      .is_gated = true,
+                              });
+        /* A node that is held or outside its window does not block the roll. Neither does a waiting
+         * node that is first only because its certificate expired. */
+        if (!roll->first && !window.waits && !gates_hold(order->input, wanted->node) &&
+            !(waits && gates_has_expired(order->input, wanted->node)))
+                *roll = (Roll){wanted->node, weight, turn.sec};
+        /* A node whose turn it is may lose its ways already, so it counts even if it is pending. */
+        if (!turn.waits)
+                mr_strings_add(plan_arena(order->plan), &roll->batch, wanted->node);
+}
+
 static void plan_roll(Order *order) {
         size_t n = mr_manifests_nodes(order->input->wanted);
         _cleanup_free_ int64_t *weights = mr_new(int64_t, n);
-        const char *before = order->leaving;
+        Roll roll = {.first = order->leaving};
 
         for (size_t i = 0; i < n; i++)
                 weights[i] = weigh(order, mr_manifests_node_at(order->input->wanted, i));
-        for (size_t next; (next = next_of_roll(weights, n)) < n; weights[next] = NOT_IN_ROLL) {
-                const MrNodeWanted *wanted = mr_manifests_node_at(order->input->wanted, next);
-                const char *turn =
-                        before ? mr_arena_strf(plan_arena(order->plan), "%s comes first", before)
-                               : gates_turn(order->input, order->plan, wanted);
-                const char *waits = turn ? turn : wanted->pending;
-                add_ways(order, wanted->node, turn);
-                add_changes(order, wanted->node, turn, waits, true);
-                plan_add(order->plan, (Step){
-                                              .verb = MR_VERB_RESTART,
-                                              .ns = wanted->ns,
-                                              .node = wanted->node,
-                                              .role = wanted->role,
-                                              .subject = wanted->node,
-                                              .reason = roll_reason(order, wanted),
-                                              .follows_spec = restarts_for_config(order, wanted),
-                                              .waits = waits,
-                                              .outcome = OUTCOME_ROLL,
-                                              .is_gated = true,
-                                      });
-                /* A held node does not block the roll. Neither does a waiting node that is first
-                 * only because its certificate expired. */
-                if (!gates_hold(order->input, wanted->node) &&
-                    !(waits && gates_has_expired(order->input, wanted->node)))
-                        before = before ? before : wanted->node;
-        }
+        for (size_t next; (next = next_of_roll(weights, n)) < n; weights[next] = NOT_IN_ROLL)
+                plan_restart(order, &roll, mr_manifests_node_at(order->input->wanted, next),
+                             weights[next]);
 }
 
 static bool is_left_alone(const Order *order, const MrNodeWanted *wanted) {

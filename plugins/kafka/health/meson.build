@@ -1,5 +1,6 @@
 kafka_sources += files(
   'health.c',
   'look.c',
+  'pace.c',
   'stop.c',
 )

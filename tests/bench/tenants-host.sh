@@ -67,11 +67,10 @@ add() { # topic|tls|scram NUMBER
         rmdir "$resources/.new"
 }
 
-# Sets $topics_took, and saves one topic for the reference.
+# Sets $topics_took.
 topics() { # N
         add topic "$1"
         topics_took=$took
-        api http://localhost/apis/kafka.strimzi.io/v1/namespaces/default/kafkatopics/topic-0 >"$work/topic.json"
         figure_above "(u) topics a second, $1, beside Strimzi" "$(rate "$1" "$took")" "" $strimzi_topics 1
 }
 
@@ -123,6 +122,12 @@ rest() {
 
 both='{topicOperator: {}, userOperator: {}}'
 others=$(metric millrace_resources)
+
+# The reference writes copies of a real status.
+begin "$both"
+add topic 1
+api http://localhost/apis/kafka.strimzi.io/v1/namespaces/default/kafkatopics/topic-0 >"$work/topic.json"
+end
 
 by_plain_requests "$n"
 begin "$both"

@@ -77,6 +77,8 @@ written() { kubectl get kafka,knp,kafkauser,$kinds -A --show-managed-fields -o j
 is_calm() { # what was done is told a moment later
         written >"$scratch/written" && sleep 1 && same "$(cat "$scratch/written")" "$(written)"
 }
+# This warning comes 30 s after the claim, and would count as a write below.
+check "the cluster warns that its claim gets no disk" wait_for 60 "the warning" eval 'field kafka/my-cluster "{.status.conditions}" | contains NoDisk'
 check "and all has been told" wait_for 20 "the last of it" is_calm
 forget_steps
 check "the daemon begins again" eval 'daemon_down; daemon_up && wait_for 10 "the log" is_logged "The first pass over 3"'

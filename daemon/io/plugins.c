@@ -71,8 +71,9 @@ static int check_content(const char *path, const MrPlugin *plugin, MrError *err)
         if (!plugin->operand == !plugin->platform)
                 return mr_fail(err, MR_INVALID, NULL,
                                "%s is neither an operand nor a platform; install it again", path);
-        if ((plugin->operand && plugin->operand->struct_size < sizeof(MrOperandOps)) ||
-            (plugin->platform && plugin->platform->struct_size < sizeof(MrPlatformOps)))
+        if ((plugin->operand && plugin->operand->struct_size < offsetof(MrOperandOps, admit)) ||
+            (plugin->platform &&
+             plugin->platform->struct_size < offsetof(MrPlatformOps, waits_for)))
                 return mr_fail(err, MR_INVALID, NULL,
                                "%s was built for an older program; install matching versions",
                                path);
@@ -104,6 +105,20 @@ static int load_one(const char *path, unsigned owner, const MrPlugin **ret, MrEr
         return 0;
 }
 
+/* The table of an older plugin ends early. Its copy has NULL for the later operations. */
+static const MrPlugin *completed(MrArena *arena, const MrPlugin *plugin) {
+        MrPlugin *copy = mr_arena_new_array(arena, MrPlugin, 1);
+
+        *copy = *plugin;
+        if (plugin->operand && plugin->operand->struct_size < sizeof(MrOperandOps))
+                copy->operand = memcpy(mr_arena_alloc(arena, sizeof(MrOperandOps)), plugin->operand,
+                                       plugin->operand->struct_size);
+        if (plugin->platform && plugin->platform->struct_size < sizeof(MrPlatformOps))
+                copy->platform = memcpy(mr_arena_alloc(arena, sizeof(MrPlatformOps)),
+                                        plugin->platform, plugin->platform->struct_size);
+        return copy;
+}
+
 static int is_plugin(const struct dirent *entry) {
         return entry->d_name[0] != '.' && mr_ends_with(entry->d_name, ".so") &&
                !mr_starts_with(entry->d_name, "lib");
@@ -116,13 +131,15 @@ int plugins_load(const char *directory, unsigned owner, PluginRefused refused, v
 
         if (n < 0)
                 return mr_fail_errno(err, errno, NULL, "cannot list the plugins in %s", directory);
+        if (!ret->arena)
+                ret->arena = mr_arena_new();
         for (int i = 0; i < n; i++) {
                 _cleanup_free_ char *path = mr_strf("%s/%s", directory, entries[i]->d_name);
                 _cleanup_error_ MrError why = {};
                 const MrPlugin *plugin = NULL;
-                if (load_one(path, owner, &plugin, &why) >= 0) {
+                if (load_one(path, owner, &plugin, &why) >= 0 && plugin) {
                         MR_GROW(ret->items, ret->n, ret->allocated);
-                        ret->items[ret->n++] = plugin;
+                        ret->items[ret->n++] = completed(ret->arena, plugin);
                 } else if (refused)
                         refused(userdata, path, &why);
                 free(entries[i]);
@@ -153,6 +170,7 @@ char *plugins_directory(unsigned *ret_owner) {
 
 void plugins_done(Plugins *plugins) {
         free(plugins->items);
+        mr_arena_free(plugins->arena);
         *plugins = (Plugins){};
 }
 

@@ -8,6 +8,7 @@
 typedef struct Plugins {
         const MrPlugin **items; /* never unloaded */
         size_t n, allocated;
+        MrArena *arena;
 } Plugins;
 
 /* Called for each refused plugin. The program continues without it. */

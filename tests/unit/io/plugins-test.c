@@ -149,6 +149,16 @@ static void good_ones_load(void **state) {
         assert_null(plugins_find_platform(&w->plugins, "zookeeper"));
 }
 
+static void a_shorter_table_lacks_the_later_operations(void **state) {
+        World *w = *state;
+        _cleanup_free_ char *folder = mr_strf("%s/tests/unit/protocols", built());
+
+        assert_int_equal(plugins_load(folder, getuid(), refused, w, &w->plugins, NULL), 0);
+        assert_int_equal(w->plugins.n, 1);
+        assert_non_null(w->plugins.items[0]->operand->protocols);
+        assert_null(w->plugins.items[0]->operand->product);
+}
+
 static void wrong_magic(void **state) {
         _cleanup_buf_ MrBuf copy = copy_of(*state);
 
@@ -326,6 +336,7 @@ static void all_that_were_built(void **state) {
 int main(void) {
         const struct CMUnitTest tests[] = {
                 TEST(good_ones_load),
+                TEST(a_shorter_table_lacks_the_later_operations),
                 TEST(wrong_magic),
                 TEST(another_major_version),
                 TEST(a_newer_minor_version),

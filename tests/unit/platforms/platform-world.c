@@ -12,13 +12,13 @@
 #include "io/plugins.h"
 
 const MrPlugin *platform_load(const char *name) {
-        _cleanup_(plugins_done) Plugins plugins = {};
+        static Plugins plugins;
         const char *directory = getenv("MILLRACE_PLUGINS");
 
-        assert_int_equal(
-                plugins_load(directory ? directory : "build", getuid(), NULL, NULL, &plugins, NULL),
-                0);
-        /* The list goes, the plugins stay. */
+        if (plugins.n == 0)
+                assert_int_equal(plugins_load(directory ? directory : "build", getuid(), NULL, NULL,
+                                              &plugins, NULL),
+                                 0);
         const MrPlugin *platform = plugins_find_platform(&plugins, name);
         assert_non_null(platform);
         return platform;

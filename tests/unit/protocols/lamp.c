@@ -129,8 +129,12 @@ static const MrProtocol protocol = {.name = "lamp",
                                     .close = close_session,
                                     .change = change};
 static const MrProtocol *const protocols[] = {&protocol, NULL};
-static const MrOperandOps ops = {
-        .struct_size = sizeof(ops), .kinds = kinds, .desire = desire, .protocols = protocols};
+/* The table ends early, as that of an older plugin does. */
+static const MrOperandOps ops = {.struct_size = offsetof(MrOperandOps, product),
+                                 .kinds = kinds,
+                                 .desire = desire,
+                                 .protocols = protocols,
+                                 .product = "beyond the end"};
 
 _public_
 const MrPlugin mr_plugin = {MR_PLUGIN_HEADER, .name = "lamp", .operand = &ops};

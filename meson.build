@@ -41,7 +41,7 @@ subdir('daemon')
 subdir('plugins')
 subdir('platforms')
 
-# libmillrace: what plugins and all programs share (base, tree, schema, model). Private: it changes with each release.
+# libmillrace: what plugins and all programs share (base, tree, schema, model). sdk/plugin.h has its ABI version.
 
 libmillrace = shared_library('millrace', library_sources,
   include_directories: include,
@@ -121,7 +121,7 @@ placer = executable('millrace-place', 'daemon/place/main.c',
 # Plugins: one data symbol each.
 operand_common = static_library('operand-common', operand_common_sources,
   include_directories: include, pic: true,
-  link_with: libmillrace)
+  link_with: libmillrace, install: true, install_dir: privatelibdir)
 
 kafka_plugin = shared_module('kafka', kafka_sources,
   include_directories: [include, include_directories('plugins/common')], link_with: [libmillrace, operand_common], name_prefix: '',

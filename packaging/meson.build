@@ -1,5 +1,7 @@
 # What packages hold beside programs, units and settings.
 
+subdir('sdk')
+
 install_man('man/millraced.8', 'man/millrace-hostd.8', 'man/millrace-fetch.8', 'man/millctl.1',
   'man/millraced.yaml.5', 'man/hostd.yaml.5')
 install_data('completion/millctl.bash', rename: 'millctl', install_dir: get_option('datadir') / 'bash-completion/completions')
@@ -44,6 +46,6 @@ install_data('doc/README.md', 'doc/annotations.md', 'doc/clusters.md', 'doc/conc
   'doc/certificates.md', 'doc/changes.md', 'doc/clients.md', 'doc/first-cluster.md', 'doc/install.md', 'doc/upgrades.md',
   'doc/kubernetes.md', 'doc/openshift.md', 'doc/safety.md', 'doc/scaling.md', 'doc/troubleshooting.md',
   'doc/connect.md', 'doc/mirroring.md', 'doc/resource-files.md', 'doc/recovery.md', 'doc/hardening.md',
-  'doc/kafka-commands.md', 'doc/lag-metrics.md', 'doc/patching.md', 'doc/performance.md', 'doc/placement.md',
+  'doc/kafka-commands.md', 'doc/lag-metrics.md', 'doc/patching.md', 'doc/performance.md', 'doc/placement.md', 'doc/plugins.md',
   'doc/several-hosts.md', 'doc/standalone.md', 'doc/strimzi.md', 'doc/topics.md', 'doc/connectors.md', 'doc/users.md',
   install_dir: get_option('datadir') / 'doc/millrace/manual')

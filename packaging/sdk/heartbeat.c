@@ -1,0 +1,96 @@
+/* An example plugin. A Heartbeat runs one producer that writes numbered messages to a topic. */
+
+#include <inttypes.h>
+
+#include "java.h"
+#include "plugin.h"
+#include "properties.h"
+
+#define HEAP_BYTES (UINT64_C(64) << 20)
+
+typedef struct Heartbeat {
+        const char *version, *servers, *topic;
+        int64_t rate;
+        MrPairs config;
+        Resources *resources;
+} Heartbeat;
+
+/* The rows give validation, defaults, `millctl explain` and the CRD. */
+static const MrField fields[] = {
+        MR_STRING("version", Heartbeat, version, .flags = MR_REQUIRED,
+                  .pattern = "^[0-9]+\\.[0-9]+\\.[0-9]+$", .form = "three numbers such as 4.3.1",
+                  .doc = "The Kafka release that supplies the producer."),
+        MR_STRING("bootstrapServers", Heartbeat, servers, .flags = MR_REQUIRED,
+                  .pattern = "^[a-z0-9][a-z0-9.:,-]*$", .form = "a list of HOST:PORT",
+                  .doc = "The brokers to connect to."),
+        MR_STRING("topic", Heartbeat, topic, .fallback = "heartbeat",
+                  .pattern = "^[A-Za-z0-9][A-Za-z0-9._-]*$", .form = "the name of a topic",
+                  .doc = "The topic to write to."),
+        MR_INT("rate", Heartbeat, rate, .min = 1, .max = 1000, .fallback = "1",
+               .doc = "Messages a second."),
+        MR_MAP("config", Heartbeat, config, .doc = "Options of the producer."),
+        MR_OBJECT("resources", Heartbeat, resources, Resources, resources_fields,
+                  .doc = "Memory and CPU of the producer."),
+        {},
+};
+
+static void add_argument(MrArena *arena, MrWorkload *workload, const char *name,
+                         const char *value) {
+        mr_strings_add(arena, &workload->arguments, name);
+        mr_strings_add(arena, &workload->arguments, value);
+}
+
+/* It only says what should exist. millrace creates, restarts and removes the node. */
+static int desire(const MrResource *resource, const void *decoded, const MrFacts *facts,
+                  MrDesired *ret, MrError *err _unused_) {
+        const Heartbeat *spec = decoded;
+        MrArena *arena = mr_parts_arena(ret->parts);
+        const char *group = mr_arena_strf(arena, "%s-heartbeat", resource->name);
+        JavaHeap heap = java_heap(facts, 50, UINT64_MAX, HEAP_BYTES);
+        MrTags tags = {.component = "heartbeat", .instance = resource->name, .owner = resource};
+
+        mr_pairs_set(arena, &tags.labels, "example.com/heartbeat", resource->name);
+        MrWorkload workload = {.node = mr_arena_strf(arena, "%s-0", group),
+                               .group = group,
+                               .role = "connect", /* the unit for clients without storage */
+                               .software = "kafka",
+                               .version = spec->version,
+                               .main_class = "org.apache.kafka.tools.VerifiableProducer",
+                               .stop_timeout_sec = 30,
+                               .service = group,
+                               .selector = tags.labels,
+                               .tags = tags,
+                               .pod_tags = tags};
+        MrService service = {
+                .name = group, .reach = MR_REACH_NODES, .selector = tags.labels, .tags = tags};
+        MrFile file = {.node = workload.node,
+                       .name = "producer.properties",
+                       /* A user's text must not be read as a reference such as @{secret:…}. */
+                       .content =
+                               mr_parts_literal(ret->parts, properties_text(arena, &spec->config))};
+
+        add_argument(arena, &workload, "--bootstrap-server", spec->servers);
+        add_argument(arena, &workload, "--topic", spec->topic);
+        add_argument(arena, &workload, "--throughput",
+                     mr_arena_strf(arena, "%" PRId64, spec->rate));
+        add_argument(arena, &workload, "--producer.config", "@{file:producer.properties}");
+        java_apply(ret->parts, NULL, spec->resources, &heap, &workload);
+        mr_parts_add(ret->parts, (MrPart){.kind = MR_PART_FILE, .file = file});
+        mr_parts_add(ret->parts, (MrPart){.kind = MR_PART_SERVICE, .service = service});
+        mr_parts_add(ret->parts, (MrPart){.kind = MR_PART_WORKLOAD, .workload = workload});
+        return 0;
+}
+
+static const char *const versions[] = {"v1", NULL};
+static const MrKind kind = {.group = "example.com",
+                            .versions = versions,
+                            .name = "Heartbeat",
+                            .plural = "heartbeats",
+                            .spec = fields,
+                            .spec_size = sizeof(Heartbeat),
+                            .doc = "A producer that writes numbered messages to a topic."};
+static const MrKind *const kinds[] = {&kind, NULL};
+static const MrOperandOps ops = {.struct_size = sizeof(ops), .kinds = kinds, .desire = desire};
+
+_public_
+const MrPlugin mr_plugin = {MR_PLUGIN_HEADER, .name = "heartbeat", .operand = &ops};

@@ -1,0 +1,15 @@
+# What the development package holds, beside the static library of plugins/common.
+
+sdkdir = get_option('includedir') / 'millrace'
+install_subdir('../../daemon/sdk', install_dir: sdkdir, strip_directory: true, exclude_files: 'curl-loop.h')
+install_data('../../plugins/common/java/java.h', '../../plugins/common/java/properties.h', install_dir: sdkdir)
+install_data('heartbeat.c', install_dir: get_option('datadir') / 'millrace-sdk')
+
+# RHEL's pkg-config does not search /usr/lib.
+import('pkgconfig').generate(name: 'millrace', description: 'The interface for plugins of millrace',
+  subdirs: 'millrace', extra_cflags: '-D_GNU_SOURCE', requires_private: 'libsystemd',
+  libraries: ['-L' + privatelibdir, '-loperand-common', '-lmillrace'],
+  variables: {'plugindir': plugindir}, install_dir: get_option('datadir') / 'pkgconfig')
+
+shared_module('heartbeat', 'heartbeat.c',
+  include_directories: [include, include_directories('../../plugins/common/java')], link_with: [libmillrace, operand_common], name_prefix: '')

@@ -1,0 +1,41 @@
+#!/bin/bash
+# The example plugin is built against the installed development package, by the manual's commands, and runs a real producer.
+. "$(dirname "$0")/../stack/lib.sh"
+. "$(dirname "$0")/../stack/cluster.sh"
+
+export MILLRACE_VERSIONS=4.3.1 MILLRACE_PACKAGE=${MILLRACE_PACKAGE:-$("$MILLRACE_REPOSITORY/packaging/build")}
+plugin=/usr/lib/millrace/plugins/heartbeat.so
+
+heartbeat() { # FIELDS
+        echo "{apiVersion: example.com/v1, kind: Heartbeat, metadata: {name: pulse}, spec: {version: 4.3.1, bootstrapServers: 'h1:9092', $1}}"
+}
+has_messages() { same "0 1 2" "$(h1 timeout 20 kcat -C -q -c 3 -b h1:9092 -t "$1" | xargs)"; } # TOPIC
+producer_pid() { h1 systemctl show -P MainPID connect@pulse-heartbeat-0; }
+
+host_with_package h1
+example kraft-single-node | ctl apply -f - >/dev/null
+cp "${MILLRACE_PACKAGE%/*}"/optional/millrace-dev_*.deb "$(root_of h1)/var/tmp/dev.deb"
+check "the main package has no headers" lacks /usr/include -- h1 dpkg -L millrace
+check "the development package installs" h1 dpkg -i /var/tmp/dev.deb
+check "each installed header compiles alone" h1 sh -ec \
+        'for h in /usr/include/millrace/*; do cc -fsyntax-only -xc -include $h $(pkg-config --cflags millrace) /dev/null; done'
+check "the cluster is ready" settled 300 || bail "there is no cluster"
+
+check "the manual's commands build and start the example" h1 sh -ec "cd /var/tmp
+$(sed -n '/checked: plugin/,/^```$/p' "$MILLRACE_REPOSITORY/packaging/doc/plugins.md" | sed '1,2d; $d')" || bail "there is no plugin"
+check "the example's messages reach Kafka" wait_for 120 "messages" has_messages heartbeat
+check "a wrong field of the example is named" contains spec.rate < <(heartbeat "rate: 0" | ctl apply -f - 2>&1)
+check "the example has a plan for Kubernetes" contains StatefulSet < <(heartbeat "" | ctl plan --platform kubernetes -o yaml -f -)
+
+pid=$(producer_pid)
+check "the daemon starts with a refused plugin" h1 sh -c "chmod o+w $plugin && systemctl restart millraced"
+check "the log names the refused plugin" wait_for 30 "the log" eval 'h1 journalctl -u millraced | contains "chmod go-w $plugin"'
+check "the cluster stays managed without the plugin" settled 120
+check "the plugin's resource is ready when the plugin is back" h1 sh -c \
+        "chmod o-w $plugin && systemctl restart millraced && millctl wait heartbeat/pulse"
+check "the producer ran on without its plugin" same "$pid" "$(producer_pid)"
+
+check "a changed Heartbeat is accepted" ctl apply -f - < <(heartbeat "topic: other")
+check "the producer writes to the new topic" wait_for 120 "messages" has_messages other
+check "the Heartbeat is deleted" ctl delete heartbeat pulse
+check "the producer has stopped" same 0 "$(producer_pid)"

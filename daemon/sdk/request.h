@@ -1,10 +1,11 @@
 #pragma once
 
 /* A tenant can ask the procedure of its cluster for work, with `request` in MrDesired. The request
- * holds until the tenant's next pass. It is only in memory, so a cluster's first passes after a
- * start of the daemon lack it. A paused tenant requests nothing. */
+ * holds until the tenant's next pass, and for a minute at most. It is only in memory, so a
+ * cluster's first passes after a start of the daemon lack it. A tenant that is paused or under
+ * review requests nothing. These are keys for mr_facts_remembered(): */
 
-/* A view of the cluster: the key of each tenant → its request. */
-#define MR_REQUESTS_VIEW "requests"
-/* Remembered in the facts of both while the record of the procedure cannot be saved. */
+/* For the cluster, a JSON list of the requests. */
+#define MR_TENANT_REQUESTS "tenant-requests"
+/* For both, while the record of the procedure cannot be saved. */
 #define MR_PROCEDURE_UNSAVED "procedure-unsaved"

@@ -108,6 +108,11 @@ int planner_plan(Planner *planner, Tracked *tracked, MrFacts *facts, Desire **re
                 review_guard(planner->review, tracked, *ret_desire, facts, *ret_plan);
         if (r >= 0)
                 procedures_guard(planner->procedures, tracked, &input, *ret_desire, *ret_plan);
+        if (r >= 0 && tracked->tenant && !tracked->instead)
+                procedures_request(planner->procedures, tracked, facts,
+                                   input.paused || review_is_open(planner->review, tracked)
+                                           ? NULL
+                                           : (*ret_desire)->request);
         return r;
 }
 

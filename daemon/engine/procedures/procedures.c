@@ -2,18 +2,23 @@
 
 #include <inttypes.h>
 
+#include "base/clock.h"
 #include "compute.h"
 #include "engine/queue/queue.h"
 #include "reconcile/order/gates.h"
+#include "sdk/request.h"
 
 #define NEXT_PASS_USEC (SEC / 10)
 #define SAVE_POLL_USEC SEC
 /* A save that takes longer shows in the progress. */
 #define SAVE_PATIENCE_SEC 10
+#define REQUEST_USEC (60 * SEC)
 
 typedef struct ProcedureState {
         MrTree *record; /* as stored when the last pass began; may be NULL */
         bool is_saved;
+        uint64_t unsaved_usec; /* since when saving fails; 0: it does not */
+        MrTree *requests;      /* key of a tenant → {request, until}; may be NULL */
         Computing computing;
 } ProcedureState;
 
@@ -22,6 +27,7 @@ void procedures_forget(Tracked *tracked) {
                 return;
         computing_done(&tracked->procedure->computing);
         mr_tree_free(tracked->procedure->record);
+        mr_tree_free(tracked->procedure->requests);
         free(TAKE(tracked->procedure));
 }
 
@@ -67,6 +73,19 @@ static int add_tasks(Procedures *procedures, const Tracked *cluster, MrFacts *fa
         return 0;
 }
 
+static void add_requests(ProcedureState *state, MrFacts *facts) {
+        _cleanup_(mr_tree_freep) MrTree *list = mr_tree_new_list();
+
+        for (size_t i = mr_tree_size(state->requests); i-- > 0;) {
+                const MrTree *entry = mr_tree_at(state->requests, i);
+                if ((uint64_t) mr_tree_get_int(entry, "until", 0) < now_usec())
+                        mr_tree_remove_at(state->requests, i);
+                else
+                        mr_tree_append(list, mr_tree_copy(mr_tree_get(entry, "request")));
+        }
+        add_fact(facts, MR_TENANT_REQUESTS, mr_tree_size(list) > 0 ? list : NULL);
+}
+
 static int load(Procedures *procedures, Tracked *cluster, MrFacts *facts, MrError *err) {
         _cleanup_resource_ StoreResource stored = {};
 
@@ -81,6 +100,8 @@ static int load(Procedures *procedures, Tracked *cluster, MrFacts *facts, MrErro
         state->record = mr_tree_type(record) == MR_TREE_MAP ? mr_tree_copy(record) : NULL;
         add_fact(facts, MR_SPECIFIED_KEY, mr_tree_get(status, MR_SPECIFIED_KEY));
         add_fact(facts, cluster->key, status);
+        add_requests(state, facts);
+        state->unsaved_usec = record ? state->unsaved_usec : 0;
         if (!record)
                 computing_done(&state->computing);
         if (state->computing.result)
@@ -109,9 +130,35 @@ int procedures_add_facts(Procedures *procedures, const MrResource *resource, MrF
                                                          : 0;
         if (r >= 0 && owner == resource)
                 r = add_tasks(procedures, cluster, facts, err);
-        if (r >= 0)
-                add_fact(facts, MR_PROCEDURE_KEY, cluster->procedure->record);
-        return r;
+        if (r < 0)
+                return r;
+        const ProcedureState *state = cluster->procedure;
+        add_fact(facts, MR_PROCEDURE_KEY, state->record);
+        if (state->unsaved_usec > 0 && now_usec() - state->unsaved_usec > SAVE_PATIENCE_SEC * SEC)
+                facts_remember(facts, MR_PROCEDURE_UNSAVED, "true");
+        return 0;
+}
+
+void procedures_request(Procedures *procedures, const Tracked *tenant, const MrFacts *facts,
+                        const MrTree *request) {
+        const MrResource *owner = cluster_of(&tenant->document->resource, facts);
+        Tracked *cluster =
+                owner ? cache_get(procedures->cache, owner->kind->name, owner->ns, owner->name)
+                      : NULL;
+        ProcedureState *state = cluster ? cluster->procedure : NULL;
+
+        if (!state)
+                return;
+        if (!mr_tree_equal(request,
+                           mr_tree_get(mr_tree_get(state->requests, tenant->key), "request")))
+                workqueue_add_after(cluster, NEXT_PASS_USEC);
+        mr_tree_remove(state->requests, tenant->key);
+        if (!request)
+                return;
+        state->requests = state->requests ? state->requests : mr_tree_new_map();
+        MrTree *entry = mr_tree_need_map(state->requests, tenant->key);
+        mr_tree_set(entry, "request", mr_tree_copy(request));
+        mr_tree_set_int(entry, "until", (int64_t) (now_usec() + REQUEST_USEC));
 }
 
 /* Why the stored record might not survive a crash, or NULL. */
@@ -120,6 +167,8 @@ static const char *save(Procedures *procedures, Tracked *tracked) {
 
         if (tracked->procedure->is_saved)
                 return NULL;
+        if (tracked->procedure->unsaved_usec == 0)
+                tracked->procedure->unsaved_usec = now_usec();
         if (ops->has_status && !ops->has_status(observer_platform(procedures->observer),
                                                 tracked->kind->name, tracked->ns, tracked->name))
                 return "the API server must store status.procedure first; if this lasts, update "
@@ -127,6 +176,7 @@ static const char *save(Procedures *procedures, Tracked *tracked) {
         if (store_sync(procedures->args->store, NULL) < 0)
                 return "status.procedure cannot be saved; check the disk of the state file";
         tracked->procedure->is_saved = true;
+        tracked->procedure->unsaved_usec = 0;
         return NULL;
 }
 

@@ -22,4 +22,7 @@ void procedures_guard(Procedures *procedures, Tracked *tracked, const PlanInput 
                       Desire *desire, Plan *plan);
 /* Appends their progress in the Prometheus text format. */
 void procedures_export(const Procedures *procedures, MrBuf *out);
+/* Passes a tenant's request on to its cluster; see sdk/request.h. NULL withdraws it. */
+void procedures_request(Procedures *procedures, const Tracked *tenant, const MrFacts *facts,
+                        const MrTree *request);
 void procedures_forget(Tracked *tracked);

@@ -107,6 +107,10 @@ void review_begin(Review *review) {
         review_save(review);
 }
 
+bool review_is_open(const Review *review, const Tracked *tracked) {
+        return mark_of(review, PLAN_PREFIX, tracked->key);
+}
+
 bool review_holds_pruning(Review *review, const Tracked *cluster) {
         return mark_of(review, PRUNING_PREFIX, cluster->key);
 }
@@ -191,7 +195,7 @@ void review_guard(Review *review, Tracked *tracked, const Desire *desire, const 
         if (!mark)
                 return;
         /* A procedure has passes without a step. */
-        bool differs = changes_anything(plan) || desire->procedure.kind;
+        bool differs = changes_anything(plan) || desire->procedure.kind || desire->request;
         const char *unknown = why_unknown(tracked, desire, facts, plan);
         /* A deletion that comes after the first plan is a new command of the user. */
         if ((is_leaving(tracked) && !mr_tree_get_bool(mark, "deleted", true)) ||

@@ -18,6 +18,7 @@ void review_save(Review *review);
 /* With the first observation after a restore, puts all resources under review. Those of newer files
  * are included, because the backup lacks their keys. */
 void review_begin(Review *review);
+bool review_is_open(const Review *review, const Tracked *tracked);
 /* Entities that were made after the backup have no resource. So the first pruning of a cluster
  * after a restore needs a confirmation. */
 bool review_holds_pruning(Review *review, const Tracked *cluster);

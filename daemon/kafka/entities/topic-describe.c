@@ -81,6 +81,11 @@ static MrTree *reduce_topic(const MrTree *topic) {
         TREE_EACH_IN (partition, topic, "partitions")
                 if (partition_at == 0 || tree_count(partition, "replica_nodes") < replicas)
                         replicas = tree_count(partition, "replica_nodes");
+        TREE_EACH_IN (partition, topic, "partitions")
+                tree_increase(mr_tree_need_map(body, "factors"),
+                              NUMBER_KEY((int64_t) tree_count(partition, "replica_nodes")), 1);
+        if (tree_count(body, "factors") < 2)
+                mr_tree_remove(body, "factors");
         tree_carry(body, "id", topic, "topic_id");
         mr_tree_set_int(body, "partitions", (int64_t) tree_count(topic, "partitions"));
         mr_tree_set_int(body, "replicas", (int64_t) replicas);

@@ -1,8 +1,8 @@
 /* The rates of a replication throttle. They are options of the brokers, which an administrator may
  * have set, too. Such a rate is never replaced or removed.
  *
- * Kafka does not record who set an option, and a crash must not lose that fact. So the value itself
- * says it: our rates end in three digits that no round number has. */
+ * This is for changes without a procedure, which have no place for a record. So the value itself
+ * says who set it: our rates end in three digits that no round number has. */
 
 #include "kafka/entities/topic.h"
 

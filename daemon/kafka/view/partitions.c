@@ -125,6 +125,11 @@ static void add_partition(MrTree *partitions, const char *topic, const MrTree *t
                 partition.n_leaving +=
                         tree_has_number(mr_tree_get(tree, "isr_nodes"), mr_tree_int(id, -1));
         count(partitions, "total");
+        if (mr_starts_with(topic, "__") &&
+            (int64_t) partition.n_replicas <
+                    mr_tree_get_int(mr_tree_get(partitions, "factors"), topic, INT64_MAX))
+                mr_tree_set_int(mr_tree_need_map(partitions, "factors"), topic,
+                                (int64_t) partition.n_replicas);
         if (partition.n_in_sync < partition.n_replicas)
                 count(partitions, "under_replicated");
         if (partition.n_in_sync < partition.n_replicas && (int64_t) partition.n_in_sync < minimum)

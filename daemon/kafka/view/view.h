@@ -10,6 +10,7 @@
  *                   hosted: {ID: n}, not_in_sync: {ID: n}, only_here: {ID: n},
  *                   blocked_counts: {ID: n}, blocking: {ID: ["topic-0: 2 of 3 in sync, …", …]},
  *                   blocked_led_by: {ID: {LEADER: n}}, where leader -1 means none
+ *                   factors: {TOPIC: the fewest replicas}, for names that begin with "__"
  *                   racks: {ID: NAME}, in_one_rack: {" ID ID…": n}, brokers of one rack that
  *                                     share partitions, and how many of them those can spare
  *                   unfollowed: {ID: n}}, led by ID, with followers of which none is in sync

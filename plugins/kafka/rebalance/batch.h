@@ -30,6 +30,7 @@ typedef struct Mover {
         MrParts *parts;
         Layout layout;
         const char *unready; /* why no move may start now, or NULL */
+        int64_t rate; /* the purpose's own limit in bytes per second; 0: that of the cluster */
 } Mover;
 
 /* One move of the current batch. */

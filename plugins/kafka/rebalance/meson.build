@@ -6,6 +6,7 @@ rebalance_planner_sources = files(
 
 kafka_sources += rebalance_planner_sources + files(
   'batch.c',
+  'factor.c',
   'layout.c',
   'moves.c',
   'scale-down.c',

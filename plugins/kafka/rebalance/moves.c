@@ -114,6 +114,7 @@ static const char *try_purpose(const Purpose *purpose, Job *job) {
         if (mr_tree_size(others) > 0)
                 return mr_arena_strf(job->cluster->arena, "another reassignment of %s ends first",
                                      mr_tree_key(others, 0));
+        mover->rate = 0;
         job->obstacle = purpose->plan(job);
         if (job->obstacle || !mr_tree_equal(notes, job->notes))
                 return job->obstacle;

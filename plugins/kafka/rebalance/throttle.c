@@ -11,6 +11,7 @@
 /* The rate changes by a factor of two in this time, and by RATE_RANGE in all. */
 #define ADAPT_SEC 30
 #define RATE_RANGE 8
+#define DIRECT_MARK "613" /* see daemon/kafka/entities/topic-rates.c */
 #define RATE_MIN 1024
 #define RATE_UNLIMITED (INT64_C(1) << 40)
 
@@ -62,9 +63,11 @@ static void lower_minimum(const Mover *mover, const RebalancePartition *partitio
         if (n >= mr_tree_int(layout_seen(mover->cluster, "minimums", partition->topic), 1))
                 return;
         /* The option holds for the whole topic, and must not weaken a partition with more replicas.
-         */
+         * While the factor grows, those had no more before an earlier batch. */
         for (int64_t i = 0; (other = layout_find(&mover->layout, partition->topic, i)); i++)
-                if ((int64_t) other->replicas.n > n)
+                if (partition->target.n > partition->replicas.n)
+                        n = (int64_t) other->replicas.n < n ? (int64_t) other->replicas.n : n;
+                else if ((int64_t) other->replicas.n > n)
                         return;
         mr_tree_set_string(need_option(mover, partition->topic, MINIMUM), "value",
                            kafka_id_text(mover->cluster, n));
@@ -136,11 +139,31 @@ static void claim_rates(const Mover *mover, Replicas brokers) {
         }
 }
 
+/* A direct change of a replication factor leaves its rates if another move ran at its end. A batch
+ * begins while nothing moves, so it takes them over. */
+static void claim_leftovers(const Mover *mover) {
+        const MrTree *all = mr_tree_get(kafka_view(mover->cluster), "rates");
+
+        for (size_t i = 0; i < mr_tree_size(all); i++) {
+                const MrTree *rates = mr_tree_at(all, i);
+                size_t n = 0;
+                for (size_t k = 0; k < MR_ELEMENTS(rate_keys); k++) {
+                        const char *rate = mr_tree_get_string(rates, rate_keys[k]);
+                        n += rate && mr_ends_with(rate, DIRECT_MARK);
+                }
+                if (n > 0 && n == mr_tree_size(rates) && *mr_tree_key(all, i))
+                        mr_tree_set_bool(mr_tree_need_map(batch_of(mover), "rates"),
+                                         mr_tree_key(all, i), true);
+        }
+}
+
 /* A node is unready when one of its replicas falls out of sync. A user's rate is the upper limit.
  */
 static int64_t next_rate(const Mover *mover, int64_t first, int64_t rate) {
         int64_t since = mr_tree_get_int(mover->procedure->data, "rateSince", 0),
-                most = policy_has_throttle(mover->cluster->resource) ? first : first * RATE_RANGE;
+                most = mover->rate > 0 || policy_has_throttle(mover->cluster->resource)
+                               ? first
+                               : first * RATE_RANGE;
 
         if (rate < first / RATE_RANGE || rate > most)
                 return first;
@@ -154,11 +177,15 @@ static int64_t next_rate(const Mover *mover, int64_t first, int64_t rate) {
 
 void throttle_adapt(const Mover *mover) {
         MrTree *data = mover->procedure->data;
-        uint64_t asked = policy_throttle(&(KafkaPolicy){}, mover->cluster->resource);
+        uint64_t asked = mover->rate > 0
+                                 ? (uint64_t) mover->rate
+                                 : policy_throttle(&(KafkaPolicy){}, mover->cluster->resource);
         int64_t first = asked == 0 || asked > RATE_UNLIMITED ? RATE_UNLIMITED : (int64_t) asked,
                 last = mr_tree_get_int(data, "rate", 0),
                 rate = next_rate(mover, first > RATE_MIN ? first : RATE_MIN, last);
 
+        if (mover->procedure->phase == BATCH_PLANNING)
+                claim_leftovers(mover);
         if (rate != last) {
                 mr_tree_set_int(data, "rate", rate);
                 mr_tree_set_int(data, "rateSince", mr_facts_now(mover->cluster->facts));
@@ -210,7 +237,7 @@ static bool write_rates(const Mover *mover, const char *rate) {
 }
 
 bool throttle_set(const Mover *mover) {
-        /* An even number cannot pass for the rate of a change of the replication factor. */
+        /* An even number never ends in DIRECT_MARK. */
         int64_t rate = mr_tree_get_int(mover->procedure->data, "rate", RATE_UNLIMITED) / 2 * 2;
         bool has_rates = write_rates(mover, kafka_id_text(mover->cluster, rate));
 

@@ -55,7 +55,8 @@ static void check_move(Sim *sim, const MrTree *partition) {
                    *list = mr_tree_get_string(options_of(sim, topic),
                                               "follower.replication.throttled.replicas");
 
-        if (tree_count(partition, "to") != tree_count(partition, "on"))
+        if (tree_count(partition, "to") != tree_count(partition, "on") &&
+            !mr_tree_get(sim->replicas, "resizes"))
                 sim_violated(sim, "a move changes the replication factor of %s", topic);
         if ((int64_t) tree_count(partition, "on") < minimum_of(sim, topic))
                 sim_violated(sim, "%s refuses writes while it moves", topic);
@@ -73,8 +74,34 @@ static void check_move(Sim *sim, const MrTree *partition) {
                                      sim->nodes[i]->instance);
 }
 
+/* Keeps the topic's entity in line with its partitions. */
+static void show_factor(Sim *sim, const char *topic) {
+        MrTree *entity = sim_entity(sim, "Topic", topic);
+        size_t fewest = SIZE_MAX, target = 0;
+
+        if (!mr_tree_get(sim->replicas, "resizes"))
+                return;
+        mr_tree_remove(entity, "moving");
+        mr_tree_remove(entity, "factors");
+        TREE_EACH_IN (partition, sim->replicas, "partitions") {
+                size_t n = tree_count(partition, "on");
+                if (!mr_streq(mr_tree_get_string(partition, "topic"), topic))
+                        continue;
+                TREE_EACH_IN (id, partition, "to")
+                        n += !has(partition, "on", mr_tree_int(id, -1));
+                fewest = n < fewest ? n : fewest;
+                target = target ?: tree_count(partition, "to");
+                tree_increase(mr_tree_need_map(entity, "factors"), NUMBER_KEY((int64_t) n), 1);
+                if (mr_tree_get(partition, "to"))
+                        tree_increase(entity, "moving", 1);
+        }
+        mr_tree_set_int(entity, "replicas", (int64_t) (target ?: fewest));
+        if (tree_count(entity, "factors") < 2)
+                mr_tree_remove(entity, "factors");
+}
+
 static void copy(Sim *sim, MrTree *partition) {
-        int64_t rate = 0;
+        int64_t rate = mr_tree_get_int(partition, "bytes", 0); /* if no replica is new */
 
         check_move(sim, partition);
         TREE_EACH_IN (id, partition, "to") {
@@ -88,6 +115,7 @@ static void copy(Sim *sim, MrTree *partition) {
                 return;
         tree_carry(partition, "on", partition, "to");
         mr_tree_remove(partition, "to");
+        show_factor(sim, mr_tree_get_string(partition, "topic"));
 }
 
 /* The host refuses to remove a broker that is not drained. */
@@ -165,6 +193,8 @@ bool sim_replicas_alter(Sim *sim, const char *scope, const char *key, const char
                 return false;
         mr_tree_remove(options, key);
         mr_tree_set_string(options, key, value);
+        if (mr_below(scope, "reassignment"))
+                show_factor(sim, mr_below(scope, "reassignment"));
         note_drained(sim);
         _cleanup_(mr_tree_freep) MrTree *status = sim_status(sim, "Kafka", "c");
         if (!mr_tree_find(status, "procedure.data.batch", false))

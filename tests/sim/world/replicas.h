@@ -5,6 +5,7 @@
  *
  * sim->replicas: {partitions: [{topic, index, bytes, on: [ID], to: [ID], copied}],
  *                 rates: {ID: {KEY: VALUE}}, racks: {ID: NAME}, usable: free bytes of each broker,
+ *                 resizes: true if moves may change replication factors,
  *                 started: the number of moves so far}
  *
  * The move of a partition with the key `foreign` belongs to another client, and never ends.

@@ -6,6 +6,7 @@
 #include "crypto/certificate.h"
 #include "private.h"
 #include "reconcile/report/record.h"
+#include "reconcile/report/summary.h"
 
 static int find(Engine *engine, const char *kind, const char *ns, const char *name, Tracked **ret,
                 MrError *err) {
@@ -139,6 +140,7 @@ int engine_describe(Engine *engine, const char *kind, const char *ns, const char
                                                             : tracked->error);
         mr_tree_set(*ret, "status", mr_tree_copy(mr_tree_get(stored.tree, "status")));
         mr_tree_set(*ret, "steps", tracked_steps(tracked));
+        mr_tree_set(*ret, "summary", summary_lines(mr_tree_get(*ret, "steps")));
         mr_tree_set(*ret, "events", emitter_events(engine->emitter, tracked));
         return 0;
 }

@@ -27,6 +27,7 @@ static void add_storage(MrTree *node, const Desire *desire, const char *name) {
                 mr_tree_set_string(entry, "claim", part->volume.claim);
                 mr_tree_set_int(entry, "size", (int64_t) part->volume.size);
                 mr_tree_set_bool(entry, "ephemeral", part->volume.is_ephemeral);
+                mr_tree_set_bool(entry, "deleteClaim", part->volume.delete_claim);
         }
 }
 
@@ -44,6 +45,8 @@ static void add_node(MrTree *list, const Desire *desire, const MrNodeWanted *wan
         mr_tree_set_string(node, "state", mr_node_state_name(fact ? fact->state : MR_NODE_ABSENT));
         mr_tree_set_bool(node, "ready", desire_node_is_ready(desire, facts, wanted->node));
         mr_tree_set_string(node, "waits", health && !health->is_ready ? health->waits : NULL);
+        if (health && health->leads)
+                mr_tree_set_bool(node, "leads", true);
         if (fact) {
                 mr_tree_set_string(node, "unit", fact->where);
                 mr_tree_set_string(node, "address", fact->address);
@@ -57,14 +60,19 @@ static void add_node(MrTree *list, const Desire *desire, const MrNodeWanted *wan
         add_storage(node, desire, wanted->node);
 }
 
-static void add_votes(MrTree *nodes, const Desire *desire) {
+static void add_duties(MrTree *nodes, const Desire *desire) {
         for (size_t i = 0; i < mr_parts_size(desire->parts); i++) {
                 const MrPart *part = mr_parts_at(desire->parts, i);
-                MrTree *node = part->kind == MR_PART_WORKLOAD && part->workload.votes
+                MrTree *node = part->kind == MR_PART_WORKLOAD
                                        ? mr_tree_element(nodes, "name", part->workload.node)
                                        : NULL;
-                if (node)
+                if (!node)
+                        continue;
+                if (part->workload.votes)
                         mr_tree_set_bool(node, "votes", true);
+                for (size_t k = 0; k < part->workload.duties.n; k++)
+                        mr_tree_append(mr_tree_need_list(node, "duties"),
+                                       mr_tree_new_string(part->workload.duties.items[k]));
         }
 }
 
@@ -127,7 +135,7 @@ void monitor_snapshot(Monitor *monitor, Tracked *tracked, const Desire *desire,
         for (size_t i = 0; i < mr_manifests_nodes(desire->wanted); i++)
                 add_node(nodes, desire, mr_manifests_node_at(desire->wanted, i), facts);
         note_blocking(tracked->probing, desire);
-        add_votes(nodes, desire);
+        add_duties(nodes, desire);
         add_placement(tree, desire, facts);
         monitor_emit_revivals(monitor, tracked, nodes);
         if (!mr_tree_equal(tree, tracked->snapshot))

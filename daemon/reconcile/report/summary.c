@@ -170,13 +170,11 @@ static const char *in_plural(const char *reason) {
         return reason;
 }
 
-static void print_line(const Line *line, const char *indent, MrBuf *out) {
+static void print_text(const Line *line, MrBuf *out) {
         const MrTree *step = line->first;
         bool is_of_nodes = is_start(step) || has_verb(step, "stop") || is_live_change(step);
         const char *outcome = is_start(step) ? "" : field(step, "outcome");
-        size_t n_waits = mr_tree_size(line->waits);
 
-        mr_buf_printf(out, "%s%-8s ", indent, verb_of(step));
         if (is_of_nodes && mr_tree_size(line->nodes) > 0)
                 print_names(line->nodes, out);
         else if (line->n <= OBJECTS_MAX)
@@ -186,19 +184,26 @@ static void print_line(const Line *line, const char *indent, MrBuf *out) {
         mr_buf_printf(out, ": %s", line->n > 1 ? in_plural(cause_of(step)) : cause_of(step));
         if (*outcome)
                 mr_buf_printf(out, " (%s)", outcome);
-        mr_buf_putc(out, '\n');
+}
+
+static void print_line(const MrTree *line, const char *indent, MrBuf *out) {
+        const MrTree *waits = mr_tree_get(line, "waits");
+        size_t n_waits = mr_tree_size(waits);
+
+        mr_buf_printf(out, "%s%-8s %s\n", indent, field(line, "verb"), field(line, "text"));
         for (size_t i = 0; i < n_waits && i < WAITS_MAX; i++)
                 mr_buf_printf(out, "%s         waits: %s\n", indent,
-                              mr_tree_string(mr_tree_at(line->waits, i)));
+                              mr_tree_string(mr_tree_at(waits, i)));
         if (n_waits > WAITS_MAX)
                 mr_buf_printf(out, "%s         and %zu more; see millctl plan -o wide\n", indent,
                               n_waits - WAITS_MAX);
 }
 
-void summary_print(const MrTree *steps, const char *indent, MrBuf *out) {
+MrTree *summary_lines(const MrTree *steps) {
         _cleanup_(mr_tree_freep) MrTree *starts = mr_tree_new_map(), *subjects = mr_tree_new_map(),
                                         *keys = mr_tree_new_map();
         Summary summary = {.steps = steps, .starts = starts, .subjects = subjects, .keys = keys};
+        MrTree *lines = mr_tree_new_list();
 
         for (size_t i = 0; i < mr_tree_size(steps); i++)
                 index_step(&summary, i);
@@ -206,11 +211,23 @@ void summary_print(const MrTree *steps, const char *indent, MrBuf *out) {
                 add_step(&summary, mr_tree_at(steps, i));
         for (size_t i = 0; i < summary.n; i++) {
                 Line *line = &summary.lines[i];
-                print_line(line, indent, out);
+                MrTree *entry = mr_tree_append(lines, mr_tree_new_map());
+                _cleanup_buf_ MrBuf text = {};
+                print_text(line, &text);
+                mr_tree_set_string(entry, "verb", verb_of(line->first));
+                mr_tree_set_string(entry, "text", mr_buf_text(&text));
+                mr_tree_set(entry, "waits", line->waits);
                 mr_tree_free(line->subjects);
                 mr_tree_free(line->nodes);
-                mr_tree_free(line->waits);
                 mr_tree_free(line->kinds);
         }
         free(summary.lines);
+        return lines;
+}
+
+void summary_print(const MrTree *steps, const char *indent, MrBuf *out) {
+        _cleanup_(mr_tree_freep) MrTree *lines = summary_lines(steps);
+
+        for (size_t i = 0; i < mr_tree_size(lines); i++)
+                print_line(mr_tree_at(lines, i), indent, out);
 }

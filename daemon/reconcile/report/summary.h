@@ -4,5 +4,8 @@
 
 #include "tree.h"
 
-/* `steps` is the list that plan_to_tree() makes. Each line begins with `indent`. */
+/* `steps` is the list that plan_to_tree() makes. Returns a list of {verb, text, waits}, which the
+ * caller frees. */
+MrTree *summary_lines(const MrTree *steps);
+/* Prints those lines. Each begins with `indent`. */
 void summary_print(const MrTree *steps, const char *indent, MrBuf *out);

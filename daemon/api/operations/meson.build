@@ -1,4 +1,5 @@
 core_sources += files(
+  'draft.c',
   'fresh.c',
   'logs.c',
   'operations.c',

@@ -5,6 +5,7 @@ test_support_sources += files(
 unit_tests += [
   'api/api',
   'api/data',
+  'api/draft',
   'api/http-server',
   'api/options',
   'api/resources',

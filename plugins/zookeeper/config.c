@@ -117,15 +117,16 @@ static void add_user_config(const Ensemble *ensemble, int64_t i, MrParts *parts,
         }
 }
 
-static void add_members(const Ensemble *ensemble, MrPairs *ret) {
-        for (int64_t i = 0; i < ensemble->n; i++) {
+static void add_members(const Ensemble *ensemble, int64_t reader, MrPairs *ret) {
+        for (int64_t i = 0; i < ensemble->listed || i <= reader; i++) {
+                bool observes = ensemble->last_observes && i == ensemble->n - 1;
                 const char *node = ensemble_node(ensemble, i);
                 mr_pairs_set(ensemble->arena, ret,
                              mr_arena_strf(ensemble->arena, "server.%" PRId64, i + 1),
                              mr_arena_strf(ensemble->arena,
                                            "@{addr:%s}:@{port:%s/" ZOOKEEPER_CLUSTERING
-                                           "}:@{port:%s/" ZOOKEEPER_ELECTION "}",
-                                           node, node, node));
+                                           "}:@{port:%s/" ZOOKEEPER_ELECTION "}%s",
+                                           node, node, node, observes ? ENSEMBLE_OBSERVER : ""));
         }
 }
 
@@ -199,6 +200,6 @@ MrPairs zookeeper_config(const Ensemble *ensemble, int64_t i, MrParts *parts) {
         mr_pairs_set(ensemble->arena, &config, "ssl.quorum.keyStore.location", keystore);
         if (waits_for_leader(ensemble, i))
                 mr_pairs_set(ensemble->arena, &config, AUTOCREATE, "false");
-        add_members(ensemble, &config);
+        add_members(ensemble, i, &config);
         return config;
 }

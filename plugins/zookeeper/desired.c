@@ -8,7 +8,6 @@
 #include "plugins/common/java/properties.h"
 #include "plugins/common/java/variables.h"
 #include "plugins/common/nodes/cluster.h"
-#include "plugins/common/nodes/ensemble.h"
 #include "version.h"
 
 #define USUAL_HEAP (UINT64_C(512) << 20)
@@ -17,14 +16,10 @@
 
 Ensemble ensemble_of(const MrResource *resource, const ZooKeeperSpec *spec, const MrFacts *facts,
                      MrArena *arena) {
-        return (Ensemble){
-                .resource = resource,
-                .spec = spec,
-                .facts = facts,
-                .arena = arena,
-                .n = ensemble_members(resource, facts),
-                .asked = spec->replicas,
-        };
+        Ensemble ensemble = {.resource = resource, .spec = spec, .facts = facts, .arena = arena};
+
+        ensemble_settle(&ensemble);
+        return ensemble;
 }
 
 const char *ensemble_node(const Ensemble *ensemble, int64_t i) {
@@ -62,6 +57,9 @@ static void add_volume(const Ensemble *ensemble, int64_t i, const char *cluster_
                        mr_arena_strf(ensemble->arena, "%" PRId64, i + 1));
         volume.may_be_empty =
                 volume.is_ephemeral && ensemble_majority_without(ensemble, volume.node);
+        /* No member counts the vote of one that joins, whatever an earlier one of its name held. */
+        volume.may_be_empty |= i == ensemble->listed && i < ensemble->plan.asked &&
+                               !mr_facts_claim(ensemble->facts, volume.claim);
         mr_parts_add(parts, (MrPart){.kind = MR_PART_VOLUME, .volume = volume});
 }
 
@@ -211,6 +209,8 @@ static void add_workload(const Ensemble *ensemble, int64_t i, const KafkaVersion
                 .labels = cluster_labels(arena, ensemble->resource, "zookeeper"),
         };
 
+        if (ensemble->last_resigns && i == ensemble->n - 1)
+                mr_pairs_set(arena, &workload.settings, ZOOKEEPER_LEAVING, "true");
         mr_strings_add(arena, &workload.arguments, "@{file:zoo.cfg}");
         mr_strings_add(arena, &workload.directories, "@{dir:data}/data");
         mr_pairs_set(arena, &workload.contents, "@{dir:data}/data/myid",
@@ -226,21 +226,6 @@ static void add_workload(const Ensemble *ensemble, int64_t i, const KafkaVersion
         metrics_add_agent(parts, metrics, workload.group, &workload);
         jmx_add(parts, ensemble->spec->jmx, jmx_secret(ensemble), workload.group, &workload);
         mr_parts_add(parts, (MrPart){.kind = MR_PART_WORKLOAD, .workload = workload});
-}
-
-static void warn_of_size(const Ensemble *ensemble, MrParts *parts) {
-        if (ensemble->n != ensemble->asked)
-                mr_parts_block(parts, "ZooKeeperScaling",
-                               "spec.zookeeper.replicas: the ensemble keeps its %" PRId64
-                               " members, changing their number to "
-                               "%" PRId64 " is not supported yet",
-                               ensemble->n, ensemble->asked);
-        if (ensemble->n % 2 == 0)
-                mr_parts_warn(parts, "ZooKeeperEvenReplicas",
-                              "spec.zookeeper.replicas: %" PRId64
-                              " members survive no more failures than %" PRId64
-                              "; use an odd number",
-                              ensemble->n, ensemble->n - 1);
 }
 
 static const KafkaVersion *version_of(const MrResource *resource, const MrFacts *facts,
@@ -277,7 +262,7 @@ int zookeeper_desire(const MrResource *resource, const void *spec, const MrFacts
         const char *cluster_id = mr_arena_strdup(ensemble.arena, id);
         zookeeper_probes(&ensemble, &ret->probes);
         zookeeper_health(&ensemble, &ret->health);
-        warn_of_size(&ensemble, parts);
+        ensemble_report_size(&ensemble, ret);
         for (int64_t i = 0; i < ensemble.n; i++) {
                 const char *node = ensemble_node(&ensemble, i);
                 MrPairs config = zookeeper_config(&ensemble, i, parts);

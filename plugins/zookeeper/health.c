@@ -13,6 +13,10 @@ static const char *member_state(const MrTree *view, const char *node) {
         return mr_tree_get_string(mr_tree_get(mr_tree_get(view, "members"), node), "state");
 }
 
+const char *ensemble_state(const Ensemble *ensemble, const char *node) {
+        return member_state(mr_facts_view(ensemble->facts, "zookeeper"), node);
+}
+
 /* Members take another certificate only with a restart. */
 static bool has_ended(const Ensemble *ensemble, const char *node) {
         const MrTree *shown = mr_tree_get(mr_facts_view(ensemble->facts, "tls"), node);
@@ -25,9 +29,10 @@ static const char *former_of(const Ensemble *ensemble, int64_t i) {
         const char *node = ensemble_node(ensemble, i);
         const MrNodeFact *fact = mr_facts_node(ensemble->facts, node);
         const char *key = mr_arena_strf(ensemble->arena, "server.%lld", (long long) i + 1);
+        const char *line = fact ? mr_tree_get_string(fact->settings, key) : NULL;
 
-        return former_address(ensemble->arena, ensemble->facts, node,
-                              fact ? mr_tree_get_string(fact->settings, key) : NULL, 2);
+        return former_address(ensemble->arena, ensemble->facts, node, line,
+                              line && mr_ends_with(line, ENSEMBLE_OBSERVER) ? 3 : 2);
 }
 
 static bool is_serving(const char *state) {
@@ -36,7 +41,7 @@ static bool is_serving(const char *state) {
 }
 
 bool ensemble_serves(const Ensemble *ensemble, const char *node) {
-        return is_serving(member_state(mr_facts_view(ensemble->facts, "zookeeper"), node));
+        return is_serving(ensemble_state(ensemble, node));
 }
 
 static int64_t serving_others(const Ensemble *ensemble, const MrTree *view, const char *node) {
@@ -83,6 +88,8 @@ static void judge_readiness(const Ensemble *ensemble, const MrTree *view, MrNode
                 health->is_ready = true;
         else if (error)
                 health->waits = mr_arena_strf(ensemble->arena, "does not answer: %s", error);
+        else if (mr_streq(state, "observer"))
+                health->waits = "does not vote yet";
         else if (state)
                 health->waits = "has no leader yet";
         else
@@ -150,11 +157,13 @@ void zookeeper_health(const Ensemble *ensemble, MrHealth *ret) {
                                 "the other members that serve are not a majority";
                 const char *state = member_state(view, health->node);
                 bool is_leader = mr_streq(state, "leader") || mr_streq(state, "standalone");
+                health->leads = is_leader;
                 health->order = !health->is_ready ? ORDER_NOT_SERVING
                                 : is_leader       ? ORDER_LEADER
                                                   : ORDER_FOLLOWER;
                 former_mark_unready(arena, former_of(ensemble, (int64_t) i), health);
         }
+        ensemble_judge_scaling(ensemble, ret);
 }
 
 /* Whether a member is late to become ready. Any member's certificate may be the cause. */

@@ -4,5 +4,6 @@ zookeeper_sources += files(
   'health.c',
   'objects.c',
   'plugin.c',
+  'scaling.c',
   'spec.c',
 )

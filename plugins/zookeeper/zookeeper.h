@@ -8,11 +8,14 @@
 #include "plugins/common/java/jmx.h"
 #include "plugins/common/java/logging.h"
 #include "plugins/common/java/metrics.h"
+#include "plugins/common/nodes/ensemble.h"
 #include "plugins/common/nodes/storage.h"
 
 #define ZOOKEEPER_CLIENTS "tcp-clients"
 #define ZOOKEEPER_CLUSTERING "tcp-clustering"
 #define ZOOKEEPER_ELECTION "tcp-election"
+/* A setting that only causes a restart, so that a leaving leader hands over. */
+#define ZOOKEEPER_LEAVING "leaving"
 
 typedef struct ZooKeeperSpec {
         int64_t replicas;
@@ -33,8 +36,15 @@ typedef struct Ensemble {
         const ZooKeeperSpec *spec;
         const MrFacts *facts;
         MrArena *arena;
-        int64_t n;     /* members */
-        int64_t asked; /* members the spec asks for */
+        EnsemblePlan plan;
+        int64_t n;      /* members */
+        int64_t listed; /* servers in a list; a member beyond them lists itself too */
+        /* The rest is for a change of the size. */
+        bool last_observes;        /* the last member copies the data without a vote */
+        bool last_waits;           /* it finds no leader until the first one has restarted */
+        bool last_resigns;         /* it has ZOOKEEPER_LEAVING */
+        const MrNodeFact *leaving; /* a former member that still exists, or NULL */
+        const char *waits_for;     /* an unready node that holds back the change, or NULL */
 } Ensemble;
 
 extern const MrSection zookeeper_section;
@@ -44,11 +54,19 @@ Ensemble ensemble_of(const MrResource *resource, const ZooKeeperSpec *spec, cons
 const char *ensemble_node(const Ensemble *ensemble, int64_t i);
 /* Whether the other members that serve are a majority. */
 bool ensemble_majority_without(const Ensemble *ensemble, const char *node);
+/* What a member said of itself, such as "leader" or "looking". NULL if it did not answer. */
+const char *ensemble_state(const Ensemble *ensemble, const char *node);
 /* Whether a member was seen to lead or to follow. */
 bool ensemble_serves(const Ensemble *ensemble, const char *node);
 /* The static configuration of a member, sorted. Options that may not be set are left out and named
  * in a warning. */
 MrPairs zookeeper_config(const Ensemble *ensemble, int64_t i, MrParts *parts);
+
+/* scaling.c: sets `plan` and the fields after it. */
+void ensemble_settle(Ensemble *ensemble);
+/* Adjusts the members' health to a change of the size, and adds former members. */
+void ensemble_judge_scaling(const Ensemble *ensemble, MrHealth *health);
+void ensemble_report_size(const Ensemble *ensemble, MrDesired *out);
 
 /* Adds services, account and firewall, then tags all parts. Call it after adding all others. */
 void ensemble_add_objects(const Ensemble *ensemble, MrParts *parts);

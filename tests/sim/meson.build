@@ -7,6 +7,7 @@ sim_tests += [
   'engine',
   'engine-asks',
   'engine-status',
+  'ensemble',
   'existing',
   'files',
   'fleet',
@@ -39,4 +40,4 @@ sim_tests += [
 subdir('world')
 
 # These simulate weeks. Under sanitizers they take as long as all other test programs.
-simulates_weeks = ['authorities', 'fleet', 'machines', 'majority', 'outages', 'reboots', 'renewals', 'rotation', 'scale-down', 'shapes', 'votes']
+simulates_weeks = ['authorities', 'ensemble', 'fleet', 'machines', 'majority', 'outages', 'reboots', 'renewals', 'rotation', 'scale-down', 'shapes', 'votes']

@@ -112,7 +112,6 @@ static void what_will_not_happen_is_said_with_the_reason(void **state) {
                 {CHANGED("1", "1", "1Gi", ""), "ScaleDownPreventionCheck",
                  "c-kafka-1 stays: it hosts 12 partitions"},
                 {CHANGED("2", "1", "512Mi", ""), "StorageChange", "a claim cannot shrink"},
-                {CHANGED("2", "3", "1Gi", ""), "ZooKeeperScaling", "keeps its 1 members"},
                 {CHANGED("2", "1", "1Gi", "    rack: {topologyKey: nowhere}\n"), "RackUnknown",
                  "the host has no label nowhere"},
                 {CHANGED("2", "1", "1Gi", "    config: {broker.id: 9}\n"), "ForbiddenOption",
@@ -135,6 +134,16 @@ static void what_will_not_happen_is_said_with_the_reason(void **state) {
                         assert_true(sim_settle(sim, 60));
                 }
         assert_well(sim);
+}
+
+static void a_preview_announces_a_larger_ensemble(void **state) {
+        _cleanup_(mr_tree_freep) MrTree *previews =
+                sim_preview(*state, CHANGED("2", "3", "1Gi", ""));
+        const char *message =
+                mr_tree_get_string(warning_of(previews, "ZooKeeperScaling"), "message");
+
+        assert_true(message && strstr(message, "goes to 3 members"));
+        assert_null(sim_node(*state, "c-zookeeper-1"));
 }
 
 /* A cluster at rest is looked at once a minute. */
@@ -205,6 +214,7 @@ int main(void) {
                 TEST(what_is_so_already_changes_nothing),
                 TEST(a_pause_outlives_an_apply_and_is_previewed),
                 TEST(what_will_not_happen_is_said_with_the_reason),
+                TEST(a_preview_announces_a_larger_ensemble),
                 TEST(what_a_broker_has_got_since_the_last_look_counts),
                 TEST(a_new_authority_is_previewed),
                 TEST(a_secret_is_tried_with_the_cluster_that_needs_it),

@@ -6121,7 +6121,7 @@ spec:
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               quorum:
-                description: The controller quorum of a KRaft cluster.
+                description: The controller quorum or the ZooKeeper ensemble.
                 properties:
                   startsEmpty:
                     description: Every disk was lost, and the renewed controllers form a new quorum.
@@ -6141,6 +6141,12 @@ spec:
                           format: int64
                           type: integer
                       type: object
+                    type: array
+                  zookeeperSizes:
+                    description: The least and the greatest spec.zookeeper.replicas since the ensemble last matched it. Only an ensemble in this range is resized.
+                    items:
+                      format: int64
+                      type: integer
                     type: array
                 type: object
               registeredNodeIds:
@@ -12281,7 +12287,7 @@ spec:
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               quorum:
-                description: The controller quorum of a KRaft cluster.
+                description: The controller quorum or the ZooKeeper ensemble.
                 properties:
                   startsEmpty:
                     description: Every disk was lost, and the renewed controllers form a new quorum.
@@ -12301,6 +12307,12 @@ spec:
                           format: int64
                           type: integer
                       type: object
+                    type: array
+                  zookeeperSizes:
+                    description: The least and the greatest spec.zookeeper.replicas since the ensemble last matched it. Only an ensemble in this range is resized.
+                    items:
+                      format: int64
+                      type: integer
                     type: array
                 type: object
               registeredNodeIds:

@@ -3,31 +3,159 @@
 #include "ensemble.h"
 
 #include <inttypes.h>
+#include <string.h>
 
+#include "claim.h"
+#include "procedure.h"
 #include "str.h"
 
-/* Counts the servers in the configuration of the first existing member, even a stopped one. Returns
- * 0 if no member exists. */
-static int64_t told_members(const char *cluster, int64_t asked, const MrFacts *facts) {
-        const MrTree *settings = NULL;
+#define MEMBERS_MAX 255
+
+typedef struct Census {
+        int64_t first, shortest, longest; /* of the server lists; 0 if there is none */
+        int64_t made;                     /* the highest ordinal plus one */
+        bool is_any_unknown;
+} Census;
+
+static int64_t least(int64_t a, int64_t b) {
+        return a < b ? a : b;
+}
+
+static int64_t greatest(int64_t a, int64_t b) {
+        return a > b ? a : b;
+}
+
+int64_t ensemble_listed(const MrTree *settings) {
         int64_t n = 0;
 
-        for (int64_t i = 0; !settings; i++) {
-                _cleanup_free_ char *node = mr_strf("%s-zookeeper-%" PRId64, cluster, i);
-                const MrNodeFact *fact = mr_facts_node(facts, node);
-                if (!fact && i >= asked)
-                        break;
-                settings = fact ? mr_node_told(fact) : NULL;
-        }
         for (size_t i = 0; i < mr_tree_size(settings); i++)
-                n += mr_starts_with(mr_tree_key(settings, i), "server.");
+                n += mr_starts_with(mr_tree_key(settings, i), "server.") &&
+                     !mr_ends_with(mr_tree_string(mr_tree_at(settings, i)) ?: "",
+                                   ENSEMBLE_OBSERVER);
         return n;
 }
 
-int64_t ensemble_members(const MrResource *resource, const MrFacts *facts) {
-        int64_t asked =
-                mr_tree_int(mr_tree_find(resource->tree, "spec.zookeeper.replicas", false), 0);
-        int64_t told = told_members(resource->name, asked, facts);
+int64_t ensemble_ordinal(const MrResource *resource, const MrNodeFact *fact) {
+        _cleanup_free_ char *prefix = mr_strf("%s-zookeeper-", resource->name);
+        int64_t i;
 
-        return told > 0 ? told : asked;
+        if (!mr_starts_with(fact->node, prefix) || mr_streq(fact->role, "kafka") ||
+            mr_parse_int(fact->node + strlen(prefix), &i) < 0)
+                return -1;
+        return i >= 0 && i < MEMBERS_MAX ? i : -1;
+}
+
+bool ensemble_is_made(const MrNodeFact *fact) {
+        return fact && (mr_node_told(fact) || fact->state == MR_NODE_UNKNOWN);
+}
+
+static void count_list(Census *census, const MrTree *settings) {
+        int64_t n = ensemble_listed(settings);
+
+        if (n == 0)
+                return;
+        if (census->first == 0)
+                census->first = census->shortest = n;
+        census->shortest = least(census->shortest, n);
+        census->longest = greatest(census->longest, n);
+}
+
+static Census take_census(const MrResource *resource, const MrFacts *facts) {
+        const MrNodeFact *fact;
+        Census census = {};
+
+        for (size_t cursor = 0; (fact = mr_facts_next_node(facts, resource->name, &cursor));) {
+                int64_t i = ensemble_ordinal(resource, fact);
+                if (i < 0 || !ensemble_is_made(fact))
+                        continue;
+                census.made = greatest(census.made, i + 1);
+                census.is_any_unknown |= fact->state == MR_NODE_UNKNOWN;
+                count_list(&census, fact->applied);
+                count_list(&census, fact->settings);
+        }
+        return census;
+}
+
+/* No member shows a list: the ensemble is new, offline, or was deleted and has left its claims.
+ * New members must not outnumber those with data. */
+static int64_t size_by_claims(const MrResource *resource, const MrFacts *facts, Census census,
+                              int64_t asked) {
+        int64_t n = census.made;
+        bool has_data = false;
+
+        for (int64_t i = 0; i < asked; i++) {
+                _cleanup_free_ char *claim =
+                        mr_strf("data-%s-zookeeper-%" PRId64, resource->name, i);
+                bool is_there = mr_facts_claim(facts, claim),
+                     is_known = mr_claim_is_known(facts, resource->ns, &(MrVolume){.claim = claim});
+                has_data |= is_known && (is_there || census.is_any_unknown);
+                if (is_there || is_known)
+                        n = greatest(n, i + 1);
+        }
+        return has_data && (2 * n <= asked || census.is_any_unknown) ? n : asked;
+}
+
+/* The size changes only if a user has changed `replicas`. That rules out an old backup, and a
+ * change that waited under a version that could not make it. */
+static bool confirm(EnsemblePlan *plan, const MrFacts *facts) {
+        _cleanup_(mr_tree_freep) MrTree *record =
+                mr_json_parse(mr_facts_remembered(facts, MR_QUORUM_KEY));
+        const MrTree *sizes = mr_tree_get(record, ENSEMBLE_SIZES_KEY);
+        int64_t low = mr_tree_int(mr_tree_at(sizes, 0), 0),
+                high = mr_tree_int(mr_tree_at(sizes, 1), low);
+
+        if (plan->size == plan->asked)
+                low = high = plan->asked;
+        if (plan->size > high || plan->size + plan->is_between < low)
+                return false;
+        plan->sizes[0] = least(low, plan->asked);
+        plan->sizes[1] = greatest(high, plan->asked);
+        return true;
+}
+
+static EnsembleHold find_hold(const EnsemblePlan *plan, const MrResource *resource,
+                              const MrFacts *facts) {
+        _cleanup_(mr_tree_freep) MrTree *procedure = mr_procedure_stored(facts);
+        const char *storage =
+                mr_tree_string(mr_tree_find(resource->tree, "spec.zookeeper.storage.type", false));
+
+        if (mr_streq(storage, "ephemeral") && least(plan->size, plan->asked) < 3)
+                return ENSEMBLE_EPHEMERAL;
+        if (mr_starts_with(mr_tree_get_string(procedure, "kind") ?: "", "Migrat"))
+                return ENSEMBLE_MIGRATES;
+        return mr_pairs_get(&resource->annotations, "millrace.io/procedure") ? ENSEMBLE_PAUSED
+                                                                             : ENSEMBLE_FREE;
+}
+
+EnsemblePlan ensemble_plan(const MrResource *resource, const MrFacts *facts) {
+        EnsemblePlan plan = {
+                .asked = mr_tree_int(mr_tree_find(resource->tree, "spec.zookeeper.replicas", false),
+                                     0),
+        };
+        Census census = take_census(resource, facts);
+        int64_t spread = greatest(census.longest, census.made) - census.shortest;
+
+        plan.is_between = census.first > 0 && spread == 1;
+        plan.size = plan.is_between ? census.shortest : census.first;
+        if (plan.size == 0)
+                plan.size = size_by_claims(resource, facts, census, plan.asked);
+        if (plan.asked == 0 || (census.made == 0 && plan.size == plan.asked))
+                return plan;
+        plan.hold =
+                confirm(&plan, facts) ? find_hold(&plan, resource, facts) : ENSEMBLE_UNCONFIRMED;
+        plan.is_changing = plan.is_between || (plan.size != plan.asked && spread == 0 &&
+                                               census.first > 0 && plan.hold == ENSEMBLE_FREE);
+        /* The last of an odd number leaves before any list changes. */
+        if (plan.is_changing && !plan.is_between && plan.asked < plan.size && plan.size % 2 == 1 &&
+            census.made == plan.size - 1) {
+                plan.size--;
+                plan.is_between = true;
+        }
+        return plan;
+}
+
+int64_t ensemble_members(const MrResource *resource, const MrFacts *facts) {
+        EnsemblePlan plan = ensemble_plan(resource, facts);
+
+        return plan.is_changing ? least(plan.size, plan.asked) : plan.size;
 }

@@ -255,7 +255,14 @@ static void set_kraft(Writer *writer) {
         set_quorum(writer);
 }
 
-static const char *zookeeper_connect(const KafkaCluster *cluster) {
+/* A broker keeps its list while the ensemble changes its size, so that it restarts only once. */
+static const char *zookeeper_connect(const KafkaCluster *cluster, const KafkaNode *node) {
+        const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
+        const char *told =
+                fact ? mr_tree_get_string(mr_node_told(fact), "zookeeper.connect") : NULL;
+
+        if (told && ensemble_plan(cluster->resource, cluster->facts).is_changing)
+                return mr_arena_strdup(cluster->arena, told);
         int64_t n = ensemble_members(cluster->resource, cluster->facts);
         const char *list = NULL;
 
@@ -285,7 +292,7 @@ static void set_zookeeper(Writer *writer) {
 
         set(writer, "broker.id", mr_arena_strf(cluster->arena, "%" PRId64, writer->node->id));
         set_reserved_ids(writer);
-        set(writer, "zookeeper.connect", zookeeper_connect(cluster));
+        set(writer, "zookeeper.connect", zookeeper_connect(cluster, writer->node));
         set(writer, "zookeeper.clientCnxnSocket", "org.apache.zookeeper.ClientCnxnSocketNetty");
         set(writer, "zookeeper.ssl.client.enable", "true");
         set(writer, "zookeeper.ssl.enabled.protocols", "TLSv1.3,TLSv1.2");

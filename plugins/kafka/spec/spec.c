@@ -232,6 +232,9 @@ static const MrField quorum_fields[] = {
                 .doc = "The voters as their leader last reported them."),
         MR_BOOL("startsEmpty", MrUnread, word,
                 .doc = "Every disk was lost, and the renewed controllers form a new quorum."),
+        MR_INTS("zookeeperSizes", MrUnread, integers,
+                .doc = "The least and the greatest spec.zookeeper.replicas since the ensemble last "
+                       "matched it. Only an ensemble in this range is resized."),
         {},
 };
 
@@ -243,7 +246,7 @@ static const MrField kafka_status_fields[] = {
         MR_INTS("registeredNodeIds", MrUnread, integers,
                 .doc = "Ids of the brokers that are registered in a KRaft cluster."),
         MR_OBJECT("quorum", MrUnread, object, MrUnread, quorum_fields,
-                  .doc = "The controller quorum of a KRaft cluster."),
+                  .doc = "The controller quorum or the ZooKeeper ensemble."),
         MR_STRING("clusterId", MrUnread, text, .doc = "Id the cluster gave itself."),
         MR_STRING("operatorLastSuccessfulVersion", MrUnread, text,
                   .doc = "Version of millrace that last found or made the cluster ready."),

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "ensemble.h"
 #include "host/common/batch.h"
 #include "model/annotations.h"
 #include "sdk/str.h"
@@ -244,7 +245,7 @@ static void check_needed(Sim *sim, const SimNode *node) {
 /* Neither replicas nor a vote are on it. */
 static bool may_go(const Sim *sim, const SimNode *node) {
         return !sim_quorum_has(sim, node) &&
-               (node->is_drained ||
+               (node->is_drained || sim_ensemble_spares(sim, node) ||
                 (!mr_streq(node->role, "zookeeper") && !sim_node_has_role(sim, node, "broker")));
 }
 

@@ -1,6 +1,7 @@
 sim_sources += files(
   'batch.c',
   'disk.c',
+  'ensemble.c',
   'fault.c',
   'fleet.c',
   'host.c',

@@ -3,8 +3,8 @@
 #include <errno.h>
 #include <string.h>
 
+#include "ensemble.h"
 #include "sdk/str.h"
-#include "sim.h"
 
 #define PARTITIONS 12
 /* Room for the clock of systemd, which tells whole seconds. */
@@ -62,6 +62,7 @@ void sim_node_remove(Sim *sim, const char *instance) {
                 node->epoch++;
                 sim_at(sim, 3600 * SIM_SEC, free_node, node);
         }
+        sim_ensemble_review(sim);
 }
 
 bool sim_node_is_up(const SimNode *node) {
@@ -116,6 +117,7 @@ static void set_state(Sim *sim, SimNode *node, SimState state) {
                 sim_wire_signal(sim, node->machine);
         else if (sim->n_machines == 0)
                 sim_host_changed(sim);
+        sim_ensemble_review(sim);
 }
 
 /* Whom others follow, as far as it can be told apart here. */
@@ -138,6 +140,8 @@ static bool has_quorum(Sim *sim, const SimNode *node) {
 
         if (node->is_isolated || (has_zookeeper && !is_zookeeper(node)))
                 return !node->is_isolated;
+        if (sim->has_server_lists)
+                return sim_ensemble_admits(sim, node);
         for (size_t i = 0; i < sim->n_nodes && !leader; i++)
                 if (votes(sim, sim->nodes[i]) && sim->nodes[i]->has_caught_up)
                         leader = sim->nodes[i];
@@ -231,6 +235,7 @@ static void started(Sim *sim, void *data) {
                 return;
         bool may_run = !node->is_broken &&
                        (is_zookeeper(node) ||
+                        (sim->has_server_lists && count(sim, "zookeeper", true) > 0) ||
                         count(sim, "zookeeper", true) > count(sim, "zookeeper", false) / 2 ||
                         count(sim, "zookeeper", false) == 0);
         if (!may_run) {
@@ -345,7 +350,7 @@ const char *sim_node_spared(Sim *sim, const SimNode *node) {
                 return NULL;
         for (size_t i = 0; i < sim->n_nodes; i++) {
                 const SimNode *other = sim->nodes[i];
-                if (other == node)
+                if (other == node || sim_ensemble_waits(sim, other))
                         continue;
                 if (other->by_us && other->unwell_since > 0 && !is_held(sim, other))
                         return "another node has not come back from our restart";
@@ -466,10 +471,12 @@ MrTree *sim_see_zookeeper(Sim *sim) {
                         mr_tree_set_string(member, "error", "its certificate has expired");
                         continue;
                 }
+                bool follows = sim->has_server_lists ? !node->is_leader : has_leader;
                 mr_tree_set_string(member, "state",
-                                   !node->has_caught_up ? "none"
-                                   : has_leader         ? "follower"
-                                                        : "leader");
+                                   !node->has_caught_up          ? "none"
+                                   : sim_ensemble_observes(node) ? "observer"
+                                   : follows                     ? "follower"
+                                                                 : "leader");
                 has_leader = has_leader || node->has_caught_up;
         }
         return view;

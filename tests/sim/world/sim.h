@@ -51,6 +51,8 @@ typedef struct SimNode {
         bool is_isolated;    /* its machine is off the network */
         bool is_down_by_us;  /* it was well until we stopped or restarted it */
         bool was_well;       /* ever, so others count on its data */
+        /* See ensemble.h: */
+        bool is_leader, has_leader;
 } SimNode;
 
 typedef void (*SimFunction)(Sim *sim, void *data);
@@ -128,6 +130,11 @@ struct Sim {
         size_t n_machines, allocated_machines;
         MrTree *homes;             /* instance or claim → index of its machine */
         bool has_cause_to_restart; /* a spec or a node's address has changed */
+        bool is_static;            /* the quorum of controllers */
+        bool has_server_lists;     /* ZooKeeper follows ensemble.h; otherwise all members form one
+                                      quorum */
+        size_t n_elections,
+                n_outages; /* with those: attempts that found a leader, and that found none */
         /* Faults. */
         unsigned link_fails;            /* percent */
         const char *denied_kind;        /* of entities that may not be read */

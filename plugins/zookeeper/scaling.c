@@ -1,0 +1,243 @@
+/* Changes the size of an ensemble by one member at a time, with a roll of the others. A majority of
+ * N and a majority of N + 1 share a member, so the two server lists never elect two leaders. The
+ * next step begins when every member has restarted with the new list and serves.
+ *
+ * A step is between `base` and `base` + 1 members. The first `base` stay, and the last one joins or
+ * leaves. Each pass derives the phase from the members' settings, so a step can resume or reverse
+ * at any point. */
+
+#include "zookeeper.h"
+
+#include <inttypes.h>
+
+#include "claim.h"
+#include "plugins/common/nodes/cluster.h"
+
+#define REASON "ZooKeeperScaling"
+
+/* The members that stay. */
+typedef struct Others {
+        bool has_short_list, has_long_list;
+        bool has_leader;
+        const char *unready; /* one that does not serve, or NULL */
+        /* Some serve with the long list. The rest run with the short one and find no leader. */
+        bool is_split;
+} Others;
+
+static const MrNodeFact *fact_of(const Ensemble *ensemble, int64_t i) {
+        return mr_facts_node(ensemble->facts, ensemble_node(ensemble, i));
+}
+
+/* NULL unless the member runs and has answered. */
+static const char *state_of(const Ensemble *ensemble, const MrNodeFact *fact) {
+        return fact && fact->state == MR_NODE_RUNNING ? ensemble_state(ensemble, fact->node) : NULL;
+}
+
+static bool serves(const Ensemble *ensemble, const MrNodeFact *fact) {
+        return state_of(ensemble, fact) && ensemble_serves(ensemble, fact->node);
+}
+
+static bool lists(const MrNodeFact *fact, int64_t n) {
+        return fact &&
+               (ensemble_listed(fact->applied) == n || ensemble_listed(fact->settings) == n);
+}
+
+static Others look_at_others(const Ensemble *ensemble, int64_t base) {
+        int64_t n_shut_out = 0, n_long = 0;
+        Others others = {};
+
+        for (int64_t i = 0; i < base; i++) {
+                const MrNodeFact *fact = fact_of(ensemble, i);
+                others.has_short_list |= lists(fact, base);
+                others.has_long_list |= lists(fact, base + 1);
+                others.has_leader |= mr_streq(state_of(ensemble, fact), "leader");
+                if (serves(ensemble, fact)) {
+                        n_long += lists(fact, base + 1);
+                        continue;
+                }
+                others.unready = ensemble_node(ensemble, i);
+                n_shut_out += state_of(ensemble, fact) && !lists(fact, base + 1);
+        }
+        others.is_split = n_long > 0 && n_shut_out > 0 && n_long + n_shut_out == base;
+        return others;
+}
+
+/* The new member copies the data before any other counts its vote. It follows a leader that a
+ * majority of its own list confirms. One member is no majority of two, so the second member copies
+ * as an observer, restarts as a voter, and waits for the first to restart. */
+static void grow(Ensemble *ensemble, int64_t base) {
+        const MrNodeFact *last = fact_of(ensemble, base);
+        const char *state = state_of(ensemble, last);
+        Others others = look_at_others(ensemble, base);
+
+        ensemble->n = base + 1;
+        if (base == 1) {
+                ensemble->last_observes =
+                        !others.has_long_list && !lists(last, 2) && !mr_streq(state, "observer");
+                ensemble->last_waits =
+                        others.has_short_list && state && ensemble_listed(last->settings) == 2;
+        }
+        ensemble->listed =
+                base + (others.has_long_list || ensemble->last_waits || serves(ensemble, last));
+}
+
+/* An even number needs its last member for the majority while the others restart. They would not
+ * follow it with their new list, so it restarts first if it leads. Returns false if it has to
+ * leave now. */
+static bool keep_last(Ensemble *ensemble, int64_t base, Others others) {
+        const MrNodeFact *last = fact_of(ensemble, base);
+        bool leads = base > 1 && !others.has_leader && (!others.unready || others.is_split);
+
+        if (base % 2 == 0 || !others.has_long_list || !ensemble_is_made(last))
+                return false;
+        bool is_told = mr_tree_get(mr_node_told(last), ZOOKEEPER_LEAVING),
+             has_restarted = mr_tree_get(last->settings, ZOOKEEPER_LEAVING);
+        if (leads ? has_restarted || others.has_short_list
+                  : !is_told && last->state != MR_NODE_RUNNING)
+                return false;
+        ensemble->n = base + 1;
+        ensemble->last_resigns = leads || is_told;
+        if (ensemble->last_resigns && !has_restarted && !others.has_short_list)
+                ensemble->listed = base + 1;
+        return true;
+}
+
+static void shrink(Ensemble *ensemble, int64_t base) {
+        const MrNodeFact *last = fact_of(ensemble, base);
+        Others others = look_at_others(ensemble, base);
+
+        ensemble->n = ensemble->listed = base;
+        if (keep_last(ensemble, base, others) || !ensemble_is_made(last))
+                return;
+        ensemble->leaving = last;
+        if (others.unready && !others.is_split)
+                ensemble->waits_for = others.unready;
+}
+
+/* A broker that is down would stop the roll halfway. */
+static const char *find_stopped_broker(const Ensemble *ensemble) {
+        const char *owner = cluster_key(ensemble->arena, ensemble->resource);
+        const MrNodeFact *fact;
+
+        for (size_t i = 0;
+             (fact = mr_facts_next_node(ensemble->facts, ensemble->resource->name, &i));)
+                if (mr_streq(fact->owner, owner) && mr_streq(fact->role, "kafka") &&
+                    ensemble_is_made(fact) && fact->state != MR_NODE_RUNNING)
+                        return fact->node;
+        return NULL;
+}
+
+void ensemble_settle(Ensemble *ensemble) {
+        EnsemblePlan plan = ensemble->plan = ensemble_plan(ensemble->resource, ensemble->facts);
+        bool grows = plan.asked > plan.size;
+        int64_t base = plan.size - (!grows && !plan.is_between);
+
+        ensemble->n = ensemble->listed = plan.size + plan.is_between;
+        if (!plan.is_changing || ensemble->resource->is_deleted)
+                return;
+        if (!plan.is_between)
+                ensemble->waits_for =
+                        look_at_others(ensemble, base).unready ?: find_stopped_broker(ensemble);
+        if (!ensemble->waits_for)
+                (grows ? grow : shrink)(ensemble, base);
+        else if (!grows && ensemble_is_made(fact_of(ensemble, base)))
+                ensemble->last_resigns =
+                        mr_tree_get(mr_node_told(fact_of(ensemble, base)), ZOOKEEPER_LEAVING);
+}
+
+/* --- health */
+
+static void judge_member(const Ensemble *ensemble, int64_t i, MrNodeHealth *health) {
+        const MrNodeFact *leaving = ensemble->leaving;
+        bool is_unlisted = i == ensemble->listed && ensemble->plan.asked > i;
+
+        if (ensemble->last_waits) {
+                health->may_stop = true;
+                health->is_ready |= i == 1;
+        }
+        if (leaving && health->is_ready &&
+            (!ensemble->waits_for || leaving->state == MR_NODE_RUNNING) &&
+            leaving->state != MR_NODE_UNKNOWN) {
+                health->may_stop = false;
+                health->in_the_way =
+                        mr_arena_strf(ensemble->arena, "%s is removed first", leaving->node);
+        }
+        /* With two lists in use, a member that serves may have no vote. */
+        if (ensemble->plan.is_between && health->is_ready) {
+                health->may_lose_data = false;
+                health->only_here = "the ensemble is changing its size";
+        } else if (is_unlisted && !look_at_others(ensemble, i).unready) {
+                health->may_lose_data = true;
+                health->only_here = health->empty_waits = NULL;
+        }
+}
+
+static void add_leftover(const Ensemble *ensemble, const char *node, const char *waits_for,
+                         MrHealth *health) {
+        MrNodeHealth *items = mr_arena_new_array(ensemble->arena, MrNodeHealth, health->n + 1);
+
+        for (size_t i = 0; i < health->n; i++)
+                items[i] = health->items[i];
+        items[health->n++] = (MrNodeHealth){
+                .node = node,
+                .is_ready = true,
+                .may_stop = !waits_for,
+                .in_the_way = waits_for
+                                      ? mr_arena_strf(ensemble->arena, "%s is not ready", waits_for)
+                                      : NULL,
+        };
+        health->items = items;
+}
+
+void ensemble_judge_scaling(const Ensemble *ensemble, MrHealth *health) {
+        const MrNodeFact *fact;
+
+        for (int64_t i = 0; i < ensemble->n; i++)
+                judge_member(ensemble, i, &health->items[i]);
+        if (ensemble->leaving)
+                add_leftover(ensemble, ensemble->leaving->node, ensemble->waits_for, health);
+        /* A crash can leave files of a member that was being made or removed. */
+        for (size_t i = 0;
+             (fact = mr_facts_next_node(ensemble->facts, ensemble->resource->name, &i));)
+                if (ensemble_ordinal(ensemble->resource, fact) >= ensemble->n &&
+                    !ensemble_is_made(fact))
+                        add_leftover(ensemble, fact->node, NULL, health);
+}
+
+/* --- status */
+
+static const char *const holds[] = {
+        [ENSEMBLE_FREE] = "the members must run with the same list of servers first",
+        [ENSEMBLE_UNCONFIRMED] = "millrace has no record of that number in the spec, as after an "
+                                 "upgrade or a restore; set replicas to it, wait until the cluster "
+                                 "is ready, and change replicas again",
+        [ENSEMBLE_EPHEMERAL] = "fewer than 3 members with ephemeral storage can lose their data in "
+                               "a restart; set replicas back",
+        [ENSEMBLE_PAUSED] = "the change is paused; remove the annotation millrace.io/procedure",
+        [ENSEMBLE_MIGRATES] = "the cluster is migrating to KRaft; set replicas back",
+};
+
+void ensemble_report_size(const Ensemble *ensemble, MrDesired *out) {
+        const EnsemblePlan *plan = &ensemble->plan;
+
+        for (size_t i = 0; plan->sizes[0] > 0 && i < MR_ELEMENTS(plan->sizes); i++)
+                mr_tree_append(mr_tree_need_list(mr_tree_need_map(out->status, MR_QUORUM_KEY),
+                                                 ENSEMBLE_SIZES_KEY),
+                               mr_tree_new_int(plan->sizes[i]));
+        if (plan->is_changing)
+                mr_parts_block(out->parts, REASON,
+                               "spec.zookeeper.replicas: the ensemble goes to %" PRId64
+                               " member%s, one at a time and while all nodes are ready",
+                               plan->asked, plan->asked == 1 ? "" : "s");
+        else if (plan->size != plan->asked && plan->asked > 0)
+                mr_parts_block(out->parts, REASON,
+                               "spec.zookeeper.replicas: the ensemble keeps its %" PRId64
+                               " members: %s",
+                               plan->size, holds[plan->hold]);
+        if (!plan->is_changing && plan->size % 2 == 0)
+                mr_parts_warn(out->parts, "ZooKeeperEvenReplicas",
+                              "spec.zookeeper.replicas: %" PRId64
+                              " members survive no more failures than %" PRId64
+                              "; use an odd number",
+                              plan->size, plan->size - 1);
+}

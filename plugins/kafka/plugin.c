@@ -4,6 +4,7 @@
 
 #include "access.h"
 #include "java/java.h"
+#include "plugins/kafka/cluster/dynamic.h"
 #include "plugins/kafka/config/option-check.h"
 #include "plugins/kafka/rebalance/scale-down.h"
 #include "plugins/kafka/topic/topic.h"
@@ -34,6 +35,8 @@ static int admit(const MrResource *resource, const void *spec, MrError *err) {
                 r = policy_admit(resource, err);
         if (r >= 0)
                 r = scale_down_admit(resource, err);
+        if (r >= 0)
+                r = dynamic_admit(resource, err);
         if (r < 0 || resource->kind == &pool_kind)
                 return r;
         if (resource->kind == &kafka_kind)

@@ -178,12 +178,135 @@ static void the_daemon_may_end_after_each_step(void **state _unused_) {
                         crash_after(k, k & 1);
 }
 
+#define POOL(name, replicas, roles)                                                                \
+        "---\napiVersion: kafka.strimzi.io/v1\nkind: KafkaNodePool\n"                              \
+        "metadata: {name: " name ", labels: {strimzi.io/cluster: c}}\n"                            \
+        "spec: {replicas: " replicas ", roles: [" roles                                            \
+        "], storage: {type: persistent-claim, size: 1Gi}}\n"
+
+static void assert_settles(Sim *sim, const char *yaml) {
+        if (yaml)
+                sim_apply(sim, yaml);
+        settle(sim, "a change");
+        if (sim->violation)
+                fail_with(sim, "a change");
+}
+
+static size_t count_restarts(const Sim *sim) {
+        for (size_t i = 0; i < sim->n_happened; i++)
+                if (mr_streq(sim->happened[i].what, "restart"))
+                        return sim->happened[i].n;
+        return 0;
+}
+
+static void three_become_five_and_three_without_a_restart(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin();
+
+        assert_settles(sim, SPEC("3"));
+        assert_settles(sim, SPEC("5"));
+        assert_int_equal(sim_quorum_size(sim), 5);
+        sim_patch(sim, "KafkaNodePool", "b",
+                  "{metadata: {annotations: {strimzi.io/remove-node-ids: '[2, 6]'}}, spec: "
+                  "{replicas: 3}}");
+        assert_settles(sim, NULL);
+        EXPECT_VOTERS(sim, "3", "4", "5");
+        sim_check_settled(sim);
+        assert_null(sim->violation);
+        assert_int_equal(count_restarts(sim), 0);
+}
+
+static void a_removed_combined_node_restarts_no_other(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin();
+
+        assert_settles(sim, SPEC("4") POOL("b", "4", "broker, controller"));
+        sim_node(sim, "c-b-5")->is_drained = true;
+        sim_run(sim, 90 * SIM_SEC);
+        assert_settles(sim, POOL("b", "3", "broker, controller"));
+        assert_null(sim_node(sim, "c-b-5"));
+        assert_int_equal(count_restarts(sim), 0);
+}
+
+static void brokers_restart_once_if_they_know_too_few_controllers(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin();
+
+        assert_settles(sim, SPEC("1"));
+        assert_settles(sim, SPEC("2"));
+        assert_int_equal(count_restarts(sim), 0);
+        assert_settles(sim, SPEC("3"));
+        assert_int_equal(count_restarts(sim), 2);
+        assert_settles(sim, SPEC("1"));
+        assert_int_equal(count_restarts(sim), 2);
+}
+
+static Sim *begin_static(void) {
+        Sim *sim = begin();
+
+        sim_apply(sim, SPEC("1"));
+        sim_patch(sim, "Kafka", "c", "spec: {kafka: {version: 3.9.1}}");
+        assert_settles(sim, NULL);
+        return sim;
+}
+
+/* Returns false if that takes fewer steps. */
+static bool convert_and_replace(size_t steps_to_crash) {
+        _cleanup_(sim_freep) Sim *sim = begin_static();
+
+        sim_patch(sim, "Kafka", "c", "metadata: {annotations: {millrace.io/quorum: dynamic}}");
+        assert_settles(sim, POOL("b", "0", "controller") POOL("x", "3", "controller"));
+        assert_true(sim->is_static);
+        assert_int_equal(sim->n_nodes, 3);
+        sim_patch(sim, "Kafka", "c", "spec: {kafka: {version: 4.3.1}}");
+        sim->cut_batch = true;
+        sim->crash_after = sim->n_actions + steps_to_crash;
+        for (int i = 0; i < 3000 && !sim->violation && mr_tree_get(sim->voters, "2"); i++)
+                sim_run(sim, 100 * SIM_MSEC);
+        if (mr_tree_get(mr_tree_get(sim_node(sim, "c-a-0")->running, "settings"),
+                        "controller.quorum.voters"))
+                sim_violated(sim, "a broker loses the only controller that it knows");
+        assert_settles(sim, NULL);
+        EXPECT_VOTERS(sim, "3", "4", "5");
+        expect_gone(sim, "c-b-2");
+        assert_null(sim->violation);
+        return sim->crash_after == SIZE_MAX;
+}
+
+static void a_static_quorum_becomes_dynamic_and_is_replaced_despite_crashes(void **state _unused_) {
+        size_t n = 1;
+
+        while (convert_and_replace(n))
+                n += getenv("MILLRACE_QUICK") ? 17 : 1;
+        assert_true(n > 30);
+}
+
+static void a_quorum_converted_by_hand_restarts_no_node(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin_static();
+
+        assert_settles(sim, SPEC("1"));
+        assert_true(sim->is_static);
+        size_t before = count_restarts(sim);
+        sim->is_static = false;
+        sim_check_settled(sim);
+        assert_int_equal(count_restarts(sim), before);
+        sim_patch(sim, "Kafka", "c", "metadata: {annotations: {millrace.io/quorum: dynamic}}");
+        assert_settles(sim, NULL);
+        /* The claims still say static. */
+        sim_patch(sim, "Kafka", "c", "metadata: {annotations: null}");
+        assert_settles(sim, SPEC("2"));
+        assert_int_equal(sim_quorum_size(sim), 2);
+        assert_int_equal(count_restarts(sim), before + 3);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(controllers_come_and_go),
                 cmocka_unit_test(no_vote_is_taken_while_others_are_needed),
                 cmocka_unit_test(one_that_does_not_come_up_gets_no_vote),
                 cmocka_unit_test(the_daemon_may_end_after_each_step),
+                cmocka_unit_test(three_become_five_and_three_without_a_restart),
+                cmocka_unit_test(a_removed_combined_node_restarts_no_other),
+                cmocka_unit_test(brokers_restart_once_if_they_know_too_few_controllers),
+                cmocka_unit_test(a_static_quorum_becomes_dynamic_and_is_replaced_despite_crashes),
+                cmocka_unit_test(a_quorum_converted_by_hand_restarts_no_node),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

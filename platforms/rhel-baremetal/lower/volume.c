@@ -1,6 +1,8 @@
 /* Lowers volumes to claims. A disk of another node is left alone. A disk that lost its data is
  * reinitialized only when that is safe. */
 
+#include <string.h>
+
 #include <inttypes.h>
 
 #include "claim.h"
@@ -60,10 +62,21 @@ static void add_making(Lowering *lowering, const MrVolume *volume, const char *c
         mr_json_write(making, 0, out);
 }
 
-static MrTree *body_of(const MrVolume *volume) {
+/* A host never rewrites an identity, so a claim keeps the variant of the quorum that it was made
+ * for. The variant follows a dash. */
+static MrTree *identity_of(const MrVolume *volume, const MrTree *found) {
+        const char *quorum = mr_tree_get_string(found, "quorum");
+        MrVolume kept = *volume;
+
+        if (quorum && kept.quorum && strncmp(quorum, kept.quorum, strcspn(quorum, "-") + 1) == 0)
+                kept.quorum = quorum;
+        return mr_volume_identity(&kept);
+}
+
+static MrTree *body_of(const MrVolume *volume, const MrTree *found) {
         MrTree *body = mr_tree_new_map();
 
-        mr_tree_set(body, "identity", mr_volume_identity(volume));
+        mr_tree_set(body, "identity", identity_of(volume, found));
         mr_tree_set_int(body, "size", (int64_t) volume->size);
         mr_tree_set_bool(body, "delete", volume->delete_claim);
         mr_tree_set_string(body, "marker", volume->marker);
@@ -86,7 +99,7 @@ void lower_volume(Lowering *lowering, const MrVolume *volume) {
                                     .rank = RANK_VOLUME,
                                     .keep = !volume->delete_claim && !volume->is_ephemeral,
                                     .pending = lower_volume_problem(lowering, volume),
-                                    .body = body_of(volume),
+                                    .body = body_of(volume, found),
                                     .payload = mr_buf_text(&payload),
                             });
 }

@@ -3,6 +3,7 @@
 
 #include "certificates.h"
 #include "cluster.h"
+#include "dynamic.h"
 #include "objects.h"
 #include "plugins/common/java/properties.h"
 #include "plugins/common/java/variables.h"
@@ -315,6 +316,7 @@ int kafka_desire(const MrResource *resource, const KafkaSpec *spec, const MrFact
                 return r;
         kafka_probes(&cluster, &ret->probes);
         kafka_health(&cluster, &ret->health);
+        dynamic_convert(&cluster, ret);
         kafka_serving(&cluster, ret);
         moves_desire(&cluster, ret);
         kafka_status(&cluster, ret->status);

@@ -1,6 +1,7 @@
 /* Membership of a running cluster: adds and removes voters one at a time, and unregisters removed
  * nodes. */
 
+#include "dynamic.h"
 #include "plugins/kafka/config/entity.h"
 #include "plugins/kafka/health/look.h"
 
@@ -18,17 +19,8 @@ static void add_setting(const KafkaCluster *cluster, const char *scope, const ch
 /* "CONTROLPLANE-9090://h1:9090" of a controller that runs; NULL when that is not known. */
 static const char *listener_of(const KafkaCluster *cluster, const KafkaNode *node) {
         const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
-        const char *names = fact ? mr_tree_get_string(fact->settings, "controller.listener.names")
-                                 : NULL,
-                   *all = fact ? mr_tree_get_string(fact->settings, "advertised.listeners") : NULL;
 
-        for (const char *p = all; names && p && *p; p += *p == ',') {
-                size_t n = strcspn(p, ","), name = strlen(names);
-                if (strncmp(p, names, name) == 0 && strncmp(p + name, "://", 3) == 0)
-                        return mr_arena_strf(cluster->arena, "%.*s", (int) n, p);
-                p += n;
-        }
-        return NULL;
+        return fact ? dynamic_listener(cluster, fact->settings) : NULL;
 }
 
 /* Adds the next joining controller that has caught up. Returns false if all of them vote. */
@@ -76,15 +68,19 @@ static bool take_lost_vote(const KafkaCluster *cluster, MrParts *parts) {
         return false;
 }
 
+static bool dismiss(const KafkaCluster *cluster, const KafkaNode *node, MrParts *parts) {
+        return !dynamic_is_needed(cluster, node) && take_vote_of(cluster, node, parts);
+}
+
 /* Removes one leaving voter. Called after all new voters have joined. */
 static void take_vote(const KafkaCluster *cluster, MrParts *parts) {
         for (size_t i = cluster->n_nodes; i-- > 0;)
-                if (cluster->nodes[i].leaves && take_vote_of(cluster, &cluster->nodes[i], parts))
+                if (cluster->nodes[i].leaves && dismiss(cluster, &cluster->nodes[i], parts))
                         return;
         for (size_t i = 0; i < cluster->n_leftovers; i++) {
                 const KafkaLeftover *leftover = &cluster->leftovers[i];
                 KafkaNode node = {.name = leftover->name, .id = leftover->id};
-                if (leftover->was_controller && take_vote_of(cluster, &node, parts))
+                if (leftover->was_controller && dismiss(cluster, &node, parts))
                         return;
         }
 }

@@ -2,6 +2,7 @@ kafka_sources += files(
   'certificates.c',
   'cluster.c',
   'desired.c',
+  'dynamic.c',
   'members.c',
   'nodes.c',
   'objects.c',

@@ -1,6 +1,6 @@
 /* The nodes of a cluster: those in the spec, removed ones that must stay, and leftovers. */
 
-#include "cluster.h"
+#include "dynamic.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -234,11 +234,10 @@ static void tell_leftover(KafkaCluster *cluster, const KafkaLeftover *leftover) 
         int64_t n = kafka_kept_by(cluster, leftover->id);
 
         if (leftover->was_controller && !cluster->is_dynamic && !cluster->resource->is_deleted)
-                kafka_block(
-                        cluster, "ScaleDownPreventionCheck",
-                        "%s votes among the controllers, whose number cannot be changed yet, but "
-                        "no node pool has a node with its id; put the pool back",
-                        leftover->name);
+                kafka_block(cluster, "ScaleDownPreventionCheck",
+                            "%s votes among the controllers of a static quorum, but "
+                            "no node pool has a node with its id; put the pool back",
+                            leftover->name);
         if (n > 0)
                 kafka_block(cluster, "ScaleDownPreventionCheck",
                             "%s hosts %" PRId64 " partitions, but no node pool has a node with its "

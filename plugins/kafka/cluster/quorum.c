@@ -1,7 +1,7 @@
 /* The controller quorum: its kind, its members and the allowed role changes. A founder is an
  * initial voter of a dynamic quorum. */
 
-#include "cluster.h"
+#include "dynamic.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -9,7 +9,7 @@
 /* The founders' directory ids. Recorded on every node until the quorum has formed. */
 #define FOUNDERS "quorum.founders"
 
-/* Storage records the kind of quorum. A new spec or version never changes it. */
+/* Storage records the kind of quorum. A new version never changes it. */
 static int check_claim(KafkaCluster *cluster, const char *name, const char *quorum, MrError *err) {
         bool was_kraft = !mr_streq(quorum, "zookeeper");
 
@@ -50,7 +50,8 @@ int kafka_quorum_check(KafkaCluster *cluster, MrError *err) {
                 }
         }
         /* Without claims, a configured voter list shows that the quorum is static. */
-        cluster->is_dynamic = cluster->is_dynamic && !kafka_told_voters(cluster);
+        cluster->is_dynamic = (cluster->is_dynamic && !kafka_told_voters(cluster)) ||
+                              (cluster->is_kraft && dynamic_is_reached(cluster));
         return 0;
 }
 
@@ -165,10 +166,8 @@ static void keep_roles(KafkaCluster *cluster, KafkaNode *node) {
                 node->is_controller = true;
                 node->leaves = cluster->is_dynamic;
                 kafka_block(cluster, "RoleChange",
-                            cluster->is_dynamic
-                                    ? "%s stays a controller while it votes"
-                                    : "%s stays a controller: the number of controllers cannot be "
-                                      "changed yet",
+                            cluster->is_dynamic ? "%s stays a controller while it votes"
+                                                : "%s stays a controller: " STATIC_ADVICE,
                             node->name);
         }
         if (had_role(cluster, node, "broker") && !node->is_broker &&
@@ -185,8 +184,8 @@ static void keep_roles(KafkaCluster *cluster, KafkaNode *node) {
                 node->is_controller = false;
                 node->is_broker = true;
                 kafka_block(cluster, "RoleChange",
-                            "%s stays a broker only: the number of controllers cannot be changed "
-                            "yet",
+                            "%s stays a broker only: a broker cannot become a controller; add "
+                            "controllers in another pool",
                             node->name);
         }
 }
@@ -256,9 +255,8 @@ static bool may_be_made(KafkaCluster *cluster, KafkaNode *node, const char *vote
 static void leave_out(KafkaCluster *cluster, const KafkaNode *node) {
         mr_strings_add(cluster->arena, &cluster->left_out, node->name);
         kafka_block(cluster, "ControllerScaling",
-                    cluster->is_dynamic
-                            ? "%s is not created: the voters are not known yet"
-                            : "%s is not created: the number of controllers cannot be changed yet",
+                    cluster->is_dynamic ? "%s is not created: the voters are not known yet"
+                                        : "%s is not created: " STATIC_ADVICE,
                     node->name);
 }
 
@@ -272,6 +270,8 @@ void kafka_roles_settle(KafkaCluster *cluster) {
         for (size_t i = 0; i < cluster->n_nodes; i++) {
                 KafkaNode *node = &cluster->nodes[i];
                 keep_roles(cluster, node);
+                if (node->kept_because && node->is_controller && !cluster->is_dynamic)
+                        kafka_block(cluster, "ControllerScaling", STATIC_ADVICE);
                 if (!may_be_made(cluster, node, voters)) {
                         leave_out(cluster, node);
                         continue;

@@ -10,6 +10,7 @@
 #include "options.h"
 #include "plugins/common/java/properties.h"
 #include "plugins/common/nodes/ensemble.h"
+#include "plugins/kafka/cluster/dynamic.h"
 #include "plugins/kafka/health/look.h"
 #include "plugins/kafka/listeners/listener.h"
 #include "plugins/kafka/listeners/oauth.h"
@@ -226,17 +227,18 @@ static const char *former_voters(const KafkaCluster *cluster) {
 
 static void set_quorum(Writer *writer) {
         const KafkaCluster *cluster = writer->cluster;
-        const char *former = former_voters(cluster);
+        /* The file of a broker has what its settings record, because restarts depend on that. */
+        const char *former = !cluster->is_dynamic ? former_voters(cluster)
+                             : writer->node->is_controller
+                                     ? NULL
+                                     : dynamic_kept_servers(cluster, writer->node);
         const char *list =
-                !cluster->is_dynamic && former
-                        ? former
-                        : list_controllers(cluster, writer->node, !cluster->is_dynamic, false);
+                former ? former
+                       : list_controllers(cluster, writer->node, !cluster->is_dynamic, false);
 
         /* The list is empty while every controller still waits to be created. */
         if (list)
-                set(writer,
-                    cluster->is_dynamic ? "controller.quorum.bootstrap.servers"
-                                        : "controller.quorum.voters",
+                set(writer, cluster->is_dynamic ? BOOTSTRAP_SERVERS : "controller.quorum.voters",
                     list);
 }
 
@@ -354,6 +356,8 @@ static const char *shown(MrArena *arena, const char *key, const char *value) {
 static const char *of_restart(const Writer *writer, const char *key, const char *value) {
         const MrNodeFact *fact = mr_facts_node(writer->cluster->facts, writer->node->name);
 
+        if (mr_streq(key, BOOTSTRAP_SERVERS))
+                return dynamic_kept_servers(writer->cluster, writer->node) ?: value;
         if (writer->node->is_broker || !option_is_of_brokers(key))
                 return shown(writer->cluster->arena, key, value);
         const char *told = fact ? mr_tree_get_string(mr_node_told(fact), key) : NULL;

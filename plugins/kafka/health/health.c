@@ -123,10 +123,9 @@ static void judge_leftover(const KafkaCluster *cluster, const KafkaLeftover *lef
 
         *health = (MrNodeHealth){.node = leftover->name, .is_ready = true};
         if (leftover->was_controller && kafka_may_vote(cluster, leftover->id))
-                health->in_the_way = cluster->is_dynamic
-                                             ? "it votes in the quorum of controllers"
-                                             : "it votes in the quorum of controllers, whose "
-                                               "number cannot be changed yet; put the node back";
+                health->in_the_way = cluster->is_dynamic ? "it votes in the quorum of controllers"
+                                                         : "it votes in the quorum of controllers, "
+                                                           "which is static; put the node back";
         else if (n < 0)
                 health->in_the_way = "it is not known yet whether it hosts partitions";
         else if (n > 0)

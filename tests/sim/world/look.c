@@ -93,6 +93,8 @@ static bool alter(Sim *sim, const Setting *setting) {
         if (mr_streq(setting->scope, "voter/") &&
             !sim_quorum_alter(sim, setting->key, setting->value))
                 return false;
+        if (mr_streq(setting->scope, "feature/") && mr_streq(setting->key, "kraft.version"))
+                sim->is_static = false;
         if (mr_streq(setting->scope, "quota/"))
                 mr_tree_set_string(mr_tree_need_map(sim->quotas, ""), setting->key, setting->value);
         if (mr_streq(setting->scope, "broker/") && setting->value)

@@ -66,6 +66,7 @@ static void found(Sim *sim, const SimNode *node, MrTree *take_founders) {
                 sim_violated(sim, "%s founds a quorum, and there is one without it",
                              node->instance);
         mr_tree_set_string(sim->directories, id, directory);
+        sim->is_static = false;
         if (!sim->voters)
                 sim->voters = TAKE(founders);
 }
@@ -86,6 +87,7 @@ static void format(Sim *sim, const SimNode *node) {
         const char *fixed =
                 mr_tree_get_string(mr_tree_get(unit, "settings"), "controller.quorum.voters");
         if (fixed) {
+                sim->is_static |= !sim->voters;
                 if (!sim->voters)
                         sim->voters = founders_of(fixed);
                 mr_tree_set_string(sim->directories, id, mr_tree_get_string(sim->voters, id));
@@ -198,7 +200,7 @@ void sim_quorum_see(const Sim *sim, MrTree *view) {
         mr_tree_set_int(quorum, "leader", leader);
         for (size_t i = 0; i < mr_tree_size(sim->voters); i++)
                 mr_tree_set_int(mr_tree_need_map(voters, mr_tree_key(sim->voters, i)), "lag", -1);
-        if (leader >= 0)
+        if (leader >= 0 && !sim->is_static)
                 see_votes(sim, view);
         for (size_t i = 0; i < sim->n_nodes; i++) {
                 const SimNode *node = sim->nodes[i];
@@ -271,6 +273,8 @@ bool sim_quorum_alter(Sim *sim, const char *key, const char *listener) {
         const char *slash = strchr(key, '/'), *directory = slash ? slash + 1 : "";
         _cleanup_free_ char *id = mr_strndup(key, strcspn(key, "/"));
 
+        if (sim->is_static)
+                sim_violated(sim, "the voters of a static quorum are changed");
         if (leader_of(sim) < 0)
                 return false;
         if (listener && !give_vote(sim, id, directory))

@@ -1,0 +1,23 @@
+#pragma once
+
+/* How a static quorum becomes dynamic, and how nodes find the controllers of a dynamic one. */
+
+#include "cluster.h"
+
+#define BOOTSTRAP_SERVERS "controller.quorum.bootstrap.servers"
+#define QUORUM_ANNOTATION "millrace.io/quorum"
+#define STATIC_ADVICE                                                                              \
+        "a static quorum keeps its controllers; on Kafka 4.1 or newer, annotate the Kafka "        \
+        "with " QUORUM_ANNOTATION "=dynamic"
+
+int dynamic_admit(const MrResource *resource, MrError *err);
+/* Whether the quorum is dynamic, although its claims may have been made for a static one. */
+bool dynamic_is_reached(const KafkaCluster *cluster);
+/* Raises kraft.version if the annotation asks for it. Call it after kafka_health(). */
+void dynamic_convert(const KafkaCluster *cluster, MrDesired *out);
+/* "CONTROLPLANE-9090://h1:9090" from a controller's settings, or NULL. */
+const char *dynamic_listener(const KafkaCluster *cluster, const MrTree *settings);
+/* The node's present BOOTSTRAP_SERVERS if it can keep them, which saves a restart. Else NULL. */
+const char *dynamic_kept_servers(const KafkaCluster *cluster, const KafkaNode *node);
+/* Whether a running broker needs this leaving controller until the broker has restarted. */
+bool dynamic_is_needed(const KafkaCluster *cluster, const KafkaNode *leaving);

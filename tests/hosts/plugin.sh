@@ -25,7 +25,7 @@ check "the manual's commands build and start the example" h1 sh -ec "cd /var/tmp
 $(sed -n '/checked: plugin/,/^```$/p' "$MILLRACE_REPOSITORY/packaging/doc/plugins.md" | sed '1,2d; $d')" || bail "there is no plugin"
 check "the example's messages reach Kafka" wait_for 120 "messages" has_messages heartbeat
 check "a wrong field of the example is named" contains spec.rate < <(heartbeat "rate: 0" | ctl apply -f - 2>&1)
-check "the example has a plan for Kubernetes" contains StatefulSet < <(heartbeat "" | ctl plan --platform kubernetes -o yaml -f -)
+check "the example has a plan for Kubernetes" contains StatefulSet < <(heartbeat "" | ctl plan --platform kubernetes -o manifests -f -)
 
 pid=$(producer_pid)
 check "the daemon starts with a refused plugin" h1 sh -c "chmod o+w $plugin && systemctl restart millraced"

@@ -15,6 +15,7 @@
 #include "plugins/kafka/config/properties.h"
 #include "plugins/kafka/config/quotas.h"
 #include "plugins/kafka/config/replication.h"
+#include "plugins/kafka/health/pace.h"
 #include "plugins/kafka/listeners/listener.h"
 #include "plugins/kafka/listeners/oauth.h"
 #include "plugins/kafka/policy.h"
@@ -316,6 +317,7 @@ int kafka_desire(const MrResource *resource, const KafkaSpec *spec, const MrFact
                 return r;
         kafka_probes(&cluster, &ret->probes);
         kafka_health(&cluster, &ret->health);
+        ret->health.roll = kafka_pace(&cluster);
         dynamic_convert(&cluster, ret);
         kafka_serving(&cluster, ret);
         moves_desire(&cluster, ret);

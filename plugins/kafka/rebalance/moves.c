@@ -1,5 +1,6 @@
 #include "moves.h"
 
+#include "factor.h"
 #include "scale-down.h"
 
 #define NAMED_MAX 10
@@ -8,6 +9,7 @@ static const MrProcedureKind moves_kind = {"Moves", 1, batch_phases};
 
 /* The most urgent comes first. */
 static const Purpose *const purposes[] = {
+        &factor_purpose,
         &scale_down_purpose,
 };
 

@@ -8,6 +8,7 @@
 #include "ensemble.h"
 #include "host/common/batch.h"
 #include "model/annotations.h"
+#include "racks.h"
 #include "sdk/str.h"
 #include "sim.h"
 
@@ -302,7 +303,7 @@ static void restart_node(Sim *sim, const MrTree *step) {
         check_hold(sim, step);
         if (!node)
                 return;
-        why = sim_node_spared(sim, node);
+        why = sim_has_batch(sim) ? sim_batch_obstacle(sim, node) : sim_node_spared(sim, node);
         if (why)
                 sim_violated(sim, "%s was restarted: %s", node->instance, why);
         node->by_us = true;

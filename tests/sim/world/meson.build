@@ -11,6 +11,7 @@ sim_sources += files(
   'node.c',
   'observation.c',
   'quorum.c',
+  'racks.c',
   'replicas.c',
   'rules.c',
   'secrets.c',

@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "racks.h"
 #include "sdk/str.h"
 
 /* A step that was decided during a drain may arrive this long after its end. */
@@ -67,7 +68,9 @@ static bool is_known_well(const Sim *sim, const SimNode *node) {
 }
 
 void sim_rule_take_down(Sim *sim, SimNode *node, bool is_restart) {
-        const char *why = is_known_well(sim, node) ? take_down_obstacle(sim, node) : NULL;
+        const char *why = is_restart && sim_has_batch(sim) ? sim_batch_obstacle(sim, node)
+                          : is_known_well(sim, node)       ? take_down_obstacle(sim, node)
+                                                           : NULL;
 
         if (why)
                 sim_violated(sim, "%s is taken down, but %s", node->instance, why);

@@ -155,11 +155,18 @@ static void begin_batch(Mover *mover, Job *jobs) {
 
 /* --- the procedure */
 
+/* A partition that only gains replicas lists them from the start of its move. */
+static bool is_unfinished(const Mover *mover, Move move) {
+        return move.partition &&
+               (!replicas_equal(move.partition->replicas, move.to) ||
+                mr_tree_get(layout_seen(mover->cluster, "reassignments", move.partition->topic),
+                            kafka_id_text(mover->cluster, move.partition->index)));
+}
+
 static bool keeps_batch(const Purpose *purpose, const Job *job) {
         for (size_t i = 0; i < batch_size(job->mover); i++) {
                 Move move = batch_move(job->mover, i);
-                if (move.partition && !replicas_equal(move.partition->replicas, move.to) &&
-                    !purpose->keeps(job, move))
+                if (is_unfinished(job->mover, move) && !purpose->keeps(job, move))
                         return false;
         }
         return job->mover->procedure->request != MR_PROCEDURE_CANCEL;

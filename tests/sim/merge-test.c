@@ -3,6 +3,8 @@
 
 #include "tenant-cluster.h"
 
+#include "sim/world/replicas.h"
+
 #define ROUNDS 60
 #define EDITS 18
 #define KEYS 4
@@ -61,15 +63,19 @@ static void grow(Sim *sim, int64_t *most) {
 
 static void resize(Sim *sim, Key *key) {
         static const char *const values[] = {"1", "2", "3"};
+        static const char *const brokers[] = {"[0]", "[0,1]", "[0,1,2]"};
         unsigned side = side_of(sim, key);
         size_t i = sim_random(sim, MR_ELEMENTS(values));
         _cleanup_free_ char *patch = mr_strf("spec: {replicas: %s}", values[i]);
 
         key->last[side] = values[i];
         if (side == BY_RESOURCE)
-                sim_patch(sim, TOPIC, "t", patch);
-        else
-                mr_tree_set_int(sim_entity(sim, "Topic", "t"), "replicas", (int64_t) i + 1);
+                return sim_patch(sim, TOPIC, "t", patch);
+        MrTree *partition = mr_tree_find(sim->replicas, "partitions[0]", false);
+        mr_tree_set(partition, "on", mr_json_parse(brokers[i]));
+        mr_tree_remove(partition, "to");
+        mr_tree_remove(sim_entity(sim, "Topic", "t"), "moving");
+        mr_tree_set_int(sim_entity(sim, "Topic", "t"), "replicas", (int64_t) i + 1);
 }
 
 static void play_round(Sim *sim, int round) {
@@ -94,7 +100,6 @@ static void play_round(Sim *sim, int round) {
         }
         sim->link_fails = 0;
         sweep(sim);
-        mr_tree_remove(sim_entity(sim, "Topic", "t"), "moving");
         sweep(sim);
         for (int i = 0; i < KEYS; i++)
                 check(sim, &keys[i], round);
@@ -113,6 +118,10 @@ static void edits_on_both_sides_converge_without_loss(void **state) {
         const char *seeds = getenv("MILLRACE_SIM_SEEDS");
         Sim *sim = *state;
 
+        sim_patch(sim, "Kafka", "c", "spec: {kafka: {replicas: 3}}");
+        assert_true(sim_settle(sim, 300));
+        sim_add_topic(sim, (SimTopic){"t", 1, 1, 0});
+        mr_tree_set_bool(sim->replicas, "resizes", true);
         put(sim, TOPIC, "t", "partitions: 1, replicas: 1");
         sweep(sim);
         for (int round = 0; round < ROUNDS * (seeds ? strtol(seeds, NULL, 10) : 1); round++)

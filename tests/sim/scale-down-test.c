@@ -498,6 +498,7 @@ static void a_kafka_topic_neither_takes_nor_reverts_the_lowered_minimum(void **s
 static void a_new_replication_factor_waits_for_the_batch(void **state) {
         Sim *sim = *state;
 
+        mr_tree_set_bool(sim->replicas, "resizes", true);
         put(sim, TOPIC, "single", "replicas: 1");
         begin_slowly(sim);
         put(sim, TOPIC, "single", "replicas: 2");

@@ -35,6 +35,21 @@ static int tear_down_standalone(void **state) {
         return r;
 }
 
+static void replicas_change_without_a_kafka_resource(void **state) {
+        Sim *sim = *state;
+
+        start(sim, "{}");
+        put(sim, TOPIC, "t", "partitions: 3, replicas: 1");
+        sweep(sim);
+        put(sim, TOPIC, "t", "partitions: 3, replicas: 2");
+        sweep(sim);
+        assert_string_equal(in_kafka(sim, "Topic", "t", "replicas"), "2");
+        assert_string_equal(in_kafka(sim, "Topic", "t", "throttled"), "true");
+        mr_tree_remove(sim_entity(sim, "Topic", "t"), "moving");
+        sweep(sim);
+        assert_string_equal(in_kafka(sim, "Topic", "t", "throttled"), "");
+}
+
 static void the_daemon_keeps_the_rights_of_its_certificate(void **state) {
         static const char *const names[] = {"operator", "CN=operator", "CN=operator,O=Example"};
         Sim *sim = *state;
@@ -109,6 +124,7 @@ static void a_pattern_ignores_whole_names(void **state) {
 
 int main(void) {
         const struct CMUnitTest tests[] = {
+                STANDALONE_TEST(replicas_change_without_a_kafka_resource),
                 STANDALONE_TEST(the_daemon_keeps_the_rights_of_its_certificate),
                 STANDALONE_TEST(a_topic_is_deleted_without_a_finalizer),
                 STANDALONE_TEST(only_alterable_options_change),

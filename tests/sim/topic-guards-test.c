@@ -2,6 +2,8 @@
 
 #include "tenant-cluster.h"
 
+#include "sim/world/replicas.h"
+
 #define CONFIRM_SYNC ANNOTATION("millrace.io/confirm-first-sync", "true")
 #define CONFIRM(value) ANNOTATION("millrace.io/confirm-deletion", value)
 #define ONE_WAY ANNOTATION("millrace.io/topic-sync", "one-way")
@@ -18,7 +20,10 @@ static void add_connect(Sim *sim) {
 static void the_first_sync_drops_replicas_only_after_a_confirmation(void **state) {
         Sim *sim = *state;
 
-        sim_put_entity(sim, "Topic", "t", tree_of("replicas: 3"));
+        sim_patch(sim, "Kafka", "c", "spec: {kafka: {replicas: 3}}");
+        assert_true(sim_settle(sim, 300));
+        sim_add_topic(sim, (SimTopic){"t", 1, 3, 0});
+        mr_tree_set_bool(sim->replicas, "resizes", true);
         put(sim, TOPIC, "t", "replicas: 1");
         sweep(sim);
         sim_crash(sim);

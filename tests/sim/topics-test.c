@@ -202,9 +202,10 @@ static void what_kafka_cannot_do_is_refused(void **state) {
         create(sim, "partitions: 4");
 }
 
-static void replicas_move_with_a_throttle(void **state) {
+static void replicas_of_a_paused_cluster_move_with_a_throttle(void **state) {
         Sim *sim = *state;
 
+        sim_patch(sim, "Kafka", "c", ANNOTATION("strimzi.io/pause-reconciliation", "true"));
         create(sim, "partitions: 3, replicas: 1");
         sim_patch(sim, TOPIC, "t", ANNOTATION("millrace.io/replication-throttle", "1Mi"));
         create(sim, "partitions: 3, replicas: 2");
@@ -465,7 +466,7 @@ int main(void) {
                 TENANT_TEST(annotations_and_the_spec_make_it_one_way),
                 TENANT_TEST(a_file_takes_over_an_import_and_is_one_way),
                 TENANT_TEST(what_kafka_cannot_do_is_refused),
-                TENANT_TEST(replicas_move_with_a_throttle),
+                TENANT_TEST(replicas_of_a_paused_cluster_move_with_a_throttle),
                 TENANT_TEST(the_older_of_two_resources_wins),
                 TENANT_TEST(a_paused_or_unmanaged_topic_is_left_alone),
                 TENANT_TEST(other_namespaces_need_the_consent_of_the_cluster),

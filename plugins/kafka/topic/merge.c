@@ -139,7 +139,9 @@ static void merge_field(TopicMerge *merge, const MrTree *last, const char *field
                 set(arena, &merge->agreed, field, kafka);
                 return;
         }
-        const char *base = base_of(last, field, spec, kafka);
+        const char *base = merge->is_resizing && mr_streq(field, TOPIC_REPLICAS)
+                                   ? kafka
+                                   : base_of(last, field, spec, kafka);
         bool kafka_changed = merge->is_two_way && !is_same(kafka, base);
         bool spec_changed = !is_same(spec, base);
         bool shrinks = mr_streq(field, TOPIC_PARTITIONS) && count_of(spec) < count_of(kafka);

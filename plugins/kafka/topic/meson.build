@@ -3,6 +3,7 @@ kafka_sources += files(
   'import.c',
   'loss.c',
   'merge.c',
+  'replicas.c',
   'spec.c',
   'topic.c',
 )

@@ -29,8 +29,8 @@ static const MrField change_rows[] = {
                .doc = "The number of replicas after the change."),
         MR_STRING("state", MrUnread, text, .doc = "Either pending or ongoing."),
         MR_STRING("message", MrUnread, text, .doc = "How far the change is."),
-        MR_STRING("sessionId", MrUnread, text, .flags = MR_OBSOLETE,
-                  .doc = "The task of Cruise Control, which millrace does not need."),
+        MR_STRING("sessionId", MrUnread, text,
+                  .doc = "Set while the procedure of the Kafka carries out the change."),
         {},
 };
 

@@ -3,14 +3,11 @@
 
 #include "topic.h"
 
-#include <inttypes.h>
-
 #include "plugins/kafka/rebalance/throttle.h"
 
 #define MANAGED_ANNOTATION "strimzi.io/managed"
 #define ID_ANNOTATION "millrace.io/topic-id"
 #define FIRST_SYNC_ANNOTATION "millrace.io/confirm-first-sync"
-#define MOVE_POLL_SEC 2
 
 typedef struct Topic {
         const MrResource *resource;
@@ -177,33 +174,6 @@ static const char *words_of(const Topic *topic, const MrStrings *fields, const M
         return mr_arena_strdup(topic->arena, mr_buf_text(&words));
 }
 
-/* A reassignment that another tool began keeps its throttle: only ours is in the status. */
-static void follow_move(const Topic *topic, const TopicMerge *merge, MrTree *wanted) {
-        const MrTree *found = topic->fact.found;
-        bool begins = found && mr_strings_has(&merge->sending, TOPIC_REPLICAS);
-        int64_t moving = mr_tree_get_int(found, "moving", 0);
-        uint64_t throttle = policy_throttle(&topic->policy, topic->resource);
-
-        if (!begins && !(mr_tree_get(topic->old, "replicasChange") &&
-                         (moving > 0 || mr_tree_get(found, "throttled"))))
-                return;
-        MrTree *progress = mr_tree_need_map(topic->out->status, "replicasChange");
-        mr_tree_set_int(progress, "targetReplicas", mr_tree_get_int(wanted, TOPIC_REPLICAS, 0));
-        mr_tree_set_string(progress, "state", begins ? "pending" : "ongoing");
-        topic->out->recheck_sec = MOVE_POLL_SEC;
-        if (begins) {
-                if (throttle > 0)
-                        mr_tree_set_int(wanted, "throttle", (int64_t) throttle);
-                return;
-        }
-        int64_t all = mr_tree_get_int(found, TOPIC_PARTITIONS, 0);
-        mr_tree_set_string(progress, "message",
-                           mr_arena_strf(topic->arena, "%" PRId64 " of %" PRId64 " partitions done",
-                                         all - moving, all));
-        if (moving == 0)
-                mr_tree_remove(wanted, "throttled");
-}
-
 static void send_changes(const Topic *topic, const TopicMerge *merge) {
         const MrTree *found = topic->fact.found;
         MrTree *wanted =
@@ -213,9 +183,19 @@ static void send_changes(const Topic *topic, const TopicMerge *merge) {
         for (size_t i = 0; i < merge->sending.n; i++)
                 topic_set_field(wanted, merge->sending.items[i],
                                 mr_pairs_get(&merge->target, merge->sending.items[i]));
-        follow_move(topic, merge, wanted);
+        ReplicasChange change = {.resource = topic->resource,
+                                 .facts = topic->facts,
+                                 .policy = &topic->policy,
+                                 .name = topic->name,
+                                 .old = topic->old,
+                                 .found = found,
+                                 .sending = &merge->sending,
+                                 .wanted = wanted,
+                                 .out = topic->out};
+        const char *waits = topic_change_replicas(&change);
         add(topic,
             (MrEntity){.wanted = wanted,
+                       .pending = waits,
                        .reason = *words ? words : "its replicas have moved, so the throttle ends"});
 }
 
@@ -303,20 +283,6 @@ static bool needs_confirmation(const Topic *topic, const TopicMerge *merge) {
         return losses.n > 0;
 }
 
-/* Two reassignments would overwrite each other's targets and throttles. */
-static bool waits_for_batch(const Topic *topic, const TopicMerge *merge) {
-        if (!topic->fact.found || !mr_strings_has(&merge->sending, TOPIC_REPLICAS))
-                return false;
-        _cleanup_(mr_tree_freep) MrTree *record = mr_procedure_stored(topic->facts);
-        if (!mr_tree_find(record, "data.batch", false))
-                return false;
-        desired_lacks(topic->out, NULL,
-                      "the cluster is moving partitions; spec.replicas changes when that ends or "
-                      "is paused");
-        topic->out->recheck_sec = MOVE_POLL_SEC;
-        return true;
-}
-
 /* A minimum that a batch has lowered is not a change to take or revert. The topic is read until it
  * is back, so that no stale reading outlasts the record. */
 static MrPairs fields_in_kafka(const Topic *topic) {
@@ -334,11 +300,12 @@ static void synchronize(const Topic *topic) {
         MrPairs spec = topic_fields(topic->spec, topic->arena);
         TopicMerge merge = {.spec = merged_fields(topic, spec, !topic->fact.found),
                             .kafka = fields_in_kafka(topic),
-                            .is_two_way = topic->is_two_way};
+                            .is_two_way = topic->is_two_way,
+                            .is_resizing = topic_is_in_procedure(topic->old)};
 
         topic_merge(&merge, is_known(topic) ? mr_tree_get(topic->old, "sync") : NULL, topic->arena);
         /* Nothing is recorded, so the next pass has no base either. */
-        if (needs_confirmation(topic, &merge) || waits_for_batch(topic, &merge))
+        if (needs_confirmation(topic, &merge))
                 return keep_status(topic);
         topic_merge_record(&merge, mr_tree_need_map(status, "sync"));
         mr_tree_set_string(status, "topicName", topic->name);

@@ -29,6 +29,22 @@ void topic_check(const MrResource *resource, const KafkaPolicy *policy, const Mr
 /* Whether Kafka 4 removed this option, and the cluster has that release. */
 bool topic_option_is_removed(const KafkaPolicy *policy, const char *option);
 
+/* replicas.c */
+typedef struct ReplicasChange {
+        const MrResource *resource;
+        const MrFacts *facts;
+        const KafkaPolicy *policy;
+        const char *name;
+        const MrTree *old, *found; /* the last status and the entity; either may be NULL */
+        const MrStrings *sending;  /* as in TopicMerge */
+        MrTree *wanted;            /* the entity with those changes */
+        MrDesired *out;
+} ReplicasChange;
+
+/* Adapts `wanted`, and sets status.replicasChange. Returns what the write waits for, or NULL. */
+const char *topic_change_replicas(const ReplicasChange *change);
+bool topic_is_in_procedure(const MrTree *status);
+
 /* import.c */
 MrStrayFate topic_stray(const MrStray *stray, const KafkaPolicy *policy, MrTree *resource);
 
@@ -49,6 +65,7 @@ bool topic_is_throttle(const char *field);
 typedef struct TopicMerge {
         MrPairs spec, kafka;
         bool is_two_way;
+        bool is_resizing; /* its replicas are changing, so their number is no change by a user */
         /* Results: */
         MrPairs target;            /* new values of the fields that change */
         MrPairs agreed;            /* the base of the next merge */

@@ -207,6 +207,10 @@ static void begin_or_end(const Mover *mover, bool is_wanted) {
 static void open_notes(const Purpose *purpose, Job *job) {
         MrProcedure *procedure = job->mover->procedure;
 
+        if (job->is_wanted && procedure->kind && procedure->kind != &moves_kind)
+                mr_parts_warn(job->mover->parts, "ProcedureWaits",
+                              "the %s waits until the procedure %s has ended", purpose->name,
+                              procedure->kind->name);
         if (procedure->kind != &moves_kind)
                 job->is_wanted = false;
         else if (job->is_wanted)
@@ -224,13 +228,17 @@ void moves_desire(const KafkaCluster *cluster, MrDesired *out) {
 
         if (cluster->resource->is_deleted)
                 return;
-        *procedure = mr_procedure_read(&moves_kind, cluster->resource, cluster->facts, out->parts);
+        /* A procedure of another kind may have the record. */
+        if (!procedure->kind)
+                *procedure = mr_procedure_read(&moves_kind, cluster->resource, cluster->facts,
+                                               out->parts);
         if (layout_read(cluster, &mover.layout))
                 mover.unready = find_unready(cluster, &out->health);
         for (size_t i = 0; i < N_PURPOSES; i++) {
                 jobs[i] = (Job){cluster, &mover, out};
-                jobs[i].has_batch =
-                        procedure->phase != BATCH_PLANNING && is_current(&mover, purposes[i]);
+                jobs[i].has_batch = procedure->kind == &moves_kind &&
+                                    procedure->phase != BATCH_PLANNING &&
+                                    is_current(&mover, purposes[i]);
                 jobs[i].is_wanted =
                         purposes[i]->wants(&jobs[i]) && procedure->request != MR_PROCEDURE_CANCEL;
                 is_wanted |= jobs[i].is_wanted;

@@ -144,10 +144,11 @@ static void judge_node(const KafkaLook *look, const KafkaNode *node, MrNodeHealt
         health->may_stop = !health->in_the_way;
         judge_data(look, node, health);
         health->has_expired = certificates_have_ended(look->cluster, node);
-        health->order = former                                ? ORDER_FORMER_ADDRESS
-                        : !health->is_ready                   ? ORDER_NOT_READY
-                        : node->id == active_controller(look) ? ORDER_ACTIVE_CONTROLLER
-                                                              : ORDER_NODE;
+        health->leads = node->id == active_controller(look);
+        health->order = former              ? ORDER_FORMER_ADDRESS
+                        : !health->is_ready ? ORDER_NOT_READY
+                        : health->leads     ? ORDER_ACTIVE_CONTROLLER
+                                            : ORDER_NODE;
 }
 
 void kafka_health(const KafkaCluster *cluster, MrHealth *ret) {

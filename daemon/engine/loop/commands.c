@@ -15,6 +15,13 @@ static int restart_all(Engine *engine, const Tracked *tracked, const char *reaso
         return r;
 }
 
+/* `cluster` is NAME or KIND/NAME. Clusters of different kinds may share a name. */
+static bool is_named(const MrResource *resource, const char *cluster) {
+        _cleanup_free_ char *full = mr_strf("%s/%s", resource->kind->name, resource->name);
+
+        return mr_streq(cluster, resource->name) || mr_streq(cluster, full);
+}
+
 int engine_restart(Engine *engine, const char *ns, const char *cluster, const char *node,
                    const char *reason, MrError *err) {
         bool is_found = false;
@@ -24,7 +31,7 @@ int engine_restart(Engine *engine, const char *ns, const char *cluster, const ch
                 const Tracked *tracked = cache_resources(engine->cache)->items[i];
                 if (node ? !tracked_has_node(tracked, ns, node)
                          : !tracked->document || !mr_streq(tracked->document->resource.ns, ns) ||
-                                    !mr_streq(tracked->document->resource.name, cluster) ||
+                                    !is_named(&tracked->document->resource, cluster) ||
                                     mr_tree_size(tracked_nodes(tracked)) == 0)
                         continue;
                 is_found = true;

@@ -28,6 +28,7 @@ const Route api_routes[] = {
         {"GET", OWN "/{ns}/{plural}/{name}/record", ROLE_EDIT, ROUTE_ALL_NAMESPACES,
          api_handle_view},
         {"GET POST", OWN "/{ns}/{plural}/{name}/draft", ROLE_EDIT, ROUTE_READS, api_handle_draft},
+        {"PUT", OWN "/{ns}/{plural}/{name}/spec", ROLE_EDIT, 0, api_handle_draft},
         {"GET", OWN "/{ns}/{plural}/{name}/fresh", ROLE_VIEW, 0, api_handle_fresh},
         {"GET", OWN "/{ns}/{plural}/{name}/ok-to-stop", ROLE_VIEW, ROUTE_ALL_NAMESPACES,
          api_handle_fresh},

@@ -1,10 +1,11 @@
 /* For an editor without a YAML library: the spec of a resource as text, and the plan for an edited
- * text. Unlike an apply, a draft replaces the whole spec. Nothing is stored. */
+ * text or its saving. Unlike an apply, a draft replaces the whole spec. */
 
 #include "api/operations/operations.h"
 #include "reconcile/report/inline.h"
 #include "reconcile/report/summary.h"
 #include "sdk/alloc.h"
+#include "sdk/str.h"
 
 static void note_secret(const char *name _unused_, const char *lead _unused_,
                         const char *value _unused_, void *userdata) {
@@ -47,7 +48,28 @@ static void answer_plans(Call *call, const MrTree *resource) {
         http_response_json(call->response, 200, answer);
 }
 
-static void try_text(Call *call, StoreResource *stored) {
+/* The resourceVersion would not do here, because each new status changes it. */
+static void save(Call *call, const StoreResource *edited) {
+        const char *uid = http_request_parameter(call->request, "uid"),
+                   *generation = http_request_parameter(call->request, "generation");
+        _cleanup_resource_ StoreResource saved = {};
+        _cleanup_error_ MrError err = MR_ERROR_INIT;
+        int64_t expected = 0;
+
+        if (!uid || !generation || mr_parse_int(generation, &expected) < 0)
+                return call_fail(call, 400, "give the uid and generation that the edit began with");
+        if (expected != edited->generation ||
+            !mr_streq(uid, mr_tree_get_string(mr_tree_get(edited->tree, "metadata"), "uid")))
+                return call_fail(call, 409,
+                                 "another client changed %s while you edited it; edit it again",
+                                 call->name);
+        int r = store_update(call->api->store, edited->tree, &saved, &err);
+        if (r < 0)
+                return call_fail_error(call, r, &err);
+        answer_text(call, &saved);
+}
+
+static void take_text(Call *call, StoreResource *stored) {
         _cleanup_(mr_tree_freep) MrTree *draft = NULL;
 
         if (call_body(call, &draft) < 0)
@@ -61,7 +83,11 @@ static void try_text(Call *call, StoreResource *stored) {
                                 stored->generation + 1);
         mr_tree_set(stored->tree, "spec", mr_tree_copy(spec));
         call->options.is_strict = true;
-        if (call_admit(call, stored->tree) >= 0)
+        if (call_admit(call, stored->tree) < 0)
+                return;
+        if (call_is(call, "PUT"))
+                save(call, stored);
+        else
                 answer_plans(call, stored->tree);
 }
 
@@ -78,5 +104,5 @@ void api_handle_draft(Call *call) {
         if (call_is(call, "GET"))
                 answer_text(call, &stored);
         else
-                try_text(call, &stored);
+                take_text(call, &stored);
 }

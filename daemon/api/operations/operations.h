@@ -22,7 +22,7 @@ void api_handle_reviews(Call *call);
 /* {items: resources}: returns their plans and stores nothing. */
 void api_handle_previews(Call *call);
 /* GET returns {text, hasSecrets, source, resource}. POST takes such a text and returns {spec,
- * plans}. */
+ * plans}. PUT stores it if the parameters uid and generation match the resource. */
 void api_handle_draft(Call *call);
 void api_handle_view(Call *call); /* plan, describe, events, record */
 void api_handle_fresh(Call *call);

@@ -54,11 +54,33 @@ static void a_bad_draft_is_refused(void **state) {
         }
 }
 
+static unsigned save(ApiFixture *fixture, const char *uid, const char *generation) {
+        _cleanup_free_ char *target = mr_strf(
+                "/apis/millrace.io/v1/namespaces/default/kafkas/a/spec?uid=%s&generation=%s", uid,
+                generation);
+
+        return ask(fixture, "PUT", target, "spec: {size: 2}");
+}
+
+static void a_draft_is_saved_only_over_the_spec_that_it_began_with(void **state) {
+        ApiFixture *fixture = *state;
+
+        assert_int_equal(ask(fixture, "POST", KAFKAS, KAFKA), 201);
+        _cleanup_free_ char *uid = mr_strdup(answer(fixture, "metadata.uid"));
+        assert_int_equal(save(fixture, uid, "x"), 400);
+        assert_int_equal(save(fixture, "other", "1"), 409);
+        assert_int_equal(save(fixture, uid, "1"), 200);
+        assert_int_equal(save(fixture, uid, "1"), 409);
+        assert_int_equal(save(fixture, uid, "2"), 200);
+        assert_string_equal(answer(fixture, "text"), "spec:\n  size: 2\n");
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 API_TEST(a_draft_says_whether_its_text_has_secrets),
                 API_TEST(a_draft_is_planned_as_the_whole_spec_and_not_stored),
                 API_TEST(a_bad_draft_is_refused),
+                API_TEST(a_draft_is_saved_only_over_the_spec_that_it_began_with),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,56 @@
+// The parts of the daemon's answers that the page reads.
+
+/**
+ * @typedef {"good" | "busy" | "warn" | "bad" | "idle"} Tone
+ * @typedef {{ tone: Tone, label: string, reason?: string }} Verdict
+ * @typedef {{ type: string, status: string, reason?: string, message?: string }} Condition
+ * @typedef {{ conditions?: Condition[], [field: string]: any }} Status
+ * @typedef {{ verb: string, text: string, waits: string[] }} PlanLine
+ * @typedef {{ claim: string, size: number, used?: number, ephemeral: boolean, deleteClaim: boolean }} Claim
+ * @typedef {{ time: number, type: string, reason: string, message: string, count?: number }} ClusterEvent
+ */
+
+/**
+ * @typedef {object} Resource
+ * @property {string} kind
+ * @property {{ name: string, namespace?: string, uid: string, resourceVersion: string, generation: number,
+ *   labels?: Record<string, string>, deletionTimestamp?: string }} metadata
+ * @property {Record<string, any>} [spec]
+ * @property {Status} [status]
+ */
+
+/**
+ * @typedef {object} ClusterNode
+ * @property {string} name
+ * @property {string} group
+ * @property {string} role
+ * @property {string} state
+ * @property {boolean} ready
+ * @property {string[]} [duties]
+ * @property {boolean} [leads]
+ * @property {string} [host]
+ * @property {string} [waits]
+ * @property {string} [message]
+ * @property {Claim[]} [storage]
+ */
+
+/**
+ * @typedef {object} Description
+ * @property {ClusterNode[]} nodes
+ * @property {PlanLine[]} summary
+ * @property {ClusterEvent[]} events
+ * @property {Status} [status]
+ * @property {string} [survival]
+ * @property {string} [error]
+ */
+
+/**
+ * @typedef {object} Preview
+ * @property {string} resource
+ * @property {PlanLine[]} summary
+ * @property {{ verb: string, subject: string }[]} steps
+ * @property {{ message: string }[]} warnings
+ * @property {string} [error]
+ */
+
+export {};

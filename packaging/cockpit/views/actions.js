@@ -1,0 +1,79 @@
+// Actions on nodes and hosts. Each says what will happen and asks first.
+
+import { call, operationPath, pathOf } from "../lib/api.js";
+import { ask } from "../widgets/dialog.js";
+
+/** @import { Resource } from "../model/types.js" */
+
+const DEFAULT_REASON = "requested in Cockpit";
+
+/** @type {(cluster: Resource, target: object) => (reason: string) => Promise<unknown>} */
+const restart = (cluster, target) => reason =>
+  call("POST", operationPath(cluster, "restarts"), { ...target, reason: reason || DEFAULT_REASON });
+
+/** @type {(cluster: Resource) => void} */
+export const restartCluster = cluster => ask({
+  title: `Restart all nodes of ${cluster.metadata.name}?`,
+  text: "The nodes restart in turn, each when the safety rules allow it. The plan shows what they wait for.",
+  verb: "Restart",
+  asksReason: true,
+  act: restart(cluster, { cluster: `${cluster.kind}/${cluster.metadata.name}` }),
+});
+
+/** @type {(cluster: Resource, node: string) => void} */
+export const restartNode = (cluster, node) => ask({
+  title: `Restart ${node}?`,
+  text: "The node restarts when the safety rules allow it. The plan shows what it waits for.",
+  verb: "Restart",
+  asksReason: true,
+  act: restart(cluster, { node }),
+});
+
+/** @type {(cluster: Resource, node: string) => void} */
+export const holdNode = (cluster, node) => ask({
+  title: `Hold ${node}?`,
+  text: "millrace does not start, stop or repair this node until you release it.",
+  verb: "Hold",
+  asksReason: true,
+  act: reason => call("PUT", operationPath(cluster, "holds", node), { reason: reason || DEFAULT_REASON }),
+});
+
+/** @type {(cluster: Resource, node: string) => void} */
+export const releaseNode = (cluster, node) => ask({
+  title: `Release ${node}?`,
+  text: "millrace manages this node again, and undoes changes that were made by hand.",
+  verb: "Release",
+  act: () => call("DELETE", operationPath(cluster, "holds", node)),
+});
+
+/** @type {(host: Resource, mode: object) => () => Promise<unknown>} */
+const setMode = (host, mode) => () => call("PATCH", pathOf(host), { spec: { drain: null, maintenance: null, ...mode } });
+
+/** Those of all clusters, as NAMESPACE/NODE. @type {(host: Resource) => string[]} */
+const nodesOn = host => host.status?.nodes ?? [];
+
+/** @type {(host: Resource) => void} */
+export const maintainHost = host => ask({
+  title: `Start maintenance of ${host.metadata.name}?`,
+  text: `Its nodes stop when quorum and replicas allow, and keep their data: ${nodesOn(host).join(", ") || "none"}.`,
+  verb: "Stop its nodes",
+  act: setMode(host, { maintenance: true }),
+});
+
+/** @type {(host: Resource) => void} */
+export const drainHost = host => ask({
+  title: `Drain ${host.metadata.name}?`,
+  text: "Each node moves to another host and starts empty, once other nodes have all its data. A node that fits " +
+    "nowhere else stops and keeps its data. For a reboot, choose Maintain instead.",
+  verb: "Drain",
+  deletes: { name: host.metadata.name, losses: nodesOn(host).map(node => `The disks of ${node} on this host`) },
+  act: setMode(host, { drain: true }),
+});
+
+/** @type {(host: Resource) => void} */
+export const resumeHost = host => ask({
+  title: `Resume ${host.metadata.name}?`,
+  text: "Its stopped nodes start, and it takes new nodes again.",
+  verb: "Resume",
+  act: setMode(host, {}),
+});

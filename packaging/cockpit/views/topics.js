@@ -1,0 +1,60 @@
+// The topics in Kafka, joined with the KafkaTopic resources.
+
+import { duration } from "../lib/format.js";
+import { memo } from "../lib/live.js";
+import { fromKafka, members } from "../model/sources.js";
+import { resourceVerdict } from "../model/verdict.js";
+import { card, explained, loaded, note } from "../widgets/parts.js";
+import { table } from "../widgets/table.js";
+import { editLink } from "./editor.js";
+
+/** @import { Content } from "../lib/dom.js" */
+/** @import { Resource } from "../model/types.js" */
+/**
+ * @typedef {{ name: string, partitions?: number, replicas?: number, config?: Record<string, string>,
+ *   resource?: Resource }} Topic
+ */
+
+/** @type {(found: Topic[], resources: Resource[]) => Topic[]} */
+function join(found, resources) {
+  const byName = new Map(found.map(topic => [topic.name, topic]));
+  const managed = resources.map(resource => {
+    const name = resource.spec?.topicName ?? resource.metadata.name;
+    return { ...byName.get(name), name, resource };
+  });
+  for (const { name } of managed) byName.delete(name);
+  return [...managed, ...byName.values()];
+}
+
+/** In milliseconds. @type {(topic: Topic) => number | undefined} */
+function retention({ config }) {
+  const ms = Number(config?.["retention.ms"]);
+  return Number.isNaN(ms) ? undefined : ms < 0 ? Infinity : ms;
+}
+
+/** @type {(topic: Topic) => Content} */
+function showRetention(topic) {
+  const ms = retention(topic);
+  if (ms === undefined) return topic.partitions ? note("Default") : "–";
+  return ms === Infinity ? "Unlimited" : duration(ms / 1000);
+}
+
+/** @type {(cluster: Resource) => Content} */
+export function topics(cluster) {
+  const found = fromKafka(cluster, ["topics", "list"]);
+  const resources = members(cluster, "kafkatopics");
+  const data = memo("topics", [found.data, resources.data], () => found.data && join(found.data, resources.data ?? []));
+  /** @type {(topic: Topic) => string} */
+  const key = topic => topic.resource?.metadata.uid ?? topic.name;
+  return card("Topics", loaded({ data, error: found.error ?? resources.error }, rows => table("topics", rows, key, [
+    { title: "Name", value: topic => topic.name, show: topic => editLink(cluster, topic.resource, topic.name) },
+    { title: "Partitions", value: topic => topic.partitions, isNumber: true },
+    { title: "Replicas", value: topic => topic.replicas, isNumber: true },
+    { title: "Retention", value: retention, show: showRetention, isNumber: true },
+    {
+      title: "Resource",
+      value: ({ resource }) => resource ? resourceVerdict(resource.status).label : "None",
+      show: ({ resource }) => resource ? explained(resourceVerdict(resource.status)) : note("None"),
+    },
+  ])));
+}

@@ -1,0 +1,24 @@
+// browser-test.js [PATTERN]: runs the steps, or those whose names match, up to the first failure.
+
+import assert from "node:assert/strict";
+import { acting } from "./acting.js";
+import { lists } from "./lists.js";
+import { browser, logIn, problems } from "./session.js";
+import { outages, watching } from "./watching.js";
+
+const session = await logIn("carol", "millrace");
+for (const [name, step] of Object.entries({ ...watching, ...acting, ...lists, ...outages })) {
+  if (!name.match(process.argv[2])) continue;
+  try {
+    await step(session);
+    assert.deepEqual(problems, []);
+    console.log(`passed ${name}`);
+  } catch (error) {
+    console.log(`failed ${name}\n${error.stack}\n${problems.join("\n")}`);
+    console.log((await session.frame.locator("body").innerText()).replace(/\s+/g, " ").slice(0, 3000));
+    await session.shot("failure");
+    process.exitCode = 1;
+    break;
+  }
+}
+await browser.close();

@@ -1,0 +1,58 @@
+// The pure modules of the Cockpit page.
+
+import assert from "node:assert/strict";
+import test from "node:test";
+import { lossesOf } from "../../packaging/cockpit/model/losses.js";
+import { clusterVerdict, rolesOf } from "../../packaging/cockpit/model/verdict.js";
+
+const metadata = { name: "a", labels: { "strimzi.io/cluster": "k" } };
+const nodes = [{ name: "k-a-0", group: "k-a" }, { name: "k-a-1", group: "k-a" }, { name: "a-kafka-0", group: "a-kafka" }];
+const losses = (kind, spec, after, steps = []) => lossesOf({ kind, metadata, spec }, after, [{ steps }], nodes);
+
+test("a retention that may be shorter is a loss", () => {
+  const cases = [[10, 9, 1], [9, "10", 0], [-1, 9, 1], [undefined, 9, 1], [9, undefined, 1], [undefined, -1, 0], [9, "9", 0]];
+  for (const [from, to, expected] of cases) {
+    const topic = value => ({ config: { "retention.ms": value } });
+    const cluster = value => ({ kafka: { config: { "log.retention.hours": value } } });
+    assert.equal(losses("KafkaTopic", topic(from), topic(to)).length, expected, `${from} to ${to}`);
+    assert.equal(losses("Kafka", cluster(from), cluster(to)).length, expected, `${from} to ${to}`);
+  }
+});
+
+test("a new cleanup policy or fewer replicas of a topic is a loss", () => {
+  assert.match(losses("KafkaTopic", { topicName: "A" }, { config: { "cleanup.policy": "compact" } })[0], /the topic A/);
+  assert.equal(losses("KafkaTopic", { replicas: 3 }, { replicas: 2 }).length, 1);
+  assert.deepEqual(losses("KafkaTopic", { replicas: 3 }, { replicas: 3, partitions: 9 }), []);
+});
+
+test("fewer nodes are a loss unless their storage is kept", () => {
+  const shrink = storage => losses("KafkaNodePool", { replicas: 2, storage }, { replicas: 1, storage });
+  assert.deepEqual(shrink({ type: "persistent-claim" }), []);
+  assert.deepEqual(shrink({ deleteClaim: true }), ["The disk of 1 of the nodes k-a-0, k-a-1"]);
+  assert.equal(shrink({ type: "ephemeral" }).length, 1);
+});
+
+test("a disk that leaves the spec or that a step removes is a loss", () => {
+  const spec = (...ids) => ({ kafka: { storage: { volumes: ids.map(id => ({ id, deleteClaim: true })) } } });
+  const steps = ["volume data-0", "file x"].map(subject => ({ verb: "remove", subject }));
+  assert.deepEqual(losses("Kafka", spec(0, 1), spec(0)), ["Disk 1 of a-kafka-0"]);
+  assert.deepEqual(losses("Kafka", spec(0), spec(0, 1), steps), ["The volume data-0"]);
+});
+
+test("a cluster is called ready only if nothing speaks against it", () => {
+  const label = (types, more) =>
+    clusterVerdict({ nodes: [], status: { conditions: types.map(type => ({ type, status: "True" })) }, ...more }).label;
+  assert.equal(label(["Ready"]), "Ready");
+  assert.equal(label([]), "Not checked yet");
+  assert.equal(label(["Ready"], { nodes }), "Degraded");
+  assert.equal(label(["Ready"], { error: "no answer" }), "Error");
+  assert.equal(label(["Ready", "Reconciling"]), "Changing");
+  assert.equal(label(["Ready", "ReconciliationPaused"]), "Paused");
+});
+
+test("only a running node is shown as a leader", () => {
+  const roles = node => rolesOf({ role: "kafka", state: "running", leads: true, ...node }).map(role => role.name);
+  assert.deepEqual(roles({ duties: ["data"] }), ["Broker", "Active controller"]);
+  assert.deepEqual(roles({ duties: ["quorum"], state: "failed" }), ["Controller"]);
+  assert.deepEqual(roles({ role: "zookeeper" }), ["ZooKeeper leader"]);
+});

@@ -1,0 +1,90 @@
+// Steps in which the user only watches.
+
+import assert from "node:assert/strict";
+import { feed, follow, json, logIn, millctl, nodeOn, on, press, sees, until } from "./session.js";
+
+export const watching = {
+  async "after login the page shows the verdict, zones, hosts, disks and addresses"({ frame, card, tile }) {
+    feed(`${"x".repeat(40_000)}\n`.repeat(1200), "millctl", "kafka", "produce", "orders");
+    await sees(frame, "All nodes are ready. It survives the loss of any one host.");
+    for (const [zone, host] of [["a", "h1"], ["b", "h2"], ["c", "h3"]]) {
+      const { name } = nodeOn(host);
+      await sees(frame.getByRole("group", { name: `Zone ${zone}` }).getByRole("group", { name: host }), name);
+      await sees(tile(name), /B of 256 MiB/);
+      await tile(name).getByRole("progressbar").waitFor();
+    }
+    await sees(card("Plan"), "Nothing to do.");
+    await sees(card("How to connect"), json("get", "kafka", "shop").status.listeners[0].bootstrapServers);
+  },
+
+  async "the page marks the controller that Kafka calls the leader"({ frame, tile }) {
+    const leader = millctl("kafka", "quorum").match(/^(\d+) .*leader/im)[1];
+    await sees(tile(`shop-main-${leader}`), "Active controller");
+    assert.equal(await frame.getByText("Active controller").count(), 1);
+  },
+
+  async "the page follows the style that is chosen in Cockpit"({ page, frame }) {
+    const background = () => frame.locator("body").evaluate(body => getComputedStyle(body).backgroundColor);
+    const light = await background();
+    for (const style of ["Dark", "Default"]) {
+      if (!await page.getByRole("button", { name: style }).isVisible()) await press(page, "Session");
+      await press(page, style);
+      await until(async () => (await background() === light) === (style === "Default"));
+    }
+    if (await page.getByRole("button", { name: "Dark" }).isVisible()) await press(page, "Session");
+  },
+
+  async "a killed broker fails and returns without a reload"({ frame, card, tile, shots }) {
+    const { name, unit } = nodeOn("h2");
+    // Its start waits for a file, so the outage lasts until the page has shown it.
+    const dropIn = `/run/systemd/system/${unit}.d/gate.conf`;
+    const gate = "[Service]\nExecStartPre=+/bin/sh -c 'until [ -e /run/gate ]; do sleep 1; done'";
+    on("h2", "sh", "-c", 'echo "$1" | install -D -m 0644 /dev/stdin "$0" && systemctl daemon-reload', dropIn, gate);
+    on("h2", "systemctl", "kill", "--kill-whom=main", "-s", "KILL", unit);
+    await sees(frame.locator("header"), "2 of 3 nodes ready");
+    await sees(frame.locator("header"), name);
+    await sees(card("Plan"), name);
+    assert.equal(await tile(name).getByText(/^Ready$/).count(), 0);
+    await shots("broker-down");
+    on("h2", "touch", "/run/gate");
+    await sees(tile(name), /^Ready$/);
+    await sees(frame, "It survives the loss of any one host.");
+    await sees(card("Plan"), "Nothing to do.");
+    await shots("overview");
+  },
+
+  async "the log of a node on another host follows new lines"({ frame, tab, shots }) {
+    await follow(frame, `Logs of ${nodeOn("h3").name}`);
+    await sees(frame.getByRole("log"), "INFO");
+    await shots("logs");
+    await frame.getByRole("searchbox").fill("payments-0");
+    await sees(frame, "No line matches");
+    millctl("kafka", "topics", "create", "payments");
+    await sees(frame.getByRole("log"), "payments-0");
+    await tab("Overview");
+  },
+};
+
+export const outages = {
+  async "a user without rights is told so, and administrative access opens the page"() {
+    const { page, frame, password, shot } = await logIn("dave", "sudo");
+    await sees(frame, "You lack the rights to manage Kafka");
+    await shot("no-rights");
+    await press(page, "Limited access");
+    await page.locator("input[type=password]").fill(password);
+    await press(page, "Authenticate");
+    await sees(frame, "3 of 3 nodes ready");
+    await page.close();
+  },
+
+  async "the page says when the daemon is down, and keeps an edit until it returns"({ frame, tab, shot }) {
+    await tab("Spec");
+    await frame.getByRole("textbox").fill("spec: unfinished");
+    on("h1", "systemctl", "stop", "millraced");
+    await sees(frame, "The millrace daemon does not answer");
+    assert.equal(await frame.getByText("nodes ready").count(), 0);
+    await shot("daemon-down");
+    on("h1", "systemctl", "start", "millraced");
+    assert.equal(await frame.getByRole("textbox").inputValue(), "spec: unfinished");
+  },
+};

@@ -123,9 +123,10 @@ static void add_if_room(Mover *mover, const RebalancePartition *partition, MrTre
                                ? LARGE_COST
                                : 1;
         Replicas from = partition->replicas, to = partition->target;
+        int64_t most = mover->moves_per_broker > 0 ? mover->moves_per_broker * LARGE_COST
+                                                   : BROKER_COST_MAX;
 
-        if (charge(costs, from, to, 0) + cost > BROKER_COST_MAX ||
-            charge(costs, to, from, 0) + cost > BROKER_COST_MAX)
+        if (charge(costs, from, to, 0) + cost > most || charge(costs, to, from, 0) + cost > most)
                 return;
         (void) charge(costs, from, to, cost);
         (void) charge(costs, to, from, cost);
@@ -274,7 +275,8 @@ static void clean(Mover *mover) {
 
         procedure->activity = "removing the throttles of a batch";
         /* The clock may have been set back. */
-        if (!throttle_remove(mover) || (phase_sec(mover) >= 0 && phase_sec(mover) < sec))
+        if (!throttle_remove(mover) || mover->elects ||
+            (phase_sec(mover) >= 0 && phase_sec(mover) < sec))
                 return;
         mr_tree_set_int(procedure->data, "moved", procedure->bytes_done);
         mr_tree_remove(procedure->data, "batch");

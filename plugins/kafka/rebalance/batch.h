@@ -31,6 +31,8 @@ typedef struct Mover {
         Layout layout;
         const char *unready; /* why no move may start now, or NULL */
         int64_t rate; /* the purpose's own limit in bytes per second; 0: that of the cluster */
+        int64_t moves_per_broker; /* of large replicas in a batch; 0: five */
+        bool elects;              /* the batch does not end before its new leaders lead */
 } Mover;
 
 /* One move of the current batch. */

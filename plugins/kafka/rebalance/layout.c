@@ -36,7 +36,8 @@ static void read_partitions(const MrTree *topics, MrArena *arena, Layout *layout
                      layout->n++) {
                         RebalancePartition partition = {mr_tree_key(topics, i),
                                                         (int32_t) next_number(&text)};
-                        PartitionState state = {.has_leader = next_number(&text) >= 0};
+                        PartitionState state = {.leader = next_number(&text)};
+                        state.has_leader = state.leader >= 0;
                         partition.replicas = next_list(&text, arena);
                         state.in_sync = next_list(&text, arena);
                         if (!layout->partitions)

@@ -11,6 +11,7 @@
 typedef struct PartitionState {
         Replicas in_sync;
         int64_t *sizes; /* for each replica; 0: its broker did not tell */
+        int64_t leader;
         bool has_leader;
 } PartitionState;
 

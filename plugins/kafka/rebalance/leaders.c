@@ -32,7 +32,8 @@ static bool take_short_paths(Flow *flow) {
         memset(flow->edges, 0, packing->n_bins * packing->n_bins * sizeof(RebalancePartition *));
         for (size_t i = packing->n_partitions; i-- > 0;) {
                 RebalancePartition *partition = packing->partitions[i];
-                for (size_t k = 1; !partition->lack && k < partition->target.n; k++) {
+                for (size_t k = 1;
+                     !partition->lack && !partition->is_pinned && k < partition->target.n; k++) {
                         size_t from = (size_t) partition->target.ids[0],
                                to = (size_t) partition->target.ids[k];
                         if (!packing->bins[to].is_open)

@@ -46,6 +46,12 @@ Rebalance moves_input(const Mover *mover, Replicas leaving) {
 }
 
 const char *moves_obstacle(const Mover *mover) {
+        return moves_lack(&(Rebalance){.partitions = mover->layout.partitions,
+                                       .n_partitions = mover->layout.n},
+                          mover->cluster->arena);
+}
+
+const char *moves_lack(const Rebalance *planned, MrArena *arena) {
         static const char *const texts[][2] = {
                 [REBALANCE_LACKS_BROKERS] = {"too few brokers", "lower the replication factor"},
                 [REBALANCE_LACKS_RACKS] = {"too few racks", "move them by hand"},
@@ -55,8 +61,8 @@ const char *moves_obstacle(const Mover *mover) {
         for (RebalanceLack lack = REBALANCE_LACKS_BROKERS; lack < MR_ELEMENTS(texts); lack++) {
                 _cleanup_buf_ MrBuf topics = {};
                 const char *last = NULL;
-                for (size_t i = 0, n = 0; i < mover->layout.n && n <= NAMED_MAX; i++) {
-                        const RebalancePartition *partition = &mover->layout.partitions[i];
+                for (size_t i = 0, n = 0; i < planned->n_partitions && n <= NAMED_MAX; i++) {
+                        const RebalancePartition *partition = &planned->partitions[i];
                         if (partition->lack != lack || mr_streq(partition->topic, last))
                                 continue;
                         if (n++ == NAMED_MAX)
@@ -67,7 +73,7 @@ const char *moves_obstacle(const Mover *mover) {
                 }
                 if (last)
                         return mr_arena_strf(
-                                mover->cluster->arena,
+                                arena,
                                 "%s would remain for the replicas of %s; %s, or keep more brokers",
                                 texts[lack][0], mr_buf_text(&topics), texts[lack][1]);
         }
@@ -117,9 +123,12 @@ static const char *try_purpose(const Purpose *purpose, Job *job) {
                 return mr_arena_strf(job->cluster->arena, "another reassignment of %s ends first",
                                      mr_tree_key(others, 0));
         mover->rate = 0;
+        mover->moves_per_broker = 0;
         job->obstacle = purpose->plan(job);
         if (job->obstacle || !mr_tree_equal(notes, job->notes))
                 return job->obstacle;
+        if (job->waits)
+                return job->waits;
         if (mover->procedure->request == MR_PROCEDURE_PAUSE)
                 return "it is paused; remove the annotation millrace.io/procedure";
         const char *waits = batch_begin(mover);

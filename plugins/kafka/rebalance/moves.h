@@ -23,6 +23,7 @@ typedef struct Job {
         bool is_wanted;       /* it has work, and the procedure runs */
         bool has_batch;       /* the current batch is its own */
         const char *obstacle; /* what plan() returned in this pass */
+        const char *waits;    /* plan() sets it if no batch may begin yet */
 } Job;
 
 typedef struct Purpose {
@@ -54,3 +55,4 @@ bool moves_is_target(const KafkaCluster *cluster, int64_t id);
 Rebalance moves_input(const Mover *mover, Replicas leaving);
 /* Names the topics whose forced moves the planner found impossible. NULL: there are none. */
 const char *moves_obstacle(const Mover *mover);
+const char *moves_lack(const Rebalance *planned, MrArena *arena);

@@ -130,7 +130,8 @@ static size_t count_racks(const Packing *packing, Replicas bins) {
 }
 
 static bool may_take(const Packing *packing, const RebalancePartition *partition, const Bin *bin) {
-        return bin->is_open && !replicas_have(partition->target, bin - packing->bins);
+        return bin->is_open && !bin->broker.only_gives &&
+               !replicas_have(partition->target, bin - packing->bins);
 }
 
 static bool has_room(const Bin *bin, int64_t bytes) {
@@ -328,7 +329,8 @@ static bool level(const Packing *packing, Sweep sweep) {
         for (size_t i = 0; i < n; i++) {
                 RebalancePartition *partition =
                         packing->partitions[sweep.measure == BYTES ? i : n - 1 - i];
-                has_moved |= !partition->lack && level_partition(packing, partition, sweep);
+                has_moved |= !partition->lack && !partition->is_pinned &&
+                             level_partition(packing, partition, sweep);
         }
         return has_moved;
 }
@@ -343,7 +345,7 @@ static bool improve(const Packing *packing, bool balances) {
         for (size_t i = 0; i < packing->n_partitions; i++)
                 has_moved |= force(packing, packing->partitions[i]);
         for (size_t i = 0; balances && i < packing->n_partitions; i++)
-                has_moved |= !packing->partitions[i]->lack &&
+                has_moved |= !packing->partitions[i]->lack && !packing->partitions[i]->is_pinned &&
                              spread_over_racks(packing, packing->partitions[i]);
         for (size_t i = 0; balances && !has_moved && i < MR_ELEMENTS(sweeps); i++)
                 has_moved = level(packing, sweeps[i]);

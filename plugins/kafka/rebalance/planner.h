@@ -22,7 +22,8 @@ typedef struct RebalanceBroker {
         int64_t capacity; /* its share is proportional to this; if any is 0, shares are equal */
         int64_t limit;    /* no move fills it beyond so many bytes; 0: no limit */
         bool leaves;
-        bool is_closed; /* it keeps its replicas and gets no others, as does an unlisted broker */
+        bool is_closed;  /* it keeps its replicas and gets no others, as does an unlisted broker */
+        bool only_gives; /* it has a share, but gets no replica */
 } RebalanceBroker;
 
 /* Ids of brokers, the preferred leader first. */
@@ -53,7 +54,8 @@ typedef struct RebalancePartition {
         int32_t index;
         int64_t bytes; /* of one replica */
         Replicas replicas;
-        size_t factor; /* the wanted number of replicas; 0: as now */
+        size_t factor;  /* the wanted number of replicas; 0: as now */
+        bool is_pinned; /* only a leaving broker or its factor moves it */
 
         /* The result. */
         Replicas target;

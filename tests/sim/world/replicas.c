@@ -100,6 +100,27 @@ static void show_factor(Sim *sim, const char *topic) {
                 mr_tree_remove(entity, "factors");
 }
 
+static int64_t preferred_of(const MrTree *partition) {
+        return mr_tree_int(mr_tree_at(mr_tree_get(partition, "on"), 0), -1);
+}
+
+/* A leader that keeps its replica leads until an election. */
+static void end_move(MrTree *partition) {
+        int64_t leader = mr_tree_get_int(partition, "leader", preferred_of(partition));
+
+        tree_carry(partition, "on", partition, "to");
+        mr_tree_remove(partition, "to");
+        mr_tree_set_int(partition, "leader",
+                        has(partition, "on", leader) ? leader : preferred_of(partition));
+}
+
+static void elect(Sim *sim, const char *topic, int index) {
+        TREE_EACH_IN (partition, sim->replicas, "partitions")
+                if (mr_streq(mr_tree_get_string(partition, "topic"), topic) &&
+                    mr_tree_get_int(partition, "index", -1) == index)
+                        mr_tree_remove(partition, "leader");
+}
+
 static void copy(Sim *sim, MrTree *partition) {
         int64_t rate = mr_tree_get_int(partition, "bytes", 0); /* if no replica is new */
 
@@ -113,8 +134,7 @@ static void copy(Sim *sim, MrTree *partition) {
         tree_increase(partition, "copied", rate);
         if (mr_tree_get_int(partition, "copied", 0) < mr_tree_get_int(partition, "bytes", 0))
                 return;
-        tree_carry(partition, "on", partition, "to");
-        mr_tree_remove(partition, "to");
+        end_move(partition);
         show_factor(sim, mr_tree_get_string(partition, "topic"));
 }
 
@@ -184,6 +204,8 @@ bool sim_replicas_alter(Sim *sim, const char *scope, const char *key, const char
 
         if (mr_below(scope, "reassignment"))
                 reassign(sim, mr_below(scope, "reassignment"), atoi(key), value);
+        else if (mr_below(scope, "leader"))
+                elect(sim, mr_below(scope, "leader"), atoi(key));
         else if (mr_below(scope, "topic"))
                 options = options_of(sim, mr_below(scope, "topic"));
         else if (mr_ends_with(key, ".throttled.rate"))
@@ -244,12 +266,15 @@ static void describe(const Sim *sim, const MrTree *partition, MrTree *metadata, 
                 tree_carry(move, "replicas", entry, "replica_nodes");
         mr_tree_set_int(entry, "leader_id",
                         mr_tree_int(mr_tree_at(mr_tree_get(entry, "isr_nodes"), 0), -1));
+        if (has(entry, "isr_nodes", mr_tree_get_int(partition, "leader", -1)))
+                tree_carry(entry, "leader_id", partition, "leader");
 }
 
 static void see_disk(const Sim *sim, const char *id, MrTree *view) {
         _cleanup_(mr_tree_freep) MrTree *response = mr_tree_new_map();
         MrTree *dir = tree_add(response, "results");
 
+        mr_tree_set_bool(dir, "is_cordoned", has(sim->replicas, "cordoned", atoi(id)));
         mr_tree_set_int(dir, "total_bytes", INT64_C(1) << 40);
         mr_tree_set_int(dir, "usable_bytes",
                         mr_tree_get_int(sim->replicas, "usable", INT64_C(1) << 40));

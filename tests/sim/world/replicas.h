@@ -3,10 +3,10 @@
 /* Partitions with replicas that can move. A world has them after sim_add_topic(). Until then each
  * partition is on every broker that is not drained, so none can move.
  *
- * sim->replicas: {partitions: [{topic, index, bytes, on: [ID], to: [ID], copied}],
+ * sim->replicas: {partitions: [{topic, index, bytes, on: [ID], to: [ID], copied, leader}],
  *                 rates: {ID: {KEY: VALUE}}, racks: {ID: NAME}, usable: free bytes of each broker,
  *                 resizes: true if moves may change replication factors,
- *                 started: the number of moves so far}
+ *                 started: the number of moves so far, cordoned: [ID]}
  *
  * The move of a partition with the key `foreign` belongs to another client, and never ends.
  * The options of a topic are in its entity. The default of min.insync.replicas is 2. */

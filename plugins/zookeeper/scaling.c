@@ -93,7 +93,7 @@ static bool keep_last(Ensemble *ensemble, int64_t base, Others others) {
         bool is_told = mr_tree_get(mr_node_told(last), ZOOKEEPER_LEAVING),
              has_restarted = mr_tree_get(last->settings, ZOOKEEPER_LEAVING);
         if (leads ? has_restarted || others.has_short_list
-                  : !is_told && last->state != MR_NODE_RUNNING)
+                  : cluster_node_stays_down(ensemble->facts, last->node))
                 return false;
         ensemble->n = base + 1;
         ensemble->last_resigns = leads || is_told;

@@ -115,6 +115,15 @@ static void a_leaving_leader_hands_over_first(void **state _unused_) {
         assert_int_equal(sim->n_outages, 0);
 }
 
+static void a_leaving_member_that_only_restarts_is_waited_for(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin(4, KEPT);
+
+        sim_node_restart(sim, sim_node(sim, "c-zookeeper-3"), 20 * SIM_SEC);
+        sim->n_outages = 0;
+        resize(sim, 3);
+        assert_int_equal(sim->n_outages, 0);
+}
+
 /* Returns false if the change ends before it has taken that many steps. */
 static bool take_steps(Sim *sim, size_t n) {
         size_t end = sim->n_actions + n;
@@ -249,6 +258,7 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(one_becomes_three_and_five_and_one_again),
                 cmocka_unit_test(a_leaving_leader_hands_over_first),
+                cmocka_unit_test(a_leaving_member_that_only_restarts_is_waited_for),
                 cmocka_unit_test(the_daemon_may_crash_after_every_step),
                 cmocka_unit_test(a_change_can_be_reversed_halfway),
                 cmocka_unit_test(a_change_goes_on_after_a_reboot),

@@ -203,3 +203,15 @@ MrCertificate cluster_node_certificate(MrArena *arena, const MrResource *resourc
                                      mr_facts_domain(facts)));
         return certificate;
 }
+
+#define RESTART_SEC 120
+
+bool cluster_node_stays_down(const MrFacts *facts, const char *node) {
+        const MrNodeFact *fact = mr_facts_node(facts, node);
+
+        if (!fact || fact->state == MR_NODE_RUNNING)
+                return !fact;
+        return fact->restarts > 0 || fact->state == MR_NODE_FAILED || fact->state == MR_NODE_HELD ||
+               fact->state == MR_NODE_UNKNOWN ||
+               (fact->since > 0 && mr_facts_now(facts) - fact->since > RESTART_SEC);
+}

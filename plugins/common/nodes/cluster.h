@@ -47,3 +47,5 @@ const char *cluster_trust_text(MrArena *arena, const MrResource *resource, const
 MrCertificate cluster_node_certificate(MrArena *arena, const MrResource *resource,
                                        const MrFacts *facts, const char *node,
                                        const char *component, const char *headless);
+/* Whether the node does not run, and is not just restarting. */
+bool cluster_node_stays_down(const MrFacts *facts, const char *node);

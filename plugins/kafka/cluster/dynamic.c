@@ -6,7 +6,6 @@
 #include "plugins/kafka/health/look.h"
 
 #define FEATURE "kraft.version"
-#define RESTART_SEC 120
 
 static const MrTree *told(const KafkaCluster *cluster, const char *node) {
         const MrNodeFact *fact = mr_facts_node(cluster->facts, node);
@@ -120,19 +119,9 @@ const char *dynamic_kept_servers(const KafkaCluster *cluster, const KafkaNode *n
         return is_kept ? mr_arena_strdup(cluster->arena, servers) : NULL;
 }
 
-/* A controller that stays down helps no broker, and keeps the brokers from restarting. */
-static bool stays_down(const KafkaCluster *cluster, const KafkaNode *node) {
-        const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
-
-        if (!fact || fact->state == MR_NODE_RUNNING)
-                return !fact;
-        return fact->restarts > 0 || fact->state == MR_NODE_FAILED || fact->state == MR_NODE_HELD ||
-               fact->state == MR_NODE_UNKNOWN ||
-               (fact->since > 0 && mr_facts_now(cluster->facts) - fact->since > RESTART_SEC);
-}
-
 bool dynamic_is_needed(const KafkaCluster *cluster, const KafkaNode *leaving) {
-        if (stays_down(cluster, leaving))
+        /* It helps no broker then, and keeps the brokers from restarting. */
+        if (cluster_node_stays_down(cluster->facts, leaving->name))
                 return false;
         for (size_t i = 0; i < cluster->n_nodes; i++) {
                 const MrNodeFact *fact = mr_facts_node(cluster->facts, cluster->nodes[i].name);

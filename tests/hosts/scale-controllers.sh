@@ -1,0 +1,48 @@
+#!/bin/bash
+# A real static quorum of Kafka 3.9 is upgraded and made dynamic. It grows from one controller to three, and its first one is
+# replaced without a restart of another node. A producer and a consumer group count, and nothing is lost.
+# KAFKA_VERSION chooses the new release. From 4.4 on, the removed controller is also unregistered.
+# patience: 2100
+. "$(dirname "$0")/../stack/lib.sh"
+. "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/../stack/quorums.sh"
+
+export KAFKA_VERSION=${KAFKA_VERSION:-4.3.1}
+export MILLRACE_VERSIONS="3.9.1 $KAFKA_VERSION"
+
+controllers() { resource KafkaNodePool "$1" "replicas: $2, roles: [controller], $node"; } # POOL NUMBER
+cluster() { # VERSION
+        resource KafkaNodePool kafka "replicas: 1, roles: [broker], $node"
+        controllers old 1
+        resource Kafka my-cluster "kafka: {version: $1, $server}"
+}
+replacement() { controllers old 0 && controllers new 3; }
+votes() { same "$1" "$(status 'quorum.voters | map(select(.directoryId).nodeId) | sort')"; } # IDS
+unit() { echo "kafka@my-cluster-$1.service"; }
+
+host_with_package h1
+change "a static quorum becomes ready" apply cluster 3.9.1
+clients_begin
+check "a group reads the first records" group_reads -c 10
+change "Kafka is upgraded" apply cluster "$KAFKA_VERSION"
+check "the quorum is still static" votes '[]'
+check "another value of the annotation is refused" fails ctl annotate kafka my-cluster millrace.io/quorum=static
+change "the quorum is made dynamic" ctl annotate kafka my-cluster millrace.io/quorum=dynamic
+check "its voter has a directory" votes '[1]'
+check "the broker has no static voters" lacks controller.quorum.voters -- h1 cat "$(directory kafka 0)/server.properties"
+
+before=$(pids "$(unit old-1)")
+change "two controllers are added" apply controllers new 2
+check "three vote" votes '[1,2,3]'
+check "the first did not restart" same "$before" "$(pids "$(unit old-1)")"
+
+mark
+before=$(pids "$(kafka 0)" "$(unit new-2)" "$(unit new-3)")
+change "the first controller is replaced" apply replacement
+check "the new ones vote" votes '[2,3,4]'
+check "the old one is gone" lacks old-1 -- units
+check "no other node restarted" same "$before" "$(pids "$(kafka 0)" "$(unit new-2)" "$(unit new-3)")"
+check "the broker finds the new leader and creates a topic" passes "$bootstrap" afterwards
+[[ $KAFKA_VERSION == 4.[123].* ]] || check "the old one is unregistered" wait_for 120 "that" journal_says registration//controller-1
+clients_end
+calm "three new controllers"

@@ -9,7 +9,7 @@ install_data('completion/millctl.bash', rename: 'millctl', install_dir: get_opti
 install_subdir('cockpit', strip_directory: true, exclude_files: ['README.md'], install_dir: get_option('datadir') / 'cockpit/millrace')
 
 # The reference of each kind, from the field tables.
-foreach kind : ['kafka', 'kafkanodepool', 'kafkatopic', 'kafkauser', 'kafkaconnect', 'kafkaconnector', 'kafkamirrormaker2', 'kafkamirrormaker', 'kafkabridge', 'secret', 'configmap', 'storageclass', 'host']
+foreach kind : ['kafka', 'kafkanodepool', 'kafkatopic', 'kafkauser', 'kafkaconnect', 'kafkaconnector', 'kafkamirrormaker2', 'kafkamirrormaker', 'kafkabridge', 'kafkarebalance', 'secret', 'configmap', 'storageclass', 'host']
   explain = ['env', 'MILLRACE_PLUGINS=' + meson.project_build_root(), millctl, 'explain', kind, '-o']
   custom_target('millrace-' + kind + '.5', output: 'millrace-' + kind + '.5', command: explain + ['man'], capture: true,
     depends: plugins, install: true, install_dir: get_option('mandir') / 'man5')
@@ -46,7 +46,7 @@ install_data('selinux/millrace-selinux', install_dir: get_option('prefix') / 'li
 
 install_data('doc/README.md', 'doc/annotations.md', 'doc/clusters.md', 'doc/concepts.md', 'doc/files.md', 'doc/hosts.md',
   'doc/certificates.md', 'doc/changes.md', 'doc/clients.md', 'doc/first-cluster.md', 'doc/install.md', 'doc/upgrades.md',
-  'doc/kubernetes.md', 'doc/openshift.md', 'doc/rolls.md', 'doc/safety.md', 'doc/scaling.md', 'doc/troubleshooting.md',
+  'doc/kubernetes.md', 'doc/openshift.md', 'doc/rolls.md', 'doc/safety.md', 'doc/scaling.md', 'doc/balancing.md', 'doc/troubleshooting.md',
   'doc/connect.md', 'doc/console.md', 'doc/mirroring.md', 'doc/resource-files.md', 'doc/recovery.md', 'doc/hardening.md',
   'doc/kafka-commands.md', 'doc/lag-metrics.md', 'doc/patching.md', 'doc/performance.md', 'doc/placement.md', 'doc/plugins.md',
   'doc/several-hosts.md', 'doc/standalone.md', 'doc/strimzi.md', 'doc/topics.md', 'doc/connectors.md', 'doc/users.md',

@@ -6,17 +6,22 @@
 #include "java/java.h"
 #include "plugins/kafka/cluster/dynamic.h"
 #include "plugins/kafka/config/option-check.h"
+#include "plugins/kafka/rebalance/request.h"
 #include "plugins/kafka/rebalance/scale-down.h"
 #include "plugins/kafka/topic/topic.h"
 #include "plugins/kafka/user/user.h"
 #include "written.h"
 
-static const MrKind *const kinds[] = {&kafka_kind, &pool_kind, &topic_kind, &user_kind, NULL};
+static const MrKind *const kinds[] = {&kafka_kind, &pool_kind,      &topic_kind,
+                                      &user_kind,  &rebalance_kind, NULL};
 
 static int desire(const MrResource *resource, const void *spec, const MrFacts *facts,
                   MrDesired *ret, MrError *err) {
         if (resource->kind == &kafka_kind)
                 return kafka_desire(resource, spec, facts, ret, err);
+        /* Its cluster reports for it. */
+        if (resource->kind == &rebalance_kind)
+                return 0;
         /* The parts of a pool belong to its cluster. */
         if (resource->kind == &pool_kind)
                 return pool_status(resource, spec, facts, ret->status, err);
@@ -41,6 +46,8 @@ static int admit(const MrResource *resource, const void *spec, MrError *err) {
                 return r;
         if (resource->kind == &kafka_kind)
                 return kafka_admit(resource, spec, err);
+        if (resource->kind == &rebalance_kind)
+                return request_admit(resource, err);
         return (resource->kind == &topic_kind ? topic_admit : user_admit)(resource, err);
 }
 
@@ -69,7 +76,7 @@ static const MrTenantOps tenant_ops = {
         .standalone_kind = "Kafka",
 };
 
-static const char *const skipped_kinds[] = {"KafkaAccess", "KafkaRebalance", "StrimziPodSet", NULL};
+static const char *const skipped_kinds[] = {"KafkaAccess", "StrimziPodSet", NULL};
 static const MrPair terms[] = {{"kafka", ""}, {"zookeeper", "ZooKeeper"}, {}};
 
 static const MrOperandOps kafka_ops = {

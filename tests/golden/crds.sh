@@ -5,7 +5,7 @@
 export MILLRACE_PLUGINS=$build
 crds=packaging/kubernetes/crds
 
-for kind in kafka kafkanodepool kafkatopic kafkauser kafkaconnect kafkaconnector kafkamirrormaker2 kafkamirrormaker kafkabridge; do
+for kind in kafka kafkanodepool kafkatopic kafkauser kafkaconnect kafkaconnector kafkamirrormaker2 kafkamirrormaker kafkabridge kafkarebalance; do
         file=$crds/${kind}s.kafka.strimzi.io.yaml
         [ -z "${MILLRACE_UPDATE_GOLDEN:-}" ] || { mkdir -p "$crds"; "$build/millctl" crd "$kind" >"$file"; }
         verdict "the definition of $kind is what the tables say" "$("$build/millctl" crd "$kind" 2>&1 | diff -u "$file" - 2>&1 | head -n 20)"

@@ -162,35 +162,13 @@ static void the_file_says_what_the_tables_say(void **state) {
                          world->differences, RECORDED);
 }
 
-/* What may have no effect yet, and what for it has to wait. Nothing is added to this; a line goes
- * when the last row under it works. */
-static const struct {
-        const char *start;
-        const char *waits_for;
-} later[] = {
-        {"Kafka\tspec.cruiseControl", "moving partitions"},
-        {"Kafka\tstatus.autoRebalance", "moving partitions"},
-};
-
-static void what_has_no_effect_yet_has_its_reason(void **state) {
+static void no_field_waits_for_a_later_version(void **state) {
         const World *world = *state;
-        size_t n[MR_ELEMENTS(later)] = {};
 
-        for (size_t i = 0; i < mr_tree_size(world->recorded); i++) {
-                const char *key = mr_tree_key(world->recorded, i);
-                size_t k = 0;
-                if (!strstr(mr_tree_string(mr_tree_at(world->recorded, i)), "\tnot yet"))
-                        continue;
-                while (k < MR_ELEMENTS(later) && !mr_starts_with(key, later[k].start))
-                        k++;
-                if (k == MR_ELEMENTS(later))
-                        fail_msg("%s has no effect yet: make it work, or refuse it", key);
-                n[k]++;
-        }
-        for (size_t k = 0; k < MR_ELEMENTS(later); k++)
-                if (n[k] == 0)
-                        fail_msg("%s, which waits for %s, works: take its line away",
-                                 later[k].start, later[k].waits_for);
+        for (size_t i = 0; i < mr_tree_size(world->recorded); i++)
+                if (strstr(mr_tree_string(mr_tree_at(world->recorded, i)), "\tnot yet"))
+                        fail_msg("%s has no effect yet: make it work, or refuse it",
+                                 mr_tree_key(world->recorded, i));
 }
 
 /* A platform that ignores everything, or a walk that finds nothing, would make all of this easy. */
@@ -260,7 +238,7 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(the_file_says_what_the_tables_say),
                 cmocka_unit_test(the_file_is_about_something),
-                cmocka_unit_test(what_has_no_effect_yet_has_its_reason),
+                cmocka_unit_test(no_field_waits_for_a_later_version),
                 cmocka_unit_test(everything_is_documented),
                 cmocka_unit_test(the_reference_has_every_field),
         };

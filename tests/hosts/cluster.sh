@@ -8,8 +8,6 @@ password=correct-horse
 
 # --- the specs
 
-# Fields that have no effect yet are kept, and told.
-not_yet="cruiseControl"
 
 user() { # NAME
         printf '%s\n' --- 'apiVersion: kafka.strimzi.io/v1beta2' 'kind: KafkaUser' "metadata: {name: $1, labels: {strimzi.io/cluster: my-cluster}}" \
@@ -46,7 +44,7 @@ spec() { # DELETE-CLAIM
 		    jvmOptions: {-Xms: 32m, -Xmx: 100m, -XX: {TieredStopAtLevel: 1}}
 		    resources: {limits: {memory: 500Mi}}
 		    storage: {type: persistent-claim, size: 1Gi, deleteClaim: ${1:-false}}
-		$(printf '  %s: {}\n' $not_yet)
+		  cruiseControl: {config: {self.healing.enabled: true}}
 	P
         user my-user
         user admin-user
@@ -75,10 +73,7 @@ other_spec() {
 # --- what is told
 
 test_warnings() {
-        local field
-        for field in $not_yet; do
-                check "spec.$field has no effect yet, and that is told" warning "spec.$field"
-        done
+        check "a field without an effect is reported" warning "spec.cruiseControl.config"
         check "three nodes on one host: a warning" warning "SharedHost: all 3 nodes of my-cluster-kafka run on one host"
         check "that holds for ZooKeeper, too" warning "SharedHost: all 3 nodes of my-cluster-zookeeper run on one host"
 }

@@ -20,6 +20,7 @@ sim_tests += [
   'outages',
   'owners',
   'preview',
+  'rebalance',
   'reboots',
   'renewals',
   'replay',
@@ -42,4 +43,4 @@ sim_tests += [
 subdir('world')
 
 # These simulate weeks. Under sanitizers they take as long as all other test programs.
-simulates_weeks = ['authorities', 'ensemble', 'fleet', 'machines', 'majority', 'outages', 'reboots', 'renewals', 'rotation', 'scale-down', 'shapes', 'votes']
+simulates_weeks = ['authorities', 'ensemble', 'fleet', 'machines', 'majority', 'outages', 'rebalance', 'reboots', 'renewals', 'rotation', 'scale-down', 'shapes', 'votes']

@@ -123,7 +123,7 @@ spec:
                     type: integer
                 type: object
               cruiseControl:
-                description: Cruise Control, which balances partitions over brokers. Accepted and kept, but without effect yet.
+                description: Automatic rebalances. millrace plans them itself, so no Cruise Control runs.
                 properties:
                   apiUsers:
                     description: Further users of its interface.
@@ -165,10 +165,10 @@ spec:
                           - remove-brokers
                           type: string
                         template:
-                          description: Which goals it follows.
+                          description: The options of these moves.
                           properties:
                             name:
-                              description: Name of a KafkaRebalance with the annotation strimzi.io/rebalance-template. Accepted and kept, but without effect yet.
+                              description: Name of a KafkaRebalance with the annotation strimzi.io/rebalance-template.
                               type: string
                           type: object
                       required:
@@ -236,10 +236,10 @@ spec:
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   image:
-                    description: Container image of Cruise Control. Accepted and kept, but without effect yet.
+                    description: Container image of Cruise Control.
                     type: string
                   jvmOptions:
-                    description: Options of the Java virtual machine. Accepted and kept, but without effect yet.
+                    description: Options of the Java virtual machine.
                     properties:
                       -XX:
                         description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. A collector given here replaces the default one. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms.'
@@ -273,7 +273,7 @@ spec:
                         type: array
                     type: object
                   livenessProbe:
-                    description: The liveness probe. Accepted and kept, but without effect yet.
+                    description: The liveness probe.
                     properties:
                       failureThreshold:
                         description: 'Consecutive failures that make the probe fail. Unit: answers.'
@@ -307,7 +307,7 @@ spec:
                         type: integer
                     type: object
                   logging:
-                    description: Levels of the loggers. Accepted and kept, but without effect yet.
+                    description: Levels of the loggers.
                     properties:
                       loggers:
                         description: 'With type inline: options of the logging library, which override the defaults, such as log4j.logger.kafka.log: DEBUG before Kafka 4 and logger.log.name: kafka.log, logger.log.level: DEBUG from 4 on. Levels may be written in either way.'
@@ -389,7 +389,7 @@ spec:
                     - message: strimziMetricsReporter runs only inside Kafka; use jmxPrometheusExporter here
                       rule: self.type != 'strimziMetricsReporter'
                   readinessProbe:
-                    description: The readiness probe. Accepted and kept, but without effect yet.
+                    description: The readiness probe.
                     properties:
                       failureThreshold:
                         description: 'Consecutive failures that make the probe fail. Unit: answers.'
@@ -423,7 +423,7 @@ spec:
                         type: integer
                     type: object
                   resources:
-                    description: Memory and processor time. Accepted and kept, but without effect yet.
+                    description: Memory and processor time.
                     properties:
                       claims:
                         description: Claims of dynamically allocated devices. Accepted and kept, but without effect yet.
@@ -6006,7 +6006,7 @@ spec:
             description: The last observed state. Only millrace writes it.
             properties:
               autoRebalance:
-                description: How partitions move when brokers come or go. Accepted and kept, but without effect yet.
+                description: How partitions move when brokers come or go.
                 properties:
                   lastTransitionTime:
                     description: Since when, in UTC.
@@ -6058,6 +6058,10 @@ spec:
                       type: string
                   type: object
                 type: array
+              internalTopics:
+                description: For each of Kafka's own topics, FACTOR/BROKERS as the spec last had them. If either rises, the topic gets the replicas that it lacks.
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
               kafkaMetadataState:
                 description: ZooKeeper or KRaft.
                 type: string
@@ -6289,7 +6293,7 @@ spec:
                     type: integer
                 type: object
               cruiseControl:
-                description: Cruise Control, which balances partitions over brokers. Accepted and kept, but without effect yet.
+                description: Automatic rebalances. millrace plans them itself, so no Cruise Control runs.
                 properties:
                   apiUsers:
                     description: Further users of its interface.
@@ -6331,10 +6335,10 @@ spec:
                           - remove-brokers
                           type: string
                         template:
-                          description: Which goals it follows.
+                          description: The options of these moves.
                           properties:
                             name:
-                              description: Name of a KafkaRebalance with the annotation strimzi.io/rebalance-template. Accepted and kept, but without effect yet.
+                              description: Name of a KafkaRebalance with the annotation strimzi.io/rebalance-template.
                               type: string
                           type: object
                       required:
@@ -6402,10 +6406,10 @@ spec:
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   image:
-                    description: Container image of Cruise Control. Accepted and kept, but without effect yet.
+                    description: Container image of Cruise Control.
                     type: string
                   jvmOptions:
-                    description: Options of the Java virtual machine. Accepted and kept, but without effect yet.
+                    description: Options of the Java virtual machine.
                     properties:
                       -XX:
                         description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. A collector given here replaces the default one. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms.'
@@ -6439,7 +6443,7 @@ spec:
                         type: array
                     type: object
                   livenessProbe:
-                    description: The liveness probe. Accepted and kept, but without effect yet.
+                    description: The liveness probe.
                     properties:
                       failureThreshold:
                         description: 'Consecutive failures that make the probe fail. Unit: answers.'
@@ -6473,7 +6477,7 @@ spec:
                         type: integer
                     type: object
                   logging:
-                    description: Levels of the loggers. Accepted and kept, but without effect yet.
+                    description: Levels of the loggers.
                     properties:
                       loggers:
                         description: 'With type inline: options of the logging library, which override the defaults, such as log4j.logger.kafka.log: DEBUG before Kafka 4 and logger.log.name: kafka.log, logger.log.level: DEBUG from 4 on. Levels may be written in either way.'
@@ -6555,7 +6559,7 @@ spec:
                     - message: strimziMetricsReporter runs only inside Kafka; use jmxPrometheusExporter here
                       rule: self.type != 'strimziMetricsReporter'
                   readinessProbe:
-                    description: The readiness probe. Accepted and kept, but without effect yet.
+                    description: The readiness probe.
                     properties:
                       failureThreshold:
                         description: 'Consecutive failures that make the probe fail. Unit: answers.'
@@ -6589,7 +6593,7 @@ spec:
                         type: integer
                     type: object
                   resources:
-                    description: Memory and processor time. Accepted and kept, but without effect yet.
+                    description: Memory and processor time.
                     properties:
                       claims:
                         description: Claims of dynamically allocated devices. Accepted and kept, but without effect yet.
@@ -12172,7 +12176,7 @@ spec:
             description: The last observed state. Only millrace writes it.
             properties:
               autoRebalance:
-                description: How partitions move when brokers come or go. Accepted and kept, but without effect yet.
+                description: How partitions move when brokers come or go.
                 properties:
                   lastTransitionTime:
                     description: Since when, in UTC.
@@ -12224,6 +12228,10 @@ spec:
                       type: string
                   type: object
                 type: array
+              internalTopics:
+                description: For each of Kafka's own topics, FACTOR/BROKERS as the spec last had them. If either rises, the topic gets the replicas that it lacks.
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
               kafkaMetadataState:
                 description: ZooKeeper or KRaft.
                 type: string

@@ -116,7 +116,7 @@ spec:
                     description: How far the change is.
                     type: string
                   sessionId:
-                    description: 'The task of Cruise Control, which millrace does not need. Obsolete: accepted, and without effect.'
+                    description: Set while the procedure of the Kafka carries out the change.
                     type: string
                   state:
                     description: Either pending or ongoing.
@@ -264,7 +264,7 @@ spec:
                     description: How far the change is.
                     type: string
                   sessionId:
-                    description: 'The task of Cruise Control, which millrace does not need. Obsolete: accepted, and without effect.'
+                    description: Set while the procedure of the Kafka carries out the change.
                     type: string
                   state:
                     description: Either pending or ongoing.
@@ -412,7 +412,7 @@ spec:
                     description: How far the change is.
                     type: string
                   sessionId:
-                    description: 'The task of Cruise Control, which millrace does not need. Obsolete: accepted, and without effect.'
+                    description: Set while the procedure of the Kafka carries out the change.
                     type: string
                   state:
                     description: Either pending or ongoing.
@@ -560,7 +560,7 @@ spec:
                     description: How far the change is.
                     type: string
                   sessionId:
-                    description: 'The task of Cruise Control, which millrace does not need. Obsolete: accepted, and without effect.'
+                    description: Set while the procedure of the Kafka carries out the change.
                     type: string
                   state:
                     description: Either pending or ongoing.

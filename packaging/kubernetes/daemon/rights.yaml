@@ -33,18 +33,18 @@ rules:
   verbs: [patch]
 # The resources themselves: their spec is the user's. What else Strimzi has is none of our business.
 - apiGroups: [kafka.strimzi.io]
-  resources: [kafkanodepools, kafkas, kafkatopics, kafkausers]
+  resources: [kafkanodepools, kafkarebalances, kafkas, kafkatopics, kafkausers]
   verbs: [get, list, watch]
-# Finalizers.
+# Finalizers, and annotations that were handled.
 - apiGroups: [kafka.strimzi.io]
-  resources: [kafkas, kafkausers]
+  resources: [kafkarebalances, kafkas, kafkausers]
   verbs: [patch]
 # Two-way sync: a KafkaTopic follows its topic in Kafka.
 - apiGroups: [kafka.strimzi.io]
   resources: [kafkatopics]
   verbs: [create, patch, delete]
 - apiGroups: [kafka.strimzi.io]
-  resources: [kafkanodepools/status, kafkas/status, kafkatopics/status, kafkausers/status]
+  resources: [kafkanodepools/status, kafkarebalances/status, kafkas/status, kafkatopics/status, kafkausers/status]
   verbs: [patch]
 # Owner references that hold back the deletion of the owner.
 - apiGroups: [kafka.strimzi.io]

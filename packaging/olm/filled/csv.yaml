@@ -114,6 +114,17 @@ metadata:
         },
         {
           "apiVersion": "kafka.strimzi.io/v1",
+          "kind": "KafkaRebalance",
+          "metadata": {
+            "name": "my-rebalance",
+            "labels": {
+              "strimzi.io/cluster": "my-cluster"
+            }
+          },
+          "spec": {}
+        },
+        {
+          "apiVersion": "kafka.strimzi.io/v1",
           "kind": "KafkaBridge",
           "metadata": {
             "name": "my-bridge"
@@ -303,6 +314,11 @@ spec:
       version: v1
       displayName: Kafka node pool
       description: Nodes of a cluster that are alike, with their roles and storage.
+    - name: kafkarebalances.kafka.strimzi.io
+      kind: KafkaRebalance
+      version: v1
+      displayName: Kafka rebalance
+      description: A proposal to move partitions, which runs once it is approved.
     - name: kafkatopics.kafka.strimzi.io
       kind: KafkaTopic
       version: v1

@@ -6,6 +6,8 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "plugins/kafka/rebalance/moves.h"
+
 /* The founders' directory ids. Recorded on every node until the quorum has formed. */
 #define FOUNDERS "quorum.founders"
 
@@ -171,13 +173,15 @@ static void keep_roles(KafkaCluster *cluster, KafkaNode *node) {
                             node->name);
         }
         if (had_role(cluster, node, "broker") && !node->is_broker &&
-            kafka_kept_by(cluster, node->id) != 0) {
+            (kafka_kept_by(cluster, node->id) != 0 || moves_throttle(cluster, node->id))) {
                 node->is_broker = node->sheds_broker_role = true;
                 kafka_block(cluster, "RoleChange", "%s stays a broker: %s", node->name,
                             kafka_kept_by(cluster, node->id) < 0
                                     ? "it is not known yet whether it hosts partitions"
-                                    : "it hosts partitions; move them to other brokers with "
-                                      "kafka-reassign-partitions.sh");
+                            : kafka_kept_by(cluster, node->id) == 0
+                                    ? "its throttle is removed first"
+                                    : "it hosts partitions; if they do not move, annotate the "
+                                      "Kafka with millrace.io/scale-down=automatic");
         }
         if (was_told_roles(cluster, node) && !had_role(cluster, node, "controller") &&
             node->is_controller) {

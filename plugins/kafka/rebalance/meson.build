@@ -1,6 +1,7 @@
 # Tests link with the planner directly.
 rebalance_planner_sources = files(
   'leaders.c',
+  'move-text.c',
   'planner.c',
 )
 
@@ -9,6 +10,11 @@ kafka_sources += rebalance_planner_sources + files(
   'factor.c',
   'layout.c',
   'moves.c',
+  'proposal.c',
+  'replay.c',
+  'request-spec.c',
+  'request.c',
   'scale-down.c',
+  'scale-up.c',
   'throttle.c',
 )

@@ -2,8 +2,10 @@
 
 #include "factor.h"
 #include "scale-down.h"
+#include "scale-up.h"
 
 #define NAMED_MAX 10
+#define ELECTION_SEC 20
 
 static const MrProcedureKind moves_kind = {"Moves", 1, batch_phases};
 
@@ -11,6 +13,8 @@ static const MrProcedureKind moves_kind = {"Moves", 1, batch_phases};
 static const Purpose *const purposes[] = {
         &factor_purpose,
         &scale_down_purpose,
+        &scale_up_purpose,
+        &request_purpose,
 };
 
 #define N_PURPOSES MR_ELEMENTS(purposes)
@@ -181,6 +185,33 @@ static bool keeps_batch(const Purpose *purpose, const Job *job) {
         return job->mover->procedure->request != MR_PROCEDURE_CANCEL;
 }
 
+/* Kafka would elect the new preferred leaders minutes later, if at all. Returns true while it waits
+ * for one. */
+static bool elect_leaders(Mover *mover) {
+        const KafkaCluster *cluster = mover->cluster;
+        int64_t sec = mr_facts_now(cluster->facts) - mover->procedure->since;
+        bool waits = false;
+
+        for (size_t i = 0; sec >= 0 && sec < ELECTION_SEC && i < batch_size(mover); i++) {
+                Move move = batch_move(mover, i);
+                if (!move.partition || move.to.n == 0 || move.from.n == 0 ||
+                    move.from.ids[0] == move.to.ids[0] ||
+                    !replicas_equal(move.partition->replicas, move.to))
+                        continue;
+                const PartitionState *state = layout_state(&mover->layout, move.partition);
+                if (state->leader == move.to.ids[0] ||
+                    !replicas_have(state->in_sync, move.to.ids[0]))
+                        continue;
+                batch_write(mover,
+                            mr_arena_strf(cluster->arena, "leader/%s", move.partition->topic),
+                            kafka_id_text(cluster, move.partition->index),
+                            kafka_id_text(cluster, state->leader),
+                            kafka_id_text(cluster, move.to.ids[0]));
+                waits = true;
+        }
+        return waits;
+}
+
 static void advance(Mover *mover, Job *jobs) {
         MrProcedure *procedure = mover->procedure;
         bool is_kept = false;
@@ -198,6 +229,7 @@ static void advance(Mover *mover, Job *jobs) {
                         count_bytes(purposes[i], &jobs[i]);
                         is_kept = keeps_batch(purposes[i], &jobs[i]);
                 }
+        mover->elects = procedure->phase == BATCH_CLEANING && elect_leaders(mover);
         batch_continue(mover, !is_kept);
 }
 

@@ -2,6 +2,9 @@
 
 #include <inttypes.h>
 
+#include "proposal.h"
+#include "scale-up.h"
+
 /* "manual": the user moves the partitions. "automatic": see is_specified(). */
 #define SCALE_DOWN_ANNOTATION "millrace.io/scale-down"
 #define REASON "ScaleDownPreventionCheck"
@@ -35,14 +38,14 @@ static const char *entry_of(const KafkaCluster *cluster, const KafkaNode *node) 
 static bool is_specified(const Job *job, const KafkaNode *node) {
         const ScaleDown *s = job->own;
 
-        return !node->kept_because ||
+        return (!node->kept_because && !node->sheds_broker_role) ||
                mr_tree_has_string(s->specified, entry_of(job->cluster, node));
 }
 
 /* A voter of a static quorum could not leave afterwards. */
 static bool can_leave(const KafkaCluster *cluster, const KafkaNode *node) {
-        return node->kept_because && node->is_broker &&
-               (!node->is_controller || cluster->is_dynamic);
+        return node->sheds_broker_role || (node->kept_because && node->is_broker &&
+                                           (!node->is_controller || cluster->is_dynamic));
 }
 
 static bool wants(Job *job) {
@@ -62,6 +65,8 @@ static bool wants(Job *job) {
                     (mode ? mr_streq(mode, "automatic") : is_specified(job, node)))
                         s->leaving.ids[s->leaving.n++] = (int32_t) node->id;
         }
+        if (job->has_batch)
+                proposal_limit(job, auto_template(cluster, "remove-brokers"));
         return s->leaving.n > 0;
 }
 
@@ -124,6 +129,7 @@ static const char *plan(Job *job) {
         const ScaleDown *s = job->own;
         Rebalance input = moves_input(job->mover, s->leaving);
 
+        proposal_limit(job, auto_template(job->cluster, "remove-brokers"));
         rebalance_plan(&input, job->cluster->arena);
         const char *obstacle = moves_obstacle(job->mover);
         if (!obstacle)
@@ -154,6 +160,8 @@ static void warn_of_node(const Job *job, const KafkaNode *node) {
         if (is_leaving && job->obstacle)
                 mr_parts_block(parts, REASON, "%s stays: %s; %s", node->name,
                                kafka_hosted_topics(cluster, node->id), job->obstacle);
+        else if (!node->kept_because)
+                return;
         else if (is_leaving)
                 mr_parts_block(parts, REASON,
                                "%s is removed once millrace has moved its partitions", node->name);
@@ -169,10 +177,12 @@ static void warn_of_node(const Job *job, const KafkaNode *node) {
 
 static void warn(const Job *job) {
         const char *summary = mr_tree_get_string(job->notes, "summary");
+        const ScaleDown *s = job->own;
 
+        if (job->is_wanted)
+                auto_report(job, "remove-brokers", s->leaving);
         for (size_t i = 0; i < job->cluster->n_nodes; i++)
-                if (job->cluster->nodes[i].kept_because)
-                        warn_of_node(job, &job->cluster->nodes[i]);
+                warn_of_node(job, &job->cluster->nodes[i]);
         if (summary && !job->obstacle)
                 mr_parts_warn(job->mover->parts, REASON, "%s", summary);
 }

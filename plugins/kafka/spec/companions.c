@@ -190,14 +190,16 @@ static const MrEnum rebalance_modes[] = {
 };
 
 static const MrField rebalance_template_rows[] = {
-        TEXT("name", "Name of a KafkaRebalance with the annotation strimzi.io/rebalance-template."),
+        MR_STRING("name", MrUnread, text,
+                  .doc = "Name of a KafkaRebalance with the annotation "
+                         "strimzi.io/rebalance-template."),
         {},
 };
 
 static const MrField rebalance_rows[] = {
         MR_ENUM("mode", MrUnread, word, rebalance_modes, .flags = MR_REQUIRED,
                 .doc = "When partitions are rebalanced automatically."),
-        OBJECT("template", rebalance_template_rows, "Which goals it follows."),
+        OBJECT("template", rebalance_template_rows, "The options of these moves."),
         {},
 };
 
@@ -215,21 +217,23 @@ static const MrField cruise_control_template_rows[] = {
 };
 
 const MrField cruise_control_fields[] = {
-        IMAGE(MR_POD | MR_NOT_YET, "Container image of Cruise Control."),
-        MR_MAP("config", MrUnread, pairs, .doc = "Options of Cruise Control."),
-        OBJECT("brokerCapacity", capacity_rows, "The capacity of the brokers."),
-        OBJECT("apiUsers", api_user_rows, "Further users of its interface."),
+        IMAGE(MR_COMPANION, "Container image of Cruise Control."),
+        MR_MAP("config", MrUnread, pairs, .flags = MR_COMPANION,
+               .doc = "Options of Cruise Control."),
+        DETAIL("brokerCapacity", capacity_rows, MR_COMPANION, "The capacity of the brokers."),
+        DETAIL("apiUsers", api_user_rows, MR_COMPANION, "Further users of its interface."),
         MR_LIST("autoRebalance", MrUnread, list, MrUnread, rebalance_rows, .min = 1, .max = 2,
                 .doc = "When partitions are rebalanced automatically."),
-        RESOURCES(MR_NOT_YET),
-        JAVA(MR_NOT_YET),
-        LOGGING(MR_NOT_YET),
+        RESOURCES(MR_COMPANION),
+        JAVA(MR_COMPANION),
+        LOGGING(MR_COMPANION),
         MR_UNREAD_OBJECT("metricsConfig", MrUnread, object, Metrics, metrics_fields,
-                         .rule = metrics_exporter_rule, .checks = metrics_exporter_checks,
-                         .doc = "Which metrics are exported."),
-        PROBES(MR_POD | MR_NOT_YET),
+                         .flags = MR_COMPANION, .rule = metrics_exporter_rule,
+                         .checks = metrics_exporter_checks, .doc = "Which metrics are exported."),
+        PROBES(MR_COMPANION),
         SIDECAR,
-        DETAIL("template", cruise_control_template_rows, 0, "Details of the generated objects."),
+        DETAIL("template", cruise_control_template_rows, MR_COMPANION,
+               "Details of the generated objects."),
         {},
 };
 

@@ -1,0 +1,295 @@
+/* Makes a proposal. Balancing a large cluster takes about a second, so it runs in a thread. */
+
+#include "proposal.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "move-text.h"
+#include "user-pattern.h"
+
+/* An API server stores objects of up to 1.5 MiB. */
+#define TEXT_MAX ((size_t) 512 * 1024)
+#define EXCLUDED_MAX 100
+#define MIB (INT64_C(1) << 20)
+
+typedef struct Load {
+        int64_t bytes, replicas, leaders;
+} Load;
+
+/* A proposal in the making. */
+typedef struct Draft {
+        Rebalance input;
+        const char *excluded;
+        MrTree *made;
+        MrBuf text;  /* the moves of the current topic */
+        size_t size; /* of the earlier topics */
+        Load between, within;
+} Draft;
+
+static bool has_id(MrInts ids, int64_t id) {
+        for (size_t i = 0; i < ids.n; i++)
+                if (ids.items[i] == id)
+                        return true;
+        return false;
+}
+
+static int64_t mib_of(int64_t bytes) {
+        return (bytes + MIB / 2) / MIB;
+}
+
+/* --- the moves */
+
+static MrTree *result_of(const Draft *draft) {
+        return mr_tree_need_map(draft->made, "optimizationResult");
+}
+
+static MrTree *proposal_of(const Draft *draft) {
+        return mr_tree_need_map(draft->made, "proposal");
+}
+
+static void pin_excluded(const Draft *draft) {
+        MrTree *names = mr_tree_need_list(result_of(draft), "excludedTopics");
+        RebalancePartition *all = draft->input.partitions;
+
+        for (size_t i = 0; draft->excluded && i < draft->input.n_partitions; i++) {
+                bool is_first = i == 0 || !mr_streq(all[i].topic, all[i - 1].topic);
+                all[i].is_pinned =
+                        is_first ? mr_pattern_match(draft->excluded, all[i].topic, NULL) != 0
+                                 : all[i - 1].is_pinned;
+                if (is_first && all[i].is_pinned && mr_tree_size(names) < EXCLUDED_MAX)
+                        mr_tree_append(names, mr_tree_new_string(all[i].topic));
+        }
+}
+
+static void add_move(Draft *draft, const RebalancePartition *partition) {
+        int64_t n = replicas_added(partition->replicas, partition->target);
+
+        move_text_write((FixedMove){partition->index, -1, partition->replicas, partition->target},
+                        &draft->text);
+        draft->between.replicas += n;
+        draft->between.bytes += n * partition->bytes;
+        draft->between.leaders += partition->replicas.ids[0] != partition->target.ids[0];
+}
+
+static void add_moves(Draft *draft) {
+        MrTree *moves = mr_tree_need_map(proposal_of(draft), "moves");
+        RebalancePartition *all = draft->input.partitions;
+
+        for (size_t i = 0, n = draft->input.n_partitions; i < n; i++) {
+                if (all[i].reason && draft->size + draft->text.size > TEXT_MAX) {
+                        mr_tree_set_bool(proposal_of(draft), "partial", true);
+                        all[i].reason = REBALANCE_STAYS;
+                }
+                if (all[i].reason)
+                        add_move(draft, &all[i]);
+                if (draft->text.size == 0 ||
+                    (i + 1 < n && mr_streq(all[i].topic, all[i + 1].topic)))
+                        continue;
+                mr_tree_set_string(moves, all[i].topic, mr_buf_text(&draft->text));
+                /* The server repeats each key in its list of managed fields. */
+                draft->size += draft->text.size + 2 * (strlen(all[i].topic) + sizeof("\"f:\":{},"));
+                mr_buf_done(&draft->text);
+        }
+        mr_tree_set_int(proposal_of(draft), "bytes", draft->between.bytes + draft->within.bytes);
+}
+
+/* --- the numbers */
+
+static Load load_of(const Rebalance *input, int32_t id, bool is_after) {
+        Load load = {};
+
+        for (size_t i = 0; i < input->n_partitions; i++) {
+                const RebalancePartition *partition = &input->partitions[i];
+                Replicas replicas =
+                        is_after && partition->reason ? partition->target : partition->replicas;
+                if (replicas_have(replicas, id))
+                        load = (Load){load.bytes + partition->bytes, load.replicas + 1,
+                                      load.leaders + (replicas.ids[0] == id)};
+        }
+        return load;
+}
+
+/* The percentage of the bytes that could stay if each open broker had the same amount. */
+static int64_t score_of(const Draft *draft, const Load *loads) {
+        const RebalanceBroker *brokers = draft->input.brokers;
+        int64_t total = 0, excess = 0, n = 0;
+
+        for (size_t i = 0; i < draft->input.n_brokers; i++) {
+                total += brokers[i].is_closed && !brokers[i].leaves ? 0 : loads[i].bytes;
+                n += !brokers[i].is_closed && !brokers[i].leaves;
+        }
+        for (size_t i = 0; n > 0 && i < draft->input.n_brokers; i++)
+                if (brokers[i].leaves)
+                        excess += loads[i].bytes;
+                else if (!brokers[i].is_closed && loads[i].bytes > total / n)
+                        excess += loads[i].bytes - total / n;
+        return total > 0 ? 100 - (int64_t) (100 * (double) excess / (double) total) : 100;
+}
+
+static void add_change(MrTree *broker, const char *key, int64_t before, int64_t after) {
+        MrTree *change = mr_tree_need_map(broker, key);
+
+        mr_tree_set_int(change, "before", before);
+        mr_tree_set_int(change, "after", after);
+        mr_tree_set_int(change, "diff", after - before);
+}
+
+static void add_loads(const Draft *draft) {
+        const Rebalance *input = &draft->input;
+        _cleanup_free_ Load *before = mr_new(Load, input->n_brokers + 1),
+                            *after = mr_new(Load, input->n_brokers + 1);
+        MrTree *result = result_of(draft),
+               *closed = mr_tree_need_list(result, "excludedBrokersForReplicaMove");
+
+        for (size_t i = 0; i < input->n_brokers; i++) {
+                int32_t id = input->brokers[i].id;
+                _cleanup_free_ char *key = mr_strf("%" PRId32, id);
+                MrTree *broker = mr_tree_need_map(mr_tree_need_map(draft->made, "brokerLoad"), key);
+                before[i] = load_of(input, id, false);
+                after[i] = load_of(input, id, true);
+                add_change(broker, "diskUsedMB", mib_of(before[i].bytes), mib_of(after[i].bytes));
+                add_change(broker, "replicas", before[i].replicas, after[i].replicas);
+                add_change(broker, "leaders", before[i].leaders, after[i].leaders);
+                if (input->brokers[i].is_closed)
+                        mr_tree_append(closed, mr_tree_new_int(id));
+        }
+        mr_tree_set(result, "excludedBrokersForLeadership", mr_tree_copy(closed));
+        mr_tree_set_int(result, "onDemandBalancednessScoreBefore", score_of(draft, before));
+        mr_tree_set_int(result, "onDemandBalancednessScoreAfter", score_of(draft, after));
+}
+
+static MrTree *finish(Draft *draft) {
+        MrTree *result = result_of(draft);
+
+        add_moves(draft);
+        add_loads(draft);
+        mr_tree_set(proposal_of(draft), "brokers", proposal_brokers(&draft->input));
+        mr_tree_set_int(result, "numReplicaMovements", draft->between.replicas);
+        mr_tree_set_int(result, "dataToMoveMB", mib_of(draft->between.bytes));
+        mr_tree_set_int(result, "numLeaderMovements", draft->between.leaders);
+        mr_tree_set_int(result, "numIntraBrokerReplicaMovements", draft->within.replicas);
+        mr_tree_set_int(result, "intraBrokerDataToMoveMB", mib_of(draft->within.bytes));
+        /* A plan rests on one view of all partitions, and does not judge the number of brokers. */
+        mr_tree_set_int(result, "recentWindows", 1);
+        mr_tree_set_int(result, "monitoredPartitionsPercentage", 100);
+        mr_tree_set_string(result, "provisionStatus", "UNDECIDED");
+        mr_tree_set_string(result, "provisionRecommendation", "");
+        return draft->made;
+}
+
+/* --- the thread */
+
+static void *duplicate(const void *items, size_t size, MrArena *arena) {
+        return memcpy(mr_arena_alloc(arena, size + 1), items, size);
+}
+
+static void *copy_draft(const void *input, MrArena *arena) {
+        Draft *draft = duplicate(input, sizeof(Draft), arena);
+        const RebalancePartition *from = draft->input.partitions;
+        RebalancePartition *to =
+                mr_arena_new_array(arena, RebalancePartition, draft->input.n_partitions + 1);
+        RebalanceBroker *brokers =
+                duplicate(draft->input.brokers, draft->input.n_brokers * sizeof(*brokers), arena);
+
+        for (size_t i = 0; i < draft->input.n_brokers; i++)
+                brokers[i].rack = mr_arena_strdup(arena, brokers[i].rack);
+        for (size_t i = 0; i < draft->input.n_partitions; i++) {
+                to[i] = from[i];
+                to[i].topic = i > 0 && from[i].topic == from[i - 1].topic
+                                      ? to[i - 1].topic
+                                      : mr_arena_strdup(arena, from[i].topic);
+                to[i].replicas.ids = duplicate(from[i].replicas.ids,
+                                               from[i].replicas.n * sizeof(int32_t), arena);
+        }
+        draft->input.brokers = brokers;
+        draft->input.partitions = to;
+        draft->excluded = mr_arena_strdup(arena, draft->excluded);
+        return draft;
+}
+
+static MrTree *plan_draft(void *copy, MrArena *arena) {
+        Draft *draft = copy;
+
+        draft->made = mr_tree_new_map();
+        pin_excluded(draft);
+        rebalance_plan(&draft->input, arena);
+        mr_tree_set_string(draft->made, "obstacle", moves_lack(&draft->input, arena));
+        return finish(draft);
+}
+
+/* --- the pass */
+
+MrTree *proposal_brokers(const Rebalance *input) {
+        MrTree *ids = mr_tree_new_list();
+
+        for (size_t i = 0; i < input->n_brokers; i++)
+                if (!input->brokers[i].is_closed)
+                        mr_tree_append(ids, mr_tree_new_int(input->brokers[i].id));
+        return ids;
+}
+
+static Rebalance input_of(const Job *job, const RebalanceSpec *spec) {
+        Rebalance input = moves_input(job->mover, (Replicas){});
+        RebalanceBroker *brokers =
+                mr_arena_new_array(job->cluster->arena, RebalanceBroker, input.n_brokers + 1);
+        size_t n = 0;
+
+        for (size_t i = 0; i < input.n_brokers; i++) {
+                RebalanceBroker broker = input.brokers[i];
+                broker.leaves =
+                        spec->mode == MODE_REMOVE_BROKERS && has_id(spec->brokers, broker.id);
+                broker.only_gives =
+                        spec->mode == MODE_ADD_BROKERS && !has_id(spec->brokers, broker.id);
+                if (job->cluster->nodes[i].is_broker)
+                        brokers[n++] = broker;
+        }
+        input.brokers = brokers;
+        input.n_brokers = n;
+        input.balances = spec->mode != MODE_REMOVE_BROKERS;
+        return input;
+}
+
+static const KafkaNode *find_broker(const KafkaCluster *cluster, int64_t id) {
+        for (size_t i = 0; i < cluster->n_nodes; i++)
+                if (cluster->nodes[i].id == id && cluster->nodes[i].is_broker)
+                        return &cluster->nodes[i];
+        return NULL;
+}
+
+static const char *find_unknown(const KafkaCluster *cluster, const RebalanceSpec *spec) {
+        bool has_brokers = spec->mode == MODE_ADD_BROKERS || spec->mode == MODE_REMOVE_BROKERS;
+
+        if (spec->mode == MODE_REMOVE_DISKS || (spec->mode == MODE_FULL && spec->balances_disks))
+                return "this version does not move replicas between volumes";
+        for (size_t i = 0; has_brokers && i < spec->brokers.n; i++)
+                if (!find_broker(cluster, spec->brokers.items[i]))
+                        return mr_arena_strf(cluster->arena,
+                                             "the cluster has no broker %" PRId64
+                                             "; correct spec.brokers",
+                                             spec->brokers.items[i]);
+        return NULL;
+}
+
+const MrTree *proposal_make(Job *job, const char *key, const RebalanceSpec *spec) {
+        const KafkaCluster *cluster = job->cluster;
+
+        if (mr_computed(cluster->facts, key))
+                return mr_computed(cluster->facts, key);
+        Draft *draft = mr_arena_new_array(cluster->arena, Draft, 1);
+        *draft = (Draft){input_of(job, spec), .excluded = spec->excluded_topics,
+                         .made = mr_parts_own(job->out->parts, mr_tree_new_map())};
+        if (mr_tree_set_string(draft->made, "obstacle", find_unknown(cluster, spec)))
+                return draft->made;
+        if (!job->out->computation.key)
+                job->out->computation = (MrComputation){key, draft, copy_draft, plan_draft};
+        job->waits = "its moves are being planned";
+        return NULL;
+}
+
+bool proposal_is_needed(const Job *job, const RebalanceSpec *spec) {
+        for (size_t i = 0; spec->mode == MODE_REMOVE_BROKERS && i < spec->brokers.n; i++)
+                if (kafka_hosted(job->cluster, spec->brokers.items[i]) > 0)
+                        return true;
+        return false;
+}

@@ -1,0 +1,130 @@
+/* Compares the moves of a proposal with the cluster. Progress is never stored: a move is done when
+ * its partition is where it should be. */
+
+#include <inttypes.h>
+
+#include "move-text.h"
+#include "proposal.h"
+
+/* A broker's copy of the metadata may show a finished move as under way for this long. */
+#define LAG_SEC 60
+
+typedef struct Cursor {
+        const Job *job;
+        const MrTree *moves;
+        size_t n_begun; /* topics */
+        const char *text;
+        FixedMove move;
+        RebalancePartition *partition;
+} Cursor;
+
+/* Skips deleted partitions. After the last move, `text` is empty unless it is malformed. */
+static bool next_move(Cursor *at) {
+        do {
+                while (!*at->text && at->n_begun < mr_tree_size(at->moves))
+                        at->text = mr_tree_string(mr_tree_at(at->moves, at->n_begun++)) ?: "?";
+                if (!move_text_read(&at->text, at->job->cluster->arena, &at->move))
+                        return false;
+                at->partition =
+                        layout_find(&at->job->mover->layout,
+                                    mr_tree_key(at->moves, at->n_begun - 1), at->move.partition);
+        } while (!at->partition);
+        return true;
+}
+
+int64_t replicas_added(Replicas from, Replicas to) {
+        int64_t n = 0;
+
+        for (size_t i = 0; i < to.n; i++)
+                n += !replicas_have(from, to.ids[i]);
+        return n;
+}
+
+/* A cancelled move can leave the replicas in another order. */
+static bool are_same(Replicas a, Replicas b) {
+        return a.n == b.n && replicas_added(a, b) == 0;
+}
+
+int64_t proposal_bytes_left(const Job *job, const MrTree *proposal) {
+        int64_t bytes = 0;
+
+        for (Cursor at = {job, mr_tree_get(proposal, "moves"), .text = ""}; next_move(&at);)
+                if (!are_same(at.partition->replicas, at.move.to))
+                        bytes += at.partition->bytes * replicas_added(at.move.from, at.move.to);
+        return bytes;
+}
+
+bool proposal_keeps(const Job *job, Move move) {
+        for (size_t i = 0; i < move.to.n; i++)
+                if (!replicas_have(move.from, move.to.ids[i]) &&
+                    !moves_is_target(job->cluster, move.to.ids[i]))
+                        return false;
+        return move.from.n == move.to.n;
+}
+
+void proposal_limit(const Job *job, const RebalanceSpec *spec) {
+        job->mover->rate = spec && spec->throttle > 0 ? spec->throttle : 0;
+        job->mover->moves_per_broker =
+                spec && spec->moves_per_broker > 0 ? spec->moves_per_broker : 0;
+}
+
+/* Returns false if the partition is neither before nor after its move. */
+static bool set_target(Job *job, RebalancePartition *partition, FixedMove move) {
+        Replicas now = partition->replicas;
+
+        if (replicas_equal(now, move.to))
+                return true;
+        if (are_same(now, move.from) || are_same(now, move.to)) {
+                partition->target = move.to;
+                partition->reason = REBALANCE_BYTES;
+                return proposal_keeps(job, (Move){partition, now, move.to});
+        }
+        job->waits = "Kafka does not show the end of the last moves yet";
+        return replicas_added(now, move.from) + replicas_added(now, move.to) == 0 &&
+               job->mover->procedure->since > mr_facts_now(job->cluster->facts) - LAG_SEC;
+}
+
+static bool has_room(const Layout *layout, const RebalanceBroker *broker) {
+        int64_t before = 0, after = 0;
+
+        for (const RebalancePartition *p = layout->partitions; p < layout->partitions + layout->n;
+             p++) {
+                before += p->bytes * replicas_have(p->replicas, broker->id);
+                after += p->bytes * replicas_have(p->reason ? p->target : p->replicas, broker->id);
+        }
+        return broker->limit == 0 || after <= before || after <= broker->limit;
+}
+
+static const char *check_brokers(const Job *job, const MrTree *proposal) {
+        Rebalance input = moves_input(job->mover, (Replicas){});
+        _cleanup_(mr_tree_freep) MrTree *ids = proposal_brokers(&input);
+
+        if (!mr_tree_equal(ids, mr_tree_get(proposal, "brokers")))
+                return "brokers were added, removed or cordoned";
+        for (size_t i = 0; i < input.n_brokers; i++)
+                if (!has_room(&job->mover->layout, &input.brokers[i]))
+                        return mr_arena_strf(job->cluster->arena,
+                                             "broker %" PRId32 " has too little disk space",
+                                             input.brokers[i].id);
+        return NULL;
+}
+
+Replay proposal_replay(Job *job, const MrTree *proposal) {
+        Cursor at = {job, mr_tree_get(proposal, "moves"), .text = ""};
+        const char *stale = NULL;
+        bool has_work = false;
+
+        while (!stale && next_move(&at)) {
+                if (!set_target(job, at.partition, at.move))
+                        stale = mr_arena_strf(job->cluster->arena,
+                                              "the replicas of %s-%" PRId32 " have changed",
+                                              at.partition->topic, at.partition->index);
+                has_work |= at.partition->reason || job->waits;
+        }
+        if (!stale && (*at.text || mr_tree_type(at.moves) != MR_TREE_MAP))
+                stale = "status.proposal is damaged";
+        stale = check_brokers(job, proposal) ?: stale;
+        if (stale || !has_work)
+                job->waits = "its result is being recorded";
+        return (Replay){stale, !stale && !has_work};
+}

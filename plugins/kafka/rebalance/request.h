@@ -1,0 +1,40 @@
+#pragma once
+
+/* KafkaRebalance: a request for a proposal, and then for its moves. Its own status holds its state
+ * and the moves, so the record of the procedure stays as small as one batch. */
+
+#include "moves.h"
+
+#define REBALANCE_KIND "KafkaRebalance"
+#define REBALANCE_ANNOTATION "strimzi.io/rebalance"
+#define APPROVAL_ANNOTATION "strimzi.io/rebalance-auto-approval"
+#define TEMPLATE_ANNOTATION "strimzi.io/rebalance-template"
+
+typedef enum RebalanceMode {
+        MODE_FULL,
+        MODE_ADD_BROKERS,
+        MODE_REMOVE_BROKERS,
+        MODE_REMOVE_DISKS,
+} RebalanceMode;
+
+typedef struct BrokerVolumes {
+        int64_t broker;
+        MrInts volumes;
+} BrokerVolumes;
+
+typedef struct RebalanceSpec {
+        int mode; /* RebalanceMode */
+        MrInts brokers;
+        MrList volumes; /* of BrokerVolumes */
+        int balances_disks;
+        const char *excluded_topics;
+        int64_t throttle, moves_per_broker;
+        MrUnread unread;
+} RebalanceSpec;
+
+extern const MrKind rebalance_kind;
+extern const Purpose request_purpose;
+
+int request_admit(const MrResource *resource, MrError *err);
+/* Whether the annotation is "true". */
+bool request_has(const MrResource *resource, const char *annotation);

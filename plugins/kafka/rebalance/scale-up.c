@@ -1,0 +1,173 @@
+#include "scale-up.h"
+
+#include <inttypes.h>
+
+#include "plugins/common/cron.h"
+#include "proposal.h"
+
+#define ADD "add-brokers"
+#define REMOVE "remove-brokers"
+#define STATUS_KEY "autoRebalance"
+
+typedef struct ScaleUp {
+        const MrTree *old; /* the stored status of the Kafka */
+        Replicas added;
+} ScaleUp;
+
+static const MrTree *modes_of(const KafkaCluster *cluster) {
+        return mr_tree_find(cluster->resource->tree, "spec.cruiseControl.autoRebalance", false);
+}
+
+static const char *template_name(const KafkaCluster *cluster, const char *mode) {
+        return mr_tree_string(mr_tree_find(mr_tree_element(modes_of(cluster), "mode", mode),
+                                           "template.name", false));
+}
+
+const RebalanceSpec *auto_template(const KafkaCluster *cluster, const char *mode) {
+        const char *name = template_name(cluster, mode);
+        const MrResource *found =
+                name ? mr_facts_resource(cluster->facts, REBALANCE_KIND, name) : NULL;
+
+        return found && request_has(found, TEMPLATE_ANNOTATION) ? found->spec : NULL;
+}
+
+/* --- which brokers are new */
+
+/* A node keeps its id when it moves into a pool. Without the list, as after an upgrade, no node is
+ * new. */
+static bool is_new(const ScaleUp *s, const KafkaCluster *cluster, int64_t id) {
+        const MrTree *specified = mr_tree_get(s->old, MR_SPECIFIED_KEY);
+        const char *end = mr_arena_strf(cluster->arena, "/%" PRId64, id);
+
+        for (size_t i = 0; i < mr_tree_size(specified); i++) {
+                const char *entry = mr_tree_string(mr_tree_at(specified, i));
+                if (!entry || mr_ends_with(entry, end) || mr_streq(entry, end + 1))
+                        return false;
+        }
+        return mr_tree_size(specified) > 0;
+}
+
+static bool was_added(const ScaleUp *s, int64_t id) {
+        const MrTree *mode = mr_tree_element(mr_tree_find(s->old, STATUS_KEY ".modes", false),
+                                             "mode", ADD),
+                     *ids = mr_tree_get(mode, "brokers");
+
+        for (size_t i = 0; i < mr_tree_size(ids); i++)
+                if (mr_tree_int(mr_tree_at(ids, i), -1) == id)
+                        return true;
+        return false;
+}
+
+static bool wants(Job *job) {
+        const KafkaCluster *cluster = job->cluster;
+        ScaleUp *s = job->own = mr_arena_new_array(cluster->arena, ScaleUp, 1);
+
+        if (!modes_of(cluster))
+                return false;
+        s->old = mr_parts_own(job->out->parts, mr_status_stored(cluster->facts, cluster->resource)
+                                                       ?: mr_tree_new_map());
+        if (!mr_tree_element(modes_of(cluster), "mode", ADD) ||
+            job->mover->procedure->request == MR_PROCEDURE_CANCEL)
+                return false;
+        s->added.ids = mr_arena_new_array(cluster->arena, int32_t, cluster->n_nodes + 1);
+        for (size_t i = 0; i < cluster->n_nodes; i++) {
+                int64_t id = cluster->nodes[i].id;
+                if (moves_is_target(cluster, id) && (was_added(s, id) || is_new(s, cluster, id)))
+                        s->added.ids[s->added.n++] = (int32_t) id;
+        }
+        if (job->has_batch)
+                proposal_limit(job, auto_template(cluster, ADD));
+        return s->added.n > 0;
+}
+
+/* --- moving */
+
+static const char *key_of(const Job *job) {
+        const RebalanceSpec *template = auto_template(job->cluster, ADD);
+
+        return mr_arena_strf(
+                job->cluster->arena, "%" PRId64 " %s", mr_tree_get_int(job->notes, "planned", 0),
+                template && template->excluded_topics ? template->excluded_topics : "");
+}
+
+static const char *plan(Job *job) {
+        const KafkaCluster *cluster = job->cluster;
+        const RebalanceSpec *template = auto_template(cluster, ADD);
+        RebalanceSpec spec = template ? *template : (RebalanceSpec){};
+        ScaleUp *s = job->own;
+
+        if (!template && template_name(cluster, ADD))
+                return "its template is missing";
+        if (!mr_tree_get(job->notes, "planned")) {
+                mr_tree_set_int(job->notes, "planned", mr_facts_now(cluster->facts));
+                return NULL;
+        }
+        spec.mode = MODE_ADD_BROKERS;
+        spec.brokers =
+                (MrInts){mr_arena_new_array(cluster->arena, int64_t, s->added.n), s->added.n};
+        for (size_t i = 0; i < s->added.n; i++)
+                spec.brokers.items[i] = s->added.ids[i];
+        const MrTree *made = proposal_make(job, key_of(job), &spec);
+        if (!made)
+                return NULL;
+        Replay replay = proposal_replay(job, mr_tree_get(made, "proposal"));
+        proposal_limit(job, template);
+        if (replay.stale || (replay.is_done && mr_tree_find(made, "proposal.partial", false)))
+                mr_tree_remove(job->notes, "planned");
+        else if (replay.is_done)
+                s->added.n = 0;
+        return NULL;
+}
+
+static bool keeps(const Job *job, Move move) {
+        return job->is_wanted && proposal_keeps(job, move);
+}
+
+static int64_t bytes_left(const Job *job) {
+        return proposal_bytes_left(
+                job, mr_tree_get(mr_computed(job->cluster->facts, key_of(job)), "proposal"));
+}
+
+/* --- the status */
+
+void auto_report(const Job *job, const char *mode, Replicas brokers) {
+        const char *name = template_name(job->cluster, mode);
+
+        if (brokers.n == 0 || !mr_tree_element(modes_of(job->cluster), "mode", mode))
+                return;
+        MrTree *entry = mr_tree_append(
+                mr_tree_need_list(mr_tree_need_map(job->out->status, STATUS_KEY), "modes"),
+                mr_tree_new_map());
+        mr_tree_set_string(entry, "mode", mode);
+        for (size_t i = 0; i < brokers.n; i++)
+                mr_tree_append(mr_tree_need_list(entry, "brokers"),
+                               mr_tree_new_int(brokers.ids[i]));
+        if (name && !auto_template(job->cluster, mode))
+                mr_parts_block(job->out->parts, "RebalanceTemplate",
+                               "the template of %s is missing; create the KafkaRebalance %s with "
+                               "the annotation " TEMPLATE_ANNOTATION "=true",
+                               mode, name);
+}
+
+/* The scale-down has reported by now. */
+static void report(const Job *job) {
+        const ScaleUp *s = job->own;
+
+        if (!modes_of(job->cluster))
+                return;
+        auto_report(job, ADD, s->added);
+        MrTree *status = mr_tree_need_map(job->out->status, STATUS_KEY);
+        const MrTree *old = mr_tree_get(s->old, STATUS_KEY);
+        const char *state = mr_tree_element(mr_tree_get(status, "modes"), "mode", REMOVE)
+                                    ? "RebalanceOnScaleDown"
+                            : s->added.n > 0 ? "RebalanceOnScaleUp"
+                                             : "Idle";
+        mr_tree_set_string(status, "state", state);
+        mr_tree_set_string(
+                status, "lastTransitionTime",
+                mr_streq(mr_tree_get_string(old, "state"), state)
+                        ? mr_tree_get_string(old, "lastTransitionTime")
+                        : cron_time_text(job->cluster->arena, mr_facts_now(job->cluster->facts)));
+}
+
+const Purpose scale_up_purpose = {"scale-up", wants, plan, keeps, bytes_left, report};

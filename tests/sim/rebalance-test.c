@@ -1,0 +1,422 @@
+/* KafkaRebalance and autoRebalance. world/replicas.c checks every move. */
+
+#include "tenant-cluster.h"
+
+#include "kafka/trees.h"
+#include "several-hosts.h"
+#include "sim/world/replicas.h"
+
+#define MIB (INT64_C(1) << 20)
+#define KIND "KafkaRebalance"
+#define ACTION "strimzi.io/rebalance"
+#define AUTO_APPROVAL ANNOTATION("strimzi.io/rebalance-auto-approval", "true")
+#define AUTO(more)                                                                                 \
+        "spec: {cruiseControl: {autoRebalance: [{mode: remove-brokers}, {mode: add-brokers" more   \
+        "}]}}"
+#define SLOW "replicationThrottle: 1048576"
+
+static void run(Sim *sim, uint64_t sec) {
+        sim_run(sim, sec * SIM_SEC);
+        if (sim->violation)
+                fail_msg("%s", sim->violation);
+}
+
+static void settle(Sim *sim) {
+        run(sim, 2);
+        must_settle(sim, 900);
+        run(sim, 2);
+}
+
+static void scale(Sim *sim, int n) {
+        _cleanup_free_ char *patch = mr_strf("spec: {kafka: {replicas: %d}}", n);
+
+        sim_patch(sim, "Kafka", "c", patch);
+}
+
+/* Three brokers have eight replicas each, and a fourth is empty. */
+static int set_up_uneven(void **state) {
+        (void) set_up_empty(state);
+        apply_spec(*state, &(Spec){ZOOKEEPER, 3, 1});
+        settle(*state);
+        sim_add_topic(*state, (SimTopic){"logs", 6, 2, 100 * MIB});
+        sim_add_topic(*state, (SimTopic){"orders", 6, 2, 100 * MIB});
+        scale(*state, 4);
+        settle(*state);
+        return 0;
+}
+
+static int64_t n_started(const Sim *sim) {
+        return mr_tree_get_int(sim->replicas, "started", 0);
+}
+
+/* `topic` may be NULL for all. */
+static int count_on(const Sim *sim, int id, const char *topic) {
+        int n = 0;
+
+        TREE_EACH_IN (partition, sim->replicas, "partitions")
+                n += tree_has_number(mr_tree_get(partition, "on"), id) &&
+                     (!topic || mr_streq(mr_tree_get_string(partition, "topic"), topic));
+        return n;
+}
+
+static const char *field(Sim *sim, const char *path) {
+        return stored(sim, KIND, "r", path);
+}
+
+#define assert_state(sim, name) assert_string_equal(field(sim, "status.state"), name)
+
+static void ask(Sim *sim, const char *action) {
+        _cleanup_free_ char *patch = mr_strf(ANNOTATION(ACTION, "%s"), action);
+
+        sim_patch(sim, KIND, "r", patch);
+}
+
+static void propose(Sim *sim, const char *spec) {
+        put(sim, KIND, "r", spec);
+        settle(sim);
+}
+
+static void finish(Sim *sim) {
+        settle(sim);
+        assert_int_equal(sim_count_moving(sim), 0);
+        TREE_EACH_IN (rates, sim->replicas, "rates")
+                assert_int_equal(mr_tree_size(rates), 0);
+        TREE_EACH_IN (topic, sim->entities, "Topic")
+                assert_string_equal(text_at(topic, "config"), "{}");
+        assert_string_equal(stored(sim, "Kafka", "c", "status.procedure"), "");
+}
+
+static void approve(Sim *sim) {
+        ask(sim, "approve");
+        finish(sim);
+}
+
+static void patch_status(Sim *sim, const char *kind, const char *name, const char *yaml) {
+        _cleanup_(mr_tree_freep)
+                MrTree *patch = tree_of(yaml),
+                       *status = mr_tree_merge_patch(sim_status(sim, kind, name), patch);
+
+        assert_int_equal(store_update_status(sim->store, kind, "default", name, status, 0, NULL),
+                         1);
+}
+
+static void a_proposal_runs_once_it_is_approved_and_the_next_is_empty(void **state) {
+        Sim *sim = *state;
+        int n_led[4] = {};
+
+        propose(sim, "");
+        assert_string_equal(field(sim, "status.conditions[ProposalReady].status"), "True");
+        assert_string_equal(field(sim, "status.optimizationResult.dataToMoveMB"), "600");
+        assert_string_equal(field(sim, "status.optimizationResult.onDemandBalancednessScoreBefore"),
+                            "75");
+        assert_has(stored(sim, "ConfigMap", "r", "data[\"brokerLoad.json\"]"),
+                   "\"replicas\":{\"after\":6,\"before\":8,\"diff\":-2}");
+        assert_at_rest(sim);
+        assert_int_equal(n_started(sim), 0);
+        approve(sim);
+        assert_ready(sim, KIND, "r");
+        assert_string_equal(field(sim, "metadata.annotations[\"" ACTION "\"]"), "");
+        assert_string_equal(stored(sim, "ConfigMap", "r", "data.completedByteMovementPercentage"),
+                            "100");
+        TREE_EACH_IN (partition, sim->replicas, "partitions")
+                n_led[mr_tree_get_int(partition, "leader", atoi(text_at(partition, "on[0]")))]++;
+        for (int id = 0; id < 4; id++) {
+                assert_int_equal(count_on(sim, id, NULL), 6);
+                assert_int_equal(n_led[id], 3);
+        }
+        ask(sim, "refresh");
+        settle(sim);
+        assert_string_equal(field(sim, "status.proposal.moves"), "{}");
+        sim_delete(sim, KIND, "r");
+        settle(sim);
+        assert_false(sim_is_stored(sim, "ConfigMap", "r"));
+}
+
+static void only_the_approved_moves_run_after_a_topic_was_added(void **state) {
+        propose(*state, "");
+        sim_add_topic(*state, (SimTopic){"late", 2, 2, 900 * MIB});
+        approve(*state);
+        assert_state(*state, "Ready");
+        assert_int_equal(count_on(*state, 3, NULL), 6);
+        assert_int_equal(count_on(*state, 1, "late"), 2);
+}
+
+static void assert_stale(Sim *sim, const char *words) {
+        approve(sim);
+        assert_string_equal(field(sim, "status.conditions[NotReady].reason"), "StaleProposal");
+        assert_unready(sim, KIND, "r", words);
+        assert_int_equal(n_started(sim), 0);
+        mr_tree_remove(sim->replicas, "usable");
+        ask(sim, "refresh");
+        settle(sim);
+}
+
+static void a_stale_or_damaged_proposal_moves_nothing(void **state) {
+        Sim *sim = *state;
+
+        propose(sim, "mode: remove-brokers, brokers: [0]");
+        mr_tree_set(mr_tree_find(sim->replicas, "partitions[6]", false), "on", tree_of("[0, 2]"));
+        assert_stale(sim, "the replicas of orders-0 have changed");
+        mr_tree_set_int(sim->replicas, "usable", MIB);
+        assert_stale(sim, "has too little disk space");
+        patch_status(sim, KIND, "r", "proposal: {moves: {orders: '1:1,2>1'}}");
+        assert_stale(sim, "status.proposal is damaged");
+        scale(sim, 5);
+        assert_stale(sim, "brokers were added");
+}
+
+static void an_approval_does_not_count_for_a_later_proposal(void **state) {
+        propose(*state, "");
+        sim_patch(*state, KIND, "r",
+                  "spec: {excludedTopics: logs}\n" ANNOTATION(ACTION, "approve"));
+        settle(*state);
+        assert_state(*state, "ProposalReady");
+        assert_string_equal(field(*state, "status.conditions[Warning].reason"),
+                            "InvalidAnnotation");
+        assert_int_equal(n_started(*state), 0);
+}
+
+static void add_brokers_fills_only_those_and_spares_excluded_topics(void **state) {
+        scale(*state, 5);
+        propose(*state, "mode: add-brokers, brokers: [4], excludedTopics: 'l.*|order'");
+        assert_string_equal(field(*state, "status.optimizationResult.excludedTopics"),
+                            "[\"logs\"]");
+        approve(*state);
+        assert_int_equal(count_on(*state, 3, NULL), 0);
+        assert_int_equal(count_on(*state, 4, "logs"), 0);
+        assert_int_equal(count_on(*state, 4, "orders"), 4);
+}
+
+static void remove_brokers_is_ready_only_when_they_are_empty(void **state) {
+        propose(*state, "mode: remove-brokers, brokers: [9]");
+        assert_unready(*state, KIND, "r", "the cluster has no broker 9");
+        propose(*state, "mode: remove-brokers, brokers: [0, 1, 2]");
+        assert_unready(*state, KIND, "r", "too few brokers would remain");
+        propose(*state, "mode: remove-brokers, brokers: [0]");
+        sim_add_topic(*state, (SimTopic){"late", 1, 2, MIB});
+        approve(*state);
+        assert_state(*state, "ProposalReady");
+        assert_int_equal(count_on(*state, 0, NULL), 1);
+        approve(*state);
+        assert_state(*state, "Ready");
+        assert_int_equal(count_on(*state, 0, NULL), 0);
+}
+
+static void a_cordoned_broker_gets_nothing(void **state) {
+        Sim *sim = *state;
+
+        propose(sim, "mode: remove-brokers, brokers: [0]");
+        mr_tree_set(sim->replicas, "cordoned", tree_of("[3]"));
+        assert_stale(sim, "cordoned");
+        approve(sim);
+        assert_int_equal(count_on(sim, 0, NULL) + count_on(sim, 3, NULL), 0);
+}
+
+static void a_stop_or_a_deletion_cancels_the_limited_batch(void **state) {
+        Sim *sim = *state;
+
+        for (int deletes = 0; deletes < 2; deletes++) {
+                propose(sim, SLOW ", concurrentPartitionMovementsPerBroker: 2");
+                ask(sim, "approve");
+                run(sim, 30);
+                assert_int_equal(sim_count_moving(sim), 2);
+                assert_in_range(atoi(field(sim, "status.progress.percent")), 1, 33);
+                assert_in_range(atoi(stored(sim, "ConfigMap", "r",
+                                            "data.estimatedTimeToCompletionInMinutes")),
+                                4, 7);
+                assert_ready(sim, "Kafka", "c");
+                if (deletes)
+                        sim_delete(sim, KIND, "r");
+                else
+                        ask(sim, "stop");
+                finish(sim);
+                assert_state(sim, deletes ? "" : "Stopped");
+                assert_int_equal(count_on(sim, 3, NULL), 0);
+                if (deletes)
+                        continue;
+                ask(sim, "refresh");
+                settle(sim);
+        }
+}
+
+/* Crashes after each write, and after each change of the phase or of the state at `path`. */
+static void crash_until(Sim *sim, const char *kind, const char *name, const char *path,
+                        const char *end) {
+        _cleanup_buf_ MrBuf seen = {};
+
+        for (int i = 0;
+             !strstr(mr_buf_text(&seen), "Moving") || !mr_streq(stored(sim, kind, name, path), end);
+             i++) {
+                assert_in_range(i, 0, 30000);
+                sim->crash_after = sim->n_actions + 1;
+                sim_run(sim, 20 * SIM_MSEC);
+                _cleanup_free_ char *now =
+                        mr_strf("(%s %s)", stored(sim, kind, name, path),
+                                stored(sim, "Kafka", "c", "status.procedure.phase"));
+                if (mr_ends_with(mr_buf_text(&seen), now))
+                        continue;
+                mr_buf_puts(&seen, now);
+                sim_crash(sim);
+        }
+        sim->crash_after = SIZE_MAX;
+        finish(sim);
+}
+
+static void a_crash_around_every_phase_of_a_rebalance_repeats_no_move(void **state) {
+        put(*state, KIND, "r", "mode: remove-brokers, brokers: [0]");
+        sim_patch(*state, KIND, "r", AUTO_APPROVAL);
+        crash_until(*state, KIND, "r", "status.state", "Ready");
+        assert_int_equal(count_on(*state, 0, NULL), 0);
+        assert_int_equal(n_started(*state), 8);
+}
+
+static void a_new_broker_gets_its_share_despite_a_crash_around_every_phase(void **state) {
+        sim_patch(*state, "Kafka", "c", AUTO(""));
+        settle(*state);
+        assert_int_equal(n_started(*state), 0);
+        scale(*state, 5);
+        crash_until(*state, "Kafka", "c", "status.autoRebalance.state", "Idle");
+        assert_int_equal(count_on(*state, 4, NULL), 4);
+        assert_int_equal(count_on(*state, 3, NULL), 0);
+        scale(*state, 4);
+        run(*state, 2);
+        assert_has(stored(*state, "Kafka", "c", "status.autoRebalance"),
+                   "[{\"brokers\":[4],\"mode\":\"remove-brokers\"}],\"state\":"
+                   "\"RebalanceOnScaleDown\"");
+}
+
+static void a_scale_up_waits_for_its_template_and_follows_it(void **state) {
+        sim_patch(*state, "Kafka", "c", AUTO(", template: {name: r}"));
+        scale(*state, 5);
+        settle(*state);
+        assert_event(*state, "Kafka", "c", "the template of add-brokers is missing");
+        assert_int_equal(n_started(*state), 0);
+        sim_apply(*state,
+                  "apiVersion: kafka.strimzi.io/v1\nkind: KafkaRebalance\nspec: {excludedTopics: "
+                  "logs}\n"
+                  "metadata: {name: r, annotations: {strimzi.io/rebalance-template: 'true'}}");
+        finish(*state);
+        assert_int_equal(count_on(*state, 4, "orders"), 4);
+        assert_state(*state, "");
+}
+
+static void an_upgrade_or_a_takeover_starts_no_move(void **state) {
+        Sim *sim = *state;
+
+        sim_stop(sim);
+        sim_patch(sim, "Kafka", "c", AUTO(""));
+        patch_status(sim, "Kafka", "c", "specifiedNodes: null");
+        put(sim, KIND, "r", "");
+        sim_patch(sim, KIND, "r", AUTO_APPROVAL);
+        sim_start(sim);
+        finish(sim);
+        assert_state(sim, "Stopped");
+        patch_status(sim, KIND, "r",
+                     "{state: null, handled: null, sessionId: x, conditions: [{type: Ready, "
+                     "status: 'True'}]}");
+        sim_crash(sim);
+        finish(sim);
+        assert_state(sim, "Ready");
+        assert_int_equal(n_started(sim), 0);
+}
+
+static void a_config_map_of_the_same_name_is_neither_changed_nor_deleted(void **state) {
+        sim_apply(*state, "{apiVersion: v1, kind: ConfigMap, metadata: {name: r}, data: {a: b}}");
+        propose(*state, "");
+        assert_string_equal(field(*state, "status.conditions[Warning].reason"), "ForeignConfigMap");
+        sim_delete(*state, KIND, "r");
+        settle(*state);
+        assert_string_equal(stored(*state, "ConfigMap", "r", "data"), "{\"a\":\"b\"}");
+}
+
+static void a_plan_that_is_too_large_for_a_status_is_proposed_in_part(void **state) {
+        for (int i = 0; i < 1100; i++) {
+                _cleanup_free_ char *name = mr_strf("%-249d", i);
+                sim_add_topic(*state, (SimTopic){name, 1, 2, 0});
+        }
+        propose(*state, "mode: remove-brokers, brokers: [0]");
+        assert_unready(*state, KIND, "r", "a further proposal will have the rest");
+        assert_in_range(atoi(field(*state, "status.optimizationResult.numReplicaMovements")), 900,
+                        1099);
+}
+
+static void a_node_that_loses_its_broker_role_is_emptied(void **state) {
+        Sim *sim = *state;
+
+        apply_spec(sim, &(Spec){SEPARATE, 2, 1});
+        apply_pool(sim, "x", "controller, broker", 2, 0);
+        settle(sim);
+        sim_add_topic(sim, (SimTopic){"orders", 4, 2, MIB});
+        run(sim, 61);
+        sim_stop(sim);
+        apply_pool(sim, "x", "controller", 2, 0);
+        patch_status(sim, "Kafka", "c", "specifiedNodes: null");
+        sim_start(sim);
+        run(sim, 30);
+        assert_int_equal(n_started(sim), 0);
+        apply_pool(sim, "x", "controller, broker", 2, 0);
+        settle(sim);
+        apply_pool(sim, "x", "controller", 2, 0);
+        finish(sim);
+        assert_int_equal(count_on(sim, 3, NULL) + count_on(sim, 4, NULL), 0);
+        assert_false(sim_node_has_role(sim, sim_node(sim, "c-x-3"), "broker"));
+}
+
+static void random_requests_scaling_and_crashes_end_in_balance(void **state _unused_) {
+        static const char *const actions[] = {"approve", "approve", "approve", "refresh", "stop"},
+                                 *const specs[] = {"", "mode: remove-brokers, brokers: [1]", SLOW};
+
+        for (uint64_t seed = 0; seed < (getenv("MILLRACE_QUICK") ? 2 : 12); seed++) {
+                void *made;
+                (void) set_up_uneven(&made);
+                _cleanup_(sim_freep) Sim *sim = made;
+                sim_patch(sim, "Kafka", "c", AUTO(""));
+                sim->random = seed;
+                sim->apply_fails = sim->look_fails = 10;
+                for (int i = 0; i < 30; i++) {
+                        if (i == 0 || sim_chance(sim, 15))
+                                put(sim, KIND, "r", specs[sim_random(sim, MR_ELEMENTS(specs))]);
+                        else if (sim_chance(sim, 15))
+                                scale(sim, 3 + (int) sim_random(sim, 3));
+                        else
+                                ask(sim, actions[sim_random(sim, MR_ELEMENTS(actions))]);
+                        if (sim_chance(sim, 30))
+                                sim_crash(sim);
+                        run(sim, sim_random(sim, 5));
+                }
+                sim->apply_fails = sim->look_fails = 0;
+                scale(sim, 4);
+                propose(sim, "mode: full");
+                sim_patch(sim, KIND, "r", AUTO_APPROVAL);
+                ask(sim, "refresh");
+                finish(sim);
+                for (int id = 0; id < 4; id++)
+                        assert_int_equal(count_on(sim, id, NULL), 6);
+        }
+}
+
+#define UNEVEN(f) cmocka_unit_test_setup_teardown(f, set_up_uneven, tear_down)
+
+int main(void) {
+        const struct CMUnitTest tests[] = {
+                UNEVEN(a_proposal_runs_once_it_is_approved_and_the_next_is_empty),
+                UNEVEN(only_the_approved_moves_run_after_a_topic_was_added),
+                UNEVEN(a_stale_or_damaged_proposal_moves_nothing),
+                UNEVEN(an_approval_does_not_count_for_a_later_proposal),
+                UNEVEN(add_brokers_fills_only_those_and_spares_excluded_topics),
+                UNEVEN(remove_brokers_is_ready_only_when_they_are_empty),
+                UNEVEN(a_cordoned_broker_gets_nothing),
+                UNEVEN(a_stop_or_a_deletion_cancels_the_limited_batch),
+                UNEVEN(a_crash_around_every_phase_of_a_rebalance_repeats_no_move),
+                UNEVEN(a_new_broker_gets_its_share_despite_a_crash_around_every_phase),
+                UNEVEN(a_scale_up_waits_for_its_template_and_follows_it),
+                UNEVEN(an_upgrade_or_a_takeover_starts_no_move),
+                UNEVEN(a_config_map_of_the_same_name_is_neither_changed_nor_deleted),
+                UNEVEN(a_plan_that_is_too_large_for_a_status_is_proposed_in_part),
+                cmocka_unit_test_setup_teardown(a_node_that_loses_its_broker_role_is_emptied,
+                                                set_up_empty, tear_down),
+                cmocka_unit_test(random_requests_scaling_and_crashes_end_in_balance),
+        };
+
+        return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -6,7 +6,8 @@ install_man('man/millraced.8', 'man/millrace-hostd.8', 'man/millrace-fetch.8', '
   'man/millraced.yaml.5', 'man/hostd.yaml.5')
 install_data('completion/millctl.bash', rename: 'millctl', install_dir: get_option('datadir') / 'bash-completion/completions')
 
-install_subdir('cockpit', strip_directory: true, exclude_files: ['README.md'], install_dir: get_option('datadir') / 'cockpit/millrace')
+install_subdir('cockpit', strip_directory: true, exclude_files: ['README.md', 'port.conf'],
+  install_dir: get_option('datadir') / 'cockpit/millrace')
 
 # The reference of each kind, from the field tables.
 foreach kind : ['kafka', 'kafkanodepool', 'kafkatopic', 'kafkauser', 'kafkaconnect', 'kafkaconnector', 'kafkamirrormaker2', 'kafkamirrormaker', 'kafkabridge', 'kafkarebalance', 'secret', 'configmap', 'storageclass', 'host']

@@ -70,7 +70,7 @@ export async function logIn(user, group) {
   page.on("console", message => {
     if (message.type() === "error" && message.location().url.includes("/millrace/")) problems.push(message.text());
   });
-  await page.goto("https://127.0.0.1:9090/millrace");
+  await page.goto("https://127.0.0.1:9089/millrace");
   await page.fill("#login-user-input", user);
   await page.fill("#login-password-input", password);
   await page.click("#login-button");

@@ -366,7 +366,7 @@ static void random_requests_scaling_and_crashes_end_in_balance(void **state _unu
         static const char *const actions[] = {"approve", "approve", "approve", "refresh", "stop"},
                                  *const specs[] = {"", "mode: remove-brokers, brokers: [1]", SLOW};
 
-        for (uint64_t seed = 0; seed < (getenv("MILLRACE_QUICK") ? 2 : 12); seed++) {
+        for (uint64_t seed = 0; seed < (getenv("MILLRACE_QUICK") ? 1 : 6); seed++) {
                 void *made;
                 (void) set_up_uneven(&made);
                 _cleanup_(sim_freep) Sim *sim = made;

@@ -5,6 +5,7 @@
 
 #include <stdio.h>
 
+#include "io/columns.h"
 #include "sdk/field.h"
 
 typedef struct Table {
@@ -23,13 +24,5 @@ void table_print(Table *table, FILE *out);
 void table_done(Table *table);
 #define _cleanup_table_ _cleanup_(table_done)
 
-/* What stands at a column's path: "status.conditions[Ready].status" (the element of that type or
- * name), "metadata.labels.strimzi\\.io/cluster". Lists are joined with commas; nothing is "". The
- * caller frees it. */
-char *column_value(const MrTree *object, const char *path);
-/* Formats an age like kubectl: "42s", "5m3s", "3h", "12d". The caller frees it. */
-char *age_text(int64_t seconds);
 /* Formats bytes in the largest unit that divides them: "100Gi". The caller frees it. */
 char *size_text(int64_t bytes);
-/* "2026-01-31T12:00:00Z" → seconds since the epoch; -EINVAL otherwise. */
-int time_read(const char *text, int64_t *ret) _must_check_;

@@ -1,5 +1,6 @@
 core_sources += files(
   'backup-files.c',
+  'columns.c',
   'directory-watch.c',
   'documents.c',
   'elf-symbol.c',

@@ -38,6 +38,7 @@ int engine_ok_to_stop(Engine *engine, const char *kind, const char *ns, const ch
                       uint64_t since, MrTree **ret, MrError *err);
 int engine_events(Engine *engine, const char *kind, const char *ns, const char *name, MrTree **ret,
                   MrError *err);
+MrTree *engine_events_after(Engine *engine, int64_t version);
 int engine_restart(Engine *engine, const char *ns, const char *cluster, const char *node,
                    const char *reason, MrError *err);
 /* Lets a node that lost its data start with empty storage. Fails if no data is lost. */

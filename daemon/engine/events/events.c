@@ -58,6 +58,10 @@ MrTree *emitter_events(const Emitter *emitter, const Tracked *tracked) {
         return events_of(emitter->events, tracked->key);
 }
 
+MrTree *emitter_events_after(const Emitter *emitter, int64_t version) {
+        return events_after(emitter->events, version);
+}
+
 const char *emitter_held_up(const Tracked *tracked) {
         return tracked->wait ? tracked->wait->held_up : NULL;
 }

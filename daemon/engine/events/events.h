@@ -21,6 +21,7 @@ void emitter_forget(Tracked *tracked);
 EmitterCounts emitter_counts(const Emitter *emitter);
 /* Its recent events, the newest last. The caller frees the list. */
 MrTree *emitter_events(const Emitter *emitter, const Tracked *tracked);
+MrTree *emitter_events_after(const Emitter *emitter, int64_t version); /* see events_after() */
 /* The warning about a restart that has waited for long, or NULL. */
 const char *emitter_held_up(const Tracked *tracked);
 /* The caller frees it. */

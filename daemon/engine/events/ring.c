@@ -9,18 +9,24 @@
 #define EVENTS_MAX 1000
 
 typedef struct Event {
-        int64_t time;
+        int64_t first_time, time;
+        int64_t id, version; /* the ring's version when it was added, and when it last changed */
         char *resource, *node, *type, *reason, *message;
         int64_t count;
 } Event;
 
 struct Events {
         Event ring[EVENTS_MAX];
+        int64_t version;
         size_t n; /* how many were ever stored: the newest is ring[(n - 1) % EVENTS_MAX] */
 };
 
 Events *events_new(void) {
-        return mr_new(Events, 1);
+        Events *events = mr_new(Events, 1);
+
+        /* Versions keep rising across a restart, so a watch can resume. */
+        events->version = now_realtime_sec() * 1000000;
+        return events;
 }
 
 static void event_done(Event *event) {
@@ -63,6 +69,7 @@ static void count_again(Events *events, size_t i) {
         for (; i + 1 < events->n; i++)
                 *event_at(events, i) = *event_at(events, i + 1);
         event.time = now_realtime_sec();
+        event.version = events->version;
         event.count++;
         *event_at(events, i) = event;
 }
@@ -71,6 +78,7 @@ void events_add(Events *events, const char *resource, const char *node, const ch
                 const char *reason, const char *message) {
         size_t i = newest_of(events, resource, node);
 
+        events->version++;
         if (i < events->n && mr_streq(event_at(events, i)->reason, reason) &&
             mr_streq(event_at(events, i)->message, message)) {
                 count_again(events, i);
@@ -79,6 +87,9 @@ void events_add(Events *events, const char *resource, const char *node, const ch
         Event *event = event_at(events, events->n++);
         event_done(event);
         *event = (Event){
+                .id = events->version,
+                .version = events->version,
+                .first_time = now_realtime_sec(),
                 .time = now_realtime_sec(),
                 .resource = mr_strdup(resource),
                 .node = mr_strdup(node),
@@ -89,6 +100,18 @@ void events_add(Events *events, const char *resource, const char *node, const ch
         };
 }
 
+static MrTree *add_entry(MrTree *list, const Event *event) {
+        MrTree *entry = mr_tree_append(list, mr_tree_new_map());
+
+        mr_tree_set_int(entry, "time", event->time);
+        mr_tree_set_string(entry, "node", event->node);
+        mr_tree_set_string(entry, "type", event->type);
+        mr_tree_set_string(entry, "reason", event->reason);
+        mr_tree_set_string(entry, "message", event->message);
+        mr_tree_set_int(entry, "count", event->count);
+        return entry;
+}
+
 MrTree *events_of(const Events *events, const char *resource) {
         size_t first = events->n > EVENTS_MAX ? events->n - EVENTS_MAX : 0;
         MrTree *list = mr_tree_new_list();
@@ -97,13 +120,24 @@ MrTree *events_of(const Events *events, const char *resource) {
                 const Event *event = &events->ring[i % EVENTS_MAX];
                 if (!mr_streq(event->resource, resource))
                         continue;
-                MrTree *entry = mr_tree_append(list, mr_tree_new_map());
-                mr_tree_set_int(entry, "time", event->time);
-                mr_tree_set_string(entry, "node", event->node);
-                mr_tree_set_string(entry, "type", event->type);
-                mr_tree_set_string(entry, "reason", event->reason);
-                mr_tree_set_string(entry, "message", event->message);
-                mr_tree_set_int(entry, "count", event->count);
+                add_entry(list, event);
+        }
+        return list;
+}
+
+MrTree *events_after(const Events *events, int64_t version) {
+        size_t first = events->n > EVENTS_MAX ? events->n - EVENTS_MAX : 0;
+        MrTree *list = mr_tree_new_list();
+
+        for (size_t i = first; i < events->n; i++) {
+                const Event *event = &events->ring[i % EVENTS_MAX];
+                if (event->version <= version)
+                        continue;
+                MrTree *entry = add_entry(list, event);
+                mr_tree_set_string(entry, "resource", event->resource);
+                mr_tree_set_int(entry, "id", event->id);
+                mr_tree_set_int(entry, "version", event->version);
+                mr_tree_set_int(entry, "firstTime", event->first_time);
         }
         return list;
 }

@@ -13,5 +13,8 @@ Events *events_free(Events *events);
  * resource and node only raises its count, so repeated failures do not evict other events. */
 void events_add(Events *events, const char *resource, const char *node, const char *type,
                 const char *reason, const char *message);
-/* Newest last: a list of maps {time, resource, node, type, reason, message, count}. */
+/* Newest last: a list of maps {time, node, type, reason, message, count}. */
 MrTree *events_of(const Events *events, const char *resource);
+/* Those of all resources that changed after `version`, also with {resource, id, version,
+ * firstTime}. */
+MrTree *events_after(const Events *events, int64_t version);

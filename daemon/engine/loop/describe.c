@@ -156,6 +156,10 @@ int engine_events(Engine *engine, const char *kind, const char *ns, const char *
         return 0;
 }
 
+MrTree *engine_events_after(Engine *engine, int64_t version) {
+        return emitter_events_after(engine->emitter, version);
+}
+
 int engine_health(Engine *engine, bool ready, MrError *err) {
         if (!ready)
                 return 0;

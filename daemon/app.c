@@ -53,11 +53,21 @@ static bool is_same_http(const ConfigHttp *a, const ConfigHttp *b) {
         return !a == !b && (!a || (mr_streq(a->address, b->address) && a->port == b->port));
 }
 
+static bool is_same_api(const ConfigApi *a, const ConfigApi *b) {
+        if (!a || !b)
+                return a == b;
+        bool is_same =
+                mr_streq(a->address, b->address) && a->port == b->port && a->names.n == b->names.n;
+        for (size_t i = 0; is_same && i < a->names.n; i++)
+                is_same = mr_streq(a->names.items[i], b->names.items[i]);
+        return is_same;
+}
+
 static bool is_same_site(const ConfigSite *a, const ConfigSite *b) {
         return a && b && mr_streq(a->name, b->name) && mr_streq(a->platform, b->platform) &&
                mr_streq(a->state, b->state) && mr_streq(a->socket, b->socket) &&
                mr_streq(a->resources, b->resources) && is_same_http(a->http, b->http) &&
-               mr_tree_equal(a->standalone, b->standalone);
+               is_same_api(a->api, b->api) && mr_tree_equal(a->standalone, b->standalone);
 }
 
 static bool has_same_sites(const Config *a, const Config *b) {
@@ -72,9 +82,8 @@ static int take_over(App *app, const Config *config, MrError *err) {
 
         if (!has_same_sites(app->config, config))
                 log_warning(NULL, NULL,
-                            "platform, platforms, resources, socket, standalone, state and http "
-                            "change only "
-                            "with a restart: 'systemctl restart millraced'.");
+                            "api, platform, platforms, resources, socket, standalone, state and "
+                            "http change only with a restart: 'systemctl restart millraced'.");
         log_set_level(log_level_from_name(config->log_level));
         for (size_t i = 0; r >= 0 && i < app->n_places; i++)
                 if (app->places[i].site)

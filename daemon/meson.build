@@ -8,6 +8,7 @@ fetch_sources = []
 place_sources = []
 
 daemon_sources += files(
+  'absent-kinds.c',
   'app.c',
   'site.c',
 )

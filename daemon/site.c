@@ -2,6 +2,7 @@
 
 #include "site.h"
 
+#include "absent-kinds.h"
 #include "api/api.h"
 #include "api/http/server.h"
 #include "base/log.h"
@@ -63,6 +64,14 @@ static int api_record(void *userdata, const char *kind, const char *ns, const ch
 static int api_events(void *userdata, const char *kind, const char *ns, const char *name,
                       MrTree **ret, MrError *err) {
         return engine_events(((Site *) userdata)->engine, kind, ns, name, ret, err);
+}
+
+static MrTree *api_events_after(void *userdata, int64_t version) {
+        return engine_events_after(((Site *) userdata)->engine, version);
+}
+
+static MrKind api_whole_kind(void *userdata, const MrKind *kind, MrArena *arena) {
+        return registry_whole(((Site *) userdata)->args.registry, kind, arena);
 }
 
 static int api_fresh(void *userdata, const char *kind, const char *ns, const char *name,
@@ -146,11 +155,14 @@ static void api_metrics(void *userdata, MrBuf *out) {
 }
 
 static const ApiOps api_ops = {
+        .absent_kinds = absent_kinds,
         .admit = admit,
         .plan = api_plan,
         .preview = api_preview,
         .describe = api_describe,
         .events = api_events,
+        .events_after = api_events_after,
+        .whole_kind = api_whole_kind,
         .record = api_record,
         .fresh = api_fresh,
         .ok_to_stop = api_ok_to_stop,
@@ -214,6 +226,10 @@ static int find_platform(const SiteArgs *args, const MrPlugin **ret, MrError *er
                 return mr_fail(err, MR_INVALID, "platform",
                                "there is no platform plugin \"%s\"; install it or choose another",
                                config->platform);
+        if (config->api && mr_streq(config->state, STORE_IN_MEMORY))
+                return mr_fail(
+                        err, MR_INVALID, "api",
+                        "the TLS listener needs a state file; on Kubernetes, use the API server");
         bool keeps = (*ret)->platform->write_status;
         if (mr_streq(config->state, STORE_IN_MEMORY) && !keeps)
                 return mr_fail(
@@ -258,6 +274,14 @@ static int open_engine(Site *site, MrError *err) {
         return r;
 }
 
+static int open_tls(Site *site, MrError *err) {
+        const ConfigApi *api = site->args.site->api;
+        _cleanup_free_ char *file = mr_strf("%s.access", site->args.site->state);
+        const ApiListener listener = {api->address, (unsigned) api->port, api->names, file};
+
+        return api_listen(site->api, &listener, err);
+}
+
 static int open_servers(Site *site, MrError *err) {
         const ConfigSite *config = site->args.site;
         sd_event *event = site->args.event;
@@ -266,10 +290,13 @@ static int open_servers(Site *site, MrError *err) {
 
         if (r < 0)
                 return r;
+        api_attach_event(site->api, event);
         int fd = http_listen_unix(config->socket, NULL, err);
         if (fd < 0)
                 return fd;
         r = http_server_new(event, fd, api_handle, site->api, &site->server, err);
+        if (r >= 0 && config->api)
+                r = open_tls(site, err);
         if (r < 0 || !config->http)
                 return r;
         _cleanup_free_ char *address =

@@ -37,3 +37,9 @@
 #http:
 #  address: 127.0.0.1
 #  port: 8085
+
+# With this section the API is served over TLS, for kubectl, Ansible and millctl on other hosts. "millctl kubeconfig" gives access.
+#api:
+#  address: 0.0.0.0
+#  port: 6443
+#  names: [control.example.org]

@@ -3,7 +3,8 @@
 #include <errno.h>
 #include <string.h>
 
-#include "api/private.h"
+#include "api/access/access.h"
+#include "api/discovery/discovery.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 
@@ -13,6 +14,24 @@ const MrKind *api_kind(const Api *api, const char *group, const char *plural) {
                     mr_streq(api->kinds[i]->plural, plural))
                         return api->kinds[i];
         return NULL;
+}
+
+const MrKind *api_kind_named(const MrKind *const *kinds, const char *name) {
+        while (*kinds && !mr_streq((*kinds)->name, name))
+                kinds++;
+        return *kinds;
+}
+
+MrTree *api_object_new(const char *api_version, const char *kind) {
+        MrTree *object = mr_tree_new_map();
+
+        mr_tree_set_string(object, "apiVersion", api_version);
+        mr_tree_set_string(object, "kind", kind);
+        return object;
+}
+
+const char *api_metadata(const MrTree *object, const char *key) {
+        return mr_tree_get_string(mr_tree_get(object, "metadata"), key);
 }
 
 bool api_kind_serves(const MrKind *kind, const char *version) {
@@ -26,28 +45,55 @@ char *api_version_text(const char *group, const char *version) {
         return mr_strf("%s%s%s", group, *group ? "/" : "", version);
 }
 
+static void dispatch_anonymous(Call *call) {
+        if (call->request->certificate)
+                return call_fail(call, 401, HTTP_NOT_ACCEPTED);
+        if (!call->route || !(call->route->flags & ROUTE_MONITORING))
+                return call_fail(call, 403,
+                                 "only health and metrics are served here; use the local socket or "
+                                 "a kubeconfig");
+        call->route->handle(call);
+}
+
 static void dispatch(Call *call) {
         const HttpRequest *request = call->request;
         int r = route_find(call, request->method, request->path);
 
-        if (!request->is_local && (r < 0 || !(call->route->flags & ROUTE_MONITORING)))
+        if (call->caller.role == ROLE_NONE)
+                return dispatch_anonymous(call);
+        if (request->impersonated)
                 return call_fail(call, 403,
-                                 "only health and metrics are served here; use the local socket");
+                                 "impersonation is not supported; use a kubeconfig of that user");
         if (r == -ENOENT)
-                return call_fail(call, 404, "there is nothing at %s", request->path);
+                return call_refuse_unknown(call);
         if (r < 0)
                 return call_refuse_method(call);
+        _cleanup_free_ char *refusal = call_refusal(call);
+        if (refusal)
+                return call_fail(call, 403, "%s", refusal);
+        call->is_authorized = true;
         if (!call_is(call, "GET") && !(call->route->flags & ROUTE_DRY_RUN) &&
             http_request_parameter(request, "dryRun"))
                 return call_fail(call, 422, "dryRun is not possible at %s", request->path);
-        call->route->handle(call);
+        call_run(call);
 }
 
 void api_handle(void *userdata, const HttpRequest *request, HttpResponse *response) {
-        Call call = {.api = userdata, .request = request, .response = response};
+        _cleanup_(call_done)
+                Call call = {.api = userdata, .request = request, .response = response};
 
+        call_identify(&call);
         dispatch(&call);
-        free(call.path);
+        audit_call(&call);
+}
+
+static void on_change(void *userdata, const StoreEvent *event) {
+        if (mr_streq(event->kind, "Secret"))
+                ((Api *) userdata)->secrets_version = event->version;
+}
+
+void api_attach_event(Api *api, sd_event *event) {
+        api->event = event;
 }
 
 int api_new(Store *store, const MrKind *const *kinds, const char *version, const ApiOps *ops,
@@ -58,7 +104,9 @@ int api_new(Store *store, const MrKind *const *kinds, const char *version, const
                      .kinds = kinds,
                      .version = version,
                      .ops = ops,
-                     .userdata = userdata};
+                     .userdata = userdata,
+                     .subscription = store_subscribe(store, on_change, api),
+                     .secrets_version = store_version(store)};
         *ret = api;
         return 0;
 }
@@ -66,7 +114,9 @@ int api_new(Store *store, const MrKind *const *kinds, const char *version, const
 Api *api_free(Api *api) {
         if (!api)
                 return NULL;
+        remote_free(api->remote);
         api_end_watches(api);
+        store_unsubscribe(api->subscription);
         free(api);
         return NULL;
 }

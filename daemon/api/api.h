@@ -13,6 +13,15 @@
 typedef int (*ApiFresh)(void *userdata, const char *kind, const char *ns, const char *name,
                         uint64_t since, MrTree **ret, MrError *err);
 
+/* A kind of Kubernetes that the store does not have. */
+typedef struct Builtin {
+        const char *group; /* NULL ends the table */
+        const char *name, *plural, *short_name;
+        bool is_global;
+        const char *verbs;   /* separated by spaces */
+        const char *instead; /* if it has no verbs: what to use */
+} Builtin;
+
 /* Each callback gets the Api's userdata, runs on the event loop and must not block. The caller owns
  * the returned trees. A NULL callback answers 501, except that a NULL `admit` accepts everything
  * and a NULL `health` reports healthy. */
@@ -34,6 +43,10 @@ typedef struct ApiOps {
                       MrTree **ret, MrError *err);
         int (*events)(void *userdata, const char *kind, const char *ns, const char *name,
                       MrTree **ret, MrError *err);
+        /* As events_after() of the engine's ring. NULL: there are no events. */
+        MrTree *(*events_after)(void *userdata, int64_t version);
+        /* As registry_whole(). NULL: the kinds are whole. */
+        MrKind (*whole_kind)(void *userdata, const MrKind *kind, MrArena *arena);
         ApiFresh fresh, ok_to_stop; /* see engine_fresh() */
         /* Requests a restart of a node or a cluster under the usual restart rules. Either `cluster`
          * or `node` is NULL. */
@@ -62,6 +75,7 @@ typedef struct ApiOps {
          * resource must also have had its first pass. */
         int (*health)(void *userdata, bool ready, MrError *err);
         void (*metrics)(void *userdata, MrBuf *out); /* Prometheus text format */
+        const Builtin *absent_kinds;                 /* may be NULL */
 } ApiOps;
 
 typedef struct Api Api;
@@ -72,8 +86,20 @@ int api_new(Store *store, const MrKind *const *kinds, const char *version, const
 Api *api_free(Api *api); /* ends all watches; returns NULL; takes NULL */
 DEFINE_CLEANUP(Api *, api_free);
 
-/* An HttpHandler; userdata is the Api. Requests that did not come over the UNIX socket reach only
- * /healthz, /readyz and /metrics. */
+/* Borrows the loop. The TLS listener and the timers of watches need it. */
+void api_attach_event(Api *api, sd_event *event);
+
+typedef struct ApiListener {
+        const char *address;
+        unsigned port;
+        MrStrings names;  /* by which clients reach it */
+        const char *file; /* for its CA and its users */
+} ApiListener;
+
+/* Opens the TLS listener, once. After a failure, only api_free() may follow. */
+int api_listen(Api *api, const ApiListener *listener, MrError *err);
+
+/* An HttpHandler; userdata is the Api. */
 void api_handle(void *userdata, const HttpRequest *request, HttpResponse *response);
 /* How many watches are open now, for metrics. */
 size_t api_watches(const Api *api);

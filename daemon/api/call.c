@@ -3,9 +3,15 @@
 #include <errno.h>
 #include <string.h>
 
+#include "api/formats/formats.h"
 #include "api/private.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
+
+void call_done(Call *call) {
+        free(TAKE(call->path));
+        free(TAKE(call->subject));
+}
 
 bool call_is(const Call *call, const char *method) {
         return mr_streq(call->request->method, method);
@@ -20,8 +26,10 @@ void call_fail(Call *call, unsigned status, const char *format, ...) {
 }
 
 void call_refuse_method(Call *call) {
-        call_fail(call, 405, "%s is not possible at %s", call->request->method,
-                  call->request->path);
+        bool is_sweep = call_is(call, "DELETE") && call->kind && !call->name;
+
+        call_fail(call, 405, "%s is not possible at %s%s", call->request->method,
+                  call->request->path, is_sweep ? "; delete each object by its name" : "");
 }
 
 static void error_status(int r, const MrError *err, unsigned *ret_status, const char **ret_reason) {
@@ -51,7 +59,7 @@ static MrTree *error_details(const Call *call, const MrError *err) {
                 mr_tree_set_string(cause, "message", one->message);
                 mr_tree_set_string(cause, "reason", "FieldValueInvalid");
         }
-        mr_tree_set_string(details, "name", call->name);
+        mr_tree_set_string(details, "name", call->name ? call->name : call->subject);
         mr_tree_set_string(details, "group", call->group);
         mr_tree_set_string(details, "kind", call->kind ? call->kind->name : NULL);
         if (err->line > 0) {
@@ -93,23 +101,41 @@ static int body_read_yaml(const MrBuf *body, MrTree **ret, MrError *err) {
         return 0;
 }
 
+static int body_read(const HttpRequest *request, MrTree **ret, MrError *err) {
+        const char *type = request->content_type;
+        const MrBuf *body = &request->body;
+
+        if (mr_streq(type, "application/vnd.kubernetes.protobuf"))
+                return protobuf_read(mr_buf_text(body), body->size, ret, err);
+        if (type && mr_ends_with(type, "json"))
+                return mr_json_read(mr_buf_text(body), body->size, NULL, ret, err);
+        return body_read_yaml(body, ret, err);
+}
+
+static const char *subject_of(const Call *call, const MrTree *body) {
+        static const char *const keys[] = {"node", "cluster", "name"};
+
+        for (size_t i = 0; !call->kind && i < MR_ELEMENTS(keys); i++)
+                if (mr_tree_get_string(body, keys[i]))
+                        return mr_tree_get_string(body, keys[i]);
+        return api_metadata(body, "name");
+}
+
 int call_body(Call *call, MrTree **ret) {
-        const MrBuf *body = &call->request->body;
-        const char *type = call->request->content_type;
         _cleanup_(mr_tree_freep) MrTree *tree = NULL;
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 
-        bool is_json = type && mr_ends_with(type, "json");
-        int r = is_json ? mr_json_read(mr_buf_text(body), body->size, NULL, &tree, &err)
-                        : body_read_yaml(body, &tree, &err);
+        int r = body_read(call->request, &tree, &err);
         if (r == 0 && mr_tree_type(tree) != MR_TREE_MAP)
                 r = mr_fail(&err, MR_INVALID, NULL, "the request must hold an object, not %s",
                             mr_tree_type_name(mr_tree_type(tree)));
         if (r < 0) {
                 _cleanup_free_ char *text = mr_error_text(&err);
-                call_fail(call, 400, "%s", text);
+                call_fail(call, r == -EOPNOTSUPP ? 415 : 400, "%s", text);
                 return r;
         }
+        if (!call->subject)
+                call->subject = mr_strdup(subject_of(call, tree));
         *ret = TAKE(tree);
         return 0;
 }

@@ -5,7 +5,9 @@ core_sources += files(
   'routes.c',
 )
 
+subdir('access')
 subdir('discovery')
+subdir('formats')
 subdir('http')
 subdir('objects')
 subdir('operations')

@@ -6,6 +6,11 @@
 #include "api/routes.h"
 #include "sdk/list.h"
 
+#define APPLY_PATCH "application/apply-patch+yaml"
+#define JSON_PATCH "application/json-patch+json"
+#define MERGE_PATCH "application/merge-patch+json"
+
+typedef struct Remote Remote;
 typedef struct Watch Watch;
 
 struct Api {
@@ -15,6 +20,10 @@ struct Api {
         const ApiOps *ops;
         void *userdata;
         List watches;
+        sd_event *event; /* may be NULL */
+        Remote *remote;  /* NULL: the TLS listener is off */
+        StoreSubscription *subscription;
+        int64_t secrets_version; /* no Secret has changed since */
 };
 
 #define API_SEGMENTS_MAX 10U
@@ -26,6 +35,12 @@ typedef struct CallOptions {
         bool is_lenient;     /* unknown fields give no warning */
         const char *manager; /* the field manager of an apply */
 } CallOptions;
+
+typedef struct Caller {
+        Role role;
+        const char *name;         /* of the kubeconfig's user */
+        const MrTree *namespaces; /* a list; NULL: all */
+} Caller;
 
 /* One request, with its path split into segments. */
 typedef struct Call {
@@ -44,8 +59,14 @@ typedef struct Call {
         const char *sub;  /* "status", "plan" …; NULL: the resource itself */
         const MrKind *kind;
         CallOptions options;
+
+        Caller caller;
+        bool is_authorized;
+        bool is_masked; /* the answer is fit for the caller's role */
+        char *subject;  /* the name in the body, for the log */
 } Call;
 
+void call_done(Call *call);
 bool call_is(const Call *call, const char *method);
 void call_fail(Call *call, unsigned status, const char *format, ...) _printf_(3, 4);
 /* Answers with an error from the store or from a callback. */
@@ -80,15 +101,9 @@ void api_handle_secrets(Call *call);
 const MrKind *api_kind(const Api *api, const char *group, const char *plural);
 bool api_kind_serves(const MrKind *kind, const char *version);
 
-/* labelSelector and fieldSelector of a list or watch: equality only. */
-typedef struct Selector {
-        const char *name; /* metadata.name=…, or NULL */
-        MrTree *labels;   /* map label → value, NULL: any */
-} Selector;
-
-void selector_done(Selector *selector);
-int selector_read(Call *call, Selector *ret);
-bool selector_matches(const Selector *selector, const char *name, const MrTree *labels);
+const MrKind *api_kind_named(const MrKind *const *kinds, const char *name);
+MrTree *api_object_new(const char *api_version, const char *kind);
+const char *api_metadata(const MrTree *object, const char *key);
 
 void api_start_watch(Call *call);
 void api_end_watches(Api *api);

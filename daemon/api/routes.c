@@ -1,9 +1,14 @@
 #include "api/routes.h"
 
+#include "api/access/access.h"
+#include "api/discovery/discovery.h"
+#include "api/objects/objects.h"
 #include "api/operations/operations.h"
 
 #define OWN "/apis/millrace.io/v1"
+#define CRDS "/apis/apiextensions.k8s.io/v1/customresourcedefinitions"
 
+/* Each row also needs a line in tests/api/routes.tsv. */
 const Route api_routes[] = {
         {"GET HEAD", "/healthz", ROLE_VIEW, ROUTE_MONITORING, api_handle_health},
         {"GET HEAD", "/readyz", ROLE_VIEW, ROUTE_MONITORING, api_handle_health},
@@ -33,12 +38,37 @@ const Route api_routes[] = {
         {"GET", OWN "/{ns}/{plural}/{name}/ok-to-stop", ROLE_VIEW, ROUTE_ALL_NAMESPACES,
          api_handle_fresh},
 
+        /* Access. */
+        {"GET POST", OWN "/kubeconfigs", ROLE_LOCAL, 0, api_handle_kubeconfigs},
+        {"DELETE", OWN "/kubeconfigs/{name}", ROLE_LOCAL, 0, api_handle_kubeconfigs},
+        {"POST", "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews", ROLE_VIEW,
+         ROUTE_STATIC | ROUTE_READS, api_handle_access_review},
+        {"POST", "/apis/authentication.k8s.io/v1/selfsubjectreviews", ROLE_VIEW,
+         ROUTE_STATIC | ROUTE_READS, api_handle_subject_review},
+
         /* Discovery. */
         {"GET", "/version", ROLE_VIEW, ROUTE_STATIC, api_handle_discovery},
         {"GET", "/api", ROLE_VIEW, ROUTE_STATIC, api_handle_discovery},
         {"GET", "/apis", ROLE_VIEW, ROUTE_STATIC, api_handle_discovery},
         {"GET", "/apis/{group}", ROLE_VIEW, ROUTE_STATIC, api_handle_discovery},
         {"GET", "/{api}", ROLE_VIEW, ROUTE_STATIC, api_handle_discovery},
+        {"GET", "/openapi/v2", ROLE_VIEW, ROUTE_STATIC, api_handle_openapi},
+        {"GET", "/openapi/v3", ROLE_VIEW, ROUTE_STATIC, api_handle_openapi},
+        {"GET", "/openapi/v3/{api}", ROLE_VIEW, ROUTE_STATIC, api_handle_openapi},
+        {"GET", CRDS, ROLE_VIEW, ROUTE_STATIC, api_handle_definitions},
+        {"POST", CRDS, ROLE_EDIT, ROUTE_STATIC, api_handle_definitions},
+        {"GET", CRDS "/{name}", ROLE_VIEW, ROUTE_STATIC, api_handle_definitions},
+        {"PUT PATCH DELETE", CRDS "/{name}", ROLE_EDIT, ROUTE_STATIC, api_handle_definitions},
+
+        /* Computed objects. */
+        {"GET", "/api/v1/namespaces", ROLE_VIEW, ROUTE_FILTERS, api_handle_namespaces},
+        {"POST", "/api/v1/namespaces", ROLE_EDIT, ROUTE_FILTERS | ROUTE_DRY_RUN,
+         api_handle_namespaces},
+        {"GET", "/api/v1/namespaces/{name}", ROLE_VIEW, ROUTE_FILTERS, api_handle_namespaces},
+        {"PUT PATCH DELETE", "/api/v1/namespaces/{name}", ROLE_EDIT, ROUTE_FILTERS | ROUTE_DRY_RUN,
+         api_handle_namespaces},
+        {"GET", "/api/v1/{ns?}/events", ROLE_VIEW, ROUTE_FILTERS, api_handle_events},
+        {"GET", "/api/v1/{ns}/events/{name}", ROLE_VIEW, 0, api_handle_events},
 
         /* Stored objects. These paths match any plural, so they come last. */
         {"GET POST", "/api/v1/{ns?}/secrets", ROLE_EDIT, ROUTE_FILTERS | ROUTE_DRY_RUN,
@@ -52,6 +82,9 @@ const Route api_routes[] = {
          api_handle_resource},
         {"GET", "/{api}/{ns?}/{plural}/{name}/status", ROLE_VIEW, 0, api_handle_resource},
         {"PUT PATCH", "/{api}/{ns?}/{plural}/{name}/status", ROLE_LOCAL, ROUTE_DRY_RUN,
+         api_handle_resource},
+        {"GET", "/{api}/{ns}/{plural}/{name}/scale", ROLE_VIEW, 0, api_handle_resource},
+        {"PUT PATCH", "/{api}/{ns}/{plural}/{name}/scale", ROLE_EDIT, ROUTE_DRY_RUN,
          api_handle_resource},
         {},
 };

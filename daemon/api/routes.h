@@ -44,5 +44,5 @@ typedef struct Route {
 extern const Route api_routes[];
 
 /* Sets the call's route, its kind and the parts of its path. Returns -ENOENT for an unknown path,
- * and -EOPNOTSUPP for a method that the path lacks. The caller frees `call->path` in any case. */
+ * and -EOPNOTSUPP for a method that the path lacks. Use call_done() in any case. */
 int route_find(Call *call, const char *method, const char *path);

@@ -21,10 +21,24 @@ static const MrField http_fields[] = {
         {},
 };
 
+static const MrField api_fields[] = {
+        MR_STRING("address", ConfigApi, address, .fallback = "0.0.0.0",
+                  .pattern = "^[0-9a-fA-F]*[.:][0-9a-fA-F.:]+$", .form = "a numeric address",
+                  .doc = "Address to listen on."),
+        MR_INT("port", ConfigApi, port, .min = 1, .max = 65535, .fallback = "6443",
+               .doc = "Port to listen on."),
+        MR_STRINGS("names", ConfigApi, names, .pattern = "^[-0-9a-zA-Z.:]+$",
+                   .form = "a host name or an address",
+                   .doc = "Names by which clients reach this host. Kubeconfigs get the first."),
+        {},
+};
+
 /* Per-platform settings. `in` is the path of the ConfigSite in T. */
 #define SITE_ROWS(T, in)                                                                           \
         MR_TREE("platform_config", T, in platform_config,                                          \
                 .doc = "Settings of the platform plugin."),                                        \
+                MR_OBJECT("api", T, in api, ConfigApi, api_fields,                                 \
+                          .doc = "Serves the API over TLS, to the users of millctl kubeconfig."),  \
                 MR_OBJECT("http", T, in http, ConfigHttp, http_fields,                             \
                           .doc = "Serves /healthz, /readyz and /metrics over TCP as well.")
 #define RESOURCES_ROW(T, in, ...)                                                                  \

@@ -11,6 +11,12 @@ typedef struct ConfigHttp {
         int64_t port;
 } ConfigHttp;
 
+typedef struct ConfigApi {
+        const char *address;
+        int64_t port;
+        MrStrings names;
+} ConfigApi;
+
 /* A managed platform and the sources of its resources. */
 typedef struct ConfigSite {
         const char *name; /* NULL: the first site, configured at the top level */
@@ -21,6 +27,7 @@ typedef struct ConfigSite {
         const char *socket;
         const char *state;
         ConfigHttp *http; /* NULL: only on the socket */
+        ConfigApi *api;   /* NULL: no TLS listener */
 } ConfigSite;
 
 typedef struct Config {

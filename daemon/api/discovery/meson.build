@@ -1,3 +1,5 @@
 core_sources += files(
+  'builtins.c',
   'discovery.c',
+  'schemas.c',
 )

@@ -4,4 +4,5 @@ core_sources += files(
   'request.c',
   'server.c',
   'stream.c',
+  'tls.c',
 )

@@ -18,7 +18,7 @@ void http_request_done(HttpRequest *request) {
         free(request->parameters);
         free(request->path);
         free(request->content_type);
-        mr_buf_done(&request->body);
+        mr_buf_wipe(&request->body);
         *request = (HttpRequest){};
 }
 
@@ -142,10 +142,13 @@ void http_response_warn(HttpResponse *response, const char *text) {
 }
 
 void http_response_json(HttpResponse *response, unsigned status, const MrTree *tree) {
+        _cleanup_(mr_tree_freep) MrTree *filtered =
+                response->filter ? response->filter(response->filter_userdata, status, tree) : NULL;
+
         response->status = status;
         response->content_type = "application/json";
         mr_buf_clear(&response->body);
-        mr_json_write(tree, 0, &response->body);
+        mr_json_write(filtered ? filtered : tree, 0, &response->body);
         mr_buf_putc(&response->body, '\n');
 }
 
@@ -153,18 +156,11 @@ static const struct {
         unsigned status;
         const char *reason;
 } reasons[] = {
-        {400, "BadRequest"},
-        {403, "Forbidden"},
-        {404, "NotFound"},
-        {405, "MethodNotAllowed"},
-        {409, "Conflict"},
-        {410, "Expired"},
-        {413, "RequestEntityTooLarge"},
-        {415, "UnsupportedMediaType"},
-        {422, "Invalid"},
-        {500, "InternalError"},
-        {501, "NotImplemented"},
-        {503, "ServiceUnavailable"},
+        {400, "BadRequest"},     {401, "Unauthorized"},          {403, "Forbidden"},
+        {404, "NotFound"},       {405, "MethodNotAllowed"},      {409, "Conflict"},
+        {410, "Expired"},        {413, "RequestEntityTooLarge"}, {415, "UnsupportedMediaType"},
+        {422, "Invalid"},        {429, "TooManyRequests"},       {500, "InternalError"},
+        {501, "NotImplemented"}, {503, "ServiceUnavailable"},
 };
 
 void http_response_fail(HttpResponse *response, unsigned status, const char *reason,

@@ -14,6 +14,7 @@
 #include "api/http/guests.h"
 #include "api/http/server.h"
 #include "sdk/alloc.h"
+#include "sdk/fd.h"
 #include "sdk/list.h"
 #include "sdk/str.h"
 #include "sdk/timer.h"
@@ -35,6 +36,7 @@ struct HttpServer {
         HttpHandler handler;
         void *userdata;
         bool is_local;
+        MrTree *adopted;   /* descriptor → {certificate, address}; NULL with a listening socket */
         HttpGuests guests; /* TCP only */
         List streams;      /* exchanges whose response is an open stream */
         bool had_streams;  /* trim the heap after the last watch ends */
@@ -243,6 +245,20 @@ static uid_t peer_uid(const HttpServer *server, int fd) {
         return credentials.uid;
 }
 
+static void identify(Exchange *exchange) {
+        int fd = connection_fd(exchange->connection);
+        _cleanup_free_ char *key = mr_strf("%d", fd);
+        const MrTree *client = mr_tree_get(exchange->server->adopted, key);
+        HttpRequest *request = &exchange->request;
+
+        request->is_local = exchange->server->is_local;
+        request->uid = peer_uid(exchange->server, fd);
+        request->certificate = mr_tree_get_string(client, "certificate");
+        request->address = mr_tree_get_string(client, "address");
+        request->impersonated = MHD_lookup_connection_value(exchange->connection, MHD_HEADER_KIND,
+                                                            "Impersonate-User");
+}
+
 /* The first of several calls for a request: headers are known, the body is not. */
 static enum MHD_Result exchange_begin(Exchange *exchange, const char *method) {
         struct MHD_Connection *connection = exchange->connection;
@@ -254,8 +270,9 @@ static enum MHD_Result exchange_begin(Exchange *exchange, const char *method) {
         exchange->request.method = method;
         exchange->request.content_type = media_type(
                 MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Content-Type"));
-        exchange->request.is_local = exchange->server->is_local;
-        exchange->request.uid = peer_uid(exchange->server, connection_fd(connection));
+        exchange->request.accept =
+                MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Accept");
+        identify(exchange);
         if (length && mr_parse_int(length, &size) == 0 && size > HTTP_BODY_MAX)
                 return exchange_fail(exchange, 413,
                                      "the request is larger than 4 MiB; send less at once");
@@ -345,30 +362,36 @@ static unsigned local_connections_max(void) {
         return (unsigned) limit.rlim_cur / 2;
 }
 
+static bool has_guests(const HttpServer *server) {
+        return !server->is_local && !server->adopted;
+}
+
 static void on_connection(void *userdata, struct MHD_Connection *connection, void **context,
                           enum MHD_ConnectionNotificationCode what) {
         HttpServer *server = userdata;
 
-        if (!server->is_local)
+        if (has_guests(server))
                 http_guests_notify(&server->guests, connection, context, what);
 }
 
 /* The TCP connection limit is above HTTP_GUESTS_MAX, because new connections arrive while the
  * oldest are still closing. */
 static int server_start(HttpServer *server, int take_fd, MrError *err) {
-        server->is_local = is_unix(take_fd);
+        server->is_local = take_fd >= 0 && is_unix(take_fd);
+        server->adopted = take_fd < 0 ? mr_tree_new_map() : NULL;
         server->daemon = MHD_start_daemon(
-                MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME, 0, NULL, NULL, on_access, server,
-                MHD_OPTION_LISTEN_SOCKET, take_fd, MHD_OPTION_CONNECTION_LIMIT,
-                server->is_local ? local_connections_max() : 4 * HTTP_GUESTS_MAX,
+                MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME |
+                        (take_fd < 0 ? MHD_USE_NO_LISTEN_SOCKET : 0),
+                0, NULL, NULL, on_access, server, MHD_OPTION_CONNECTION_LIMIT,
+                has_guests(server) ? 4 * HTTP_GUESTS_MAX : local_connections_max(),
                 MHD_OPTION_CONNECTION_MEMORY_LIMIT, (size_t) CONNECTION_MEMORY,
                 MHD_OPTION_CONNECTION_TIMEOUT,
-                server->is_local ? IDLE_TIMEOUT_SEC : GUEST_TIMEOUT_SEC,
+                has_guests(server) ? GUEST_TIMEOUT_SEC : IDLE_TIMEOUT_SEC,
                 MHD_OPTION_URI_LOG_CALLBACK, on_target, server, MHD_OPTION_NOTIFY_COMPLETED,
                 on_completed, server, MHD_OPTION_NOTIFY_CONNECTION, on_connection, server,
-                MHD_OPTION_END);
+                take_fd < 0 ? MHD_OPTION_END : MHD_OPTION_LISTEN_SOCKET, take_fd, MHD_OPTION_END);
         if (!server->daemon) {
-                close(take_fd);
+                fd_close(&take_fd);
                 return mr_fail(err, MR_TRANSIENT, NULL, "cannot start the HTTP server");
         }
         return 0;
@@ -409,6 +432,20 @@ int http_server_new(sd_event *event, int take_fd, HttpHandler handler, void *use
         return 0;
 }
 
+/* An entry stays until its descriptor is adopted again, which replaces it. */
+int http_server_adopt(HttpServer *server, int take_fd, const char *certificate,
+                      const char *address) {
+        const struct sockaddr unnamed = {.sa_family = AF_UNIX};
+        _cleanup_free_ char *key = mr_strf("%d", take_fd);
+        MrTree *client = mr_tree_set(server->adopted, key, mr_tree_new_map());
+
+        mr_tree_set_string(client, "certificate", certificate);
+        mr_tree_set_string(client, "address", address);
+        if (MHD_add_connection(server->daemon, take_fd, &unnamed, sizeof(unnamed)) != MHD_YES)
+                return -EMFILE;
+        return sd_event_source_set_enabled(server->resume_source, SD_EVENT_ONESHOT);
+}
+
 /* libmicrohttpd must not be stopped while a connection is suspended. */
 HttpServer *http_server_free(HttpServer *server) {
         if (!server)
@@ -426,6 +463,7 @@ HttpServer *http_server_free(HttpServer *server) {
                 MHD_stop_daemon(server->daemon);
         }
         sd_event_unref(server->event);
+        mr_tree_free(server->adopted);
         free(server);
         return NULL;
 }

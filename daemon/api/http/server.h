@@ -2,8 +2,7 @@
 
 /* A small HTTP/1.1 server on sd-event. libmicrohttpd implements the protocol, and this module
  * reduces it to one handler from request to response. A response may be a stream, which carries
- * lines for as long as the client stays connected. There is no TLS. The mode of the UNIX socket, or
- * the address of the TCP socket, controls access. */
+ * lines for as long as the client stays connected. tls.h adds TLS. */
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -16,6 +15,8 @@
 
 #define HTTP_BODY_MAX (4U * 1024 * 1024)
 #define HTTP_PARAMETERS_MAX 32U
+#define HTTP_NOT_ACCEPTED                                                                          \
+        "this kubeconfig has expired or was revoked; make a new one with 'millctl kubeconfig'"
 
 typedef struct HttpParameter {
         char *name;
@@ -32,6 +33,10 @@ typedef struct HttpRequest {
         MrBuf body;
         uid_t uid;     /* of the peer on a UNIX socket, (uid_t) -1 otherwise */
         bool is_local; /* came over the UNIX socket */
+        /* These are borrowed, and may be NULL. */
+        const char *accept;
+        const char *impersonated;          /* the user of `kubectl --as` */
+        const char *certificate, *address; /* see http_server_adopt() */
 } HttpRequest;
 
 void http_request_done(HttpRequest *request);
@@ -49,6 +54,9 @@ typedef struct HttpResponse {
         HttpStream *stream; /* replaces the body; the server takes over this reference */
         char **warnings;    /* texts of Warning headers */
         size_t n_warnings;
+        /* May be NULL. Returns the tree that a JSON answer has in place of the given one. */
+        MrTree *(*filter)(void *userdata, unsigned status, const MrTree *tree);
+        void *filter_userdata;
 } HttpResponse;
 
 void http_response_done(HttpResponse *response);
@@ -65,9 +73,13 @@ typedef void (*HttpHandler)(void *userdata, const HttpRequest *request, HttpResp
 
 typedef struct HttpServer HttpServer;
 
-/* Serves a listening socket. The server owns the socket and closes it, even if this call fails. */
+/* Serves a listening socket. The server owns the socket and closes it, even if this call fails.
+ * With -1, it serves only adopted connections. */
 int http_server_new(sd_event *event, int take_fd, HttpHandler handler, void *userdata,
                     HttpServer **ret, MrError *err);
+/* Serves a connection whose client has proved the certificate with this SHA-256. */
+int http_server_adopt(HttpServer *server, int take_fd, const char *certificate,
+                      const char *address);
 HttpServer *http_server_free(HttpServer *server); /* returns NULL; takes NULL; ends all streams */
 DEFINE_CLEANUP(HttpServer *, http_server_free);
 

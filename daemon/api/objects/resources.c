@@ -3,71 +3,42 @@
 #include <errno.h>
 #include <string.h>
 
-#include "api/private.h"
+#include "api/discovery/discovery.h"
+#include "api/objects/objects.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 
-/* All versions of a kind have the same fields, so an object is answered in the version that was
- * asked for. */
-static void set_api_version(const Call *call, MrTree *object) {
-        _cleanup_free_ char *text = api_version_text(call->group, call->api_version);
-        mr_tree_set_string(object, "apiVersion", text);
-        if (call->kind->is_global)
-                mr_tree_remove(mr_tree_need_map(object, "metadata"), "namespace");
+static void answer(Call *call, unsigned status, StoreResource *resource) {
+        call_answer_object(call, status, TAKE(resource->tree));
 }
 
-static void answer(Call *call, unsigned status, StoreResource *resource) {
-        set_api_version(call, resource->tree);
-        api_hide_values(resource->tree);
-        http_response_json(call->response, status, resource->tree);
+int call_get_stored(Call *call, StoreResource *ret) {
+        _cleanup_error_ MrError err = MR_ERROR_INIT;
+
+        int r = store_get(call->api->store, call->kind->name, call->ns, call->name, ret, &err);
+        if (r < 0)
+                call_fail_error(call, r, &err);
+        return r;
 }
 
 static void handle_get(Call *call) {
         _cleanup_resource_ StoreResource resource = {};
-        _cleanup_error_ MrError err = MR_ERROR_INIT;
 
-        int r = store_get(call->api->store, call->kind->name, call->ns, call->name, &resource,
-                          &err);
-        if (r < 0)
-                return call_fail_error(call, r, &err);
-        answer(call, 200, &resource);
-}
-
-static MrTree *list_new(const Call *call) {
-        _cleanup_free_ char *kind = mr_strf("%sList", call->kind->name);
-        _cleanup_free_ char *version = mr_strf("%lld", (long long) store_version(call->api->store));
-        MrTree *list = mr_tree_new_map();
-
-        set_api_version(call, list);
-        mr_tree_set_string(list, "kind", kind);
-        mr_tree_set_string(mr_tree_need_map(list, "metadata"), "resourceVersion", version);
-        mr_tree_need_list(list, "items");
-        return list;
+        if (call_get_stored(call, &resource) >= 0)
+                answer(call, 200, &resource);
 }
 
 static void handle_list(Call *call) {
-        _cleanup_(selector_done) Selector selector = {};
         _cleanup_resources_ StoreResources resources = {};
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 
-        if (selector_read(call, &selector) < 0)
-                return;
         int r = store_list(call->api->store, call->kind->name, call->ns, &resources, &err);
         if (r < 0)
                 return call_fail_error(call, r, &err);
-
-        _cleanup_(mr_tree_freep) MrTree *list = list_new(call);
-        MrTree *items = mr_tree_get(list, "items");
-        for (size_t i = 0; i < resources.n; i++) {
-                MrTree *tree = resources.items[i].tree;
-
-                if (!selector_matches(&selector, resources.items[i].name,
-                                      mr_tree_find(tree, "metadata.labels", false)))
-                        continue;
-                set_api_version(call, tree);
-                mr_tree_append(items, TAKE(resources.items[i].tree));
-        }
-        http_response_json(call->response, 200, list);
+        MrTree *objects = mr_tree_new_list();
+        for (size_t i = 0; i < resources.n; i++)
+                mr_tree_append(objects, TAKE(resources.items[i].tree));
+        call_answer_list(call, objects, store_version(call->api->store));
 }
 
 static bool is_version_of(const MrKind *kind, const char *api_version) {
@@ -97,8 +68,7 @@ static int check_names(Call *call, MrTree *metadata) {
         return -EINVAL;
 }
 
-/* The object's kind, namespace and name must match the URL. */
-static int check_object(Call *call, MrTree *object) {
+int call_check_object(Call *call, MrTree *object) {
         const char *api_version = mr_tree_get_string(object, "apiVersion");
         const char *kind = mr_tree_get_string(object, "kind");
         MrTree *metadata = mr_tree_need_map(object, "metadata");
@@ -148,11 +118,34 @@ static int check_strictly(Call *call, const MrTree *warnings) {
         return -EINVAL;
 }
 
+/* Patches can grow an object until the store could not read it back, which would break each list
+ * of its kind. The margin is for its status and its field managers. */
+static bool is_storable(const MrTree *tree, unsigned depth, size_t *n_values) {
+        for (size_t i = 0; i < mr_tree_size(tree); i++)
+                if (!is_storable(mr_tree_at(tree, i), depth + 1, n_values))
+                        return false;
+        return ++*n_values <= MR_NODES_MAX / 8 * 7 && depth < MR_DEPTH_MAX;
+}
+
+static int check_size(Call *call, const MrTree *object) {
+        _cleanup_(mr_buf_wipe) MrBuf text = {};
+        size_t n_values = 0;
+
+        mr_json_write(object, 0, &text);
+        if (text.size <= MR_DOCUMENT_MAX / 8 * 7 && is_storable(object, 0, &n_values))
+                return 0;
+        call_fail(call, 413,
+                  "the object would have more than 3.5 MiB or 175000 values; make it smaller");
+        return -E2BIG;
+}
+
 int call_admit(Call *call, const MrTree *object) {
         _cleanup_(mr_tree_freep) MrTree *warnings = mr_tree_new_list();
         _cleanup_error_ MrError err = MR_ERROR_INIT;
         const ApiOps *ops = call->api->ops;
 
+        if (check_size(call, object) < 0)
+                return -E2BIG;
         int r = ops->admit ? ops->admit(call->api->userdata, object, warnings, &err) : 0;
         add_warnings(call, warnings);
         if (r < 0)
@@ -160,7 +153,7 @@ int call_admit(Call *call, const MrTree *object) {
         return r < 0 ? r : check_strictly(call, warnings);
 }
 
-static void create(Call *call, const MrTree *object) {
+void call_create(Call *call, const MrTree *object) {
         _cleanup_resource_ StoreResource resource = {};
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 
@@ -172,7 +165,7 @@ static void create(Call *call, const MrTree *object) {
         answer(call, 201, &resource);
 }
 
-static void update(Call *call, const MrTree *object) {
+void call_update(Call *call, const MrTree *object) {
         _cleanup_resource_ StoreResource resource = {};
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 
@@ -187,17 +180,17 @@ static void update(Call *call, const MrTree *object) {
 static void handle_post(Call *call) {
         _cleanup_(mr_tree_freep) MrTree *object = NULL;
 
-        if (call_body(call, &object) < 0 || check_object(call, object) < 0)
+        if (call_body(call, &object) < 0 || call_check_object(call, object) < 0)
                 return;
-        create(call, object);
+        call_create(call, object);
 }
 
 static void handle_put(Call *call) {
         _cleanup_(mr_tree_freep) MrTree *object = NULL;
 
-        if (call_body(call, &object) < 0 || check_object(call, object) < 0)
+        if (call_body(call, &object) < 0 || call_check_object(call, object) < 0)
                 return;
-        update(call, object);
+        call_update(call, object);
 }
 
 /* Validates the merged object, because stored fields may conflict with the applied ones. */
@@ -207,7 +200,7 @@ static void handle_apply(Call *call) {
         _cleanup_error_ MrError err = MR_ERROR_INIT;
         Store *store = call->api->store;
 
-        if (call_body(call, &object) < 0 || check_object(call, object) < 0)
+        if (call_body(call, &object) < 0 || call_check_object(call, object) < 0)
                 return;
         bool is_new = store_get(store, call->kind->name, call->ns, call->name, &stored, NULL) < 0;
         int r = store_preview_as(store, call->options.manager, object, &whole, &err);
@@ -220,33 +213,14 @@ static void handle_apply(Call *call) {
         answer(call, is_new ? 201 : 200, &resource);
 }
 
-static void handle_merge_patch(Call *call) {
-        _cleanup_(mr_tree_freep) MrTree *patch = NULL, *object = NULL;
-        _cleanup_resource_ StoreResource stored = {};
-        _cleanup_error_ MrError err = MR_ERROR_INIT;
-
-        if (call_body(call, &patch) < 0)
-                return;
-        int r = store_get(call->api->store, call->kind->name, call->ns, call->name, &stored, &err);
-        if (r < 0)
-                return call_fail_error(call, r, &err);
-        object = mr_tree_merge_patch(TAKE(stored.tree), patch);
-        if (check_object(call, object) < 0)
-                return;
-        update(call, object);
-}
-
 static void handle_patch(Call *call) {
-        const char *type = call->request->content_type;
+        _cleanup_resource_ StoreResource stored = {};
 
-        if (mr_streq(type, "application/merge-patch+json"))
-                return handle_merge_patch(call);
-        if (mr_streq(type, "application/apply-patch+yaml"))
+        if (mr_streq(call->request->content_type, APPLY_PATCH))
                 return handle_apply(call);
-        call_fail(call, 415,
-                  "a patch of type %s is not known; use application/merge-patch+json or "
-                  "application/apply-patch+yaml",
-                  type ? type : "(none)");
+        if (call_get_stored(call, &stored) >= 0 && call_patch(call, &stored.tree) >= 0 &&
+            call_check_object(call, stored.tree) >= 0)
+                call_update(call, stored.tree);
 }
 
 static void answer_gone(Call *call) {
@@ -310,8 +284,7 @@ static void handle_status(Call *call) {
         if (call_is(call, "GET"))
                 return handle_get(call);
         if (call_is(call, "PUT") ||
-            (call_is(call, "PATCH") &&
-             mr_streq(call->request->content_type, "application/merge-patch+json")))
+            (call_is(call, "PATCH") && mr_streq(call->request->content_type, MERGE_PATCH)))
                 return handle_write_status(call);
         call_refuse_method(call);
 }
@@ -349,6 +322,8 @@ static void handle_path(Call *call) {
                                  call->group, call->api_version, call->plural, call->name);
         if (!call->sub)
                 return handle_object(call);
+        if (mr_streq(call->sub, "scale"))
+                return call_handle_scale(call);
         if (mr_streq(call->sub, "status") && !call->kind->is_data)
                 return handle_status(call);
         call_fail(call, 404, "there is nothing at %s", call->request->path);
@@ -357,8 +332,7 @@ static void handle_path(Call *call) {
 void api_handle_resource(Call *call) {
         call->kind = api_kind(call->api, call->group, call->plural);
         if (!call->kind || !api_kind_serves(call->kind, call->api_version))
-                return call_fail(call, 404, "there is no resource kind %s in %s/%s", call->plural,
-                                 call->group, call->api_version);
+                return call_refuse_unknown(call);
         if (call->kind->is_global)
                 call->ns = "default";
         if (!call_is(call, "GET") && call_read_options(call) < 0)

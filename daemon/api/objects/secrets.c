@@ -5,9 +5,10 @@
 #include <errno.h>
 #include <string.h>
 
-#include "api/private.h"
+#include "api/objects/objects.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
+#include "store/applied.h"
 #include "store/credentials.h"
 
 static bool is_authority(const char *name) {
@@ -30,7 +31,7 @@ static int add_value(void *userdata, const char *ns _unused_, const char *name, 
 }
 
 /* Converts an entry of store_secret_list() to a Kubernetes Secret. */
-static int secret_object(Call *call, const MrTree *entry, MrTree **ret, MrError *err) {
+static int secret_object(Store *store, const MrTree *entry, MrTree **ret, MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *object = mr_tree_new_map();
         MrTree *metadata = mr_tree_need_map(object, "metadata"),
                *data = mr_tree_need_map(object, "data");
@@ -52,7 +53,7 @@ static int secret_object(Call *call, const MrTree *entry, MrTree **ret, MrError 
         if (mr_tree_size(mr_tree_get(entry, "annotations")) > 0)
                 mr_tree_set(metadata, "annotations",
                             mr_tree_copy(mr_tree_get(entry, "annotations")));
-        int r = store_secret_each(call->api->store, ns, name, add_value, data, err);
+        int r = store_secret_each(store, ns, name, add_value, data, err);
         if (r < 0)
                 return r;
         *ret = TAKE(object);
@@ -92,6 +93,11 @@ void api_hide_values(MrTree *object) {
         for (size_t i = mr_tree_size(data); i > 0; i--)
                 if (is_hidden(name, mr_tree_key(data, i - 1)))
                         mr_tree_remove_at(data, i - 1);
+        /* kubectl keeps a copy of the whole Secret there. */
+        MrTree *annotations = mr_tree_find(object, "metadata.annotations", false);
+        const char *applied = mr_tree_get_string(annotations, STORE_LAST_APPLIED);
+        if (applied && strstr(applied, is_authority(name) ? ".key\"" : "\"ca.key\""))
+                mr_tree_remove(annotations, STORE_LAST_APPLIED);
 }
 
 static void add_missing(MrTree *map, const MrTree *from) {
@@ -126,22 +132,26 @@ static void add_object(MrTree *objects, MrTree *take_object) {
         mr_tree_set(objects, key, take_object);
 }
 
-/* Reads all secrets by namespace and name. A user's Secret overlays a generated one. */
-static int read_objects(Call *call, MrTree **ret, MrError *err) {
+/* A user's Secret overlays a generated one. */
+int api_read_secrets(const Api *api, const char *ns, const char *name, MrTree **ret, MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *entries = NULL, *objects = mr_tree_new_map();
         _cleanup_resources_ StoreResources written = {};
-        Store *store = call->api->store;
+        Store *store = api->store;
 
-        int r = store_secret_list(store, call->ns, &entries, err);
+        int r = store_secret_list(store, ns, &entries, err);
         for (size_t i = 0; r >= 0 && i < mr_tree_size(entries); i++) {
                 MrTree *object = NULL;
-                r = secret_object(call, mr_tree_at(entries, i), &object, err);
+                if (name && !mr_streq(name, mr_tree_get_string(mr_tree_at(entries, i), "name")))
+                        continue;
+                r = secret_object(store, mr_tree_at(entries, i), &object, err);
                 if (r >= 0)
                         add_object(objects, object);
         }
         if (r >= 0)
-                r = store_list(store, "Secret", call->ns, &written, err);
+                r = store_list(store, "Secret", ns, &written, err);
         for (size_t i = 0; r >= 0 && i < written.n; i++) {
+                if (name && !mr_streq(name, written.items[i].name))
+                        continue;
                 api_hide_values(written.items[i].tree);
                 add_object(objects, TAKE(written.items[i].tree));
         }
@@ -157,47 +167,26 @@ static void answer_one(Call *call, const MrTree *objects) {
         if (!object)
                 return call_fail(call, 404, "there is no secret %s in namespace %s", call->name,
                                  call->ns);
-        http_response_json(call->response, 200, object);
-}
-
-static void answer_list(Call *call, const MrTree *objects, const Selector *selector) {
-        _cleanup_(mr_tree_freep) MrTree *list = mr_tree_new_map();
-        _cleanup_free_ char *version = mr_strf("%lld", (long long) store_version(call->api->store));
-        MrTree *items = mr_tree_need_list(list, "items");
-
-        mr_tree_set_string(list, "apiVersion", "v1");
-        mr_tree_set_string(list, "kind", "SecretList");
-        mr_tree_set_string(mr_tree_need_map(list, "metadata"), "resourceVersion", version);
-        for (size_t i = 0; i < mr_tree_size(objects); i++) {
-                const MrTree *object = mr_tree_at(objects, i),
-                             *metadata = mr_tree_get(object, "metadata");
-                if (selector_matches(selector, mr_tree_get_string(metadata, "name"),
-                                     mr_tree_get(metadata, "labels")))
-                        mr_tree_append(items, mr_tree_copy(object));
-        }
-        http_response_json(call->response, 200, list);
+        call_answer_object(call, 200, mr_tree_copy(object));
 }
 
 static void handle_read(Call *call) {
         _cleanup_(mr_tree_freep) MrTree *objects = NULL;
-        _cleanup_(selector_done) Selector selector = {};
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 
-        if (http_request_flag(call->request, "watch"))
-                return call_fail(call, 405, "secrets cannot be watched; read them again");
+        if (!call->name && http_request_flag(call->request, "watch"))
+                return api_start_watch(call);
         if (call->name && !call->ns)
                 return call_fail(call, 404,
                                  "say in which namespace: /api/v1/namespaces/NAMESPACE/secrets/%s",
                                  call->name);
-        if (selector_read(call, &selector) < 0)
-                return;
-        int r = read_objects(call, &objects, &err);
+        int r = api_read_secrets(call->api, call->ns, call->name, &objects, &err);
         if (r < 0)
                 return call_fail_error(call, r, &err);
         if (call->name)
                 answer_one(call, objects);
         else
-                answer_list(call, objects, &selector);
+                call_answer_list(call, TAKE(objects), store_version(call->api->store));
 }
 
 static int found_one(void *userdata, const char *ns _unused_, const char *name _unused_,
@@ -230,15 +219,11 @@ static bool has_values(const MrTree *secret) {
 
 /* A user's Secret may share the name of a generated one if it has no values, so that its
  * annotations can request an action. Otherwise sends 409 and returns a negative errno. */
-static int check_made_here(Call *call) {
-        _cleanup_(mr_tree_freep) MrTree *body = NULL;
+static int check_made_here(Call *call, const MrTree *body) {
         bool is_removal = call_is(call, "DELETE");
-        int r = is_removal ? 0 : call_body(call, &body);
-
-        if (r < 0)
-                return r;
         const char *name =
                 call->name ? call->name : mr_tree_get_string(mr_tree_get(body, "metadata"), "name");
+
         if (!is_made_here(call, name) || (is_removal ? is_written(call) : !has_values(body)))
                 return 0;
         call_fail(call, 409, "millrace makes the secret %s itself; %s", name,
@@ -252,7 +237,7 @@ static void delete_credentials(Call *call) {
         _cleanup_error_ MrError err = MR_ERROR_INIT;
         _cleanup_free_ char *key = mr_strf("%s/%s", call->ns, call->name);
 
-        int r = read_objects(call, &objects, &err);
+        int r = api_read_secrets(call->api, call->ns, call->name, &objects, &err);
         if (r >= 0 && (call_read_options(call) < 0 ||
                        call_read_deletion(call, mr_tree_get(objects, key)) < 0))
                 return;
@@ -263,15 +248,43 @@ static void delete_credentials(Call *call) {
         answer_one(call, objects);
 }
 
+/* A patch of a generated Secret creates the user's Secret that carries its annotations. */
+static void handle_patch(Call *call) {
+        _cleanup_resource_ StoreResource stored = {};
+        bool is_new = false;
+
+        if (!is_written(call))
+                (void) store_secret_each(call->api->store, call->ns, call->name, found_one, &is_new,
+                                         NULL);
+        if (is_new)
+                stored.tree = api_object_new("v1", "Secret");
+        if (call_read_options(call) < 0 || (!is_new && call_get_stored(call, &stored) < 0) ||
+            call_patch_secret(call, &stored.tree) < 0 || call_check_object(call, stored.tree) < 0 ||
+            check_made_here(call, stored.tree) < 0)
+                return;
+        store_rehearse(call->api->store, call->options.is_dry_run);
+        (is_new ? call_create : call_update)(call, stored.tree);
+        store_rehearse(call->api->store, false);
+}
+
 void api_handle_secrets(Call *call) {
+        static const MrKind generated_only = {.name = "Secret", .is_data = true};
+        _cleanup_(mr_tree_freep) MrTree *body = NULL;
+
+        if (!call->kind)
+                call->kind = &generated_only;
         if (call_is(call, "GET"))
                 return handle_read(call);
-        if (!api_kind(call->api, "", "secrets"))
+        if (call->kind == &generated_only)
                 return call_fail(call, 405,
                                  "secrets are read-only here; millrace makes them from resources");
         if (call_is(call, "DELETE") && call->ns && call->name && !is_written(call) &&
             store_secret_is_of_user(call->api->store, call->ns, call->name))
                 return delete_credentials(call);
-        if (check_made_here(call) >= 0)
+        if (call_is(call, "PATCH") && call->ns &&
+            !mr_streq(call->request->content_type, APPLY_PATCH))
+                return handle_patch(call);
+        if ((call_is(call, "DELETE") || call_body(call, &body) >= 0) &&
+            check_made_here(call, body) >= 0)
                 api_handle_resource(call);
 }

@@ -1,69 +1,92 @@
-/* labelSelector and fieldSelector: "a=b,c==d" and "metadata.name=x". Other expressions are refused,
- * because ignoring them would return too many objects. */
+/* An expression that is not understood is refused, because ignoring it would select too much. */
 
 #include <errno.h>
-#include <string.h>
 
-#include "api/private.h"
-#include "sdk/alloc.h"
+#include "api/formats/formats.h"
+#include "api/objects/objects.h"
 #include "sdk/str.h"
 
 void selector_done(Selector *selector) {
-        selector->labels = mr_tree_free(selector->labels);
+        mr_tree_free(selector->labels);
+        mr_tree_free(selector->fields);
+        mr_tree_free(selector->namespaces);
+        *selector = (Selector){};
 }
 
-/* Parses "a=b,c==d" into a map. Returns -EINVAL for any other operator. */
-static int read_equalities(const char *text, MrTree **ret) {
-        _cleanup_(mr_tree_freep) MrTree *map = mr_tree_new_map();
-
-        while (*text) {
-                size_t n = strcspn(text, ",");
-                const char *equals = memchr(text, '=', n);
-                if (!equals || equals == text || equals[-1] == '!' || memchr(text, '(', n))
-                        return -EINVAL;
-                const char *value = equals[1] == '=' ? equals + 2 : equals + 1;
-                if (value > text + n)
-                        return -EINVAL;
-                _cleanup_free_ char *key = mr_strndup(text, (size_t) (equals - text));
-                mr_tree_set(map, key, mr_tree_new_string_n(value, (size_t) (text + n - value)));
-                text += n + (text[n] == ',');
+/* Selecting by other fields would let the role view test guesses of masked values. */
+static bool are_selectable(const MrKind *kind, const MrTree *terms) {
+        for (size_t i = 0; i < mr_tree_size(terms); i++) {
+                const char *key = mr_tree_get_string(mr_tree_at(terms, i), "key");
+                bool is_known = mr_streq(key, "metadata.name") ||
+                                mr_streq(key, "metadata.namespace") ||
+                                (mr_streq(kind->name, "Secret") && mr_streq(key, "type")) ||
+                                (kind == &api_event_kind &&
+                                 (mr_streq(key, "type") || mr_streq(key, "reason") ||
+                                  mr_starts_with(key, "involvedObject.")));
+                if (!is_known || !mr_tree_get(mr_tree_at(terms, i), "values"))
+                        return false;
         }
-        *ret = TAKE(map);
-        return 0;
-}
-
-static int refuse(Call *call, const char *parameter, const char *text) {
-        call_fail(call, 400, "the %s \"%s\" is not understood; use equalities such as a=b%s",
-                  parameter, text,
-                  mr_streq(parameter, "fieldSelector") ? ", of metadata.name only" : "");
-        return -EINVAL;
+        return true;
 }
 
 int selector_read(Call *call, Selector *ret) {
         const char *labels = http_request_parameter(call->request, "labelSelector");
         const char *fields = http_request_parameter(call->request, "fieldSelector");
-        _cleanup_(selector_done) Selector selector = {};
 
-        if (!mr_is_empty(labels) && read_equalities(labels, &selector.labels) < 0)
-                return refuse(call, "labelSelector", labels);
-        if (!mr_is_empty(fields)) {
-                if (mr_starts_with(fields, "metadata.name=") && !strchr(fields, ','))
-                        selector.name = fields + strlen("metadata.name=") +
-                                        (fields[strlen("metadata.name=")] == '=');
-                else
-                        return refuse(call, "fieldSelector", fields);
+        if (!mr_is_empty(labels) && selector_terms_read(labels, &ret->labels) < 0) {
+                call_fail(call, 400,
+                          "the labelSelector \"%s\" is not understood; use terms such as a=b, "
+                          "a!=b, a in (b,c) or !a",
+                          labels);
+                return -EINVAL;
         }
-        *ret = selector;
-        selector.labels = NULL;
+        if (!mr_is_empty(fields) && (selector_terms_read(fields, &ret->fields) < 0 ||
+                                     !are_selectable(call->kind, ret->fields))) {
+                call_fail(call, 400,
+                          "the fieldSelector \"%s\" is not understood; use = or != with "
+                          "metadata.name or metadata.namespace",
+                          fields);
+                return -EINVAL;
+        }
+        if (call->ns) {
+                ret->namespaces = mr_tree_new_list();
+                mr_tree_append(ret->namespaces, mr_tree_new_string(call->ns));
+        } else if (call->caller.namespaces && !call->kind->is_global) {
+                ret->namespaces = mr_tree_copy(call->caller.namespaces);
+        }
         return 0;
 }
 
-bool selector_matches(const Selector *selector, const char *name, const MrTree *labels) {
-        if (selector->name && !mr_streq(selector->name, name))
-                return false;
-        for (size_t i = 0; i < mr_tree_size(selector->labels); i++)
-                if (!mr_streq(mr_tree_get_string(labels, mr_tree_key(selector->labels, i)),
-                              mr_tree_string(mr_tree_at(selector->labels, i))))
+static bool has_namespace(const Selector *selector, const char *ns) {
+        return !selector->namespaces || (ns && mr_tree_has_string(selector->namespaces, ns));
+}
+
+bool selector_matches(const Selector *selector, const MrTree *object) {
+        const MrTree *labels = mr_tree_get(mr_tree_get(object, "metadata"), "labels");
+
+        for (size_t i = 0; i < mr_tree_size(selector->labels); i++) {
+                const MrTree *term = mr_tree_at(selector->labels, i);
+                if (!selector_term_holds(
+                            term, mr_tree_get_string(labels, mr_tree_get_string(term, "key"))))
                         return false;
-        return true;
+        }
+        for (size_t i = 0; i < mr_tree_size(selector->fields); i++) {
+                const MrTree *term = mr_tree_at(selector->fields, i);
+                const char *value = mr_tree_string(
+                        mr_tree_find(object, mr_tree_get_string(term, "key"), false));
+                if (!selector_term_holds(term, value ? value : ""))
+                        return false;
+        }
+        return has_namespace(selector, api_metadata(object, "namespace"));
+}
+
+bool selector_has_names(const Selector *selector, const char *ns, const char *name) {
+        for (size_t i = 0; i < mr_tree_size(selector->fields); i++) {
+                const MrTree *term = mr_tree_at(selector->fields, i);
+                const char *key = mr_tree_get_string(term, "key");
+                if (mr_starts_with(key, "metadata.") &&
+                    !selector_term_holds(term, mr_streq(key, "metadata.name") ? name : ns))
+                        return false;
+        }
+        return has_namespace(selector, ns);
 }

@@ -19,6 +19,18 @@ static void page_write(void *userdata, int r, const MrError *err, const MrTree *
         http_stream_end(stream);
 }
 
+/* A user who is limited to namespaces cannot read the hosts. */
+static void set_host(Call *call, const char *node, MrTree *body) {
+        _cleanup_free_ char *key = mr_strf("%s/%s", call->ns, node);
+        _cleanup_resources_ StoreResources hosts = {};
+
+        (void) store_list(call->api->store, "Host", NULL, &hosts, NULL);
+        for (size_t i = 0; i < hosts.n; i++)
+                if (mr_tree_has_string(mr_tree_find(hosts.items[i].tree, "status.nodes", false),
+                                       key))
+                        mr_tree_set_string(body, "host", hosts.items[i].name);
+}
+
 void api_handle_logs(Call *call) {
         _cleanup_(http_stream_unrefp) HttpStream *stream = http_stream_new(NULL, NULL);
         _cleanup_(mr_tree_freep) MrTree *body = NULL;
@@ -32,6 +44,8 @@ void api_handle_logs(Call *call) {
                 return call_fail(call, 400, "give a valid name for the node and its host");
         if (!call->api->ops->logs)
                 return call_fail(call, 501, "logs cannot be read here");
+        if (!host && call->caller.namespaces)
+                set_host(call, node, body);
         mr_tree_set_string(body, "namespace", call->ns);
         int r = call->api->ops->logs(call->api->userdata, body, page_write, stream, &err);
         if (r < 0)

@@ -2,6 +2,7 @@
 
 #include <errno.h>
 
+#include "api/access/access.h"
 #include "api/operations/operations.h"
 #include "base/clock.h"
 #include "base/log.h"
@@ -240,12 +241,25 @@ void api_handle_view(Call *call) {
         http_response_json(call->response, 200, tree);
 }
 
+static int check_reach(Call *call, const MrTree *item) {
+        const MrKind *kind = api_kind_named(call->api->kinds, mr_tree_get_string(item, "kind"));
+        const char *ns = api_metadata(item, "namespace");
+
+        if (caller_reaches(&call->caller, kind, ns ? ns : "default"))
+                return 0;
+        call_fail(call, 403, "a resource is outside the namespaces of %s; leave it out",
+                  call->caller.name);
+        return -EACCES;
+}
+
 /* Merges and validates each item as an apply would. */
 static int preview_resources(Call *call, const MrTree *items, MrTree *resources) {
         for (size_t i = 0; i < mr_tree_size(items); i++) {
                 _cleanup_error_ MrError err = MR_ERROR_INIT;
                 MrTree *tree = NULL;
 
+                if (check_reach(call, mr_tree_at(items, i)) < 0)
+                        return -EACCES;
                 int r = store_preview(call->api->store, mr_tree_at(items, i), &tree, &err);
                 if (r < 0) {
                         call_fail_error(call, r, &err);

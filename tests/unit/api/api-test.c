@@ -20,7 +20,7 @@ static void discovery_is_derived_from_the_kinds(void **state) {
         assert_int_equal(ask(fixture, "GET", "/apis", NULL), 200);
         assert_string_equal(answer(fixture, "groups[0].name"), "kafka.strimzi.io");
         assert_string_equal(answer(fixture, "groups[0].preferredVersion.version"), "v1beta2");
-        assert_int_equal(mr_tree_size(mr_tree_get(fixture->answer, "groups")), 2);
+        assert_int_equal(mr_tree_size(mr_tree_get(fixture->answer, "groups")), 5);
         assert_int_equal(ask(fixture, "GET", "/apis/kafka.strimzi.io", NULL), 200);
         assert_int_equal(ask(fixture, "GET", "/apis/kafka.strimzi.io/v1", NULL), 200);
         assert_string_equal(answer(fixture, "resources[0].name"), "kafkas");
@@ -33,7 +33,8 @@ static void discovery_is_derived_from_the_kinds(void **state) {
         assert_string_equal(answer(fixture, "resources[0].name"), "secrets");
         assert_int_equal(ask(fixture, "GET", "/api/v2", NULL), 404);
         assert_int_equal(ask(fixture, "GET", "/version", NULL), 200);
-        assert_string_equal(answer(fixture, "gitVersion"), "v0.1.0");
+        assert_string_equal(answer(fixture, "gitVersion"), "v1.34.0+millrace-0.1.0");
+        assert_string_equal(answer(fixture, "millrace"), "0.1.0");
 }
 
 static void paths_that_lead_nowhere_are_not_found(void **state) {

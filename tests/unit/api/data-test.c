@@ -47,7 +47,11 @@ static void secrets_are_shown_but_never_the_key_of_an_authority(void **state) {
         assert_int_equal(ask(fixture, "PUT", "/api/v1/namespaces/default/secrets/my-user", "{}"),
                          405);
         assert_int_equal(ask(fixture, "GET", "/api/v1/namespaces/default/secrets?watch=1", NULL),
-                         405);
+                         200);
+        char lines[8192] = "";
+        (void) http_stream_take(fixture->response.stream, lines, sizeof(lines) - 1);
+        assert_non_null(strstr(lines, "-cluster-ca"));
+        assert_null(strstr(lines, "ca.key"));
         assert_int_equal(ask(fixture, "GET", "/api/v1/namespaces/default/pods", NULL), 404);
 }
 
@@ -97,7 +101,7 @@ static void secrets_are_written_and_read_like_those_made_here(void **state) {
                          200);
         assert_string_equal(value_of(fixture, "b"), "bmV3");
         assert_string_equal(value_of(fixture, "ca.key"), "(none)");
-        assert_int_equal(ask(fixture, "GET", SECRETS "?watch=1", NULL), 405);
+        assert_int_equal(ask(fixture, "GET", SECRETS "?watch=1&resourceVersion=1", NULL), 410);
         assert_int_equal(ask(fixture, "DELETE", SECRETS "/own", NULL), 200);
 }
 

@@ -3,9 +3,11 @@ test_support_sources += files(
 )
 
 unit_tests += [
+  'api/access',
   'api/api',
   'api/data',
   'api/draft',
+  'api/formats',
   'api/http-server',
   'api/options',
   'api/resources',

@@ -76,9 +76,9 @@ static void a_merge_patch_changes_what_it_names(void **state) {
         assert_int_equal(
                 ask_as(fixture, true, "PATCH", KAFKAS "/a", type, "{\"spec\":{\"bad\":1}}"), 422);
         assert_int_equal(ask_as(fixture, true, "PATCH", KAFKAS "/b", type, "{}"), 404);
-        assert_int_equal(
-                ask_as(fixture, true, "PATCH", KAFKAS "/a", "application/json-patch+json", "[]"),
-                415);
+        assert_int_equal(ask_as(fixture, true, "PATCH", KAFKAS "/a",
+                                "application/strategic-merge-patch+json", "{}"),
+                         415);
         assert_int_equal(ask_as(fixture, true, "PATCH", KAFKAS "/a", type,
                                 "{\"metadata\":{\"name\":\"z\"}}"),
                          400);
@@ -205,8 +205,8 @@ static void lists_select_by_namespace_label_and_name(void **state) {
         assert_int_equal(ask(fixture, "GET", KAFKAS "?fieldSelector=metadata.name%3Db", NULL), 200);
         assert_string_equal(answer(fixture, "items[0].metadata.name"), "b");
         assert_int_equal(mr_tree_size(mr_tree_get(fixture->answer, "items")), 1);
-        assert_int_equal(ask(fixture, "GET", KAFKAS "?labelSelector=x%20in%20(y)", NULL), 400);
-        assert_int_equal(ask(fixture, "GET", KAFKAS "?labelSelector=x!%3Dy", NULL), 400);
+        assert_int_equal(ask(fixture, "GET", KAFKAS "?labelSelector=x%20in%20(y", NULL), 400);
+        assert_int_equal(ask(fixture, "GET", KAFKAS "?labelSelector=x%3E1", NULL), 400);
         assert_int_equal(ask(fixture, "GET", KAFKAS "?fieldSelector=spec.size%3D1", NULL), 400);
 }
 

@@ -1,0 +1,256 @@
+#include "api/access/redactor.h"
+
+#include <string.h>
+
+#include "api/private.h"
+#include "reconcile/report/mask.h"
+#include "sdk/inline-secrets.h"
+#include "sdk/list.h"
+#include "sdk/str.h"
+#include "store/applied.h"
+
+#define WHY "for the role view"
+#define MASK MR_SECRET_MASK WHY ")"
+#define VALUE_MAX 4096U
+
+/* The values of one namespace. With a common list, its users could test guesses about others. */
+typedef struct Known {
+        ListEntry entry;
+        char *ns;
+        Masks *masks;
+} Known;
+
+struct Redactor {
+        Store *store;
+        const MrKind *const *kinds;
+        StoreSubscription *subscription;
+        List known;
+};
+
+static Masks *masks_of(const Redactor *redactor, const char *ns) {
+        LIST_EACH (Known, known, &redactor->known)
+                if (mr_streq(known->ns, ns))
+                        return known->masks;
+        return NULL;
+}
+
+static Masks *need_masks(Redactor *redactor, const char *ns) {
+        Masks *masks = masks_of(redactor, ns);
+
+        if (masks)
+                return masks;
+        Known *known = mr_new(Known, 1);
+        *known = (Known){.ns = mr_strdup(ns), .masks = masks_new()};
+        list_append(&redactor->known, &known->entry);
+        return known->masks;
+}
+
+static void learn_value(const char *name _unused_, const char *lead _unused_, const char *value,
+                        void *masks) {
+        if (strlen(value) <= VALUE_MAX)
+                masks_add(masks, WHY, value, false);
+}
+
+/* A value of a Secret may be a file with passwords in it, or end with a line break. */
+static void learn_text(Masks *masks, const char *data, size_t size) {
+        while (size > 0 && data[size - 1] == '\n')
+                size--;
+        if (size == 0 || memchr(data, '\0', size))
+                return;
+        _cleanup_(mr_tree_freep) MrTree *text = mr_tree_new_string_n(data, size);
+        mr_find_secrets(text, learn_value, masks);
+        learn_value(NULL, NULL, mr_tree_string(text), masks);
+}
+
+/* Generated keys are found by their PEM marker. */
+static int learn_generated(void *userdata, const char *ns, const char *name _unused_,
+                           const char *key, const void *data, size_t size) {
+        if (mr_ends_with(key, "password"))
+                learn_text(need_masks(userdata, ns), data, size);
+        return 0;
+}
+
+static void learn_object(Masks *masks, MrTree *object) {
+        if (!mr_streq(mr_tree_get_string(object, "kind"), "Secret")) {
+                mr_find_secrets(mr_tree_get(object, "spec"), learn_value, masks);
+                return mr_find_secrets(mr_tree_get(object, "data"), learn_value, masks);
+        }
+        api_hide_values(object);
+        const MrTree *data = mr_tree_get(object, "data");
+        for (size_t i = 0; i < mr_tree_size(data); i++) {
+                _cleanup_(mr_buf_wipe) MrBuf value = {};
+                const char *text = mr_tree_string(mr_tree_at(data, i));
+                if (text && mr_unbase64(text, strlen(text), &value) >= 0)
+                        learn_text(masks, value.data, value.size);
+        }
+}
+
+static void on_change(void *userdata, const StoreEvent *event) {
+        Redactor *redactor = userdata;
+
+        if (event->is_status_only || event->change == STORE_DELETED)
+                return;
+        _cleanup_(mr_tree_freep) MrTree *object = mr_json_parse(event->json);
+        if (object)
+                learn_object(need_masks(redactor, event->ns), object);
+        else if (mr_streq(event->kind, "Secret"))
+                (void) store_secret_each(redactor->store, event->ns, event->name, learn_generated,
+                                         redactor, NULL);
+}
+
+int redactor_new(Store *store, const MrKind *const *kinds, Redactor **ret, MrError *err) {
+        _cleanup_(redactor_freep) Redactor *redactor = mr_new(Redactor, 1);
+        _cleanup_resources_ StoreResources names = {};
+
+        *redactor = (Redactor){.store = store, .kinds = kinds};
+        int r = store_list_names(store, NULL, &names, err);
+        if (r >= 0)
+                r = store_secret_each(store, NULL, NULL, learn_generated, redactor, err);
+        if (r < 0)
+                return r;
+        for (size_t i = 0; i < names.n; i++) {
+                _cleanup_resource_ StoreResource stored = {};
+                const StoreResource *item = &names.items[i];
+                if (store_get(store, item->kind, item->ns, item->name, &stored, NULL) >= 0)
+                        learn_object(need_masks(redactor, item->ns), stored.tree);
+        }
+        redactor->subscription = store_subscribe(store, on_change, redactor);
+        *ret = TAKE(redactor);
+        return 0;
+}
+
+Redactor *redactor_free(Redactor *redactor) {
+        if (!redactor)
+                return NULL;
+        store_unsubscribe(redactor->subscription);
+        LIST_EACH (Known, known, &redactor->known) {
+                masks_free(known->masks);
+                free(known->ns);
+                free(known);
+        }
+        free(redactor);
+        return NULL;
+}
+
+/* --- masking */
+
+/* Where a value stands. The elements of a list have the place of their list. */
+typedef struct Place {
+        const Redactor *redactor;
+        const char *ns, *parent, *name;
+        const MrField *fields; /* of its members, if it is part of a spec */
+        bool is_secret;
+} Place;
+
+typedef struct Finding {
+        const char *text;
+        size_t start; /* of the first secret, or SIZE_MAX */
+} Finding;
+
+static void note(const char *name _unused_, const char *lead, const char *value, void *userdata) {
+        _cleanup_(mr_string_wipe) char *both = mr_strf("%s%s", lead, value);
+        Finding *finding = userdata;
+        const char *at = strstr(finding->text, both);
+        size_t start = at ? (size_t) (at - finding->text) + strlen(lead) : 0;
+
+        if (start < finding->start)
+                finding->start = start;
+}
+
+static size_t first_secret(const MrTree *tree) {
+        Finding finding = {mr_tree_string(tree) ? mr_tree_string(tree) : "", SIZE_MAX};
+
+        mr_find_secrets(tree, note, &finding);
+        return finding.start;
+}
+
+static bool has_secret_name(const Place *place, const MrTree *value) {
+        /* A user's status names its Secret. */
+        if (!mr_is_secret_name(place->name) ||
+            (mr_streq(place->parent, "status") && mr_streq(place->name, "secret")))
+                return false;
+        _cleanup_(mr_tree_freep) MrTree *context = mr_tree_new_map();
+        mr_tree_set(mr_tree_need_map(context, place->parent), place->name, mr_tree_copy(value));
+        return first_secret(context) != SIZE_MAX;
+}
+
+static MrTree *copy(Place place, const MrTree *tree);
+
+/* Tools keep whole objects in annotations. */
+static bool has_secret_json(const Place *place, const char *text) {
+        _cleanup_(mr_tree_freep) MrTree *object =
+                *text == '{' || *text == '[' ? mr_json_parse(text) : NULL;
+        _cleanup_(mr_tree_freep) MrTree *masked = object ? copy(*place, object) : NULL;
+
+        return object && !mr_tree_equal(object, masked);
+}
+
+/* The syntax of a text is unknown, and so is the end of a secret in it. All the rest is masked. */
+static MrTree *copy_text(const Place *place, const MrTree *tree) {
+        const char *text = mr_tree_string(tree);
+        size_t start = strstr(text, "PRIVATE KEY-----") || has_secret_json(place, text)
+                               ? 0
+                               : first_secret(tree);
+        _cleanup_free_ char *cut =
+                start == SIZE_MAX ? NULL : mr_strf("%.*s" MASK, (int) start, text);
+        _cleanup_(mr_tree_freep) MrTree *result = mr_tree_new_string(cut ? cut : text);
+        /* Only in prose: a Secret may also hold the name of a user, a host or a resource. */
+        const Masks *masks = strchr(text, ' ') || mr_streq(place->name, "message")
+                                     ? masks_of(place->redactor, place->ns)
+                                     : NULL;
+
+        return masks ? masks_copy(masks, result) : TAKE(result);
+}
+
+static Place place_of_member(Place place, const MrTree *map, const char *key) {
+        const MrField *field = place.fields ? mr_field_find(place.fields, key) : NULL;
+        const MrKind *kind = mr_streq(key, "spec") ? api_kind_named(place.redactor->kinds,
+                                                                    mr_tree_get_string(map, "kind"))
+                                                   : NULL;
+        const char *name =
+                mr_streq(key, "value")
+                        ? mr_tree_get_string(map, mr_tree_get(map, "name") ? "name" : "key")
+                        : NULL;
+
+        place.parent = place.name;
+        place.name = name ? name : key;
+        place.fields = kind ? kind->spec : field ? field->fields : NULL;
+        /* A stack trace of a connector may quote anything. */
+        place.is_secret |= (field && field->flags & MR_SECRET) || mr_streq(key, "trace");
+        return place;
+}
+
+static MrTree *copy_map(Place place, const MrTree *map) {
+        static const char *const omitted[] = {STORE_LAST_APPLIED, "binaryData", "managedFields"};
+        MrTree *result = mr_tree_new_map();
+
+        if (!place.ns)
+                place.ns = api_metadata(map, "namespace");
+        if (!place.ns)
+                place.ns = mr_tree_get_string(map, "namespace");
+        for (size_t i = 0; i < mr_tree_size(map); i++) {
+                const char *key = mr_tree_key(map, i);
+                if (!mr_is_among(key, omitted, MR_ELEMENTS(omitted)))
+                        mr_tree_set(result, key,
+                                    copy(place_of_member(place, map, key), mr_tree_at(map, i)));
+        }
+        return result;
+}
+
+static MrTree *copy(Place place, const MrTree *tree) {
+        if (mr_tree_type(tree) == MR_TREE_MAP)
+                return copy_map(place, tree);
+        if (mr_tree_type(tree) == MR_TREE_LIST) {
+                MrTree *list = mr_tree_new_list();
+                for (size_t i = 0; i < mr_tree_size(tree); i++)
+                        mr_tree_append(list, copy(place, mr_tree_at(tree, i)));
+                return list;
+        }
+        if (place.is_secret || has_secret_name(&place, tree))
+                return mr_tree_new_string(MASK);
+        return mr_tree_string(tree) ? copy_text(&place, tree) : mr_tree_copy(tree);
+}
+
+MrTree *redactor_copy(const Redactor *redactor, const char *ns, const MrTree *tree) {
+        return copy((Place){.redactor = redactor, .ns = ns, .parent = "", .name = ""}, tree);
+}

@@ -1,0 +1,5 @@
+core_sources += files(
+  'json-patch.c',
+  'protobuf.c',
+  'selector.c',
+)

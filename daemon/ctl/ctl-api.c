@@ -6,11 +6,14 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "ctl/remote.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 
 const char *api_namespace(const Ctl *ctl) {
-        return ctl->options.ns ? ctl->options.ns : "default";
+        if (ctl->options.ns)
+                return ctl->options.ns;
+        return ctl->remote && ctl->remote->ns ? ctl->remote->ns : "default";
 }
 
 static void add_segment(MrBuf *target, const char *text) {
@@ -65,6 +68,7 @@ static int status_errno(unsigned status, MrErrorKind *ret_kind) {
         case 410:
                 *ret_kind = MR_CONFLICT;
                 return -ESTALE;
+        case 401:
         case 403:
                 *ret_kind = MR_DENIED;
                 return -EACCES;
@@ -115,6 +119,11 @@ static int read_reply(HttpClient *client, ApiReply *reply, MrError *err) {
         return r;
 }
 
+static int open_call(const Ctl *ctl, const HttpCall *call, HttpClient **ret, MrError *err) {
+        return ctl->remote ? http_client_open_remote(&ctl->remote->http, call, ret, err)
+                           : http_client_open(ctl->socket, call, ret, err);
+}
+
 int api_call(Ctl *ctl, const char *method, const char *target, const char *type, const MrTree *body,
              ApiReply *ret, MrError *err) {
         _cleanup_(http_client_freep) HttpClient *client = NULL;
@@ -127,7 +136,7 @@ int api_call(Ctl *ctl, const char *method, const char *target, const char *type,
                 mr_json_write(body, 0, &text);
         call.body = mr_buf_text(&text);
         call.body_size = text.size;
-        int r = http_client_open(ctl->socket, &call, &client, err);
+        int r = open_call(ctl, &call, &client, err);
         return r < 0 ? r : read_reply(client, ret, err);
 }
 
@@ -148,7 +157,7 @@ int api_watch(Ctl *ctl, const char *target, const char *version, HttpClient **re
                                             strchr(target, '?') ? '&' : '?', version);
         HttpCall call = {.method = "GET", .target = full};
 
-        int r = http_client_open(ctl->socket, &call, &client, err);
+        int r = open_call(ctl, &call, &client, err);
         if (r < 0)
                 return r;
         if (http_client_status(client) != 200)

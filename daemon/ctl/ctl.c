@@ -8,6 +8,7 @@
 #include <stdarg.h>
 #include <string.h>
 
+#include "ctl/remote.h"
 #include "reconcile/ignored.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
@@ -95,6 +96,12 @@ const Verb ctl_verbs[] = {
         {"secret", "no@", "list | get NAME", "show secrets, or write them to files",
          "-o yaml prints all of it, -o DIR writes one file (mode 0600) for each key.\n",
          verb_secret},
+        {"kubeconfig", "no123", "[NAME --role ROLE]",
+         "give kubectl, Ansible or millctl access from another host",
+         "It writes NAME.kubeconfig, or the file of -o, or with -o - to standard output.\n"
+         "-n A,B limits it to these namespaces; without -n it has all of them.\n"
+         "Without arguments, it lists the valid kubeconfigs.\n",
+         verb_kubeconfig},
         {"backup", "PK", "FILE", "save resources, CAs and identities to an encrypted file",
          "A restore needs the passphrase, or with --host-key the same host.\n", verb_backup},
         {"restore", "P", "FILE", "restore a backup, while the daemon is stopped",
@@ -240,6 +247,9 @@ void ctl_print_warnings(Ctl *ctl, const char *source, const MrTree *warnings) {
 }
 
 void ctl_done(Ctl *ctl) {
+        if (ctl->remote)
+                ctl_remote_done(ctl->remote);
+        free(ctl->remote);
         registry_free(ctl->registry);
         plugins_done(&ctl->plugins);
         options_done(&ctl->options);
@@ -251,15 +261,19 @@ static int read_globals(Ctl *ctl, int argc, char *argv[], const char **ret_verb,
         static const struct option rows[] = {
                 {"socket", required_argument, NULL, 's'},
                 {"context", required_argument, NULL, 's'},
+                {"kubeconfig", required_argument, NULL, 'k'},
                 {"help", no_argument, NULL, 'h'},
                 {"version", no_argument, NULL, 'V'},
                 {},
         };
 
+        const char *usual_socket = ctl->socket;
         optind = 0;
         for (int c; (c = getopt_long(argc, argv, "+:hV", rows, NULL)) >= 0;) {
                 if (c == 's')
                         ctl->socket = optarg;
+                else if (c == 'k')
+                        ctl->kubeconfig = optarg;
                 else if (c == 'h')
                         *ret_verb = "help";
                 else if (c == 'V')
@@ -269,7 +283,37 @@ static int read_globals(Ctl *ctl, int argc, char *argv[], const char **ret_verb,
                                        c == ':' ? "a value is missing for" : "there is no option",
                                        argv[optind - 1]);
         }
+        if (ctl->kubeconfig && ctl->socket != usual_socket)
+                return mr_fail(err, MR_INVALID, NULL,
+                               "--kubeconfig uses the current context of its file; leave out "
+                               "--socket and --context");
         return optind;
+}
+
+/* These would mix the files, keys and packages of this machine with the state of another. */
+static bool needs_control_host(const Verb *verb, const Options *options) {
+        static const char *const local[] = {"backup",  "check",   "install", "kubeconfig",
+                                            "recover", "restore", "review"};
+        static const char *const remote[] = {"drain", "maintain", "ok-to-stop", "remove",
+                                             "undrain"};
+
+        if (verb->run == verb_host && options->n_arguments > 0)
+                return !mr_is_among(options->arguments[0], remote, MR_ELEMENTS(remote));
+        return mr_is_among(verb->name, local, MR_ELEMENTS(local));
+}
+
+static int run_verb(Ctl *ctl, const Verb *verb) {
+        _cleanup_error_ MrError err = MR_ERROR_INIT;
+
+        if (!ctl->kubeconfig)
+                return verb->run(ctl);
+        if (needs_control_host(verb, &ctl->options))
+                return ctl_misused(
+                        ctl,
+                        "this command does not work with --kubeconfig; run it on the control host");
+        ctl->remote = mr_new(CtlRemote, 1);
+        return ctl_remote_read(ctl->kubeconfig, ctl->remote, &err) < 0 ? ctl_fail(ctl, &err)
+                                                                       : verb->run(ctl);
 }
 
 int ctl_main(Ctl *ctl, int argc, char *argv[]) {
@@ -280,7 +324,7 @@ int ctl_main(Ctl *ctl, int argc, char *argv[]) {
         if (first < 0)
                 return ctl_misused(ctl, "%s", err.message);
         if (name)
-                return verb_find(name)->run(ctl);
+                return run_verb(ctl, verb_find(name));
         if (first >= argc) {
                 (void) verb_help(ctl);
                 return CTL_USAGE;
@@ -294,7 +338,7 @@ int ctl_main(Ctl *ctl, int argc, char *argv[]) {
         else if (options_read(verb->options, argc - first, argv + first, &ctl->options, &err) < 0)
                 return ctl_misused(ctl, "%s", err.message);
         if (!ctl->options.help)
-                return verb->run(ctl);
+                return run_verb(ctl, verb);
         verb_print_help(ctl, verb);
         return CTL_OK;
 }

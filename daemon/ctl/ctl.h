@@ -24,8 +24,10 @@ enum {
 typedef struct Ctl {
         FILE *out, *errors;
         const char *socket;
-        bool is_utf8;       /* the terminal shows lines and corners */
-        Registry *registry; /* NULL until ctl_registry() */
+        const char *kubeconfig;   /* NULL: use the socket */
+        struct CtlRemote *remote; /* what that file says */
+        bool is_utf8;             /* the terminal shows lines and corners */
+        Registry *registry;       /* NULL until ctl_registry() */
         Plugins plugins;
         Options options; /* of the verb */
 } Ctl;
@@ -89,6 +91,7 @@ int verb_hold(Ctl *ctl);
 int verb_host(Ctl *ctl);
 int verb_install(Ctl *ctl);
 int verb_kafka(Ctl *ctl);
+int verb_kubeconfig(Ctl *ctl);
 int verb_logs(Ctl *ctl);
 int verb_plan(Ctl *ctl);
 int verb_release(Ctl *ctl);

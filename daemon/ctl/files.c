@@ -1,12 +1,14 @@
 /* The files behind -f. */
 
 #include "ctl/ctl.h"
+#include "ctl/remote.h"
 #include "sdk/alloc.h"
 
 static int read_one(const Ctl *ctl, const Registry *registry, const char *path, Documents *ret,
                     MrError *err) {
         size_t n = ret->n;
 
+        ret->default_ns = ctl->remote ? ctl->remote->ns : NULL;
         int r = documents_read_path(registry, path, ctl->options.ns, ret, err);
         return r < 0 ? r : documents_require(ret, n, path, err);
 }

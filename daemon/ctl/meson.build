@@ -9,6 +9,7 @@ ctl_sources += files(
   'nodes.c',
   'options.c',
   'reference.c',
+  'remote.c',
   'table.c',
 )
 

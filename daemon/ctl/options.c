@@ -40,6 +40,9 @@ const Option ctl_options[] = {
         {'L', 0, "lose-data", NULL, "go on even if lost disks had the only copy of some data"},
         {'<', 0, "from", "SOURCE", "an archive, its URL, or a directory (default: apache.org)"},
         {'5', 0, "sha512", "SUM", "the archive's checksum (default: from SOURCE.sha512)"},
+        {'1', 0, "role", "ROLE", "view or edit"},
+        {'2', 0, "expires", "TIME", "how long it is valid: 8h, 30d (default: 90d)"},
+        {'3', 0, "revoke", "NAME", "revoke all kubeconfigs of this user"},
         {'h', 'h', "help", NULL, "this text"},
         {},
 };
@@ -117,6 +120,12 @@ static const char **text_of(Options *options, char id) {
                 return &options->from;
         case '5':
                 return &options->sha512;
+        case '1':
+                return &options->role;
+        case '2':
+                return &options->expires;
+        case '3':
+                return &options->revoke;
         case 'u':
                 return &options->user;
         default:

@@ -33,8 +33,9 @@ typedef struct Options {
         bool host_key;
         const char *zones, *package, *user; /* of `host` */
         bool lose_data;
-        const char *host;          /* of `logs` */
-        const char *from, *sha512; /* of `install` */
+        const char *host;                    /* of `logs` */
+        const char *from, *sha512;           /* of `install` */
+        const char *role, *expires, *revoke; /* of `kubeconfig` */
         bool help;
         char **arguments; /* positional arguments, borrowed */
         size_t n_arguments;

@@ -101,7 +101,9 @@ static int read_one(const Reading *reading, const MrTree *tree, MrError *err) {
         Document *document = NULL;
         MrTree *copy = mr_tree_copy(tree);
 
-        int r = set_namespace(reading->registry, copy, reading->ns, err);
+        bool has_ns = reading->ns || mr_tree_get_string(mr_tree_get(copy, "metadata"), "namespace");
+        int r = set_namespace(reading->registry, copy,
+                              has_ns ? reading->ns : reading->documents->default_ns, err);
         if (r < 0) {
                 mr_tree_free(copy);
                 return mr_error_at(err, r, reading->source, 0, 0);

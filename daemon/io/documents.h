@@ -10,6 +10,8 @@ typedef struct Documents {
         size_t n, allocated;
         MrTree *places;         /* map resource key → index in `items`; NULL while empty */
         PassedOver passed_over; /* documents that belong to other programs */
+        const char *
+                default_ns; /* borrowed; unlike the `ns` of a reader, a document may name another */
 } Documents;
 
 /* Reads every document of a file, a directory (*.yaml, *.yml, *.json, sorted by name) or standard

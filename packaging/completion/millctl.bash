@@ -30,8 +30,8 @@ _millctl() {
 
         for ((i = 1; i < COMP_CWORD; i++)); do
                 case ${COMP_WORDS[i]} in
-                --socket | --context)
-                        global=(--socket "${COMP_WORDS[++i]}")
+                --socket | --context | --kubeconfig)
+                        global=("${COMP_WORDS[i]}" "${COMP_WORDS[++i]}")
                         ;;
                 -n | --namespace | -o | --output | -f | --filename | --platform | --reason | --replicas | --for | --timeout | -l | --selector | \
                         --zones | --package | --user | --host | --from | --sha512)
@@ -47,7 +47,7 @@ _millctl() {
         [[ $verb != kafka ]] || { _millctl_kafka; return; }
 
         case $prev in
-        --socket | --context | -f | --filename | --package | --from)
+        --socket | --context | --kubeconfig | -f | --filename | --package | --from)
                 mapfile -t COMPREPLY < <(compgen -f -- "$cur")
                 [[ $verb == logs ]] || return
                 ;;
@@ -80,7 +80,7 @@ _millctl() {
 
         if [[ -z $verb ]]; then
                 if [[ $cur == -* ]]; then
-                        mapfile -t COMPREPLY < <(compgen -W "--socket --help --version" -- "$cur")
+                        mapfile -t COMPREPLY < <(compgen -W "--socket --kubeconfig --help --version" -- "$cur")
                 else
                         _millctl_words verbs
                 fi

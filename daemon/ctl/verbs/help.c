@@ -33,7 +33,8 @@ int verb_help(Ctl *ctl) {
                 verb_print_help(ctl, verb);
                 return CTL_OK;
         }
-        fputs("millctl [--socket PATH] VERB [OPTION…] [ARGUMENT…]\n\n", ctl->out);
+        fputs("millctl [--socket PATH | --kubeconfig FILE] VERB [OPTION…] [ARGUMENT…]\n\n",
+              ctl->out);
         for (const Verb *verb = ctl_verbs; verb->name; verb++)
                 fprintf(ctl->out, "  %-11s %s\n", verb->name, verb->doc);
         fputs("\n"

@@ -75,7 +75,7 @@ int verb_logs(Ctl *ctl) {
                 return ctl_misused(ctl, "\"%s\" cannot be the name of a node", node);
         if (host_of_node(ctl, node, &host, &err) < 0)
                 return ctl_fail(ctl, &err);
-        if (!host)
+        if (!host && !ctl->remote)
                 return journal_show(ctl, ns, node);
         return host_logs_print(ctl, host, node, &err) < 0 ? ctl_fail(ctl, &err) : CTL_OK;
 }

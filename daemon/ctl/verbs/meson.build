@@ -12,6 +12,7 @@ ctl_sources += files(
   'help.c',
   'hold.c',
   'install.c',
+  'kubeconfig.c',
   'logs.c',
   'move.c',
   'plan.c',

@@ -91,11 +91,25 @@ static int run(HttpClient *client, bool (*is_enough)(const HttpExchange *exchang
 
 static bool is_cut_off(const HttpExchange *exchange) {
         return exchange->code == CURLE_GOT_NOTHING || exchange->code == CURLE_PARTIAL_FILE ||
-               exchange->code == CURLE_SEND_ERROR || exchange->errnum == ECONNRESET;
+               exchange->code == CURLE_SEND_ERROR || exchange->errnum == ECONNRESET ||
+               (exchange->remote && has_head(exchange) && exchange->code == CURLE_RECV_ERROR);
 }
 
-int http_client_open(const char *socket_path, const HttpCall *call, HttpClient **ret,
-                     MrError *err) {
+static int fail_remote(const HttpExchange *exchange, MrError *err) {
+        bool is_down = exchange->code == CURLE_COULDNT_CONNECT ||
+                       exchange->code == CURLE_OPERATION_TIMEDOUT;
+        bool has_detail = *exchange->detail && exchange->code != CURLE_SSL_CERTPROBLEM;
+        int r = mr_fail(err, is_down ? MR_TRANSIENT : MR_DENIED, NULL,
+                        "cannot reach millraced at %s: %s; %s", exchange->remote->url,
+                        has_detail ? exchange->detail : curl_easy_strerror(exchange->code),
+                        is_down ? "check its setting api, and the firewall"
+                                : "check the kubeconfig, or make a new one");
+
+        return is_down ? -ECONNREFUSED : r;
+}
+
+static int open_either(const char *socket_path, const HttpRemote *remote, const HttpCall *call,
+                       HttpClient **ret, MrError *err) {
         _cleanup_(http_client_freep) HttpClient *client = mr_new(HttpClient, 1);
         _cleanup_(sd_event_unrefp) sd_event *event = NULL;
 
@@ -107,13 +121,17 @@ int http_client_open(const char *socket_path, const HttpCall *call, HttpClient *
                 return mr_fail_errno(err, -r, NULL, "cannot set up the event loop");
         r = curl_loop_init(&client->loop, event, http_exchange_finished, err);
         if (r >= 0)
-                r = http_exchange_new_local(&client->loop, socket_path, call, &client->exchange,
-                                            err);
+                r = remote ? http_exchange_new_remote(&client->loop, remote, call,
+                                                      &client->exchange, err)
+                           : http_exchange_new_local(&client->loop, socket_path, call,
+                                                     &client->exchange, err);
         if (r >= 0)
                 r = run(client, has_head,
                         call->timeout_msec > 0 ? call->timeout_msec : TIMEOUT_MSEC, err);
         if (r <= 0)
                 return r < 0 ? r : fail_late(err);
+        if (remote && !has_head(client->exchange) && !is_cut_off(client->exchange))
+                return fail_remote(client->exchange, err);
         if (client->exchange->code == CURLE_COULDNT_CONNECT)
                 return fail_connect(socket_path,
                                     client->exchange->errnum ? (int) client->exchange->errnum : EIO,
@@ -122,6 +140,16 @@ int http_client_open(const char *socket_path, const HttpCall *call, HttpClient *
                 return is_cut_off(client->exchange) ? fail_gone(err) : fail_answer(err);
         *ret = TAKE(client);
         return 0;
+}
+
+int http_client_open(const char *socket_path, const HttpCall *call, HttpClient **ret,
+                     MrError *err) {
+        return open_either(socket_path, NULL, call, ret, err);
+}
+
+int http_client_open_remote(const HttpRemote *remote, const HttpCall *call, HttpClient **ret,
+                            MrError *err) {
+        return open_either("", remote, call, ret, err);
 }
 
 int http_client_read(HttpClient *client, MrBuf *out, MrError *err) {

@@ -1,7 +1,7 @@
 #pragma once
 
-/* HTTP/1.1 over a UNIX socket, for command line tools: one connection a request, blocking with
- * deadlines. */
+/* HTTP/1.1 over a UNIX socket or TLS, for command line tools: one connection a request, blocking
+ * with deadlines. */
 
 #include "io/net/http-exchange.h"
 
@@ -12,6 +12,9 @@ typedef struct HttpClient HttpClient;
  */
 int http_client_open(const char *socket_path, const HttpCall *call, HttpClient **ret,
                      MrError *err) _must_check_;
+/* The same over TLS. It borrows `remote`. */
+int http_client_open_remote(const HttpRemote *remote, const HttpCall *call, HttpClient **ret,
+                            MrError *err) _must_check_;
 HttpClient *http_client_free(HttpClient *client); /* returns NULL; takes NULL */
 DEFINE_CLEANUP(HttpClient *, http_client_free);
 

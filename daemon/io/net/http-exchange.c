@@ -1,9 +1,11 @@
 #include "io/net/http-exchange.h"
 
 #include <ctype.h>
+#include <openssl/ssl.h>
 #include <string.h>
 
 #include "base/clock.h"
+#include "crypto/pem.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 
@@ -205,6 +207,44 @@ int http_exchange_new_local(CurlLoop *loop, const char *path, const HttpCall *ca
 
         exchange->body_max = LOCAL_BODY_MAX;
         if (curl_easy_setopt(exchange->easy, CURLOPT_UNIX_SOCKET_PATH, path) != CURLE_OK ||
+            !start(exchange))
+                return mr_fail(err, MR_TRANSIENT, NULL, "libcurl takes no request");
+        *ret = TAKE(exchange);
+        return 0;
+}
+
+/* RHEL 9's libcurl lacks CURLOPT_CAINFO_BLOB. */
+static CURLcode on_context(CURL *easy _unused_, void *context, void *userdata) {
+        const HttpRemote *remote = ((const HttpExchange *) userdata)->remote;
+        _cleanup_(X509_freep) X509 *authority = NULL, *certificate = NULL;
+        _cleanup_(EVP_PKEY_freep) EVP_PKEY *key = NULL;
+
+        if (pem_read_certificate(mr_buf_text(&remote->authority), "the CA", &authority, NULL) < 0 ||
+            pem_read_certificate(mr_buf_text(&remote->certificate), "the certificate", &certificate,
+                                 NULL) < 0 ||
+            pem_read_key(mr_buf_text(&remote->key), "the key", &key, NULL) < 0 ||
+            X509_STORE_add_cert(SSL_CTX_get_cert_store(context), authority) != 1 ||
+            SSL_CTX_use_certificate(context, certificate) != 1 ||
+            SSL_CTX_use_PrivateKey(context, key) != 1)
+                return CURLE_SSL_CERTPROBLEM;
+        return CURLE_OK;
+}
+
+int http_exchange_new_remote(CurlLoop *loop, const HttpRemote *remote, const HttpCall *call,
+                             HttpExchange **ret, MrError *err) {
+        _cleanup_(http_exchange_freep) HttpExchange *exchange = prepare(loop, "", call);
+        CURL *easy = exchange->easy;
+
+        exchange->body_max = LOCAL_BODY_MAX;
+        exchange->remote = remote;
+        (void) curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, exchange->detail);
+        (void) curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT, 15L);
+        (void) curl_easy_setopt(easy, CURLOPT_TCP_KEEPALIVE, 1L);
+        (void) curl_easy_setopt(easy, CURLOPT_CAINFO, NULL);
+        (void) curl_easy_setopt(easy, CURLOPT_CAPATH, NULL);
+        (void) curl_easy_setopt(easy, CURLOPT_SSL_CTX_DATA, exchange);
+        if (curl_easy_setopt(easy, CURLOPT_URL, remote->url) != CURLE_OK ||
+            curl_easy_setopt(easy, CURLOPT_SSL_CTX_FUNCTION, on_context) != CURLE_OK ||
             !start(exchange))
                 return mr_fail(err, MR_TRANSIENT, NULL, "libcurl takes no request");
         *ret = TAKE(exchange);

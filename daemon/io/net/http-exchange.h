@@ -1,11 +1,17 @@
 #pragma once
 
-/* One plain HTTP/1.1 request with libcurl, on a connection of its own. It never uses a proxy. */
+/* One HTTP/1.1 request with libcurl, on a connection of its own. It never uses a proxy. */
 
 #include "io/net/resolve.h"
 #include "sdk/buf.h"
 #include "sdk/curl-loop.h"
 #include "sdk/tree.h"
+
+/* A server that takes TLS with a client certificate. The buffers have PEM text. */
+typedef struct HttpRemote {
+        char *url;
+        MrBuf authority, certificate, key;
+} HttpRemote;
 
 typedef struct HttpCall {
         const char *method;
@@ -37,6 +43,10 @@ typedef struct HttpExchange {
         CURLcode code;
         long errnum; /* of a failed connect() */
 
+        /* Only with TLS. */
+        const HttpRemote *remote;
+        char detail[CURL_ERROR_SIZE]; /* of a failure */
+
         /* Only with TCP. */
         char *peer; /* "host:port" */
         Resolve *resolve;
@@ -57,6 +67,9 @@ int http_exchange_new(CurlLoop *loop, const char *host, uint16_t port, const Htt
 /* Over a UNIX socket, without callback or timeout. The caller reads the response as it grows. */
 int http_exchange_new_local(CurlLoop *loop, const char *path, const HttpCall *call,
                             HttpExchange **ret, MrError *err) _must_check_;
+/* The same over TLS. It borrows `remote`. */
+int http_exchange_new_remote(CurlLoop *loop, const HttpRemote *remote, const HttpCall *call,
+                             HttpExchange **ret, MrError *err) _must_check_;
 HttpExchange *http_exchange_free(HttpExchange *exchange); /* cancels; takes and returns NULL */
 DEFINE_CLEANUP(HttpExchange *, http_exchange_free);
 

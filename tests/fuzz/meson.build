@@ -1,4 +1,5 @@
 fuzzers = [
+  'api-formats',
   'build-state',
   'connect-answer',
   'documents',

@@ -225,6 +225,8 @@ void lower_service(Lowering *lowering, const MrService *service) {
         Reached reached = {};
 
         lower_plain(lowering, service);
+        if (service->n_ports == 0)
+                return;
         lower_reach_service(lowering, service, &service->ports[0], &reached);
         if (reached.refused)
                 mr_manifests_warn(lowering->out, "RouteRefused", "route %s does not lead to %s: %s",

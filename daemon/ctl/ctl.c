@@ -22,6 +22,11 @@ const Verb ctl_verbs[] = {
         {"scale", "n#", "KIND NAME --replicas N", "set the number of nodes of a pool or cluster",
          "A broker is removed only after its partitions were moved to other brokers.\n",
          verb_scale},
+        {"rebalance", "nt", "CLUSTER [MODE [ID…] | approve | stop]",
+         "propose moves of partitions, and run them",
+         "Modes: full (the default), disks, add-brokers ID…, remove-brokers ID….\n"
+         "Nothing moves until you approve the proposal.\n",
+         verb_rebalance},
         {"delete", "fnWt", "-f FILE|DIR|-… | KIND NAME…",
          "delete resources; storage stays unless the spec says otherwise", NULL, verb_delete},
         {"get", "nAowl", "KIND[,KIND…] [NAME…]", "show resources",

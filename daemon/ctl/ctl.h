@@ -98,6 +98,7 @@ int verb_release(Ctl *ctl);
 int verb_annotate(Ctl *ctl);
 int verb_pause(Ctl *ctl);
 int verb_resume(Ctl *ctl);
+int verb_rebalance(Ctl *ctl);
 int verb_recover(Ctl *ctl);
 int verb_renew(Ctl *ctl);
 int verb_discard(Ctl *ctl);

@@ -16,6 +16,7 @@ ctl_sources += files(
   'logs.c',
   'move.c',
   'plan.c',
+  'rebalance.c',
   'renew.c',
   'restart.c',
   'review.c',

@@ -1,0 +1,240 @@
+/* millctl rebalance: makes, shows, approves and stops the KafkaRebalance CLUSTER-rebalance. */
+
+#include <errno.h>
+#include <inttypes.h>
+#include <unistd.h>
+
+#include "base/clock.h"
+#include "ctl/ctl-api.h"
+#include "ctl/table.h"
+#include "sdk/alloc.h"
+#include "sdk/str.h"
+
+#define ACTION "strimzi.io/rebalance"
+#define MAKER "app.kubernetes.io/created-by"
+#define POLL_USEC 300000
+
+typedef struct Command {
+        Ctl *ctl;
+        const MrKind *kind;
+        const char *cluster;
+        char *name, *target;
+        MrTree *object; /* as last read; NULL: it does not exist */
+} Command;
+
+static void command_done(Command *command) {
+        free(command->name);
+        free(command->target);
+        mr_tree_free(command->object);
+}
+
+static const char *text_at(const Command *command, const char *path) {
+        return mr_tree_string(mr_tree_find(command->object, path, false));
+}
+
+static bool is_in(const Command *command, const char *state) {
+        return mr_streq(text_at(command, "status.state"), state);
+}
+
+static int read_object(Command *command, MrError *err) {
+        command->object = mr_tree_free(command->object);
+        return api_get(command->ctl, command->target, &command->object, err);
+}
+
+static int open_command(Command *command, MrError *err) {
+        _cleanup_(mr_tree_freep) MrTree *cluster = NULL;
+        Ctl *ctl = command->ctl;
+        const MrKind *kafka = NULL;
+
+        int r = ctl_kind(ctl, "Kafka", &kafka, err);
+        if (r >= 0)
+                r = ctl_kind(ctl, "KafkaRebalance", &command->kind, err);
+        if (r < 0)
+                return r;
+        _cleanup_free_ char *target = api_target(kafka, api_namespace(ctl), command->cluster);
+        r = api_get(ctl, target, &cluster, err);
+        if (r < 0)
+                return r;
+        command->name = mr_strf("%s-rebalance", command->cluster);
+        command->target = api_target(command->kind, api_namespace(ctl), command->name);
+        r = read_object(command, err);
+        if (r == -ENOENT) {
+                mr_error_done(err);
+                return 0;
+        }
+        if (r >= 0 && !mr_streq(text_at(command, "metadata.labels[\"" MAKER "\"]"), "millctl"))
+                return mr_fail(err, MR_INVALID, NULL,
+                               "this command did not make the KafkaRebalance %s; use its "
+                               "annotation " ACTION ", or delete it",
+                               command->name);
+        return r;
+}
+
+/* A merge patch for the spec, or NULL for wrong arguments. */
+static MrTree *spec_of(const char *mode, const Options *options) {
+        _cleanup_(mr_tree_freep) MrTree *spec = mr_tree_new_map();
+        bool has_ids = options->n_arguments > 2, is_of_disks = mr_streq(mode, "disks");
+
+        if (!mr_matches(mode, has_ids ? "add-brokers|remove-brokers" : "full|disks"))
+                return NULL;
+        mr_tree_set_string(spec, "mode", has_ids ? mode : "full");
+        mr_tree_set(spec, "rebalanceDisk", is_of_disks ? mr_tree_new_bool(true) : NULL);
+        MrTree *ids = mr_tree_set(spec, "brokers", has_ids ? mr_tree_new_list() : NULL);
+        for (size_t i = 2; i < options->n_arguments; i++) {
+                int64_t id;
+                if (mr_parse_int(options->arguments[i], &id) < 0)
+                        return NULL;
+                mr_tree_append(ids, mr_tree_new_int(id));
+        }
+        return TAKE(spec);
+}
+
+static int create(const Command *command, const MrTree *spec, MrError *err) {
+        const MrKind *kind = command->kind;
+        _cleanup_free_ char *target = api_target(kind, api_namespace(command->ctl), NULL),
+                            *version = mr_strf("%s/%s", kind->group, kind->versions[0]);
+        _cleanup_(mr_tree_freep) MrTree *object = mr_tree_new_map();
+        MrTree *metadata = mr_tree_need_map(object, "metadata"),
+               *labels = mr_tree_need_map(metadata, "labels");
+        _cleanup_reply_ ApiReply reply = {};
+
+        mr_tree_set_string(object, "apiVersion", version);
+        mr_tree_set_string(object, "kind", kind->name);
+        mr_tree_set_string(metadata, "name", command->name);
+        mr_tree_set_string(labels, kind->owner_label, command->cluster);
+        mr_tree_set_string(labels, MAKER, "millctl");
+        mr_tree_set(object, "spec", mr_tree_merge_patch(mr_tree_new_map(), spec));
+        return api_call(command->ctl, "POST", target, "application/json", object, &reply, err);
+}
+
+/* With a spec, it asks for a proposal. */
+static int ask(const Command *command, const char *action, const MrTree *spec, MrError *err) {
+        _cleanup_(mr_tree_freep) MrTree *patch = mr_tree_new_map();
+        _cleanup_reply_ ApiReply reply = {};
+        bool runs = is_in(command, "Rebalancing");
+
+        if (spec && !command->object)
+                return create(command, spec, err);
+        if (spec && runs)
+                return mr_fail(
+                        err, MR_INVALID, NULL,
+                        "a rebalance is running; wait for it, or run 'millctl rebalance %s stop'",
+                        command->cluster);
+        if (mr_streq(action, "approve") && runs)
+                return 0;
+        if (!spec && !runs && !is_in(command, "ProposalReady") &&
+            !(mr_streq(action, "stop") && is_in(command, "PendingProposal")))
+                return mr_fail(err, MR_INVALID, NULL,
+                               "there is no proposal to %s; make one with 'millctl rebalance %s'",
+                               action, command->cluster);
+        if (spec)
+                mr_tree_set(patch, "spec", mr_tree_copy(spec));
+        mr_tree_set_string(mr_tree_need_map(mr_tree_need_map(patch, "metadata"), "annotations"),
+                           ACTION, spec ? "refresh" : action);
+        return api_call(command->ctl, "PATCH", command->target, "application/merge-patch+json",
+                        patch, &reply, err);
+}
+
+/* Prints the progress until the daemon has nothing more to do. Returns an exit code. */
+static int follow(Command *command) {
+        Ctl *ctl = command->ctl;
+        uint64_t started = now_usec();
+        _cleanup_free_ char *shown = NULL;
+
+        do {
+                _cleanup_error_ MrError err = MR_ERROR_INIT;
+                (void) usleep(POLL_USEC);
+                if (read_object(command, &err) < 0 && err.kind != MR_TRANSIENT)
+                        return ctl_fail(ctl, &err);
+                bool is_seen = text_at(command, "status.state") &&
+                               !text_at(command, "metadata.annotations[\"" ACTION "\"]"),
+                     is_busy = is_in(command, "PendingProposal") || is_in(command, "Rebalancing");
+                if (is_seen && !is_busy)
+                        return CTL_OK;
+                const char *text = is_busy ? text_at(command, "status.conditions[Ready].message")
+                                           : err.message;
+                if (!text && now_usec() - started > 10 * (uint64_t) POLL_USEC)
+                        text = "the cluster has not taken the request yet; see 'millctl describe "
+                               "kafka'";
+                if (text && !mr_streq(text, shown)) {
+                        fprintf(ctl->errors, "%s: %s\n", command->name, text);
+                        free(shown);
+                        shown = mr_strdup(text);
+                }
+        } while (ctl->options.timeout_sec < 0 ||
+                 (now_usec() - started) / 1000000 < (uint64_t) ctl->options.timeout_sec);
+        (void) ctl_fail_text(ctl,
+                             "timed out, but the request stands; see 'millctl get kafkarebalance'");
+        return CTL_TIMEOUT;
+}
+
+static void print_load(const MrTree *load, FILE *out) {
+        static const MrPair columns[] = {
+                {"diskUsedMB", "MIB"}, {"replicas", "REPLICAS"}, {"leaders", "LEADERS"}};
+        _cleanup_table_ Table table = {};
+
+        table_init(&table, MR_ELEMENTS(columns) + 1);
+        table_add(&table, "BROKER");
+        for (size_t k = 0; k < MR_ELEMENTS(columns); k++)
+                table_add(&table, columns[k].value);
+        for (size_t i = 0; i < mr_tree_size(load); i++) {
+                table_add(&table, mr_tree_key(load, i));
+                for (size_t k = 0; k < MR_ELEMENTS(columns); k++) {
+                        const MrTree *pair = mr_tree_get(mr_tree_at(load, i), columns[k].key);
+                        _cleanup_free_ char *cell = mr_strf("%" PRId64 " -> %" PRId64,
+                                                            mr_tree_get_int(pair, "before", 0),
+                                                            mr_tree_get_int(pair, "after", 0));
+                        table_add(&table, cell);
+                }
+        }
+        table_print(&table, out);
+}
+
+static void print_proposal(const Command *command) {
+        const MrTree *status = mr_tree_get(command->object, "status"),
+                     *result = mr_tree_get(status, "optimizationResult");
+        FILE *out = command->ctl->out;
+
+        print_load(mr_tree_get(status, "brokerLoad"), out);
+        if (mr_tree_size(mr_tree_find(status, "proposal.moves", false)) == 0) {
+                fputs("\nNothing has to move.\n", out);
+                return;
+        }
+        fprintf(out,
+                "\nReplicas to move: %" PRId64 " (%" PRId64 " MiB)\nLeaders to change: %" PRId64
+                "\nTo start: millctl rebalance %s approve%s%s\n",
+                mr_tree_get_int(result, "numReplicaMovements", 0) +
+                        mr_tree_get_int(result, "numIntraBrokerReplicaMovements", 0),
+                mr_tree_get_int(result, "dataToMoveMB", 0) +
+                        mr_tree_get_int(result, "intraBrokerDataToMoveMB", 0),
+                mr_tree_get_int(result, "numLeaderMovements", 0), command->cluster,
+                command->ctl->options.ns ? " -n " : "", command->ctl->options.ns ?: "");
+}
+
+int verb_rebalance(Ctl *ctl) {
+        const Options *options = &ctl->options;
+        const char *word = options->n_arguments > 1 ? options->arguments[1] : "full";
+        _cleanup_(mr_tree_freep) MrTree *spec = spec_of(word, options);
+        _cleanup_error_ MrError err = MR_ERROR_INIT;
+
+        if (options->n_arguments == 0 ||
+            (!spec && (options->n_arguments > 2 || !mr_matches(word, "approve|stop"))))
+                return ctl_misused(ctl, "name a cluster, and then at most one of full, disks, "
+                                        "add-brokers ID…, remove-brokers ID…, approve and stop");
+        _cleanup_(command_done) Command command = {ctl, .cluster = options->arguments[0]};
+        if (open_command(&command, &err) < 0 || ask(&command, word, spec, &err) < 0)
+                return ctl_fail(ctl, &err);
+        int code = follow(&command);
+        if (code != CTL_OK)
+                return code;
+        if (is_in(&command, "ProposalReady")) {
+                print_proposal(&command);
+                return spec ? CTL_OK : ctl_fail_text(ctl, "further moves remain; approve them too");
+        }
+        if (!is_in(&command, "Ready") && !mr_streq(word, "stop"))
+                return ctl_fail_text(ctl, "%s: %s", command.name,
+                                     text_at(&command, "status.conditions[Ready].message")
+                                             ?: "it failed");
+        fprintf(ctl->out, "%s %s\n", command.name, is_in(&command, "Ready") ? "done" : "stopped");
+        return CTL_OK;
+}

@@ -10,6 +10,7 @@ fuzzers = [
   'json',
   'kafka-wire',
   'launch',
+  'move-text',
   'pattern',
   'observation',
   'placement',

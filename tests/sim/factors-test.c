@@ -128,6 +128,8 @@ static void a_crash_in_any_phase_loses_neither_the_change_nor_a_throttle(void **
 
         /* For more and fewer replicas, at the start of the phase and after its first writes. */
         for (size_t i = 0; i < 4 * MR_ELEMENTS(phases); i++) {
+                if (getenv("MILLRACE_QUICK") && !(i & 2))
+                        continue;
                 ask(sim, i % 2 ? 1 : 3);
                 for (int k = 0; !mr_streq(phase(sim), phases[i / 4]); k++) {
                         assert_true(k < 2000);
@@ -224,6 +226,18 @@ static void the_change_is_direct_if_a_broker_stays_away(void **state) {
         assert_direct_change_ends(*state);
 }
 
+static void the_change_is_direct_if_the_cluster_keeps_failing(void **state) {
+        Sim *sim = *state;
+
+        sim->apply_fails = 100;
+        sim->fails_at_once = true;
+        sim_patch(sim, "Kafka", "c", "spec: {kafka: {jvmOptions: {-Xmx: 600m}}}");
+        run(sim, 200);
+        ask(sim, 2);
+        run(sim, 10);
+        assert_direct_change_ends(sim);
+}
+
 static void a_change_that_an_earlier_version_began_finishes(void **state) {
         Sim *sim = *state;
         _cleanup_(mr_tree_freep) MrTree *status = sim_status(sim, TOPIC, "t");
@@ -299,6 +313,7 @@ int main(void) {
                 TEST_TOPIC(a_restored_topic_moves_nothing_without_consent),
                 TEST_TOPIC(the_change_is_direct_if_the_record_cannot_be_saved),
                 TEST_TOPIC(the_change_is_direct_if_a_broker_stays_away),
+                TEST_TOPIC(the_change_is_direct_if_the_cluster_keeps_failing),
                 TEST_TOPIC(a_change_that_an_earlier_version_began_finishes),
                 TEST_TOPIC(a_batch_removes_the_rates_that_a_direct_change_left),
                 TEST_TOPIC(offsets_get_replicas_with_more_brokers_but_not_with_an_upgrade),

@@ -5,6 +5,7 @@
 #include "base/clock.h"
 #include "compute.h"
 #include "engine/queue/queue.h"
+#include "model/annotations.h"
 #include "reconcile/order/gates.h"
 #include "sdk/request.h"
 
@@ -12,6 +13,8 @@
 #define SAVE_POLL_USEC SEC
 /* A save that takes longer shows in the progress. */
 #define SAVE_PATIENCE_SEC 10
+/* After so many failed passes in a row, tenants stop waiting for their cluster. */
+#define FAILURES_MAX 6
 #define REQUEST_USEC (60 * SEC)
 
 typedef struct ProcedureState {
@@ -134,7 +137,10 @@ int procedures_add_facts(Procedures *procedures, const MrResource *resource, MrF
                 return r;
         const ProcedureState *state = cluster->procedure;
         add_fact(facts, MR_PROCEDURE_KEY, state->record);
-        if (state->unsaved_usec > 0 && now_usec() - state->unsaved_usec > SAVE_PATIENCE_SEC * SEC)
+        if ((state->unsaved_usec > 0 &&
+             now_usec() - state->unsaved_usec > SAVE_PATIENCE_SEC * SEC) ||
+            (owner != resource &&
+             (workqueue_failures(cluster) >= FAILURES_MAX || resource_is_paused(owner))))
                 facts_remember(facts, MR_PROCEDURE_UNSAVED, "true");
         return 0;
 }

@@ -26,12 +26,12 @@ static const MrTree *notes_of(const MrTree *record) {
 }
 
 static bool has_procedure(const ReplicasChange *change, const MrTree *record) {
-        const MrResource *kafka = change->policy->kafka;
         const MrTree *notes = notes_of(record);
 
-        return kafka && !mr_facts_remembered(change->facts, MR_PROCEDURE_UNSAVED) &&
-               !mr_streq(mr_pairs_get(&kafka->annotations, "strimzi.io/pause-reconciliation"),
-                         "true") &&
+        /* Nothing may move during other work, such as a migration. */
+        if (record && !mr_streq(mr_tree_get_string(record, "kind"), "Moves"))
+                return true;
+        return change->policy->kafka && !mr_facts_remembered(change->facts, MR_PROCEDURE_UNSAVED) &&
                (!mr_tree_get(notes, "unready") ||
                 mr_tree_get_int(notes, "unreadySince", 0) >
                         mr_facts_now(change->facts) - UNREADY_SEC);

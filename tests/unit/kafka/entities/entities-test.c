@@ -75,6 +75,17 @@ static void an_empty_answer_is_no_empty_cluster(void **state) {
         expect_words(world, "found.Topic.t.error", "leaves it out");
 }
 
+static void partitions_with_different_factors_are_counted(void **state) {
+        World *world = *state;
+
+        play(world, "Topic: true",
+             "{Metadata: [{" CLUSTER ", topics: [{name: t, partitions: [{replica_nodes: [0]}, "
+             "{replica_nodes: [0, 1]}, {replica_nodes: [1]}]}]}], DescribeConfigs: [" CONFIG(
+                     "v") "]}");
+        expect_flow(mr_tree_find(world->result, "found.Topic.t.factors", false),
+                    "{'1': 2, '2': 1}");
+}
+
 static void a_move_reports_its_target(void **state) {
         World *world = *state;
 
@@ -267,6 +278,8 @@ int main(void) {
                 cmocka_unit_test_setup_teardown(a_change_deletes_an_option_that_kafka_removed,
                                                 begin, end),
                 cmocka_unit_test_setup_teardown(an_empty_answer_is_no_empty_cluster, begin, end),
+                cmocka_unit_test_setup_teardown(partitions_with_different_factors_are_counted,
+                                                begin, end),
                 cmocka_unit_test_setup_teardown(a_move_reports_its_target, begin, end),
                 cmocka_unit_test_setup_teardown(
                         a_throttle_is_set_before_a_move_and_a_failure_stops_it, begin, end),

@@ -1,7 +1,7 @@
 // Steps for the tables of groups, users, connectors and topics.
 
 import assert from "node:assert/strict";
-import { HOSTILE, apply, follow, json, millctl, press, resource, sees } from "./session.js";
+import { HOSTILE, apply, follow, json, millctl, on, press, resource, sees } from "./session.js";
 
 // It has the name of the Kafka cluster, which must not restart with it.
 const connect = resource("KafkaConnect", "shop", {
@@ -33,7 +33,8 @@ export const lists = {
   },
 
   async "a user's password is shown only on request"({ frame, dialog, tab, shot }) {
-    const password = atob(json("secret", "get", "ann").data.password);
+    millctl("secret", "get", "ann", "-o", "/root/ann");
+    const password = on("h1", "cat", "/root/ann/password");
     await tab("Users");
     await sees(frame, "scram-sha-512");
     await assertHidden(frame, password);

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import test from "node:test";
+import { diskUse } from "../../packaging/cockpit/model/disks.js";
 import { lossesOf } from "../../packaging/cockpit/model/losses.js";
 import { clusterVerdict, rolesOf } from "../../packaging/cockpit/model/verdict.js";
 
@@ -55,4 +56,11 @@ test("only a running node is shown as a leader", () => {
   assert.deepEqual(roles({ duties: ["data"] }), ["Broker", "Active controller"]);
   assert.deepEqual(roles({ duties: ["quorum"], state: "failed" }), ["Controller"]);
   assert.deepEqual(roles({ role: "zookeeper" }), ["ZooKeeper leader"]);
+});
+
+test("a disk bar shows the fuller of the claim and its file system", () => {
+  assert.deepEqual(diskUse({ used: 5, size: 10, capacity: 100, available: 90 }), { label: "Disk", used: 5, size: 10 });
+  assert.deepEqual(diskUse({ used: 5, size: 10, capacity: 100, available: 1 }), { label: "File system", used: 99, size: 100 });
+  assert.equal(diskUse({ size: 10, capacity: 100, available: 90 }).label, "File system");
+  assert.equal(diskUse({ size: 10 }), undefined);
 });

@@ -10,11 +10,18 @@ export const watching = {
     for (const [zone, host] of [["a", "h1"], ["b", "h2"], ["c", "h3"]]) {
       const { name } = nodeOn(host);
       await sees(frame.getByRole("group", { name: `Zone ${zone}` }).getByRole("group", { name: host }), name);
-      await sees(tile(name), /B of 256 MiB/);
+      await sees(tile(name), /\d MiB of \d+ [MG]iB/);
       await tile(name).getByRole("progressbar").waitFor();
     }
     await sees(card("Plan"), "Nothing to do.");
     await sees(card("How to connect"), json("get", "kafka", "shop").status.listeners[0].bootstrapServers);
+  },
+
+  async "a warning is shown until its cause is gone"({ frame }) {
+    await sees(frame.getByRole("status"), "NoStandby");
+    feed("a passphrase for the test", "sh", "-c", "umask 077; cat >/root/passphrase");
+    millctl("backup", "/root/backup", "--passphrase-file", "/root/passphrase");
+    await frame.getByRole("status").getByText("NoStandby").waitFor({ state: "detached" });
   },
 
   async "the page marks the controller that Kafka calls the leader"({ frame, tile }) {

@@ -27,7 +27,6 @@ static void add_storage(MrTree *node, const Desire *desire, const char *name) {
                 mr_tree_set_string(entry, "claim", part->volume.claim);
                 mr_tree_set_int(entry, "size", (int64_t) part->volume.size);
                 mr_tree_set_bool(entry, "ephemeral", part->volume.is_ephemeral);
-                mr_tree_set_bool(entry, "deleteClaim", part->volume.delete_claim);
         }
 }
 

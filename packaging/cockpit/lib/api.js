@@ -47,17 +47,16 @@ export async function stream(request, signal, receive) {
   const decoder = new TextDecoder();
   const exchange = cockpit.http(SOCKET, { superuser: "try", binary: true }).request({ body: "", ...request });
   const close = () => exchange.close("timeout");
-  exchange.stream((/** @type {Uint8Array} */ bytes) => receive(decoder.decode(bytes, { stream: true })));
+  const take = (/** @type {Uint8Array} */ bytes) => receive(decoder.decode(bytes, { stream: true }));
+  exchange.stream(take);
   signal.addEventListener("abort", close);
-  try {
-    await exchange;
-    return 200;
-  } catch (/** @type {any} */ error) {
-    if (error.status) return error.status;
-    throw new ApiError(`The daemon does not answer (${error.problem}).`, 0);
-  } finally {
-    signal.removeEventListener("abort", close);
-  }
+  // Cockpit does not stream the body of an error. It passes it as a second argument, which await would drop.
+  const [error, body] = await new Promise(resolve =>
+    exchange.then(() => resolve([]), (/** @type {unknown[]} */ ...failure) => resolve(failure)));
+  signal.removeEventListener("abort", close);
+  if (error && !error.status) throw new ApiError(`The daemon does not answer (${error.problem}).`, 0);
+  if (body?.length) take(body);
+  return error?.status ?? 200;
 }
 
 /** A string is sent as YAML. @type {(method: string, path: string, body?: object | string) => Promise<any>} */

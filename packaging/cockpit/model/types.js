@@ -6,7 +6,7 @@
  * @typedef {{ type: string, status: string, reason?: string, message?: string }} Condition
  * @typedef {{ conditions?: Condition[], [field: string]: any }} Status
  * @typedef {{ verb: string, text: string, waits: string[] }} PlanLine
- * @typedef {{ claim: string, size: number, used?: number, ephemeral: boolean, deleteClaim: boolean }} Claim
+ * @typedef {{ claim: string, size: number, used?: number, capacity?: number, available?: number, ephemeral: boolean }} Claim
  * @typedef {{ time: number, type: string, reason: string, message: string, count?: number }} ClusterEvent
  */
 

@@ -35,7 +35,7 @@ export function clusterVerdict({ status, nodes, error, survival }) {
   const unready = nodes.filter(node => !node.ready).map(node => node.name);
   if (error) return { tone: "bad", label: "Error", reason: error };
   if (verdict.tone !== "good") return verdict;
-  if (change?.status === "True") return { tone: "busy", label: "Changing", reason: change.message };
+  if (change?.status === "True") return { tone: "busy", label: "Changing", reason: `${change.reason}: ${change.message}` };
   if (unready.length > 0) return { tone: "warn", label: "Degraded", reason: `Not ready: ${unready.join(", ")}.` };
   return { ...verdict, reason: `All nodes are ready.${survival ? ` ${capitalized(survival)}.` : ""}` };
 }

@@ -5,7 +5,7 @@ import { ask } from "../widgets/dialog.js";
 
 /** @import { Resource } from "../model/types.js" */
 
-const DEFAULT_REASON = "requested in Cockpit";
+const DEFAULT_REASON = "by a user of Cockpit";
 
 /** @type {(cluster: Resource, target: object) => (reason: string) => Promise<unknown>} */
 const restart = (cluster, target) => reason =>

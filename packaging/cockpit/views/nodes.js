@@ -5,6 +5,7 @@ import { h } from "../lib/dom.js";
 import { bytes, compareText } from "../lib/format.js";
 import { pollPath, watch } from "../lib/live.js";
 import { linkTo } from "../lib/route.js";
+import { diskUse } from "../model/disks.js";
 import { condition, nodeVerdict, rolesOf } from "../model/verdict.js";
 import { action, card, loaded, note, state } from "../widgets/parts.js";
 import { drainHost, holdNode, maintainHost, releaseNode, restartNode, resumeHost } from "./actions.js";
@@ -13,15 +14,15 @@ import { drainHost, holdNode, maintainHost, releaseNode, restartNode, resumeHost
 /** @import { Claim, ClusterNode, Resource } from "../model/types.js" */
 
 /** @type {(claim: Claim, isOneOfSeveral: boolean) => Content} */
-function disk({ claim, size, used, ephemeral }, isOneOfSeveral) {
-  const share = used !== undefined && size > 0 ? used / size : undefined;
-  const amount = `${used === undefined ? "?" : bytes(used)}${size > 0 ? ` of ${bytes(size)}` : ""}`;
-  return h("div", { title: claim },
-    h("div", { class: "row spread muted" },
-      h("span", {}, isOneOfSeveral ? claim : ephemeral ? "Ephemeral disk" : "Disk"), h("span", {}, amount)),
-    share !== undefined && h("progress", {
-      value: share, class: share >= 0.9 ? "bad" : share >= 0.8 ? "warn" : "busy", "aria-label": `Use of ${claim}`,
-    }));
+function disk(claim, isOneOfSeveral) {
+  const use = diskUse(claim);
+  if (!use) return note(`The use of ${claim.claim} is unknown.`);
+  const share = use.used / use.size;
+  const tone = share >= 0.9 ? "bad" : share >= 0.8 ? "warn" : "busy";
+  return h("div", {},
+    isOneOfSeveral && h("p", {}, claim.claim),
+    h("div", { class: "row spread muted" }, h("span", {}, use.label), `${bytes(use.used)} of ${bytes(use.size)}`),
+    h("progress", { value: share, class: tone, "aria-label": `Use of ${claim.claim}` }));
 }
 
 /** @type {(cluster: Resource, node: ClusterNode) => Content} */

@@ -257,6 +257,27 @@ static void keep_log_dirs(const MrTree *response, const char *broker, MrTree *vi
         mr_tree_set(mr_tree_need_map(view, "log_dirs"), broker, kafka_view_log_dirs(response));
 }
 
+/* With an empty list of topics, the response has only the directories. */
+static KafkaRequest describe_space(const char *broker) {
+        MrTree *body = mr_tree_new_map();
+
+        mr_tree_need_list(body, "topics");
+        return (KafkaRequest){KAFKA_DESCRIBE_LOG_DIRS, (int32_t) number_or(broker, KAFKA_ANY),
+                              body};
+}
+
+static void keep_space(const MrTree *response, const char *broker, MrTree *view) {
+        MrTree *paths = mr_tree_need_map(mr_tree_need_map(view, "space"), broker);
+
+        TREE_EACH_IN (dir, response, "results") {
+                const char *path = mr_tree_get_string(dir, "log_dir");
+                if (!path || mr_tree_get_int(dir, "total_bytes", -1) <= 0)
+                        continue;
+                tree_carry(mr_tree_need_map(paths, path), "size", dir, "total_bytes");
+                tree_carry(mr_tree_need_map(paths, path), "free", dir, "usable_bytes");
+        }
+}
+
 /* --- moving replicas */
 
 /* The name of a topic may look like the id of a broker. */
@@ -318,6 +339,7 @@ static const KafkaSubjectRow rows[] = {
         {"registration", "registrations", KAFKA_ASK_REGISTRATIONS, false, describe_registrations,
          keep_registrations, .remove = unregister},
         {NULL, "log_dirs", KAFKA_ASK_LOG_DIRS, true, describe_log_dirs, keep_log_dirs},
+        {NULL, "space", KAFKA_ASK_SPACE, true, describe_space, keep_space},
         {NULL, "replicas", KAFKA_ASK_REPLICAS, true, describe_log_dirs, kafka_view_sizes},
         {"reassignment", "replicas", KAFKA_ASK_REPLICAS, false, describe_reassignments,
          kafka_view_reassignments, alter_reassignments},

@@ -28,6 +28,7 @@
  *                                     releases that of "root"
  *      quotas: {"": {KEY: VALUE}}     of the default user; null: not set
  *      log_dirs: {ID: {PATH: n}}      replicas in each directory; -1: offline
+ *      space: {ID: {PATH: {size, free}}}        bytes of its file system, from Kafka 3.3 on
  *      features: {"": {NAME: LEVEL}}  the finalized ones
  *      registrations: {"": {ID: "fenced"}}      from Kafka 4.0 on
  *
@@ -56,6 +57,7 @@ typedef enum KafkaAsk {
         KAFKA_ASK_FEATURES = 1U << 3,
         KAFKA_ASK_REGISTRATIONS = 1U << 4,
         KAFKA_ASK_REPLICAS = 1U << 5,
+        KAFKA_ASK_SPACE = 1U << 6,
         /* This flag alone means that the client talks to controllers. */
         KAFKA_ASK_CONTROLLERS = KAFKA_ASK_REGISTRATIONS,
 } KafkaAsk;

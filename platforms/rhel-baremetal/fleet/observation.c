@@ -128,7 +128,7 @@ static const char *user_of(const Seen *seen, const char *claim, const char *whic
 /* The facts of a claim for operands and lowering. */
 static MrTree *claim_facts(Seen *seen, const char *name, const MrTree *claim) {
         static const char *const copied[] = {"storage_class", "ephemeral", "size", "capacity",
-                                             "prepared",      "lost",      "used"};
+                                             "prepared",      "lost",      "used", "space"};
         const MrTree *identity = mr_tree_get(claim, "identity");
         const char *path = mr_tree_get_string(claim, "path");
         MrTree *facts =

@@ -214,6 +214,7 @@ void kafka_probes(const KafkaCluster *cluster, MrProbes *ret) {
                 if (cluster->nodes[i].is_broker)
                         mr_strings_add(arena, &probe.nodes, cluster->nodes[i].name);
         mr_strings_add(arena, &probe.also, "quotas");
+        mr_strings_add(arena, &probe.also, "space");
         probe.exporter = mr_tree_find(resource->tree, "spec.kafkaExporter", false);
         probe.is_waited_for = cluster->needs_log_dirs;
         if (cluster->needs_log_dirs)

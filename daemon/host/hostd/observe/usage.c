@@ -171,6 +171,17 @@ static void capacity_observe(const char *root, const HostDir *base, const HostDi
                 mr_tree_set_bool(out, "outgrown", true);
 }
 
+/* The claim's file system, which other claims may share. */
+static void space_observe(const HostDir *claim, MrTree *out) {
+        struct statvfs st;
+
+        if (fstatvfs(claim->fd, &st) < 0)
+                return;
+        MrTree *space = mr_tree_need_map(out, "space");
+        mr_tree_set_int(space, "size", (int64_t) st.f_blocks * (int64_t) st.f_frsize);
+        mr_tree_set_int(space, "free", (int64_t) st.f_bavail * (int64_t) st.f_frsize);
+}
+
 typedef struct Look {
         const char *root;
         HostUsage *usage;
@@ -187,6 +198,7 @@ static void claim_observe(const Look *look, const HostDir *claim, const char *pa
         mr_tree_set_string(out, "path", path);
         mr_tree_set(out, "used", used < 0 ? NULL : mr_tree_new_int(used));
         mr_tree_set(out, "identity", identity);
+        space_observe(claim, out);
         copy_members(out, asked);
         data_observe(claim, asked, host_markers_find(look->markers, path), out);
         mr_tree_set_string(out, "message", message);

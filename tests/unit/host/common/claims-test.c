@@ -287,6 +287,8 @@ static void claims_are_observed(void **state) {
         MrTree *claim = mr_tree_get(claims, "data-a-0");
         assert_string_equal(mr_tree_get_string(claim, "path"), "/data/data-a-0");
         assert_in_range(mr_tree_get_int(claim, "used", 0), 98304, 200000);
+        const MrTree *space = mr_tree_get(claim, "space");
+        assert_in_range(mr_tree_get_int(space, "free", 0), 1, mr_tree_get_int(space, "size", 0));
         assert_string_equal(mr_tree_get_string(mr_tree_get(claim, "identity"), "cluster_id"),
                             "id-of-a");
         assert_string_equal(mr_tree_get_string(claim, "class"), "kafka");

@@ -131,6 +131,10 @@ static int api_health(void *userdata, bool ready, MrError *err) {
         return engine_health(((Site *) userdata)->engine, ready, err);
 }
 
+static MrTree *api_targets(void *userdata) {
+        return engine_targets(((Site *) userdata)->engine);
+}
+
 static void api_metrics(void *userdata, MrBuf *out) {
         const Site *site = userdata;
 
@@ -177,6 +181,7 @@ static const ApiOps api_ops = {
         .logs = api_logs,
         .health = api_health,
         .metrics = api_metrics,
+        .targets = api_targets,
 };
 
 static void store_failed(void *userdata, const MrError *err) {

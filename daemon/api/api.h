@@ -75,6 +75,7 @@ typedef struct ApiOps {
          * resource must also have had its first pass. */
         int (*health)(void *userdata, bool ready, MrError *err);
         void (*metrics)(void *userdata, MrBuf *out); /* Prometheus text format */
+        MrTree *(*targets)(void *userdata);          /* as engine_targets() */
         const Builtin *absent_kinds;                 /* may be NULL */
 } ApiOps;
 

@@ -13,6 +13,7 @@ const Route api_routes[] = {
         {"GET HEAD", "/healthz", ROLE_VIEW, ROUTE_MONITORING, api_handle_health},
         {"GET HEAD", "/readyz", ROLE_VIEW, ROUTE_MONITORING, api_handle_health},
         {"GET HEAD", "/metrics", ROLE_VIEW, ROUTE_MONITORING, api_handle_health},
+        {"GET", "/targets", ROLE_VIEW, ROUTE_MONITORING, api_handle_targets},
 
         /* Operations. operations.h describes their bodies. */
         {"GET", OWN "/{ns?}/holds", ROLE_VIEW, 0, api_handle_holds},

@@ -61,3 +61,5 @@ int engine_review(Engine *engine, const MrTree *accepted, MrTree **ret, MrError 
 void engine_backups_changed(Engine *engine);
 int engine_health(Engine *engine, bool ready, MrError *err);
 void engine_metrics(Engine *engine, MrBuf *out);
+/* The list for Prometheus' HTTP service discovery, or NULL before the first round has ended. */
+MrTree *engine_targets(Engine *engine);

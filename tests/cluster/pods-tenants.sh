@@ -29,7 +29,7 @@ try_lag() {
         check "the filter applies" same "" "$(scrape | grep test-1)"
         check "the metrics follow a commit" eval 'commit readers 90 && lag_is 10'
         check "the exporter is turned off" exporter null
-        check "its metrics go" wait_for 30 "their end" eval 'scrape >"$scratch/metrics" && ! grep strimzi_io_cluster "$scratch/metrics"'
+        check "its metrics go" wait_for 30 "their end" eval 'scrape >"$scratch/metrics" && ! grep -e ^kafka_ -e ^millrace_exporter "$scratch/metrics"'
         check "the exporter needs no pod and no restart" same "$before" "$(pods)"
 }
 

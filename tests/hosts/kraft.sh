@@ -70,7 +70,7 @@ test_lag() {
                 --add-config leader.replication.throttled.rate=999999
         check "the exporter is turned off" change /kafkaExporter/d
         calm "the exporter: done"
-        check "its metrics are gone" same "" "$(api /metrics | grep strimzi_io_cluster)"
+        check "its metrics are gone" same "" "$(api /metrics | grep -e ^kafka_ -e ^millrace_exporter)"
         check "nothing was restarted" same "$before" "$(pid)"
 }
 

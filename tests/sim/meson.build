@@ -17,6 +17,7 @@ sim_tests += [
   'majority',
   'members',
   'merge',
+  'metrics',
   'outages',
   'owners',
   'preview',

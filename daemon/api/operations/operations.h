@@ -5,6 +5,8 @@
 #include "api/private.h"
 
 void api_handle_health(Call *call);
+/* Prometheus' HTTP service discovery. */
+void api_handle_targets(Call *call);
 void api_handle_holds(Call *call);       /* {reason} */
 void api_handle_restarts(Call *call);    /* {node | cluster, reason} */
 void api_handle_renewals(Call *call);    /* {node, reason} */

@@ -48,6 +48,7 @@ typedef struct Tracked {
         struct RestartWait *wait;         /* events */
         struct PendingRequests *requests; /* requests */
         struct Probing *probing;          /* monitor */
+        struct MeterNotes *metrics;       /* metrics */
         struct ProcedureState *procedure; /* procedures */
         Tenant *tenant;                   /* entities; NULL: it is not a tenant */
         System *system;                   /* entities */

@@ -124,8 +124,10 @@ int engine_describe(Engine *engine, const char *kind, const char *ns, const char
                 return r;
         *ret = tracked->snapshot ? mr_tree_copy(tracked->snapshot) : mr_tree_new_map();
         MrTree *nodes = mr_tree_need_list(*ret, "nodes");
-        for (size_t i = 0; i < mr_tree_size(nodes); i++)
+        for (size_t i = 0; i < mr_tree_size(nodes); i++) {
                 add_certificate(engine, ns, mr_tree_at(nodes, i));
+                meter_add_usage(tracked, mr_tree_at(nodes, i));
+        }
         if (!tracked->tenant)
                 mr_tree_set(*ret, "kept", records_kept(&engine->records, ns, tracked->key));
         if (monitor_contact(tracked))
@@ -196,8 +198,13 @@ void engine_metrics(Engine *engine, MrBuf *out) {
         metric(out, "millrace_nodes_ready", "gauge", "Nodes that are ready.", counts.ready_nodes);
         metric(out, "millrace_platform_reachable", "gauge", "1 while the platform can be observed.",
                !observer_error(engine->observer));
+        meter_export(&engine->meter, out);
         procedures_export(&engine->procedures, out);
         monitor_export(&engine->monitor, out);
+}
+
+MrTree *engine_targets(Engine *engine) {
+        return engine->first_round_done ? meter_targets(&engine->meter) : NULL;
 }
 
 int engine_fresh(Engine *engine, const char *kind, const char *ns, const char *name, uint64_t since,

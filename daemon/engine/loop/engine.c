@@ -169,6 +169,7 @@ static void make_modules(Engine *engine) {
         engine->records = (NodeRecords){args, cache, observer, queue, &engine->secrets};
         engine->requests = requests_new(args, cache, observer, queue, &engine->records);
         engine->monitor = (Monitor){args, engine->tls, cache, observer, emitter};
+        engine->meter = (Meter){.args = args, .cache = cache, .observer = observer};
         engine->procedures = (Procedures){args, cache, observer};
         engine->review = review_new(args, cache, observer);
         engine->tenants = tenants_new(args, engine->tls, cache, observer, queue, emitter,
@@ -254,6 +255,7 @@ Engine *engine_free(Engine *engine) {
         standbys_free(engine->standbys);
         engine_forget_all(engine);
         status_writer_free(engine->writer);
+        meter_done(&engine->meter);
         tenants_free(engine->tenants);
         review_free(engine->review);
         requests_free(engine->requests);

@@ -53,7 +53,10 @@ int engine_load(Engine *engine, Tracked *tracked, MrError *err) {
         if (!tracked->tenant)
                 return 0;
         status_flush(engine->writer, tracked);
-        return tenant_load(tracked, err);
+        int r = tenant_load(tracked, err);
+        if (tracked->document)
+                meter_note_status(tracked, mr_tree_get(tracked->document->resource.tree, "status"));
+        return r;
 }
 
 void engine_unload(Tracked *tracked) {
@@ -73,6 +76,7 @@ static void fail(Engine *engine, Tracked *tracked, Failure failure) {
         if (tracked->document &&
             mr_streq(resource_last_reason(&tracked->document->resource), REASON_UNCONFIRMED))
                 failure.reason = REASON_UNCONFIRMED;
+        meter_count_pass(&engine->meter, tracked->kind, true);
         emitter_failure(engine->emitter, tracked, &failure);
         status_report_failure(&engine->reporter, tracked, &failure);
         engine_unload(tracked);
@@ -134,6 +138,7 @@ static int report_cluster(Engine *engine, Pass *pass, MrError *err _unused_) {
             !applier_has_new_records(pass->desire->wanted, pass->facts))
                 engine_clear_failure(tracked);
         monitor_snapshot(&engine->monitor, tracked, pass->desire, pass->facts);
+        meter_note_pass(tracked, pass->desire, pass->facts);
         status_report(&engine->reporter, tracked, pass->desire, pass->plan, pass->facts);
         monitor_note_fresh(&engine->monitor, tracked, pass->desire, pass->facts);
         tracked_set_settled(tracked, plan_size(pass->plan) == 0 && desire_all_ready(pass->desire) &&
@@ -326,7 +331,10 @@ static int reconcile(Engine *engine, Tracked *tracked) {
                 reconcile_unplanned(engine, tracked);
                 return PASS_GONE;
         }
+        const MrKind *kind = tracked->kind;
         int r = run_pass(engine, tracked, &err);
+        if (r >= 0)
+                meter_count_pass(&engine->meter, kind, false);
         if (engine->current)
                 engine_unload(tracked);
         if (r < 0 && (tracked->tenant || !await_members(engine, tracked, r, &err)))

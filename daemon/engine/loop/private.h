@@ -7,6 +7,7 @@
 
 #include "engine/apply/apply.h"
 #include "engine/engine.h"
+#include "engine/metrics/metrics.h"
 #include "engine/plan/plan.h"
 
 struct Engine {
@@ -20,6 +21,7 @@ struct Engine {
         NodeRecords records;
         Requests *requests;
         Monitor monitor;
+        Meter meter;
         Procedures procedures;
         Review *review;
         Tenants *tenants;

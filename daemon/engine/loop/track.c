@@ -129,6 +129,7 @@ static Tracked *track(Engine *engine, const char *kind, const char *ns, const ch
                 return tracked;
         tracked = cache_add(engine->cache, kind, ns, name);
         workqueue_track(engine->queue, tracked);
+        meter_track(tracked);
         if (!tracked_is_tenant(tracked))
                 monitor_track(&engine->monitor, tracked);
         return tracked;
@@ -162,6 +163,7 @@ static void release(Tracked *tracked) {
         hosts_forget(tracked);
         tenants_forget(tracked);
         procedures_forget(tracked);
+        meter_forget(tracked);
         monitor_forget(tracked);
         requests_forget(tracked);
         emitter_forget(tracked);

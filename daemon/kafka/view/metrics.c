@@ -1,5 +1,6 @@
 #include "kafka/view/metrics.h"
 
+#include "base/metric-label.h"
 #include "kafka/trees.h"
 #include "kafka/view/layout.h"
 #include "kafka/view/survey.h"
@@ -54,20 +55,6 @@ struct KafkaMetrics {
         bool shows_all;
 };
 
-/* The caller frees the result. */
-static char *with_label(const char *labels, const char *name, const char *value) {
-        MrBuf text = {};
-
-        mr_buf_printf(&text, "%s%s%s=\"", labels, *labels ? "," : "", name);
-        for (; *value; value++) {
-                if (*value == '\\' || *value == '"' || *value == '\n')
-                        mr_buf_putc(&text, '\\');
-                mr_buf_putc(&text, *value == '\n' ? 'n' : *value);
-        }
-        mr_buf_putc(&text, '"');
-        return mr_buf_take(&text);
-}
-
 static void put(KafkaMetrics *metrics, Metric metric, const char *labels, int64_t value) {
         mr_buf_printf(&metrics->samples[metric], "%s{%s} %" PRId64 "\n", families[metric].name,
                       labels, value);
@@ -81,9 +68,9 @@ static void put_known(KafkaMetrics *metrics, Metric metric, const char *labels, 
 static void add_broker(KafkaMetrics *metrics, const char *outer, const MrTree *broker) {
         _cleanup_free_ char *address = mr_strf("%s:%" PRId64, mr_tree_get_string(broker, "host"),
                                                mr_tree_get_int(broker, "port", 0));
-        _cleanup_free_ char *first = with_label(outer, "address", address);
+        _cleanup_free_ char *first = metric_label_add(outer, "address", address);
         _cleanup_free_ char *labels =
-                with_label(first, "id", NUMBER_KEY(mr_tree_get_int(broker, "node_id", -1)));
+                metric_label_add(first, "id", NUMBER_KEY(mr_tree_get_int(broker, "node_id", -1)));
 
         put(metrics, BROKER_INFO, labels, 1);
 }
@@ -94,7 +81,7 @@ static void add_partition(KafkaMetrics *metrics, const char *outer, const char *
         int64_t leader = mr_tree_get_int(partition, "leader_id", -1);
         const MrTree *replicas = mr_tree_get(partition, "replica_nodes");
         size_t n_in_sync = tree_count(partition, "isr_nodes");
-        _cleanup_free_ char *labels = with_label(outer, "partition", NUMBER_KEY(index));
+        _cleanup_free_ char *labels = metric_label_add(outer, "partition", NUMBER_KEY(index));
 
         put_known(metrics, NEWEST, labels,
                   kafka_survey_number(metrics->survey, "newest", topic, index));
@@ -111,7 +98,7 @@ static void add_partition(KafkaMetrics *metrics, const char *outer, const char *
 static void add_topic(KafkaMetrics *metrics, const char *outer, const MrTree *topic) {
         const char *name = mr_tree_get_string(topic, "name");
         _cleanup_(mr_tree_freep) MrTree *partitions = kafka_layout_partitions(topic);
-        _cleanup_free_ char *labels = with_label(outer, "topic", name);
+        _cleanup_free_ char *labels = metric_label_add(outer, "topic", name);
 
         put(metrics, PARTITIONS, labels, (int64_t) mr_tree_size(partitions));
         TREE_EACH (partition, partitions)
@@ -122,7 +109,7 @@ static void add_consumed(KafkaMetrics *metrics, const char *outer, const MrTree 
                          const char *topic) {
         _cleanup_(mr_tree_freep) MrTree *partitions =
                 kafka_layout_partitions(mr_tree_get(mr_tree_get(metrics->survey, "topics"), topic));
-        _cleanup_free_ char *of_topic = with_label(outer, "topic", topic);
+        _cleanup_free_ char *of_topic = metric_label_add(outer, "topic", topic);
         uint64_t committed_sum = 0, lag_sum = 0; /* unsigned: a client can commit any number */
 
         TREE_EACH (partition, partitions) {
@@ -131,7 +118,8 @@ static void add_consumed(KafkaMetrics *metrics, const char *outer, const MrTree 
                 int64_t lag = kafka_survey_lag(metrics->survey, group, topic, index);
                 if (!metrics->shows_all && kafka_survey_number(group, "assigned", topic, index) < 0)
                         continue;
-                _cleanup_free_ char *labels = with_label(of_topic, "partition", NUMBER_KEY(index));
+                _cleanup_free_ char *labels =
+                        metric_label_add(of_topic, "partition", NUMBER_KEY(index));
                 put(metrics, COMMITTED, labels, committed);
                 if (lag >= 0 || committed < 0)
                         put(metrics, LAG, labels, lag);
@@ -144,7 +132,7 @@ static void add_consumed(KafkaMetrics *metrics, const char *outer, const MrTree 
 
 static void add_group(KafkaMetrics *metrics, const char *outer, const char *id,
                       const MrTree *group) {
-        _cleanup_free_ char *labels = with_label(outer, "consumergroup", id);
+        _cleanup_free_ char *labels = metric_label_add(outer, "consumergroup", id);
         const MrTree *committed = mr_tree_get(group, "committed");
 
         if (mr_tree_get(group, "members"))
@@ -162,8 +150,8 @@ KafkaMetrics *kafka_metrics_new(void) {
 /* Strimzi's dashboards select a cluster by these two labels. */
 void kafka_metrics_add(KafkaMetrics *metrics, const char *ns, const char *cluster,
                        const MrTree *survey, bool shows_all) {
-        _cleanup_free_ char *first = with_label("", "namespace", ns);
-        _cleanup_free_ char *labels = with_label(first, "strimzi_io_cluster", cluster);
+        _cleanup_free_ char *first = metric_label_add("", "namespace", ns);
+        _cleanup_free_ char *labels = metric_label_add(first, "strimzi_io_cluster", cluster);
         const MrTree *brokers = mr_tree_get(survey, "brokers"),
                      *groups = mr_tree_get(survey, "groups");
 

@@ -1,0 +1,193 @@
+/* The samples of all resources but tenants. */
+
+#include "base/clock.h"
+#include "model/host-states.h"
+#include "private.h"
+#include "store/recovery.h"
+
+/* A resource that cannot be planned is not probed. Its last view must not pass for the present. */
+#define VIEW_MAX_AGE_USEC (300 * SEC)
+
+static void count(MrTree *counts, const char *labels) {
+        mr_tree_set_int(counts, labels, mr_tree_get_int(counts, labels, 0) + 1);
+}
+
+static void put_counts(Samples *samples, Family family, const MrTree *counts) {
+        for (size_t i = 0; i < mr_tree_size(counts); i++)
+                samples_put(samples, family, mr_tree_key(counts, i),
+                            mr_tree_int(mr_tree_at(counts, i), 0));
+}
+
+static const char *reason_of(const MrTree *status) {
+        return mr_tree_string(mr_tree_find(status, "conditions[Ready].reason", false));
+}
+
+static void put_status(Samples *samples, const char *labels, const MrTree *status) {
+        const MrTree *conditions = mr_tree_get(status, "conditions"),
+                     *procedure = mr_tree_get(status, MR_PROCEDURE_KEY);
+        _cleanup_(mr_tree_freep) MrTree *warnings = mr_tree_new_map();
+        StatusCounts counts = meter_counts_of(status);
+
+        samples_put(samples, FAMILY_STATE,
+                    samples_label(samples, labels, "reason",
+                                  counts.unready ? reason_of(status) : "none"),
+                    !counts.unready);
+        for (size_t i = 0; i < mr_tree_size(conditions); i++) {
+                const MrTree *condition = mr_tree_at(conditions, i);
+                if (mr_streq(mr_tree_get_string(condition, "type"), "Warning"))
+                        count(warnings, samples_label(samples, labels, "reason",
+                                                      mr_tree_get_string(condition, "reason")));
+        }
+        put_counts(samples, FAMILY_WARNINGS, warnings);
+        if (mr_tree_get(status, "connectors")) {
+                samples_put(samples, FAMILY_CONNECTORS, labels, counts.failed_connectors);
+                samples_put(samples, FAMILY_TASKS, labels, counts.failed_tasks);
+        }
+        if (!procedure)
+                return;
+        labels = samples_label(samples, labels, "procedure", mr_tree_get_string(procedure, "kind"));
+        labels = samples_label(samples, labels, "phase", mr_tree_get_string(procedure, "phase"));
+        samples_put(samples, FAMILY_PROCEDURE, labels, 1);
+}
+
+static void put_host(Samples *samples, const char *name, const MrTree *status) {
+        const char *labels = samples_label(samples, "", "host", name),
+                   *standby = mr_tree_get_string(status, "standby");
+
+        if (standby && !mr_streq(standby, STANDBY_CONTROL))
+                samples_put(samples, FAMILY_STANDBY, labels, mr_streq(standby, STANDBY_CURRENT));
+        labels = samples_label(samples, labels, "zone", mr_tree_get_string(status, "zone"));
+        if (reason_of(status))
+                samples_put(samples, FAMILY_HOST,
+                            samples_label(samples, labels, "state", reason_of(status)), 1);
+}
+
+static void put_claim(Samples *samples, const char *labels, const MrTree *notes,
+                      const MrTree *volume) {
+        const char *claim = mr_tree_get_string(volume, "claim");
+
+        if (!claim)
+                return;
+        const MrTree *usage = mr_tree_get(mr_tree_get(notes, "claims"), claim);
+        labels = samples_label(samples, labels, "claim", claim);
+        samples_put(samples, FAMILY_REQUESTED, labels, mr_tree_get_int(volume, "size", -1));
+        samples_put(samples, FAMILY_USED, labels, mr_tree_get_int(usage, "used", -1));
+        samples_put(samples, FAMILY_CAPACITY, labels, mr_tree_get_int(usage, "capacity", -1));
+        samples_put(samples, FAMILY_AVAILABLE, labels, mr_tree_get_int(usage, "available", -1));
+}
+
+static const MrTree *seen_of(const Tracked *tracked, const char *key) {
+        if (now_usec() - views_since(monitor_views(tracked)) > VIEW_MAX_AGE_USEC)
+                return NULL;
+        return mr_tree_get(mr_tree_get(tracked->metrics->pass, "seen"), key);
+}
+
+static void put_node(Samples *samples, const char *labels, const Tracked *tracked,
+                     const MrTree *node) {
+        const char *name = mr_tree_get_string(node, "name");
+        const MrTree *storage = mr_tree_get(node, "storage"),
+                     *ports = mr_tree_get(seen_of(tracked, "certificates"), name);
+
+        labels = samples_label(samples, labels, "node", name);
+        labels = samples_label(samples, labels, "host", mr_tree_get_string(node, "host"));
+        samples_put(samples, FAMILY_NODE_READY, labels, mr_tree_get_bool(node, "ready", false));
+        samples_put(samples, FAMILY_NODE_RESTARTS, labels, mr_tree_get_int(node, "restarts", -1));
+        for (size_t i = 0; i < mr_tree_size(storage); i++)
+                put_claim(samples, labels, tracked->metrics->pass, mr_tree_at(storage, i));
+        for (size_t i = 0; i < mr_tree_size(ports); i++)
+                samples_put(samples, FAMILY_EXPIRY,
+                            samples_label(samples, labels, "port", mr_tree_key(ports, i)),
+                            mr_tree_int(mr_tree_at(ports, i), -1));
+}
+
+static void put_cluster(Samples *samples, const char *labels, const Tracked *tracked) {
+        const MrTree *nodes = tracked_nodes(tracked), *partitions = seen_of(tracked, "partitions");
+        int64_t n_ready = 0;
+
+        for (size_t i = 0; i < mr_tree_size(nodes); i++) {
+                put_node(samples, labels, tracked, mr_tree_at(nodes, i));
+                n_ready += mr_tree_get_bool(mr_tree_at(nodes, i), "ready", false);
+        }
+        samples_put(samples, FAMILY_NODES, labels, (int64_t) mr_tree_size(nodes));
+        samples_put(samples, FAMILY_NODES_READY, labels, n_ready);
+        samples_put(samples, FAMILY_STEPS, labels, (int64_t) mr_tree_size(tracked->steps));
+        samples_put(samples, FAMILY_PARTITIONS, labels, mr_tree_get_int(partitions, "total", -1));
+        samples_put(samples, FAMILY_UNDER_REPLICATED, labels,
+                    mr_tree_get_int(partitions, "under_replicated", -1));
+        samples_put(samples, FAMILY_UNDER_MINIMUM, labels,
+                    mr_tree_get_int(partitions, "below_minimum", -1));
+        samples_put(samples, FAMILY_OFFLINE, labels, mr_tree_get_int(partitions, "offline", -1));
+}
+
+/* `cluster` and `type` are as in Strimzi. */
+static void put_authority(Samples *samples, const char *labels, const Tracked *tracked,
+                          const char *name) {
+        const char *type = mr_ends_with(name, "-cluster-ca")   ? "cluster-ca"
+                           : mr_ends_with(name, "-clients-ca") ? "client-ca"
+                                                               : name;
+        _cleanup_buf_ MrBuf pem = {};
+
+        if (!cache_secret(tracked->cache, tracked->ns,
+                          mr_arena_strf(samples->arena, "%s-cert", name), "ca.crt", &pem))
+                return;
+        CertificateBriefs chain =
+                certificate_memo_briefs(tracked->certificates, mr_buf_text(&pem), samples->arena);
+        labels = samples_label(samples, labels, "cluster", tracked->name);
+        if (chain.n > 0)
+                samples_put(samples, FAMILY_CA_EXPIRY, samples_label(samples, labels, "type", type),
+                            chain.items[0].not_after * 1000);
+}
+
+static void put_resource(const Meter *meter, Samples *samples, const Tracked *tracked,
+                         MrTree *counts) {
+        const MrTree *authorities = mr_tree_get(tracked->metrics->pass, "authorities");
+        _cleanup_resource_ StoreResource stored = {};
+
+        if (store_get_key(meter->args->store, tracked->key, &stored, NULL) < 0)
+                return;
+        const MrTree *status = mr_tree_get(stored.tree, "status");
+        if (tracked->kind->is_machine)
+                return put_host(samples, tracked->name, status);
+        const char *labels = samples_group(samples, tracked, tracked->cluster);
+        count(counts, labels);
+        labels = samples_label(samples, labels, "name", tracked->name);
+        if (status)
+                put_status(samples, labels, status);
+        if (tracked->metrics->pass)
+                put_cluster(samples, labels, tracked);
+        for (size_t i = 0; i < mr_tree_size(authorities); i++)
+                put_authority(samples, labels, tracked, mr_tree_key(authorities, i));
+}
+
+static void put_daemon(const Meter *meter, Samples *samples) {
+        int64_t backup = 0;
+
+        for (size_t i = 0; i < mr_tree_size(meter->passes); i++) {
+                const char *labels =
+                        samples_label(samples, "", "kind", mr_tree_key(meter->passes, i));
+                int64_t successful = mr_tree_get_int(mr_tree_at(meter->passes, i), "successful", 0),
+                        failed = mr_tree_get_int(mr_tree_at(meter->passes, i), "failed", 0);
+                samples_put(samples, FAMILY_PASSES, labels, successful + failed);
+                samples_put(samples, FAMILY_SUCCESSFUL, labels, successful);
+                samples_put(samples, FAMILY_FAILED, labels, failed);
+        }
+        /* A platform that stores the resources needs no backup of the daemon. */
+        if (!meter->args->platform->platform->follow &&
+            store_remembered_time(meter->args->store, STORE_LAST_BACKUP, &backup, NULL) >= 0)
+                samples_put(samples, FAMILY_BACKUP, "", backup);
+}
+
+void meter_export(const Meter *meter, MrBuf *out) {
+        if (observer_seen(meter->observer) == 0)
+                return;
+        _cleanup_(mr_tree_freep) MrTree *counts = mr_tree_new_map();
+        Samples samples = {.arena = mr_arena_new()};
+
+        TRACKED_EACH (tracked, cache_resources(meter->cache))
+                if (tracked->kind && !tracked->kind->is_data)
+                        put_resource(meter, &samples, tracked, counts);
+        put_counts(&samples, FAMILY_RESOURCES, counts);
+        meter_export_tenants(meter, &samples);
+        put_daemon(meter, &samples);
+        samples_finish(&samples, out);
+}

@@ -1,0 +1,7 @@
+core_sources += files(
+  'export.c',
+  'notes.c',
+  'samples.c',
+  'targets.c',
+  'tenants.c',
+)

@@ -1,0 +1,151 @@
+/* Keeps what a pass saw. This is not in the snapshot, because a changed snapshot makes probes more
+ * frequent, and disk use changes all the time. */
+
+#include <inttypes.h>
+
+#include "private.h"
+
+void meter_done(Meter *meter) {
+        meter->passes = mr_tree_free(meter->passes);
+}
+
+void meter_track(Tracked *tracked) {
+        tracked->metrics = mr_new(MeterNotes, 1);
+}
+
+void meter_forget(Tracked *tracked) {
+        mr_tree_free(tracked->metrics->pass);
+        free(TAKE(tracked->metrics));
+}
+
+void meter_count_pass(Meter *meter, const MrKind *kind, bool has_failed) {
+        const char *key = has_failed ? "failed" : "successful";
+
+        if (!meter->passes)
+                meter->passes = mr_tree_new_map();
+        MrTree *counts = mr_tree_need_map(meter->passes, kind->name);
+        mr_tree_set_int(counts, key, mr_tree_get_int(counts, key, 0) + 1);
+}
+
+static bool is_failed(const MrTree *item) {
+        return mr_streq(mr_tree_get_string(item, "state"), "FAILED");
+}
+
+static void count_connector(StatusCounts *counts, const MrTree *status) {
+        const MrTree *tasks = mr_tree_get(status, "tasks");
+
+        counts->failed_connectors += is_failed(mr_tree_get(status, "connector"));
+        for (size_t i = 0; i < mr_tree_size(tasks); i++)
+                counts->failed_tasks += is_failed(mr_tree_at(tasks, i));
+}
+
+StatusCounts meter_counts_of(const MrTree *status) {
+        const MrTree *conditions = mr_tree_get(status, "conditions"),
+                     *ready = mr_tree_element(conditions, "type", "Ready"),
+                     *connectors = mr_tree_get(status, "connectors");
+        StatusCounts counts = {.unready = !mr_streq(mr_tree_get_string(ready, "status"), "True"),
+                               .warnings = mr_tree_element(conditions, "type", "Warning") != NULL};
+
+        count_connector(&counts, mr_tree_get(status, "connectorStatus"));
+        for (size_t i = 0; i < mr_tree_size(connectors); i++)
+                count_connector(&counts, mr_tree_at(connectors, i));
+        return counts;
+}
+
+void meter_note_status(const Tracked *tracked, const MrTree *status) {
+        if (tracked->tenant && tracked->metrics)
+                tracked->metrics->counts = meter_counts_of(status);
+}
+
+/* The file system of a claim: {size, free}, or NULL. The running system's answer is newer than the
+ * platform's, and an API server has none. */
+static const MrTree *space_of(const MrVolume *volume, const MrTree *claim, const Desire *desire,
+                              const MrFacts *facts) {
+        _cleanup_free_ char *id = mr_strf("%" PRId64, volume->node_id);
+        const char *directory = mr_tree_get_string(claim, "directory");
+
+        for (size_t i = 0; directory && i < desire->probes.n; i++) {
+                const MrProbe *probe = &desire->probes.items[i];
+                const MrTree *paths =
+                        mr_tree_get(mr_tree_get(mr_facts_view(facts, probe->name), "space"), id);
+                for (size_t k = 0; k < mr_tree_size(paths); k++)
+                        if (mr_below(mr_tree_key(paths, k), directory) &&
+                            mr_strings_has(&probe->nodes, volume->node))
+                                return mr_tree_at(paths, k);
+        }
+        return mr_tree_get(claim, "space");
+}
+
+static MrTree *usage_of(const MrVolume *volume, const Desire *desire, const MrFacts *facts) {
+        const MrTree *claim = mr_facts_claim(facts, volume->claim),
+                     *space = space_of(volume, claim, desire, facts);
+        int64_t used = mr_tree_get_int(claim, "used", -1), size = mr_tree_get_int(space, "size", 0),
+                available = mr_tree_get_int(space, "free", -1);
+        MrTree *usage = mr_tree_new_map();
+
+        if (size > 0 && available >= 0) {
+                mr_tree_set_int(usage, "capacity", size);
+                mr_tree_set_int(usage, "available", available);
+                /* A claim with a capacity has the file system to itself. */
+                if (used < 0 && mr_tree_get(claim, "capacity"))
+                        used = size - available;
+        }
+        if (used >= 0)
+                mr_tree_set_int(usage, "used", used);
+        return usage;
+}
+
+static void note_certificates(MrTree *certificates, const MrTree *view) {
+        for (size_t i = 0; i < mr_tree_size(view); i++) {
+                const MrTree *ports = mr_tree_at(view, i);
+                for (size_t k = 0; k < mr_tree_size(ports); k++)
+                        mr_tree_set_int(mr_tree_need_map(certificates, mr_tree_key(view, i)),
+                                        mr_tree_key(ports, k),
+                                        mr_tree_get_int(mr_tree_at(ports, k), "not_after", -1));
+        }
+}
+
+static void note_view(MrTree *seen, const MrProbe *probe, const MrTree *view) {
+        static const char *const keys[] = {"total", "under_replicated", "below_minimum", "offline"};
+        const MrTree *partitions = mr_tree_get(view, "partitions");
+
+        if (mr_streq(probe->protocol, "tls"))
+                note_certificates(mr_tree_need_map(seen, "certificates"), view);
+        for (size_t i = 0; partitions && i < MR_ELEMENTS(keys); i++)
+                mr_tree_set_int(mr_tree_need_map(seen, "partitions"), keys[i],
+                                mr_tree_get_int(partitions, keys[i], 0));
+}
+
+void meter_note_pass(const Tracked *tracked, const Desire *desire, const MrFacts *facts) {
+        MrTree *notes = mr_tree_new_map();
+
+        PART_EACH (part, desire->parts, MR_PART_TRUST)
+                mr_tree_set(mr_tree_need_map(notes, "authorities"), part->trust.authority, NULL);
+        PART_EACH (part, desire->parts, MR_PART_CERTIFICATE)
+                if (!part->certificate.authority)
+                        mr_tree_set(mr_tree_need_map(notes, "authorities"), part->certificate.name,
+                                    NULL);
+        PART_EACH (part, desire->parts, MR_PART_VOLUME)
+                if (part->volume.claim)
+                        mr_tree_set(mr_tree_need_map(notes, "claims"), part->volume.claim,
+                                    usage_of(&part->volume, desire, facts));
+        for (size_t i = 0; i < desire->probes.n; i++)
+                note_view(mr_tree_need_map(notes, "seen"), &desire->probes.items[i],
+                          mr_facts_view(facts, desire->probes.items[i].name));
+        mr_tree_set(notes, "targets", meter_targets_of(&tracked->document->resource, desire));
+        mr_tree_free(tracked->metrics->pass);
+        tracked->metrics->pass = notes;
+}
+
+void meter_add_usage(const Tracked *tracked, MrTree *node) {
+        const MrTree *storage = mr_tree_get(node, "storage"),
+                     *claims = mr_tree_get(tracked->metrics->pass, "claims");
+
+        for (size_t i = 0; i < mr_tree_size(storage); i++) {
+                const char *claim = mr_tree_get_string(mr_tree_at(storage, i), "claim");
+                const MrTree *usage = claim ? mr_tree_get(claims, claim) : NULL;
+                for (size_t k = 0; k < mr_tree_size(usage); k++)
+                        mr_tree_set(mr_tree_at(storage, i), mr_tree_key(usage, k),
+                                    mr_tree_copy(mr_tree_at(usage, k)));
+        }
+}

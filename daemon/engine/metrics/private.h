@@ -1,0 +1,71 @@
+#pragma once
+
+#include "metrics.h"
+
+/* What a status says, in numbers. */
+typedef struct StatusCounts {
+        uint32_t unready, warnings, failed_connectors, failed_tasks;
+} StatusCounts;
+
+typedef struct MeterNotes {
+        StatusCounts counts; /* of a tenant */
+        /* Of other resources; NULL before the first pass:
+         *      authorities: {SECRET: null}
+         *      claims: {CLAIM: {used, capacity, available}}
+         *      targets: as for meter_targets()
+         *      seen: {partitions: {total, …}, certificates: {NODE: {ENDPOINT: expiry}}} */
+        MrTree *pass;
+} MeterNotes;
+
+typedef enum Family {
+        FAMILY_RESOURCES,
+        FAMILY_UNREADY,
+        FAMILY_WARNED,
+        FAMILY_STATE,
+        FAMILY_WARNINGS,
+        FAMILY_PASSES,
+        FAMILY_SUCCESSFUL,
+        FAMILY_FAILED,
+        FAMILY_NODES,
+        FAMILY_NODES_READY,
+        FAMILY_STEPS,
+        FAMILY_NODE_READY,
+        FAMILY_NODE_RESTARTS,
+        FAMILY_PARTITIONS,
+        FAMILY_UNDER_REPLICATED,
+        FAMILY_UNDER_MINIMUM,
+        FAMILY_OFFLINE,
+        FAMILY_CA_EXPIRY,
+        FAMILY_EXPIRY,
+        FAMILY_REQUESTED,
+        FAMILY_USED,
+        FAMILY_CAPACITY,
+        FAMILY_AVAILABLE,
+        FAMILY_HOST,
+        FAMILY_STANDBY,
+        FAMILY_BACKUP,
+        FAMILY_CONNECTORS,
+        FAMILY_TASKS,
+        FAMILY_PROCEDURE,
+        _FAMILY_MAX,
+} Family;
+
+/* One scrape. The format wants the samples of a family together. */
+typedef struct Samples {
+        MrArena *arena;
+        MrBuf lines[_FAMILY_MAX];
+} Samples;
+
+/* Returns `labels` with one more, unless `value` is NULL. */
+const char *samples_label(Samples *samples, const char *labels, const char *name,
+                          const char *value);
+/* The labels of the resource's kind, namespace and cluster. */
+const char *samples_group(Samples *samples, const Tracked *tracked, const char *cluster);
+/* A negative value is unknown, and left out. */
+void samples_put(Samples *samples, Family family, const char *labels, int64_t value);
+/* Appends the samples to `out` and frees them. */
+void samples_finish(Samples *samples, MrBuf *out);
+
+StatusCounts meter_counts_of(const MrTree *status);
+MrTree *meter_targets_of(const MrResource *resource, const Desire *desire);
+void meter_export_tenants(const Meter *meter, Samples *samples);

@@ -1,0 +1,143 @@
+/* The metrics of each resource, and their bounds. */
+
+#include "engine/status/private.h"
+#include "tenant-cluster.h"
+
+#define OF(kind)                                                                                   \
+        "{kind=\"" kind                                                                            \
+        "\",namespace=\"default\",resource_namespace=\"default\",strimzi_io_cluster=\"c\""
+#define CLUSTER OF("Kafka") ",name=\"c\""
+
+static size_t occurrences(Sim *sim, const char *part) {
+        _cleanup_buf_ MrBuf text = {};
+        size_t n = 0;
+
+        sim_metrics(sim, &text);
+        for (const char *at = mr_buf_text(&text); (at = strstr(at, part)); at++)
+                n++;
+        return n;
+}
+
+#define assert_exports(sim, line) assert_int_equal(occurrences((sim), "\n" line), 1)
+
+static void put_topics(Sim *sim, const char *prefix, const char *cluster, int n) {
+        for (int i = 0; i < n; i++) {
+                _cleanup_free_ char *name = mr_strf("%s%d", prefix, i);
+                _cleanup_free_ char *yaml =
+                        mr_strf("apiVersion: kafka.strimzi.io/v1\nkind: KafkaTopic\nmetadata: "
+                                "{name: %s, labels: {strimzi.io/cluster: %s}}\nspec: {}\n",
+                                name, cluster ? cluster : name);
+                sim_apply(sim, yaml);
+        }
+        sweep(sim);
+}
+
+static void a_failed_node_is_named(void **state) {
+        Sim *sim = *state;
+
+        assert_exports(sim, "strimzi_resource_state" CLUSTER ",reason=\"none\"} 1\n");
+        assert_exports(sim, "millrace_resource_nodes_ready" CLUSTER "} 3\n");
+        assert_exports(sim, "millrace_last_backup_timestamp_seconds 0\n");
+        assert_exports(sim, "strimzi_certificate_expiration_timestamp_ms" CLUSTER
+                            ",cluster=\"c\",type=\"client-ca\"} 1");
+        sim_node(sim, "c-kafka-1")->is_broken = true;
+        sim->is_fault = true;
+        sim_node_down(sim, sim_node(sim, "c-kafka-1"), SIM_FAILED);
+        sim->is_fault = false;
+        sweep(sim);
+        assert_exports(sim, "millrace_node_ready" CLUSTER ",node=\"c-kafka-1\"} 0\n");
+        assert_exports(sim, "millrace_node_ready" CLUSTER ",node=\"c-kafka-0\"} 1\n");
+        assert_exports(sim, "millrace_resource_nodes_ready" CLUSTER "} 2\n");
+}
+
+static void partition_counts_go_when_the_cluster_does_not_answer(void **state) {
+        Sim *sim = *state;
+
+        assert_exports(sim, "millrace_partitions_offline" CLUSTER "} 0\n");
+        sim->look_fails = 100;
+        sim_run(sim, 90 * SIM_SEC);
+        assert_int_equal(occurrences(sim, "millrace_partitions"), 0);
+}
+
+static void more_topics_add_no_series(void **state) {
+        Sim *sim = *state;
+
+        put_topics(sim, "a", "c", 1);
+        put_topics(sim, "b", "gone", 12);
+        put_topics(sim, "c", NULL, 25);
+        size_t n_lines = occurrences(sim, "\n");
+        put_topics(sim, "d", "c", 20);
+        put_topics(sim, "e", "gone", 20);
+        put_topics(sim, "f", NULL, 20);
+        assert_int_equal(occurrences(sim, "\n"), n_lines);
+        assert_exports(sim, "strimzi_resources" OF(TOPIC) "} 21\n");
+        assert_exports(sim, "millrace_resources_not_ready" OF(TOPIC) "} 0\n");
+        /* A new daemon writes no status, and must know them all the same. */
+        sim_crash(sim);
+        sweep(sim);
+        assert_int_equal(occurrences(sim, "strimzi_io_cluster=\"gone\"} 32\n"), 2);
+        assert_int_equal(occurrences(sim, "strimzi_io_cluster=\"gone\",name="), 10);
+}
+
+static void count_write(void *userdata, const StoreEvent *event _unused_) {
+        ++*(size_t *) userdata;
+}
+
+static void scrapes_cause_no_write_and_no_request(void **state) {
+        Sim *sim = *state;
+        size_t n_writes = 0;
+
+        put_topics(sim, "a", "c", 2);
+        StoreSubscription *subscription = store_subscribe(sim->store, count_write, &n_writes);
+        for (int i = 0; i < 4; i++) {
+                size_t n_scheduled = sim->n_queue;
+                assert_exports(sim, "strimzi_resources" OF(TOPIC) "} 2\n");
+                assert_int_equal(sim->n_queue, n_scheduled);
+                sweep(sim);
+        }
+        store_unsubscribe(subscription);
+        assert_int_equal(n_writes, 0);
+}
+
+static void write_status(Sim *sim, const char *key, const char *yaml) {
+        status_write(sim->engine->writer, cache_get_key(sim->engine->cache, key), tree_of(yaml));
+}
+
+#define FAILED                                                                                     \
+        "{connector: {state: FAILED}, tasks: [{state: FAILED}, {state: RUNNING}, {state: "         \
+        "FAILED}]}"
+
+static void failed_connectors_and_tasks_are_counted(void **state) {
+        Sim *sim = *state;
+
+        put(sim, "KafkaConnector", "sink", "class: a.B");
+        sweep(sim);
+        assert_exports(sim, "millrace_connectors_failed" OF("KafkaConnector") "} 0\n");
+        write_status(sim, "KafkaConnector/default/sink", "connectorStatus: " FAILED);
+        assert_exports(sim, "millrace_connectors_failed" OF("KafkaConnector") "} 1\n");
+        assert_exports(sim, "millrace_connector_tasks_failed" OF("KafkaConnector") "} 2\n");
+        assert_exports(sim, "strimzi_resource_state" OF("KafkaConnector") ",name=\"sink\"} 0\n");
+        /* A mirror has a list of them. */
+        write_status(sim, "Kafka/default/c", "connectors: [" FAILED ", " FAILED "]");
+        assert_exports(sim, "millrace_connector_tasks_failed" CLUSTER "} 4\n");
+}
+
+static void warnings_are_counted_by_their_escaped_reason(void **state) {
+        write_status(*state, "Kafka/default/c",
+                     "conditions: [&a {type: Warning, reason: \"a\\\"b\\\\c\\n\"}, *a]");
+        assert_exports(*state,
+                       "millrace_resource_warnings" CLUSTER ",reason=\"a\\\"b\\\\c\\n\"} 2\n");
+}
+
+int main(void) {
+        const struct CMUnitTest tests[] = {
+                TEST(a_failed_node_is_named),
+                TEST(partition_counts_go_when_the_cluster_does_not_answer),
+                TENANT_TEST(more_topics_add_no_series),
+                TENANT_TEST(scrapes_cause_no_write_and_no_request),
+                TEST(failed_connectors_and_tasks_are_counted),
+                TEST(warnings_are_counted_by_their_escaped_reason),
+        };
+
+        return cmocka_run_group_tests_name("metrics", tests, NULL, NULL);
+}

@@ -18,6 +18,12 @@ foreach kind : ['kafka', 'kafkanodepool', 'kafkatopic', 'kafkauser', 'kafkaconne
     depends: plugins, install: true, install_dir: get_option('datadir') / 'doc/millrace/reference')
 endforeach
 
+# The spec of a PrometheusRule is a plain rule file.
+monitoring = get_option('datadir') / 'millrace/monitoring'
+custom_target('rules.yaml', input: 'kubernetes/monitoring/rules.yaml', output: 'rules.yaml', capture: true,
+  command: ['sed', '1,/^spec:/d; s/^  //', '@INPUT@'], install: true, install_dir: monitoring)
+install_data('kubernetes/monitoring/dashboard.json', '../etc/prometheus.yaml', install_dir: monitoring)
+
 install_data('firewalld/millrace-kafka.xml', 'firewalld/millrace-kafka-internal.xml', 'firewalld/millrace-zookeeper.xml',
   install_dir: get_option('prefix') / 'lib/firewalld/services')
 install_data('firewalld/millrace-firewall', install_dir: get_option('prefix') / 'libexec/millrace', install_mode: 'rwxr-xr-x')
@@ -48,7 +54,7 @@ install_data('selinux/millrace-selinux', install_dir: get_option('prefix') / 'li
 install_data('doc/README.md', 'doc/annotations.md', 'doc/clusters.md', 'doc/concepts.md', 'doc/files.md', 'doc/hosts.md',
   'doc/certificates.md', 'doc/changes.md', 'doc/clients.md', 'doc/first-cluster.md', 'doc/install.md', 'doc/upgrades.md',
   'doc/kubernetes.md', 'doc/openshift.md', 'doc/rolls.md', 'doc/safety.md', 'doc/scaling.md', 'doc/balancing.md', 'doc/troubleshooting.md',
-  'doc/connect.md', 'doc/console.md', 'doc/mirroring.md', 'doc/resource-files.md', 'doc/recovery.md', 'doc/hardening.md',
+  'doc/connect.md', 'doc/console.md', 'doc/mirroring.md', 'doc/monitoring.md', 'doc/resource-files.md', 'doc/recovery.md', 'doc/hardening.md',
   'doc/kafka-commands.md', 'doc/lag-metrics.md', 'doc/patching.md', 'doc/performance.md', 'doc/placement.md', 'doc/plugins.md',
   'doc/several-hosts.md', 'doc/standalone.md', 'doc/strimzi.md', 'doc/topics.md', 'doc/connectors.md', 'doc/users.md',
   install_dir: get_option('datadir') / 'doc/millrace/manual')

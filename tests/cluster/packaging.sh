@@ -248,7 +248,7 @@ check "with the image that was set" same "registry.example.com/millraced:mine re
 
 check "the chart, the bundle and the image are of this version" same "$version $version $version registry.invalid/millrace/millraced:$version" \
         "$(documents objects <"$chart/Chart.yaml" | jq -r '"\(.version) \(.appVersion)"') $(csv .spec.version | jq -r .) $(of Deployment millrace '.spec.template.spec.containers[0].image' | jq -r .)"
-monitoring() { kustomized kubernetes/monitoring | jq 'select(.kind != "Service")' | jq -r '"---\n\(tojson)"'; }
+monitoring() { kustomized kubernetes/monitoring | jq 'select(.apiVersion != "v1")' | jq -r '"---\n\(tojson)"'; }
 check "monitors and rules have fields of the Prometheus Operator only" eval 'monitoring | documents monitoring'
 check_fails "another field is seen" eval 'monitoring | sed "s/podMetricsEndpoints/endpoints/" | documents monitoring'
 # A monitor that selects nothing is a valid object.
@@ -271,7 +271,7 @@ check "that of nodes finds them" finds_nodes
 prometheus=$(kubectl kustomize "$packaging/kubernetes/monitoring" | documents objects | jq -rs 'map("--api-versions \(.apiVersion)/\(.kind)") | unique | join(" ")')
 monitoring_equals() {
         diff <(rendered --set monitoring=true $prometheus | documents objects |
-                jq -cS 'select(.kind == "Service" or (.apiVersion | startswith("monitoring")))' | sort) \
+                jq -cS 'select(.kind == "Service" or .metadata.name == "millrace-dashboard" or (.apiVersion | startswith("monitoring")))' | sort) \
                 <(kustomized kubernetes/monitoring | jq -cS . | sort)
 }
 check "the chart has the same" monitoring_equals

@@ -61,5 +61,5 @@ tolerations: []
 affinity: {}
 priorityClassName: ""
 
-# A Service for the metrics of the daemon, and monitors and rules where the Prometheus Operator has defined them.
+# A Service for the metrics of the daemon, a Grafana dashboard, and monitors and rules where the Prometheus Operator has defined them.
 monitoring: false

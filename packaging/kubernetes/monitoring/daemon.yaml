@@ -9,5 +9,5 @@ spec:
   endpoints:
   - port: http
     path: /metrics
-    # Lag metrics carry the namespace of their cluster.
+    # Metrics carry the namespace of their resource.
     honorLabels: true

@@ -7,6 +7,13 @@ resources:
 - nodes.yaml
 - rules.yaml
 - service.yaml
+# Grafana's sidecar loads ConfigMaps with this label.
+configMapGenerator:
+- name: millrace-dashboard
+  files: [millrace.json=dashboard.json]
+  options:
+    disableNameSuffixHash: true
+    labels: {grafana_dashboard: "1"}
 labels:
 - pairs:
     app.kubernetes.io/name: millrace

@@ -1,4 +1,5 @@
-# Nodes of clusters with metricsConfig, in this namespace; one of these for each namespace that has some.
+# Scrapes the nodes with metricsConfig in this namespace, with the labels that Strimzi's dashboards need.
+# Apply it in each namespace that has such nodes.
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
@@ -7,11 +8,22 @@ spec:
   selector:
     matchLabels:
       app.kubernetes.io/managed-by: millrace
-      strimzi.io/kind: Kafka
-  podTargetLabels: [strimzi.io/cluster, strimzi.io/name, strimzi.io/pool-name]
   podMetricsEndpoints:
   - port: tcp-prometheus
     path: /metrics
     relabelings:
-    - sourceLabels: [__meta_kubernetes_pod_label_strimzi_io_pod_name]
-      targetLabel: node
+    - {action: labelmap, regex: __meta_kubernetes_pod_label_(strimzi_io_.+)}
+    - {sourceLabels: [strimzi_io_pod_name], targetLabel: kubernetes_pod_name}
+    - {sourceLabels: [strimzi_io_pod_name], targetLabel: node}
+    - {sourceLabels: [__meta_kubernetes_pod_node_name], targetLabel: node_name}
+    - {sourceLabels: [__meta_kubernetes_pod_host_ip], targetLabel: node_ip}
+  # The HTTP bridge.
+  - port: rest-api-mgmt
+    path: /metrics
+    relabelings:
+    - {action: labelmap, regex: __meta_kubernetes_pod_label_(strimzi_io_.+)}
+    - {sourceLabels: [strimzi_io_pod_name], targetLabel: kubernetes_pod_name}
+    - {sourceLabels: [strimzi_io_pod_name], targetLabel: node}
+    - {sourceLabels: [__meta_kubernetes_pod_node_name], targetLabel: node_name}
+    - {sourceLabels: [__meta_kubernetes_pod_host_ip], targetLabel: node_ip}
+    - {sourceLabels: [strimzi_io_name], targetLabel: container}

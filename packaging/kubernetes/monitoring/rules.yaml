@@ -1,4 +1,5 @@
-# A replica that only waits for the lease looks at nothing, so what is missing is asked of the one that does.
+# The alerts for all platforms. The packages for hosts install what is below `spec` as a plain rule file.
+# The rules drop `instance` and `pod`, so that an alert goes on when another replica of the daemon leads.
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
@@ -12,22 +13,25 @@ spec:
       for: 5m
       labels: {severity: warning}
       annotations:
-        summary: No daemon tells of itself
-        description: Nodes run on without it, but nothing is repaired, and certificates are not renewed.
+        summary: "The daemon is down or is not scraped"
+        description: Nodes keep running, but nothing is repaired and no other alert of millrace can fire.
+        runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#the-daemon-is-down
     - alert: MillraceSeesNothing
       expr: max by (namespace) (millrace_platform_reachable) == 0
       for: 5m
       labels: {severity: warning}
       annotations:
-        summary: The daemon does not get through to the API server
+        summary: "The daemon cannot reach the API server or millrace-hostd"
         description: Its readiness probe and its log say why.
+        runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#the-daemon-is-down
     - alert: MillraceResourceRefused
-      expr: max by (namespace) (millrace_files_refused + millrace_resources_refused) > 0
+      expr: max by (namespace) (millrace_files_refused + millrace_resources_refused or millrace_files_refused) > 0
       for: 10m
       labels: {severity: warning}
       annotations:
         summary: "{{ $value }} resources or files of them are not valid"
         description: What was there before stays in force. The status of the resource, or the log, names the field.
+        runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#a-resource-was-refused
     - alert: MillraceNodesNotReady
       expr: max by (namespace) (millrace_nodes - millrace_nodes_ready) > 0
       for: 15m
@@ -35,10 +39,143 @@ spec:
       annotations:
         summary: "{{ $value }} nodes are not ready"
         description: See the conditions of their resource, and millctl describe.
+        runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#a-cluster-is-not-ready
     - alert: MillraceUnsettled
       expr: max by (namespace) (millrace_resources) - max by (namespace) (millrace_resources_settled) > 0
       for: 1h
       labels: {severity: info}
       annotations:
-        summary: "Something has been left to do for {{ $value }} resources for an hour"
-        description: It may wait for its turn, or for a person. millctl plan says for what.
+        summary: "{{ $value }} resources have had pending work for an hour"
+        description: millctl plan says what it waits for.
+        runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#a-change-is-stuck
+    - alert: MillraceClusterNotReady
+      expr: max without (instance, pod, reason) (strimzi_resource_state{kind=~"Kafka|KafkaConnect|KafkaMirrorMaker2?|KafkaBridge"}) == 0
+      for: 15m
+      labels: {severity: warning}
+      annotations:
+        summary: "{{ $labels.kind }} {{ $labels.resource_namespace }}/{{ $labels.name }} is not ready"
+        runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#a-cluster-is-not-ready
+    - alert: MillraceResourceWarning
+      expr: max without (instance, pod) (millrace_resource_warnings) > 0
+      for: 30m
+      labels: {severity: info}
+      annotations:
+        summary: "{{ $labels.kind }} {{ $labels.resource_namespace }}/{{ $labels.name }} has the warning {{ $labels.reason }}"
+        runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#warnings
+    - alert: MillraceNodeDown
+      expr: max without (instance, pod) (millrace_node_ready) == 0
+      for: 5m
+      labels: {severity: warning}
+      annotations:
+        summary: "Node {{ $labels.node }} of {{ $labels.kind }} {{ $labels.resource_namespace }}/{{ $labels.name }} is not ready"
+        runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#a-cluster-is-not-ready
+    - alert: MillraceNodeExited
+      expr: max without (instance, pod) (increase(millrace_node_restarts_total[10m])) > 0
+      labels: {severity: warning}
+      annotations:
+        summary: "Node {{ $labels.node }} of {{ $labels.kind }} {{ $labels.resource_namespace }}/{{ $labels.name }} exited and was restarted"
+        runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#a-node-keeps-exiting
+    - alert: MillracePartitionsUnderReplicated
+      expr: max without (instance, pod) (millrace_partitions_under_replicated) > 0
+      for: 10m
+      labels: {severity: warning}
+      annotations:
+        summary: "{{ $value }} partitions of {{ $labels.kind }} {{ $labels.resource_namespace }}/{{ $labels.name }} are under-replicated"
+        runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#partitions-lack-replicas
+    - alert: MillracePartitionsUnderMinIsr
+      expr: max without (instance, pod) (millrace_partitions_under_min_isr) > 0
+      for: 2m
+      labels: {severity: critical}
+      annotations:
+        summary: "{{ $value }} partitions of {{ $labels.kind }} {{ $labels.resource_namespace }}/{{ $labels.name }} are below min.insync.replicas"
+        runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#partitions-lack-replicas
+    - alert: MillracePartitionsOffline
+      expr: max without (instance, pod) (millrace_partitions_offline) > 0
+      for: 2m
+      labels: {severity: critical}
+      annotations:
+        summary: "{{ $value }} partitions of {{ $labels.kind }} {{ $labels.resource_namespace }}/{{ $labels.name }} have no leader"
+        runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#partitions-lack-replicas
+    - alert: MillraceClusterUnreachable
+      expr: max without (instance, pod) (millrace_resource_nodes{kind="Kafka"} unless millrace_partitions) > 0
+      for: 5m
+      labels: {severity: critical}
+      annotations:
+        summary: "The daemon cannot read the partitions of {{ $labels.kind }} {{ $labels.resource_namespace }}/{{ $labels.name }}"
+        runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#a-cluster-is-not-ready
+    - alert: MillraceCaExpiring
+      expr: max without (instance, pod) (strimzi_certificate_expiration_timestamp_ms{name!=""}) / 1000 - time() < 14 * 86400
+      for: 15m
+      labels: {severity: warning}
+      annotations:
+        summary: "The {{ $labels.type }} of {{ $labels.kind }} {{ $labels.resource_namespace }}/{{ $labels.name }} expires within 14 days"
+        runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#a-certificate-expires
+    - alert: MillraceCertificateExpiring
+      expr: min without (instance, pod, node, host) (millrace_certificate_expiration_timestamp_seconds) - time() < 14 * 86400
+      for: 15m
+      labels: {severity: warning}
+      annotations:
+        summary: "A certificate on port {{ $labels.port }} of {{ $labels.kind }} {{ $labels.resource_namespace }}/{{ $labels.name }} expires within 14 days"
+        runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#a-certificate-expires
+    - alert: MillraceDiskLow
+      expr: |-
+        max without (instance, pod) (
+          millrace_claim_available_bytes / millrace_claim_capacity_bytes
+          or 0 * millrace_claim_requested_bytes + on (namespace, claim) group_left ()
+            max by (namespace, claim) (label_replace(kubelet_volume_stats_available_bytes / kubelet_volume_stats_capacity_bytes,
+              "claim", "$1", "persistentvolumeclaim", "(.*)"))
+        ) < 0.15
+      for: 5m
+      labels: {severity: warning}
+      annotations:
+        summary: "The disk of {{ $labels.claim }} of {{ $labels.kind }} {{ $labels.resource_namespace }}/{{ $labels.name }} has {{ $value | humanizePercentage }} free"
+        runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#a-disk-is-nearly-full
+    - alert: MillraceHostDown
+      expr: max without (instance, pod) (millrace_host_state{state=~"Offline|Misconfigured"}) == 1
+      for: 5m
+      labels: {severity: warning}
+      annotations:
+        summary: "Host {{ $labels.host }} is {{ $labels.state }}"
+        runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#a-host-is-down
+    - alert: MillraceBackupOld
+      expr: time() - millrace_last_backup_timestamp_seconds > 7 * 86400 unless on (instance) millrace_standby_current == 1
+      for: 1h
+      labels: {severity: warning}
+      annotations:
+        summary: "{{ $labels.instance }} has no current standby, and no backup of the last 7 days"
+        runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#there-is-no-recent-backup
+    - alert: MillraceStandbyStale
+      expr: millrace_standby_current == 0
+      for: 30m
+      labels: {severity: warning}
+      annotations:
+        summary: "Standby {{ $labels.host }} lacks the current state"
+        runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#there-is-no-recent-backup
+    - alert: MillraceConnectorFailed
+      expr: max without (instance, pod) (millrace_connectors_failed + millrace_connector_tasks_failed) > 0
+      for: 5m
+      labels: {severity: warning}
+      annotations:
+        summary: "{{ $value }} connectors or tasks of {{ $labels.resource_namespace }}/{{ $labels.strimzi_io_cluster }} have failed"
+        runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#a-topic-user-or-connector-is-not-ready
+    - alert: MillraceResourcesNotReady
+      expr: max without (instance, pod) (millrace_resources_not_ready) > 0
+      for: 15m
+      labels: {severity: warning}
+      annotations:
+        summary: "{{ $value }} {{ $labels.kind }} resources of {{ $labels.resource_namespace }}/{{ $labels.strimzi_io_cluster }} are not ready"
+        runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#a-topic-user-or-connector-is-not-ready
+    - alert: MillraceProcedureStalled
+      expr: max without (instance, pod) (changes(millrace_procedure_done_bytes[10m]) and millrace_procedure_done_bytes < millrace_procedure_planned_bytes) == 0
+      for: 30m
+      labels: {severity: warning}
+      annotations:
+        summary: "The procedure of {{ $labels.resource }} moves no data"
+        runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#a-change-is-stuck
+    - alert: MillraceScrapeFailed
+      expr: up{strimzi_io_pod_name!="", strimzi_io_kind!="KafkaBridge", node!=""} == 0
+      for: 10m
+      labels: {severity: warning}
+      annotations:
+        summary: "Prometheus cannot scrape node {{ $labels.node }} in {{ $labels.namespace }}"
+        runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#a-node-is-not-scraped

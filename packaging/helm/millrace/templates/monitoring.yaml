@@ -1,4 +1,13 @@
 {{- if .Values.monitoring }}
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: millrace-dashboard
+  namespace: {{ .Release.Namespace }}
+  labels: {{- include "millrace.labels" . | nindent 4 }}
+    grafana_dashboard: "1"
+data:
+  millrace.json: {{ .Files.Get "files/monitoring/dashboard.json" | toJson }}
 {{- range $path, $_ := .Files.Glob "files/monitoring/*.yaml" }}
 {{- $object := $.Files.Get $path | fromYaml }}
 {{- if $.Capabilities.APIVersions.Has (printf "%s/%s" $object.apiVersion $object.kind) }}

@@ -1,0 +1,165 @@
+# Cases for monitoring.py. Each series has its first value for two hours, and then its second. @ stands for the labels of a cluster.
+# `summary` is what the alert says after `minutes` of the fault, and `labels` are those that it keeps.
+- alert: MillraceAway
+  series:
+  - millrace_platform_reachable 1 _
+  minutes: 11
+  summary: The daemon is down or is not scraped
+- alert: MillraceSeesNothing
+  series:
+  - millrace_platform_reachable 1 0
+  minutes: 5
+  summary: The daemon cannot reach the API server or millrace-hostd
+- alert: MillraceResourceRefused
+  series:
+  - millrace_files_refused 0 2
+  minutes: 10
+  summary: 2 resources or files of them are not valid
+- alert: MillraceResourceRefused
+  series:
+  - millrace_files_refused 0 0
+  - millrace_resources_refused 0 3
+  minutes: 10
+  summary: 3 resources or files of them are not valid
+- alert: MillraceNodesNotReady
+  series:
+  - millrace_nodes 3 3
+  - millrace_nodes_ready 3 2
+  minutes: 15
+  summary: 1 nodes are not ready
+- alert: MillraceUnsettled
+  series:
+  - millrace_resources 3 3
+  - millrace_resources_settled 3 1
+  minutes: 60
+  summary: 2 resources have had pending work for an hour
+- alert: MillraceClusterNotReady
+  series:
+  - strimzi_resource_state{@,reason="none"} 1 _
+  - strimzi_resource_state{@,reason="Error"} _ 0
+  - strimzi_resource_state{kind="KafkaRebalance"} 0 0
+  minutes: 20
+  labels: '@'
+  summary: Kafka ns/c is not ready
+- alert: MillraceResourceWarning
+  series:
+  - millrace_resource_warnings{@,reason="DiskFull"} _ 1
+  minutes: 30
+  labels: '@,reason="DiskFull"'
+  summary: Kafka ns/c has the warning DiskFull
+- alert: MillraceNodeDown
+  series:
+  - millrace_node_ready{@,node="c-1",pod="daemon"} 1 0
+  - millrace_node_ready{@,node="c-2"} 1 1
+  minutes: 5
+  labels: '@,node="c-1"'
+  summary: Node c-1 of Kafka ns/c is not ready
+- alert: MillraceNodeExited
+  series:
+  - millrace_node_restarts_total{@,node="c-1"} 2 3
+  - millrace_node_restarts_total{@,node="c-2"} 2 0
+  minutes: 1
+  labels: '@,node="c-1"'
+  summary: Node c-1 of Kafka ns/c exited and was restarted
+- alert: MillracePartitionsUnderReplicated
+  series:
+  - millrace_partitions_under_replicated{@} 0 4
+  minutes: 10
+  labels: '@'
+  summary: 4 partitions of Kafka ns/c are under-replicated
+- alert: MillracePartitionsUnderMinIsr
+  series:
+  - millrace_partitions_under_min_isr{@} 0 4
+  minutes: 2
+  labels: '@'
+  summary: 4 partitions of Kafka ns/c are below min.insync.replicas
+- alert: MillracePartitionsOffline
+  series:
+  - millrace_partitions_offline{@} 0 4
+  minutes: 2
+  labels: '@'
+  summary: 4 partitions of Kafka ns/c have no leader
+- alert: MillraceClusterUnreachable
+  series:
+  - millrace_resource_nodes{@} 3 3
+  - millrace_partitions{@} 0 _
+  - millrace_resource_nodes{kind="KafkaConnect"} 1 1
+  minutes: 11
+  labels: '@'
+  summary: The daemon cannot read the partitions of Kafka ns/c
+- alert: MillraceCaExpiring
+  series:
+  - strimzi_certificate_expiration_timestamp_ms{@,type="cluster-ca"} 1300000000 1200000000
+  minutes: 15
+  labels: '@,type="cluster-ca"'
+  summary: The cluster-ca of Kafka ns/c expires within 14 days
+- alert: MillraceCertificateExpiring
+  series:
+  - millrace_certificate_expiration_timestamp_seconds{@,port="tls",node="c-1"} 1300000 1200000
+  - millrace_certificate_expiration_timestamp_seconds{@,port="tls",node="c-2"} 1300000 1300000
+  minutes: 15
+  labels: '@,port="tls"'
+  summary: A certificate on port tls of Kafka ns/c expires within 14 days
+- alert: MillraceDiskLow
+  series:
+  - millrace_claim_available_bytes{@,claim="d"} 16 10
+  - millrace_claim_capacity_bytes{@,claim="d"} 100 100
+  minutes: 5
+  labels: '@,claim="d"'
+  summary: The disk of d of Kafka ns/c has 10% free
+- alert: MillraceDiskLow
+  series:
+  - millrace_claim_requested_bytes{@,claim="d"} 100 100
+  - kubelet_volume_stats_available_bytes{namespace="ns",persistentvolumeclaim="d"} 16 5
+  - kubelet_volume_stats_capacity_bytes{namespace="ns",persistentvolumeclaim="d"} 100 100
+  minutes: 5
+  labels: '@,claim="d"'
+  summary: The disk of d of Kafka ns/c has 5% free
+- alert: MillraceHostDown
+  series:
+  - millrace_host_state{host="h2",state="Offline"} _ 1
+  - millrace_host_state{host="h3",state="Drained"} 1 1
+  minutes: 5
+  labels: 'host="h2",state="Offline"'
+  summary: Host h2 is Offline
+- alert: MillraceBackupOld
+  series:
+  - millrace_last_backup_timestamp_seconds{instance="h1"} -700000 -700000
+  - millrace_standby_current{instance="h1",host="h2"} 1 0
+  - millrace_last_backup_timestamp_seconds{instance="other"} -500000 -500000
+  minutes: 60
+  labels: 'instance="h1"'
+  summary: h1 has no current standby, and no backup of the last 7 days
+- alert: MillraceStandbyStale
+  series:
+  - millrace_standby_current{host="h2"} 1 0
+  minutes: 30
+  labels: 'host="h2"'
+  summary: Standby h2 lacks the current state
+- alert: MillraceConnectorFailed
+  series:
+  - millrace_connectors_failed{@} 0 0
+  - millrace_connector_tasks_failed{@} 0 2
+  minutes: 5
+  labels: '@'
+  summary: 2 connectors or tasks of ns/c have failed
+- alert: MillraceResourcesNotReady
+  series:
+  - millrace_resources_not_ready{@} 0 7
+  minutes: 15
+  labels: '@'
+  summary: 7 Kafka resources of ns/c are not ready
+- alert: MillraceProcedureStalled
+  series:
+  - millrace_procedure_done_bytes{resource="Kafka/ns/c"} 0+1 120
+  - millrace_procedure_planned_bytes{resource="Kafka/ns/c"} 500 500
+  minutes: 41
+  labels: 'resource="Kafka/ns/c"'
+  summary: The procedure of Kafka/ns/c moves no data
+- alert: MillraceScrapeFailed
+  series:
+  - up{namespace="ns",node="c-1",strimzi_io_pod_name="c-1"} 1 0
+  - up{job="other"} 0 0
+  minutes: 10
+  labels: 'namespace="ns",node="c-1",strimzi_io_pod_name="c-1"'
+  summary: Prometheus cannot scrape node c-1 in ns

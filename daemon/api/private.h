@@ -9,6 +9,8 @@
 #define APPLY_PATCH "application/apply-patch+yaml"
 #define JSON_PATCH "application/json-patch+json"
 #define MERGE_PATCH "application/merge-patch+json"
+/* The annotation in which a client-side `kubectl apply` keeps the applied document. */
+#define LAST_APPLIED "kubectl.kubernetes.io/last-applied-configuration"
 
 typedef struct Remote Remote;
 typedef struct Watch Watch;

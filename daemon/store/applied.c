@@ -9,7 +9,6 @@
 #include "model/annotations.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
-#include "store/applied.h"
 #include "store/resources.h"
 
 #define MANAGED "managedFields"
@@ -233,9 +232,8 @@ int object_note_applied(MrTree *object, const MrTree *before, const char *manage
         const MrTree *fields = mr_tree_set(managers, manager, fields_of_object(applied));
         /* When kubectl changes to --server-side, it takes over the fields that it applies again.
          * Otherwise it could never remove them. */
-        if (mr_streq(manager, "kubectl") &&
-            mr_tree_get(mr_tree_find(before, "metadata.annotations", false), STORE_LAST_APPLIED))
-                subtract(mr_tree_get(managers, STORE_DEFAULT_MANAGER), fields);
+        if (mr_streq(manager, "kubectl"))
+                subtract(mr_tree_get(managers, "kubectl-client-side-apply"), fields);
         remember(object, managers);
         if (mr_tree_size(entries_of(object)) <= MANAGERS_MAX)
                 return 0;

@@ -41,6 +41,7 @@ check "apply takes a Namespace" k apply -f <(map Namespace team "")
 
 check "apply creates a ConfigMap" k apply -f <(map ConfigMap m "data: {a: x, b: x, c: x}")
 check "apply changes a ConfigMap" gives cm/m .data '{"a":"z","b":"x"}' k apply -f <(map ConfigMap m "data: {a: z, b: x}")
+check "millctl's apply keeps kubectl's fields" gives cm/m .data '{"a":"z","b":"x"}' millctl apply -f - < <(map ConfigMap "m, labels: {a: b}" "")
 check "a change to --server-side keeps the fields" gives cm/m .data '{"a":"z","b":"x"}' k apply --server-side -f <(map ConfigMap m "data: {a: z, b: x}")
 check "a second manager keeps the first one's fields" gives cm/m .data '{"a":"z","b":"x","d":"x"}' \
         k apply --server-side --field-manager second -f <(map ConfigMap m "data: {d: x}")

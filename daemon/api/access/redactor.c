@@ -7,11 +7,11 @@
 #include "sdk/inline-secrets.h"
 #include "sdk/list.h"
 #include "sdk/str.h"
-#include "store/applied.h"
 
 #define WHY "for the role view"
 #define MASK MR_SECRET_MASK WHY ")"
 #define VALUE_MAX 4096U
+#define QUOTED_MAX 3U
 
 /* The values of one namespace. With a common list, its users could test guesses about others. */
 typedef struct Known {
@@ -140,6 +140,7 @@ typedef struct Place {
         const char *ns, *parent, *name;
         const MrField *fields; /* of its members, if it is part of a spec */
         bool is_secret;
+        unsigned n_quoted; /* how many JSON texts enclose it */
 } Place;
 
 typedef struct Finding {
@@ -150,11 +151,14 @@ typedef struct Finding {
 static void note(const char *name _unused_, const char *lead, const char *value, void *userdata) {
         _cleanup_(mr_string_wipe) char *both = mr_strf("%s%s", lead, value);
         Finding *finding = userdata;
-        const char *at = strstr(finding->text, both);
-        size_t start = at ? (size_t) (at - finding->text) + strlen(lead) : 0;
+        bool is_first = finding->start == SIZE_MAX;
+        /* Only an earlier place matters, so a long text is not searched again for each secret. */
+        size_t size = is_first ? strlen(finding->text)
+                               : strnlen(finding->text, finding->start + strlen(value));
+        const char *at = memmem(finding->text, size, both, strlen(both));
 
-        if (start < finding->start)
-                finding->start = start;
+        if (at || is_first)
+                finding->start = at ? (size_t) (at - finding->text) + strlen(lead) : 0;
 }
 
 static size_t first_secret(const MrTree *tree) {
@@ -177,18 +181,20 @@ static bool has_secret_name(const Place *place, const MrTree *value) {
 static MrTree *copy(Place place, const MrTree *tree);
 
 /* Tools keep whole objects in annotations. */
-static bool has_secret_json(const Place *place, const char *text) {
+static bool has_secret_json(Place place, const char *text) {
         _cleanup_(mr_tree_freep) MrTree *object =
                 *text == '{' || *text == '[' ? mr_json_parse(text) : NULL;
-        _cleanup_(mr_tree_freep) MrTree *masked = object ? copy(*place, object) : NULL;
 
-        return object && !mr_tree_equal(object, masked);
+        if (!object || ++place.n_quoted > QUOTED_MAX)
+                return object != NULL;
+        _cleanup_(mr_tree_freep) MrTree *masked = copy(place, object);
+        return !mr_tree_equal(object, masked);
 }
 
 /* The syntax of a text is unknown, and so is the end of a secret in it. All the rest is masked. */
 static MrTree *copy_text(const Place *place, const MrTree *tree) {
         const char *text = mr_tree_string(tree);
-        size_t start = strstr(text, "PRIVATE KEY-----") || has_secret_json(place, text)
+        size_t start = strstr(text, "PRIVATE KEY-----") || has_secret_json(*place, text)
                                ? 0
                                : first_secret(tree);
         _cleanup_free_ char *cut =
@@ -221,7 +227,7 @@ static Place place_of_member(Place place, const MrTree *map, const char *key) {
 }
 
 static MrTree *copy_map(Place place, const MrTree *map) {
-        static const char *const omitted[] = {STORE_LAST_APPLIED, "binaryData", "managedFields"};
+        static const char *const omitted[] = {LAST_APPLIED, "binaryData", "managedFields"};
         MrTree *result = mr_tree_new_map();
 
         if (!place.ns)

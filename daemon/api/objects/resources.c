@@ -153,13 +153,28 @@ int call_admit(Call *call, const MrTree *object) {
         return r < 0 ? r : check_strictly(call, warnings);
 }
 
+/* The creator manages its fields, or else the next `millctl apply` would remove those that it
+ * omits. A local client without a name counts as millctl. */
+static int create_managed(const Call *call, const MrTree *object, StoreResource *ret,
+                          MrError *err) {
+        bool is_named = !mr_is_empty(http_request_parameter(call->request, "fieldManager"));
+        const char *name = api_metadata(object, "name");
+        _cleanup_resource_ StoreResource stored = {};
+        Store *store = call->api->store;
+
+        if ((!is_named && call->request->is_local) || !name ||
+            store_get(store, call->kind->name, call->ns, name, &stored, NULL) != -ENOENT)
+                return store_create(store, object, ret, err);
+        return store_apply_as(store, is_named ? call->options.manager : "create", object, ret, err);
+}
+
 void call_create(Call *call, const MrTree *object) {
         _cleanup_resource_ StoreResource resource = {};
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 
         if (call_admit(call, object) < 0)
                 return;
-        int r = store_create(call->api->store, object, &resource, &err);
+        int r = create_managed(call, object, &resource, &err);
         if (r < 0)
                 return call_fail_error(call, r, &err);
         answer(call, 201, &resource);

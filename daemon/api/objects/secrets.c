@@ -8,7 +8,6 @@
 #include "api/objects/objects.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
-#include "store/applied.h"
 #include "store/credentials.h"
 
 static bool is_authority(const char *name) {
@@ -95,9 +94,9 @@ void api_hide_values(MrTree *object) {
                         mr_tree_remove_at(data, i - 1);
         /* kubectl keeps a copy of the whole Secret there. */
         MrTree *annotations = mr_tree_find(object, "metadata.annotations", false);
-        const char *applied = mr_tree_get_string(annotations, STORE_LAST_APPLIED);
+        const char *applied = mr_tree_get_string(annotations, LAST_APPLIED);
         if (applied && strstr(applied, is_authority(name) ? ".key\"" : "\"ca.key\""))
-                mr_tree_remove(annotations, STORE_LAST_APPLIED);
+                mr_tree_remove(annotations, LAST_APPLIED);
 }
 
 static void add_missing(MrTree *map, const MrTree *from) {

@@ -17,6 +17,16 @@ kafka_user() {
                 "${new[@]}" -subj /CN=user:edit -CA ca.crt -CAkey ca.key -keyout user.key -out user.crt
 }
 
+# Prints the files of workers in that namespace, whose options name a Secret of "team".
+referring() { # NAMESPACE
+        millctl plan --platform rhel-baremetal -o manifests -f - <<END
+{apiVersion: v1, kind: Secret, metadata: {name: one, namespace: team}, stringData: {login: CANARY}}
+---
+{apiVersion: kafka.strimzi.io/v1beta2, kind: KafkaConnect, metadata: {name: c, namespace: $1},
+ spec: {replicas: 1, bootstrapServers: 'k:9092', config: {login: '\${strimzisecrets:team/one:login}'}}}
+END
+}
+
 check "the daemon starts" start_daemon || bail "no daemon"
 set_up "a Kafka user's certificate" kafka_user
 check "millctl writes kubeconfigs" issue || bail "no kubeconfigs"
@@ -42,6 +52,8 @@ check "every route: no certificate" routes table none
 check "every route: a Kafka user's certificate" routes table kafka
 check "every route: a revoked certificate" routes table revoked
 check "a namespace limit holds for names in a body" routes bodies
+check "a spec can refer to a Secret of its namespace" says team/one/login referring team
+check "a spec cannot refer to a Secret of another namespace" lacks team/one/login -- referring other
 check "sizes and connections of a user are bounded" routes limits
 
 check "millctl writes a kubeconfig for ten seconds" millctl kubeconfig brief --role view --expires 10s

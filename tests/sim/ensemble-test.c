@@ -42,12 +42,11 @@ static char *plan_text(Sim *sim) {
 }
 
 static void assert_size(Sim *sim, size_t members) {
-        if (!sim_settle(sim, 900)) {
+        if (!sim_settle(sim, 900) || sim->n_nodes != members + 1) {
                 printf("%s", mr_buf_text(&sim->trace));
                 fail_msg("%s", sim->violation ?: plan_text(sim));
         }
         assert_null(sim->violation);
-        assert_int_equal(sim->n_nodes, members + 1);
         for (size_t i = 0; i < sim->n_nodes; i++)
                 if (mr_streq(sim->nodes[i]->role, "zookeeper"))
                         assert_int_equal(sim_ensemble_listed(sim, sim->nodes[i]), members);
@@ -150,6 +149,8 @@ static bool interrupt(Sim *sim, Interruption kind, size_t from, size_t to, size_
                 assert_size(sim, to);
         assert_int_equal(sim->life - life, kind == CRASH);
         resize(sim, from);
+        /* A daemon limits how often it writes the same object. */
+        sim_run(sim, 30 * SIM_SEC);
         return true;
 }
 

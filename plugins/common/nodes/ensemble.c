@@ -104,7 +104,7 @@ static bool confirm(EnsemblePlan *plan, const MrFacts *facts) {
         int64_t low = mr_tree_int(mr_tree_at(sizes, 0), 0),
                 high = mr_tree_int(mr_tree_at(sizes, 1), low);
 
-        if (plan->size == plan->asked)
+        if (plan->size == plan->asked && !plan->is_between)
                 low = high = plan->asked;
         if (plan->size > high || plan->size + plan->is_between < low)
                 return false;

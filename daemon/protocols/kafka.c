@@ -2,7 +2,7 @@
 
 #include "access.h"
 #include "kafka/entities/entities.h"
-#include "kafka/view/view.h"
+#include "kafka/view/migration.h"
 #include "table.h"
 
 /* A reference to the cluster's client, and one operation that runs on it. */
@@ -10,6 +10,7 @@ typedef struct Session {
         KafkaClient *client;
         Worker *worker;
         KafkaView *view;
+        KafkaCensus *census;
         KafkaEntities *operation;
         MrProtocolDone done;
         void *userdata;
@@ -20,6 +21,8 @@ static int open_client(const LookMeans *means, const MrTree *access, KafkaClient
         const MrTree *list = mr_tree_get(access, "addresses");
         _cleanup_free_ KafkaAddress *addresses = mr_new(KafkaAddress, mr_tree_size(list));
         _cleanup_(tls_client_unrefp) TlsClient *tls = NULL;
+        bool by_index =
+                mr_streq(mr_tree_get_string(access, "protocol"), protocol_kafka_controllers.name);
 
         int r = access_open_tls(means, access, &tls, err);
         if (r < 0)
@@ -30,7 +33,7 @@ static int open_client(const LookMeans *means, const MrTree *access, KafkaClient
                         (KafkaAddress){.host = mr_tree_get_string(address, "host"),
                                        .port = (uint16_t) mr_tree_get_int(address, "port", 0),
                                        .server_name = mr_tree_get_string(address, "server_name"),
-                                       .node_id = -1};
+                                       .node_id = by_index ? (int32_t) i : -1};
         }
         KafkaClientArgs args = {
                 .addresses = addresses,
@@ -64,6 +67,7 @@ static void close_session(void *link) {
         Session *session = link;
 
         kafka_view_free(session->view);
+        kafka_census_free(session->census);
         kafka_entities_free(session->operation);
         kafka_client_free(session->client);
         free(session);
@@ -123,4 +127,31 @@ const MrProtocol protocol_kafka = {
         .close = close_session,
         .describe = describe,
         .change = change,
+};
+
+static int look_for_migration(const MrProtocolArgs *args, const MrProbe *probe, MrProtocolDone done,
+                              void *userdata, void **ret, MrError *err) {
+        int r = open_session(args, ret, err);
+        if (r < 0)
+                return r;
+        Session *session = *ret;
+        if (mr_streq(probe->protocol, protocol_kafka_metadata.name))
+                session->census = kafka_census_of_metadata(
+                        session->client, mr_strings_has(&probe->also, "ACL"), done, userdata);
+        else
+                session->census = kafka_census_of_controllers(
+                        session->client, mr_tree_get(args->access, "addresses"), done, userdata);
+        return 0;
+}
+
+const MrProtocol protocol_kafka_controllers = {
+        .name = "kafka-controllers",
+        .look = look_for_migration,
+        .end_look = close_session,
+};
+
+const MrProtocol protocol_kafka_metadata = {
+        .name = "kafka-metadata",
+        .look = look_for_migration,
+        .end_look = close_session,
 };

@@ -8,4 +8,5 @@ core_sources += files(
   'look.c',
   'nodes.c',
   'table.c',
+  'znodes.c',
 )

@@ -3,10 +3,8 @@
 #include "sdk/str.h"
 
 static const MrProtocol *const protocols[] = {
-        &protocol_connect,
-        &protocol_kafka,
-        &protocol_tls,
-        &protocol_zookeeper,
+        &protocol_connect, &protocol_kafka,  &protocol_kafka_controllers, &protocol_kafka_metadata,
+        &protocol_tls,     &protocol_znodes, &protocol_zookeeper,
 };
 
 const MrProtocol *protocol_find(const Registry *registry, const char *name) {

@@ -18,4 +18,5 @@ fuzzers = [
   'standby-copy',
   'watch-lines',
   'yaml',
+  'znodes',
 ]

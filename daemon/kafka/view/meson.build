@@ -2,6 +2,7 @@ core_sources += files(
   'configs.c',
   'layout.c',
   'metrics.c',
+  'migration.c',
   'partitions.c',
   'quotas.c',
   'replicas.c',

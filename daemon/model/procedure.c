@@ -111,6 +111,8 @@ MrTree *mr_procedure_record(const MrProcedure *procedure) {
         mr_tree_set_string(record, "phase", phase->name);
         mr_tree_set_int(record, "since", procedure->since);
         mr_tree_set_bool(record, "locked", phase->locks);
+        if (phase->changes_nodes)
+                mr_tree_set_bool(record, "changesNodes", true);
         mr_tree_set(record, "data", mr_tree_copy(procedure->data));
         if (!procedure->is_blocked)
                 add_progress(procedure, mr_tree_need_map(record, "progress"));

@@ -11,7 +11,10 @@
  * - The record does not take the disruption lock while a node is due to restart. While it has the
  *   lock, no ready node is stopped.
  *
- * So the core may drop a change of the record, and the operand then proposes it again. */
+ * An operand may have several kinds. It reads the record with the kind that the record names, and
+ * the others wait.
+ *
+ * The core may drop a change of the record, and the operand then proposes it again. */
 
 #include "facts.h"
 #include "part.h"
@@ -27,8 +30,9 @@ typedef enum MrProcedureRequest {
 } MrProcedureRequest;
 
 typedef struct MrPhase {
-        const char *name; /* NULL ends a table */
-        bool locks;       /* it has the disruption lock */
+        const char *name;   /* NULL ends a table */
+        bool locks;         /* it has the disruption lock */
+        bool changes_nodes; /* by ordinary steps, so the whole plan waits until it is saved */
 } MrPhase;
 
 typedef struct MrProcedureKind {

@@ -186,6 +186,10 @@ static const char *save(Procedures *procedures, Tracked *tracked) {
         return NULL;
 }
 
+static bool changes_nodes(const MrTree *record) {
+        return mr_tree_get_bool(record, "changesNodes", false);
+}
+
 static void hold_steps(Plan *plan, const char *why) {
         for (size_t i = 0; i < plan_size(plan); i++) {
                 const Step *step = plan_at(plan, i);
@@ -212,7 +216,7 @@ static void change_record(Procedures *procedures, Tracked *tracked, const PlanIn
                 mr_procedure_locks(next) && !mr_procedure_locks(tracked->procedure->record);
         const char *first = takes_lock ? gates_who_stops(input, plan) : NULL;
         /* A record that cannot be saved must not hold back restarts. */
-        const char *unsaved = takes_lock ? save(procedures, tracked) : NULL;
+        const char *unsaved = takes_lock || changes_nodes(next) ? save(procedures, tracked) : NULL;
         bool is_late = mr_tree_get_int(tracked->procedure->record, "since", 0) <
                        mr_facts_now(input->facts) - SAVE_PATIENCE_SEC;
 
@@ -244,6 +248,9 @@ void procedures_guard(Procedures *procedures, Tracked *tracked, const PlanInput 
         if (desire->computation.key && !tracked->instead)
                 computing_begin(&state->computing, tracked, procedures->args->worker,
                                 &desire->computation);
+        const char *unsaved = changes_nodes(state->record) ? save(procedures, tracked) : NULL;
+        if (unsaved)
+                plan_hold(plan, unsaved);
         /* Each write makes the view incomplete for a moment, which is no news. */
         if (desire->procedure.lacks_view && mr_procedure_progress(state->record))
                 return keep_record(tracked, desire, NULL);

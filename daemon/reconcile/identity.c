@@ -28,10 +28,12 @@ bool identity_is_carried(const MrManifest *manifest) {
 }
 
 /* "kraft-static" and "kraft-dynamic" are variants of one kind. */
-static bool is_same_kind(const char *a, const char *b) {
-        size_t n = strcspn(a, "-");
+static bool differ_in_kind(const MrTree *identity, const MrTree *other) {
+        const char *a = mr_tree_get_string(identity, "quorum"),
+                   *b = mr_tree_get_string(other, "quorum");
+        size_t n = a ? strcspn(a, "-") : 0;
 
-        return strcspn(b, "-") == n && strncmp(a, b, n) == 0;
+        return a && b && (strcspn(b, "-") != n || strncmp(a, b, n) != 0);
 }
 
 static bool is_ephemeral(const MrManifest *wanted) {
@@ -64,7 +66,7 @@ static int check_pair(const MrManifest *wanted, const MrTree *identity, const Mr
                                "restore the storage that belongs here, or choose "
                                "another name for the new cluster",
                                found->name, other_id, wanted->name, id);
-        if (quorum && other_quorum && !is_same_kind(quorum, other_quorum))
+        if (differ_in_kind(identity, other))
                 return mr_fail(err, MR_INVALID, "spec",
                                "storage %s holds a cluster whose quorum is %s, and the spec "
                                "describes %s; change the spec "
@@ -73,28 +75,40 @@ static int check_pair(const MrManifest *wanted, const MrTree *identity, const Mr
         return 0;
 }
 
-/* Whether storage that is wanted is there, and has this identity. */
-static bool is_established(const MrManifests *wanted, const MrTree *identity,
-                           const MrManifests *observed) {
+/* Whether storage that is wanted is there, with the identity that it should have. */
+static bool is_established(const MrManifests *wanted, const MrManifests *observed) {
         for (size_t i = 0; i < mr_manifests_size(wanted); i++) {
                 const MrManifest *one = mr_manifests_at(wanted, i);
                 const MrManifest *found =
-                        annotation_of(one)
+                        identity_is_carried(one)
                                 ? mr_manifests_find(observed, one->kind, one->ns, one->name)
                                 : NULL;
-                _cleanup_(mr_tree_freep) MrTree *its = found ? identity_of(found) : NULL;
-                if (its && mr_streq(mr_tree_get_string(its, "cluster_id"),
-                                    mr_tree_get_string(identity, "cluster_id")))
+                _cleanup_(mr_tree_freep) MrTree *its = found ? identity_of(found) : NULL,
+                                                *identity = identity_of(one);
+                if (its && !differ_in_kind(its, identity) &&
+                    mr_streq(mr_tree_get_string(its, "cluster_id"),
+                             mr_tree_get_string(identity, "cluster_id")))
                         return true;
         }
         return false;
 }
 
 /* Earlier versions did not compare Kubernetes claims, so a cluster may run next to claims left by a
- * former cluster of its name. Ignore those unless the spec uses them. */
-static bool is_leftover(const MrManifests *wanted, const MrManifest *found) {
-        return annotation_of(found) &&
-               !mr_manifests_find(wanted, found->kind, found->ns, found->name);
+ * former cluster of its name. A migration leaves claims of the other kind of quorum. Ignore both
+ * unless the spec uses them. */
+static int check_found(const MrManifests *wanted, const MrManifests *observed,
+                       const MrManifest *any, const MrTree *identity, const MrManifest *found,
+                       MrError *err) {
+        const MrManifest *own = mr_manifests_find(wanted, found->kind, found->ns, found->name);
+        _cleanup_(mr_tree_freep) MrTree *other = identity_of(found),
+                                        *its = own ? identity_of(own) : NULL;
+
+        if (differ_in_kind(identity, its))
+                return check_pair(own, its, found, err);
+        if (!own && (annotation_of(found) || differ_in_kind(identity, other)) &&
+            is_established(wanted, observed))
+                return 0;
+        return check_pair(any, identity, found, err);
 }
 
 int identity_check(const MrManifests *wanted, const MrManifests *observed, const char *owner,
@@ -107,10 +121,9 @@ int identity_check(const MrManifests *wanted, const MrManifests *observed, const
                 identity = identity_of(any);
         }
         for (size_t i = 0; identity && (found = manifests_next_of(observed, owner, &i));) {
-                if (!mr_streq(found->kind, any->kind) ||
-                    (is_leftover(wanted, found) && is_established(wanted, identity, observed)))
+                if (!mr_streq(found->kind, any->kind))
                         continue;
-                int r = check_pair(any, identity, found, err);
+                int r = check_found(wanted, observed, any, identity, found, err);
                 if (r < 0)
                         return r;
         }

@@ -6,6 +6,7 @@
 #include "java/java.h"
 #include "plugins/kafka/cluster/dynamic.h"
 #include "plugins/kafka/config/option-check.h"
+#include "plugins/kafka/migration/migration.h"
 #include "plugins/kafka/rebalance/request.h"
 #include "plugins/kafka/rebalance/scale-down.h"
 #include "plugins/kafka/topic/topic.h"
@@ -38,6 +39,8 @@ static int admit(const MrResource *resource, const void *spec, MrError *err) {
                 r = access_check_fields(resource, err);
         if (r >= 0)
                 r = policy_admit(resource, err);
+        if (r >= 0)
+                r = migration_admit(resource, err);
         if (r >= 0)
                 r = scale_down_admit(resource, err);
         if (r >= 0)

@@ -8,6 +8,7 @@
 #include "plugins/common/java/properties.h"
 #include "plugins/common/java/variables.h"
 #include "plugins/common/nodes/cluster.h"
+#include "plugins/common/nodes/migration.h"
 #include "version.h"
 
 #define USUAL_HEAP (UINT64_C(512) << 20)
@@ -228,10 +229,7 @@ static void add_workload(const Ensemble *ensemble, int64_t i, const KafkaVersion
         mr_parts_add(parts, (MrPart){.kind = MR_PART_WORKLOAD, .workload = workload});
 }
 
-static const KafkaVersion *version_of(const MrResource *resource, const MrFacts *facts,
-                                      MrError *err) {
-        const char *name =
-                mr_tree_string(mr_tree_find(resource->tree, "spec.kafka.version", false));
+static const KafkaVersion *version_of(const char *name, const MrFacts *facts, MrError *err) {
         const KafkaVersion *version = kafka_version_wanted(name, true, facts);
 
         if (!version)
@@ -243,16 +241,17 @@ int zookeeper_desire(const MrResource *resource, const void *spec, const MrFacts
                      MrDesired *ret, MrError *err) {
         MrParts *parts = ret->parts;
         Ensemble ensemble = ensemble_of(resource, spec, facts, mr_parts_arena(parts));
+        Migration migration = migration_of(resource, facts, ensemble.arena);
         char id[MR_KAFKA_ID_MAX];
         const char *metrics;
         LogFile log;
 
-        if (!cluster_has_zookeeper(resource))
+        if (!migration_wants_zookeeper(&migration, resource))
                 return 0;
-        const KafkaVersion *version = version_of(resource, facts, err);
+        const KafkaVersion *version = version_of(migration.version, facts, err);
         if (!version)
                 return -EINVAL;
-        int r = cluster_identity(resource, facts, ensemble.arena, id, err);
+        int r = cluster_identity(resource, facts, true, ensemble.arena, id, err);
         if (r >= 0)
                 r = make_log_file(&ensemble, parts, &log, err);
         if (r >= 0)

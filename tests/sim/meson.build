@@ -18,6 +18,7 @@ sim_tests += [
   'members',
   'merge',
   'metrics',
+  'migration',
   'outages',
   'owners',
   'preview',
@@ -44,4 +45,4 @@ sim_tests += [
 subdir('world')
 
 # These simulate weeks. Under sanitizers they take as long as all other test programs.
-simulates_weeks = ['authorities', 'ensemble', 'fleet', 'machines', 'majority', 'outages', 'rebalance', 'reboots', 'renewals', 'rotation', 'scale-down', 'shapes', 'votes']
+simulates_weeks = ['authorities', 'ensemble', 'fleet', 'machines', 'majority', 'migration', 'outages', 'rebalance', 'reboots', 'renewals', 'rotation', 'scale-down', 'shapes', 'votes']

@@ -6063,7 +6063,7 @@ spec:
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               kafkaMetadataState:
-                description: ZooKeeper or KRaft.
+                description: ZooKeeper or KRaft. A migration passes KRaftMigration, KRaftDualWriting, KRaftPostMigration and PreKRaft.
                 type: string
               kafkaMetadataVersion:
                 description: Version of the metadata.
@@ -6113,6 +6113,9 @@ spec:
                       type: string
                   type: object
                 type: array
+              mayMigrate:
+                description: No request to migrate is left from an earlier version of millrace.
+                type: boolean
               observedGeneration:
                 description: The generation of the resource that this status is about.
                 format: int64
@@ -12233,7 +12236,7 @@ spec:
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               kafkaMetadataState:
-                description: ZooKeeper or KRaft.
+                description: ZooKeeper or KRaft. A migration passes KRaftMigration, KRaftDualWriting, KRaftPostMigration and PreKRaft.
                 type: string
               kafkaMetadataVersion:
                 description: Version of the metadata.
@@ -12283,6 +12286,9 @@ spec:
                       type: string
                   type: object
                 type: array
+              mayMigrate:
+                description: No request to migrate is left from an earlier version of millrace.
+                type: boolean
               observedGeneration:
                 description: The generation of the resource that this status is about.
                 format: int64

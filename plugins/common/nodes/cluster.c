@@ -78,18 +78,19 @@ static const char *id_in_status(const MrResource *resource) {
                 cluster_has_zookeeper(resource) ||
                 mr_streq(mr_tree_get_string(status, "kafkaMetadataState"), "ZooKeeper");
 
-        return id && !has_zookeeper && mr_matches(id, "[A-Za-z0-9_-]{22}") ? id : NULL;
+        return id && !has_zookeeper && mr_matches(id, CLUSTER_ID_PATTERN) ? id : NULL;
 }
 
-int cluster_identity(const MrResource *resource, const MrFacts *facts, MrArena *arena,
-                     char ret[MR_KAFKA_ID_MAX], MrError *err) {
+int cluster_identity(const MrResource *resource, const MrFacts *facts, bool of_zookeeper,
+                     MrArena *arena, char ret[MR_KAFKA_ID_MAX], MrError *err) {
         MrStrings claims = all_claims(resource, facts, arena);
         const char *id = NULL, *from = NULL;
 
         for (size_t i = 0; i < claims.n; i++) {
-                const char *found =
-                        mr_tree_get_string(mr_facts_claim(facts, claims.items[i]), "cluster_id");
-                if (mr_is_empty(found))
+                const MrTree *claim = mr_facts_claim(facts, claims.items[i]);
+                const char *found = mr_tree_get_string(claim, "cluster_id"),
+                           *quorum = mr_tree_get_string(claim, "quorum");
+                if (mr_is_empty(found) || (quorum && mr_streq(quorum, "zookeeper") != of_zookeeper))
                         continue;
                 if (id && !mr_streq(id, found) && !resource->is_deleted)
                         return mr_fail(err, MR_INVALID, NULL,
@@ -102,7 +103,7 @@ int cluster_identity(const MrResource *resource, const MrFacts *facts, MrArena *
                         from = claims.items[i];
                 }
         }
-        id = id ? id : id_in_status(resource);
+        id = id || of_zookeeper ? id : id_in_status(resource);
         if (id && strlen(id) < MR_KAFKA_ID_MAX) {
                 memcpy(ret, id, strlen(id) + 1);
                 return 0;

@@ -11,6 +11,7 @@
 #define CLUSTER_ORGANIZATION "io.strimzi"
 #define CLUSTER_SOFTWARE "kafka"
 #define COMMON_NAME_MAX 64 /* of X.509 */
+#define CLUSTER_ID_PATTERN "[A-Za-z0-9_-]{22}"
 #define KRAFT_ANNOTATION "strimzi.io/kraft"
 
 /* "Kafka/default/my-cluster", the owner that is written on storage. */
@@ -19,9 +20,10 @@ const char *cluster_key(MrArena *arena, const MrResource *resource);
  * that section as left over from a migration. */
 bool cluster_has_zookeeper(const MrResource *resource);
 /* Returns the cluster id from the existing claims, or derives it from the resource's uid. Fails if
- * two claims disagree, except for a deleted resource: its storage must not block the deletion. */
-int cluster_identity(const MrResource *resource, const MrFacts *facts, MrArena *arena,
-                     char ret[MR_KAFKA_ID_MAX], MrError *err);
+ * two claims disagree, except for a deleted resource: its storage must not block the deletion. With
+ * ZooKeeper that id is not Kafka's own, so a migrated cluster has two. */
+int cluster_identity(const MrResource *resource, const MrFacts *facts, bool of_zookeeper,
+                     MrArena *arena, char ret[MR_KAFKA_ID_MAX], MrError *err);
 
 /* "strimzi.io/cluster" and its companions for a component: "kafka", "zookeeper". */
 MrPairs cluster_labels(MrArena *arena, const MrResource *resource, const char *component);

@@ -39,8 +39,8 @@ static bool link_rereads(const KafkaCluster *cluster, Link link) {
 
 /* Whether every link that uses the node's certificate can reload it. */
 static bool node_rereads(const KafkaCluster *cluster, const KafkaNode *node) {
-        bool result = cluster->is_kraft ? link_rereads(cluster, LINK_QUORUM)
-                                        : link_rereads(cluster, LINK_ZOOKEEPER);
+        bool result = node->mode != MODE_ZOOKEEPER ? link_rereads(cluster, LINK_QUORUM)
+                                                   : link_rereads(cluster, LINK_ZOOKEEPER);
 
         if (node->is_controller)
                 result = result && link_rereads(cluster, LINK_CONTROL);
@@ -329,7 +329,7 @@ void certificates_add_node(const KafkaCluster *cluster, const KafkaNode *node, M
 static MrStrings looked_at(const KafkaCluster *cluster) {
         MrStrings endpoints = {};
         const Listener *listener;
-        bool all = !cluster->is_kraft;
+        bool all = !cluster->is_kraft || cluster->migration.is_active;
 
         for (size_t i = 0; (listener = listener_at(cluster, i)); i++)
                 if (listener->tls && (all || has_own_pair(cluster, listener) ||

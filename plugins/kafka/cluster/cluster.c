@@ -5,6 +5,8 @@
 #include <inttypes.h>
 #include <stdarg.h>
 
+#include "plugins/kafka/migration/migration.h"
+
 /* "true" removes a scaled-down broker even if it still hosts partitions. */
 #define LOSE_ANNOTATION "strimzi.io/skip-broker-scaledown-check"
 
@@ -56,6 +58,13 @@ const MrTree *kafka_view(const KafkaCluster *cluster) {
         return mr_tree_get_string(view, "error") ? NULL : view;
 }
 
+const MrTree *kafka_quorum_view(const KafkaCluster *cluster) {
+        return mr_tree_get(cluster->migration.is_active
+                                   ? mr_facts_view(cluster->facts, MIGRATION_PROBE)
+                                   : kafka_view(cluster),
+                           "quorum");
+}
+
 const char *kafka_id_text(const KafkaCluster *cluster, int64_t id) {
         return mr_arena_strf(cluster->arena, "%" PRId64, id);
 }
@@ -92,26 +101,11 @@ int kafka_check_mode(const MrResource *resource, const KafkaSpec *spec, MrError 
         return 0;
 }
 
-/* Refuses KRaft mode while ZooKeeper members of the cluster still exist. */
-static int check_ensemble(const KafkaCluster *cluster, MrError *err) {
-        const char *owner = cluster_key(cluster->arena, cluster->resource);
-        const MrNodeFact *node;
-
-        for (size_t i = 0;
-             (node = mr_facts_next_node(cluster->facts, cluster->resource->name, &i));)
-                if (mr_streq(node->role, "zookeeper") && mr_streq(node->owner, owner))
-                        return mr_fail(err, MR_INVALID, "spec.zookeeper",
-                                       "%s is set, and a migration to KRaft is not supported yet; "
-                                       "remove the annotation " KRAFT_ANNOTATION,
-                                       node->node);
-        return 0;
-}
-
 /* Warns if the KRaft annotation contradicts the cluster's mode. */
 static void note_mode(KafkaCluster *cluster) {
         const char *kraft = mr_pairs_get(&cluster->resource->annotations, KRAFT_ANNOTATION);
 
-        if (kraft && !mr_streq(kraft, cluster->is_kraft ? "enabled" : "disabled"))
+        if (kraft && !mr_matches(kraft, cluster->is_kraft ? "enabled" : "disabled|migration"))
                 kafka_note(cluster, "Migration",
                            "metadata.annotations.\"" KRAFT_ANNOTATION "\": %s has no effect: the "
                            "cluster %s",
@@ -120,6 +114,9 @@ static void note_mode(KafkaCluster *cluster) {
 }
 
 static int settle_mode(KafkaCluster *cluster, MrError *err) {
+        int r = migration_check_spec(cluster, err);
+        if (r < 0 || cluster->migration.is_active)
+                return r;
         note_mode(cluster);
         if (!cluster->is_kraft || !cluster->spec->zookeeper)
                 return kafka_check_mode(cluster->resource, cluster->spec, err);
@@ -127,7 +124,7 @@ static int settle_mode(KafkaCluster *cluster, MrError *err) {
                 cluster, "UnusedZooKeeperConfiguration",
                 "spec.zookeeper has no effect, because the cluster runs without ZooKeeper; remove "
                 "it");
-        return check_ensemble(cluster, err);
+        return 0;
 }
 
 /* Every controller knows all others and waits for a majority. More than this is a mistake. */
@@ -143,11 +140,17 @@ static const char *advice_for_role(const KafkaCluster *cluster) {
 static int check_roles(const KafkaCluster *cluster, MrError *err) {
         size_t controllers = kafka_controllers(cluster);
 
-        if (!cluster->is_kraft && controllers > 0)
-                return mr_fail(err, MR_INVALID, "spec.zookeeper",
-                               "a cluster with ZooKeeper has no controllers of its own; give its "
-                               "node pools only the role broker");
-        if (cluster->is_kraft && controllers == 0)
+        if (cluster->migration.is_active &&
+            cluster->migration.phase < MIGRATION_REVERTING_BROKERS && controllers == 0 &&
+            !migration_is_abandoned(cluster->resource))
+                return mr_fail(err, MR_INVALID, "spec",
+                               "the migration needs its controllers; put their node pool back");
+        if (cluster->idle_pool && kafka_brokers(cluster) == 0)
+                return mr_fail(err, MR_INVALID, "spec",
+                               "with the pool %s, the brokers need a node pool too; name it kafka, "
+                               "and give it the replicas and storage of spec.kafka",
+                               cluster->idle_pool);
+        if (cluster->is_kraft && !cluster->migration.is_active && controllers == 0)
                 return mr_fail(err, MR_INVALID, "spec",
                                "%s, and no node pool with replicas has controller among its "
                                "roles; %s",
@@ -168,20 +171,24 @@ static int check_roles(const KafkaCluster *cluster, MrError *err) {
 
 int kafka_cluster_make(const MrResource *resource, const KafkaSpec *spec, const MrFacts *facts,
                        MrArena *arena, KafkaCluster *ret, MrError *err) {
+        Migration migration = migration_of(resource, facts, arena);
         KafkaCluster cluster = {
                 .resource = resource,
                 .spec = spec,
                 .facts = facts,
                 .arena = arena,
-                .version = kafka_version_wanted(spec->kafka->version,
-                                                cluster_has_zookeeper(resource), facts),
-                .is_kraft = !cluster_has_zookeeper(resource),
+                .version = kafka_version_wanted(
+                        migration.version, migration.is_active || cluster_has_zookeeper(resource),
+                        facts),
+                .migration = migration,
+                .is_kraft = migration_wants_controllers(&migration, resource),
         };
-        char id[MR_KAFKA_ID_MAX];
 
         int r = resource->is_deleted ? 0 : settle_mode(&cluster, err);
         if (r >= 0)
                 r = kafka_nodes_make(&cluster, err);
+        if (r >= 0)
+                r = migration_select_nodes(&cluster, err);
         if (r >= 0 && !resource->is_deleted)
                 r = check_roles(&cluster, err);
         for (size_t i = 0; r >= 0 && i < cluster.n_nodes; i++)
@@ -189,7 +196,7 @@ int kafka_cluster_make(const MrResource *resource, const KafkaSpec *spec, const 
         if (r >= 0)
                 r = kafka_quorum_check(&cluster, err);
         if (r >= 0)
-                r = cluster_identity(resource, facts, arena, id, err);
+                r = migration_settle(&cluster, err);
         if (r >= 0)
                 r = kafka_release_check(&cluster, err);
         if (r >= 0 && cluster.is_kraft && !resource->is_deleted)
@@ -198,7 +205,6 @@ int kafka_cluster_make(const MrResource *resource, const KafkaSpec *spec, const 
                 return r;
         if (!resource->is_deleted)
                 kafka_note_upgrade(&cluster);
-        cluster.id = mr_arena_strdup(arena, id);
         kafka_roles_settle(&cluster);
         kafka_leftovers_find(&cluster);
         *ret = cluster;

@@ -6,10 +6,12 @@
 #include "plugins/kafka/kafka.h"
 
 #include "plugins/common/nodes/cluster.h"
+#include "plugins/common/nodes/migration.h"
 #include "version.h"
 
 #define ENDPOINT_CONTROL "tcp-ctrlplane"
 #define ENDPOINT_REPLICATION "tcp-replication"
+#define MIGRATION_PROBE "kafka-controllers"
 #define LISTENER_CONTROL "CONTROLPLANE-9090"
 #define LISTENER_REPLICATION "REPLICATION-9091"
 
@@ -17,6 +19,7 @@ typedef struct KafkaNode {
         const char *name;
         int64_t id;
         bool is_broker, is_controller;
+        MetadataMode mode;
         /* Why the node stays although the spec dropped it: removing it would lose something. */
         const char *kept_because;
         /* A controller that joins a running quorum. It must not be an initial voter. */
@@ -30,6 +33,11 @@ typedef struct KafkaNode {
         const JavaOptions *jvm;
         const Resources *resources;
 } KafkaNode;
+
+/* Whether it runs as a KRaft node, with process.roles. */
+static inline bool kafka_has_roles(const KafkaNode *node) {
+        return node->is_controller || node->mode == MODE_KRAFT;
+}
 
 /* A node that still exists but is no longer in the spec. */
 typedef struct KafkaLeftover {
@@ -65,7 +73,11 @@ typedef struct KafkaCluster {
         const MrFacts *facts;
         MrArena *arena;
         const KafkaVersion *version;
-        bool is_kraft;
+        Migration migration;
+        const char *idle_pool; /* of controllers that wait for a migration, or NULL */
+        bool idle_pool_is_ephemeral;
+        const char *zookeeper_id; /* the id on claims that were made with ZooKeeper */
+        bool is_kraft;    /* it has controllers; during a migration, see the mode of a node */
         bool is_dynamic;  /* KRaft: voters can be changed by command */
         const char *id;   /* 22 characters */
         KafkaNode *nodes; /* in the order of names and ids */
@@ -90,6 +102,8 @@ void kafka_add_note(KafkaCluster *cluster, bool blocks, const char *reason, cons
 #define kafka_block(cluster, ...) kafka_add_note((cluster), true, __VA_ARGS__)
 /* The probe's view of the running cluster; NULL if it is missing or unreliable. */
 const MrTree *kafka_view(const KafkaCluster *cluster);
+/* The controller quorum in a view, or NULL. */
+const MrTree *kafka_quorum_view(const KafkaCluster *cluster);
 /* Partitions on a broker; -1 while that is not known. */
 int64_t kafka_hosted(const KafkaCluster *cluster, int64_t id);
 /* The number of partitions that block a broker's removal. It is 0 with the annotation

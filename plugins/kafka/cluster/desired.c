@@ -18,6 +18,7 @@
 #include "plugins/kafka/health/pace.h"
 #include "plugins/kafka/listeners/listener.h"
 #include "plugins/kafka/listeners/oauth.h"
+#include "plugins/kafka/migration/migration.h"
 #include "plugins/kafka/policy.h"
 #include "plugins/kafka/rebalance/moves.h"
 #include "serving.h"
@@ -37,13 +38,16 @@
 /* A volume is identified by the meta.properties that Kafka writes to each disk. */
 static void add_marker(const KafkaCluster *cluster, const KafkaNode *node, size_t i,
                        MrVolume *volume) {
+        bool is_kraft = kafka_has_roles(node);
         MrArena *arena = cluster->arena;
 
         volume->marker = mr_arena_strf(arena, "kafka-log%" PRId64 "/meta.properties", node->id);
-        mr_strings_add(arena, &volume->marker_lines,
-                       mr_arena_strf(arena, "%s=%" PRId64,
-                                     cluster->is_kraft ? "node.id" : "broker.id", node->id));
-        if (cluster->is_kraft)
+        /* A migrated broker has broker.id, until it formats a replaced disk. */
+        if (!is_kraft || !migration_is_old_claim(cluster, node, volume->claim))
+                mr_strings_add(arena, &volume->marker_lines,
+                               mr_arena_strf(arena, "%s=%" PRId64,
+                                             is_kraft ? "node.id" : "broker.id", node->id));
+        if (is_kraft)
                 mr_strings_add(arena, &volume->marker_lines,
                                mr_arena_strf(arena, "cluster.id=%s", cluster->id));
         volume->may_be_empty =
@@ -57,9 +61,11 @@ static void add_volumes(const KafkaCluster *cluster, const KafkaNode *node, MrPa
                         storage_volume_part(cluster->arena, node->storage,
                                             storage_volume_at(node->storage, i), node->name);
                 volume.cluster = cluster_key(cluster->arena, cluster->resource);
-                volume.cluster_id = cluster->id;
+                bool is_old = migration_is_old_claim(cluster, node, volume.claim);
+                volume.cluster_id = is_old ? cluster->zookeeper_id : cluster->id;
+                volume.delete_claim |= migration_discards(cluster, node);
                 volume.role = "kafka";
-                volume.quorum = !cluster->is_kraft    ? "zookeeper"
+                volume.quorum = is_old                ? "zookeeper"
                                 : cluster->is_dynamic ? "kraft-dynamic"
                                                       : "kraft-static";
                 volume.node_id = node->id;
@@ -149,12 +155,15 @@ static void add_files(const KafkaCluster *cluster, const KafkaNode *node, const 
  * list of initial controllers; a node that joins later must not. */
 static void add_preparation(const KafkaCluster *cluster, const KafkaNode *node,
                             MrWorkload *workload) {
+        /* An id from ZooKeeper can look like an option. */
+        bool has_dash = cluster->id[0] == '-';
         const char *const common[] = {
                 "format",
                 /* Formats a newly added disk and skips those that hold data. */
                 "--ignore-formatted",
-                "-t",
-                cluster->id,
+                has_dash ? NULL : "-t",
+                has_dash ? mr_arena_strf(cluster->arena, "--cluster-id=%s", cluster->id)
+                         : cluster->id,
                 "-c",
                 "@{file:server.properties}",
                 "-r",
@@ -167,7 +176,8 @@ static void add_preparation(const KafkaCluster *cluster, const KafkaNode *node,
         workload->prepared_path = mr_arena_strf(arena, "%s/meta.properties",
                                                 kafka_log_dir(cluster, node, node->metadata));
         for (size_t i = 0; i < MR_ELEMENTS(common); i++)
-                mr_strings_add(arena, arguments, common[i]);
+                if (common[i])
+                        mr_strings_add(arena, arguments, common[i]);
         if (!cluster->is_dynamic || !node->is_controller)
                 return;
         workload->is_founder = node->founds;
@@ -233,7 +243,7 @@ static void add_workload(const KafkaCluster *cluster, const KafkaNode *node,
                 oauth_add_jar(cluster, &workload.jars);
         authorization_add_jar(cluster, &workload.jars);
         /* Kafka refuses an unformatted disk, even if a reboot starts the node. */
-        if (cluster->is_kraft && !kafka_format_waits(cluster, node))
+        if (kafka_has_roles(node) && !kafka_format_waits(cluster, node))
                 add_preparation(cluster, node, &workload);
         mr_parts_add(parts, (MrPart){.kind = MR_PART_WORKLOAD, .workload = workload});
 }
@@ -320,6 +330,7 @@ int kafka_desire(const MrResource *resource, const KafkaSpec *spec, const MrFact
         ret->health.roll = kafka_pace(&cluster);
         dynamic_convert(&cluster, ret);
         kafka_serving(&cluster, ret);
+        migration_desire(&cluster, ret);
         moves_desire(&cluster, ret);
         kafka_status(&cluster, ret->status);
         ret->sweep_ms = policy_interval_ms(resource);

@@ -165,7 +165,8 @@ bool kafka_has_gone(const KafkaCluster *cluster) {
 }
 
 void kafka_add_members(const KafkaCluster *cluster, MrParts *parts) {
-        if (!cluster->is_kraft || cluster->resource->is_deleted || !kafka_view(cluster))
+        if (!cluster->is_kraft || cluster->migration.is_active || cluster->resource->is_deleted ||
+            !kafka_view(cluster))
                 return;
         if (cluster->is_dynamic && !take_lost_vote(cluster, parts) && !add_vote(cluster, parts))
                 take_vote(cluster, parts);

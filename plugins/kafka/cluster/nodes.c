@@ -233,7 +233,8 @@ static bool is_ours(const KafkaCluster *cluster, const MrNodeFact *fact) {
 static void tell_leftover(KafkaCluster *cluster, const KafkaLeftover *leftover) {
         int64_t n = kafka_kept_by(cluster, leftover->id);
 
-        if (leftover->was_controller && !cluster->is_dynamic && !cluster->resource->is_deleted)
+        if (leftover->was_controller && cluster->is_kraft && !cluster->is_dynamic &&
+            !cluster->resource->is_deleted)
                 kafka_block(cluster, "ScaleDownPreventionCheck",
                             "%s votes among the controllers of a static quorum, but "
                             "no node pool has a node with its id; put the pool back",

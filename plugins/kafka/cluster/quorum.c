@@ -13,15 +13,22 @@
 
 /* Storage records the kind of quorum. A new version never changes it. */
 static int check_claim(KafkaCluster *cluster, const char *name, const char *quorum, MrError *err) {
+        const Migration *m = &cluster->migration;
         bool was_kraft = !mr_streq(quorum, "zookeeper");
 
+        /* Migrated brokers keep their claims. */
+        if (!was_kraft && cluster->is_kraft &&
+            (m->is_active || m->kraft_claim || m->controllers[MODE_KRAFT] ||
+             m->brokers[MODE_KRAFT])) {
+                cluster->is_dynamic = false;
+                return 0;
+        }
         if (was_kraft != cluster->is_kraft && !cluster->resource->is_deleted)
-                return mr_fail(
-                        err, MR_INVALID, "spec.zookeeper",
-                        "storage %s belongs to a cluster %s ZooKeeper, and moving between the two "
-                        "is not supported yet; put spec.zookeeper and the "
-                        "annotation " KRAFT_ANNOTATION " back as they were",
-                        name, was_kraft ? "without" : "with");
+                return mr_fail(err, MR_INVALID, "spec.zookeeper",
+                               "storage %s belongs to a cluster %s ZooKeeper; put spec.zookeeper "
+                               "and the annotation " KRAFT_ANNOTATION
+                               " back as they were, and see 'millctl help migrate'",
+                               name, was_kraft ? "without" : "with");
         cluster->is_dynamic = mr_streq(quorum, "kraft-dynamic");
         return 0;
 }
@@ -58,7 +65,7 @@ int kafka_quorum_check(KafkaCluster *cluster, MrError *err) {
 }
 
 static const MrTree *voters_seen(const KafkaCluster *cluster) {
-        const MrTree *voters = mr_tree_get(mr_tree_get(kafka_view(cluster), "quorum"), "voters");
+        const MrTree *voters = mr_tree_get(kafka_quorum_view(cluster), "voters");
 
         return mr_tree_size(voters) > 0 ? voters : NULL;
 }

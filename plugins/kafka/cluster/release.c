@@ -181,8 +181,8 @@ static const struct Feature {
 
 /* Kafka refuses a level that any registered broker lacks, even a broker removed long ago. */
 static bool may_be_raised(const KafkaCluster *cluster) {
-        return cluster->is_kraft && level_seen(cluster) >= 0 && is_rolled_out(cluster) &&
-               !is_any_coming_up(cluster) && !kafka_has_gone(cluster);
+        return cluster->is_kraft && !cluster->migration.is_active && level_seen(cluster) >= 0 &&
+               is_rolled_out(cluster) && !is_any_coming_up(cluster) && !kafka_has_gone(cluster);
 }
 
 static void raise(const KafkaCluster *cluster, const char *name, int64_t level, MrParts *parts) {
@@ -232,6 +232,11 @@ int kafka_release_check(KafkaCluster *cluster, MrError *err) {
                 cluster->protocol = cluster->version->protocol;
                 cluster->metadata_version = cluster->version->metadata_version;
                 return 0;
+        }
+        /* Controllers accept a broker only if its protocol equals their metadata version. */
+        if (cluster->migration.is_active) {
+                cluster->metadata_version = cluster->version->metadata_version;
+                return check_protocol(cluster, err);
         }
         return cluster->is_kraft ? check_metadata(cluster, err) : check_protocol(cluster, err);
 }

@@ -13,7 +13,7 @@ static bool serves_all(const KafkaLook *look) {
                     look_has_broker(look, &cluster->nodes[i]))
                         return false;
         if (cluster->is_kraft &&
-            mr_tree_get_int(mr_tree_get(look->view, "quorum"), "leader", -1) < 0)
+            mr_tree_get_int(kafka_quorum_view(look->cluster), "leader", -1) < 0)
                 return false;
         return partitions && mr_tree_get_int(partitions, "offline", 0) == 0 &&
                mr_tree_get_int(partitions, "below_minimum", 0) == 0;

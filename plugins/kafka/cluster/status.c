@@ -4,6 +4,7 @@
 #include "plugins/kafka/listeners/listener.h"
 
 #include "plugins/common/nodes/pools.h"
+#include "plugins/kafka/migration/migration.h"
 
 /* "HOST" and "PORT", where a reference stands for what the platform knows. */
 static const char *add_address(const KafkaCluster *cluster, MrTree *addresses, const char *servers,
@@ -129,7 +130,7 @@ void kafka_status(const KafkaCluster *cluster, MrTree *status) {
         add_listeners(cluster, status);
         add_pools(cluster, status);
         mr_tree_set_string(status, "kafkaVersion", kafka_version_now(cluster));
-        mr_tree_set_string(status, "kafkaMetadataState", cluster->is_kraft ? "KRaft" : "ZooKeeper");
+        mr_tree_set_string(status, "kafkaMetadataState", migration_state(cluster));
         /* The last known id stays while Kafka does not answer. */
         mr_tree_set_string(
                 status, "clusterId",

@@ -73,8 +73,7 @@ static KafkaVoters voters_recorded(const KafkaCluster *cluster) {
 }
 
 static KafkaVoters voters_current(const KafkaCluster *cluster) {
-        const MrTree *quorum = mr_tree_get(kafka_view(cluster), "quorum"),
-                     *seen = mr_tree_get(quorum, "voters");
+        const MrTree *quorum = kafka_quorum_view(cluster), *seen = mr_tree_get(quorum, "voters");
         KafkaVoters recorded = voters_recorded(cluster), voters = {};
         int64_t id;
 
@@ -178,7 +177,19 @@ static bool others_are_a_majority(const KafkaCluster *cluster, const KafkaNode *
         return 2 * n > count_voters(cluster);
 }
 
+/* ZooKeeper records that the copy is done, so a new quorum would overwrite it with its empty log.
+ */
+static bool has_lost_copy(const KafkaCluster *cluster) {
+        for (size_t i = 0; i < cluster->n_nodes; i++)
+                if (cluster->nodes[i].is_controller && may_have_data(cluster, &cluster->nodes[i]))
+                        return false;
+        return cluster->migration.brokers[MODE_BOTH] || cluster->migration.brokers[MODE_KRAFT];
+}
+
 const char *kafka_format_waits(const KafkaCluster *cluster, const KafkaNode *node) {
+        if (node->is_controller && node->mode == MODE_BOTH && has_lost_copy(cluster))
+                return "empty controllers would erase the metadata in ZooKeeper; roll the "
+                       "migration back";
         if (!cluster->voters.has_survivor || !is_emptied(cluster, node))
                 return NULL;
         if (cluster->voters.loss || cluster->is_dynamic)

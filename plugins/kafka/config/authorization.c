@@ -145,9 +145,10 @@ static void add_opa(const KafkaCluster *cluster, MrPairs *properties, MrParts *p
         add_all(arena, options, MR_ELEMENTS(options), properties);
 }
 
-void authorization_add_options(const KafkaCluster *cluster, MrPairs *properties, MrParts *parts) {
+void authorization_add_options(const KafkaCluster *cluster, const KafkaNode *node,
+                               MrPairs *properties, MrParts *parts) {
         const Authorization *authorization = cluster->spec->kafka->authorization;
-        const char *own = cluster->is_kraft
+        const char *own = kafka_has_roles(node)
                                   ? "org.apache.kafka.metadata.authorizer.StandardAuthorizer"
                                   : "kafka.security.authorizer.AclAuthorizer";
 

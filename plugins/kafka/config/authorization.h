@@ -10,5 +10,6 @@ int authorization_check(const KafkaCluster *cluster, MrError *err);
 void authorization_add_jar(const KafkaCluster *cluster, MrStrings *jars);
 
 /* Options and files of every node. */
-void authorization_add_options(const KafkaCluster *cluster, MrPairs *properties, MrParts *parts);
+void authorization_add_options(const KafkaCluster *cluster, const KafkaNode *node,
+                               MrPairs *properties, MrParts *parts);
 void authorization_add_files(const KafkaCluster *cluster, const KafkaNode *node, MrParts *parts);

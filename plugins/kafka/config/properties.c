@@ -166,7 +166,14 @@ static void set_addresses(Writer *writer, MrParts *parts) {
                 add_controller_address(writer, &addresses);
         if (writer->node->is_broker)
                 add_broker_addresses(writer, &addresses, parts);
-        if (cluster->is_kraft && !writer->node->is_controller)
+        /* A migrating controller sends the metadata to brokers that still use ZooKeeper. */
+        if (!writer->node->is_broker && writer->node->mode == MODE_BOTH) {
+                addresses.protocols =
+                        append(cluster->arena, addresses.protocols, LISTENER_REPLICATION ":SSL");
+                set_internal(writer, LISTENER_REPLICATION);
+                set(writer, "inter.broker.listener.name", LISTENER_REPLICATION);
+        }
+        if (writer->node->mode != MODE_ZOOKEEPER && !writer->node->is_controller)
                 addresses.protocols =
                         append(cluster->arena, addresses.protocols, LISTENER_CONTROL ":SSL");
         set(writer, "listeners", addresses.bound);
@@ -222,7 +229,8 @@ static const char *former_voters(const KafkaCluster *cluster) {
         for (size_t i = 0; i < cluster->n_leftovers; i++)
                 if (cluster->leftovers[i].was_controller)
                         return kafka_told_voters(cluster);
-        return NULL;
+        /* A rollback removes the controllers before the brokers forget them. */
+        return cluster->is_kraft ? NULL : kafka_told_voters(cluster);
 }
 
 static void set_quorum(Writer *writer) {
@@ -246,11 +254,13 @@ static void set_kraft(Writer *writer) {
         const KafkaCluster *cluster = writer->cluster;
         const KafkaNode *node = writer->node;
 
-        set(writer, "node.id", mr_arena_strf(cluster->arena, "%" PRId64, node->id));
-        set(writer, "process.roles",
-            !node->is_controller ? "broker"
-            : node->is_broker    ? "broker,controller"
-                                 : "controller");
+        if (kafka_has_roles(node)) {
+                set(writer, "node.id", mr_arena_strf(cluster->arena, "%" PRId64, node->id));
+                set(writer, "process.roles",
+                    !node->is_controller ? "broker"
+                    : node->is_broker    ? "broker,controller"
+                                         : "controller");
+        }
         set(writer, "controller.listener.names", LISTENER_CONTROL);
         set(writer, "metadata.log.dir", kafka_log_dir(cluster, node, node->metadata));
         set_internal(writer, LISTENER_CONTROL);
@@ -292,8 +302,11 @@ static void set_reserved_ids(Writer *writer) {
 static void set_zookeeper(Writer *writer) {
         const KafkaCluster *cluster = writer->cluster;
 
-        set(writer, "broker.id", mr_arena_strf(cluster->arena, "%" PRId64, writer->node->id));
-        set_reserved_ids(writer);
+        if (writer->node->is_broker) {
+                set(writer, "broker.id",
+                    mr_arena_strf(cluster->arena, "%" PRId64, writer->node->id));
+                set_reserved_ids(writer);
+        }
         set(writer, "zookeeper.connect", zookeeper_connect(cluster, writer->node));
         set(writer, "zookeeper.clientCnxnSocket", "org.apache.zookeeper.ClientCnxnSocketNetty");
         set(writer, "zookeeper.ssl.client.enable", "true");
@@ -304,7 +317,10 @@ static void set_zookeeper(Writer *writer) {
             mr_arena_strf(cluster->arena, "@{file:%s.pem}", writer->node->name));
         set(writer, "zookeeper.ssl.truststore.type", "PEM");
         set(writer, "zookeeper.ssl.truststore.location", "@{file:cluster-ca.crt}");
-        set(writer, "inter.broker.protocol.version", cluster->protocol);
+        if (writer->node->is_broker)
+                set(writer, "inter.broker.protocol.version", cluster->protocol);
+        if (writer->node->mode == MODE_BOTH)
+                set(writer, MIGRATION_FLAG, "true");
 }
 
 static void set_log_dirs(Writer *writer) {
@@ -316,11 +332,24 @@ static void set_log_dirs(Writer *writer) {
         set(writer, "log.dirs", list);
 }
 
+/* A migrated node drops these at once, so that it does not restart when the spec drops them. */
+static bool is_obsolete(const Writer *writer, const char *key) {
+        const KafkaCluster *cluster = writer->cluster;
+
+        if (!kafka_has_roles(writer->node) || (!mr_streq(key, "inter.broker.protocol.version") &&
+                                               !mr_streq(key, "log.message.format.version")))
+                return false;
+        const MrNodeFact *fact = mr_facts_node(cluster->facts, writer->node->name);
+        return cluster->migration.is_active || (cluster->migration.zookeeper_claim &&
+                                                !(fact && mr_tree_get(mr_node_told(fact), key)));
+}
+
 static void set_user_options(Writer *writer, MrParts *parts) {
         const MrPairs *config = &writer->cluster->spec->kafka->config;
 
         for (size_t i = 0; i < config->n; i++)
-                if (!option_is_forbidden(writer->cluster->spec->kafka, config->items[i].key))
+                if (!option_is_forbidden(writer->cluster->spec->kafka, config->items[i].key) &&
+                    !is_obsolete(writer, config->items[i].key))
                         set(writer, mr_parts_literal(parts, config->items[i].key),
                             mr_parts_literal(parts, config->items[i].value));
 }
@@ -358,7 +387,8 @@ static const char *of_restart(const Writer *writer, const char *key, const char 
 
         if (mr_streq(key, BOOTSTRAP_SERVERS))
                 return dynamic_kept_servers(writer->cluster, writer->node) ?: value;
-        if (writer->node->is_broker || !option_is_of_brokers(key))
+        if (writer->node->is_broker || !option_is_of_brokers(key) ||
+            (writer->node->mode == MODE_BOTH && mr_starts_with(key, "zookeeper.")))
                 return shown(writer->cluster->arena, key, value);
         const char *told = fact ? mr_tree_get_string(mr_node_told(fact), key) : NULL;
         return told ? mr_arena_strdup(writer->cluster->arena, told) : NULL;
@@ -372,11 +402,11 @@ ServerProperties kafka_properties(const KafkaCluster *cluster, const KafkaNode *
         set_user_options(&writer, parts);
         set_log_dirs(&writer);
         set_addresses(&writer, parts);
-        if (cluster->is_kraft)
+        if (node->mode != MODE_ZOOKEEPER)
                 set_kraft(&writer);
-        else
+        if (node->mode != MODE_KRAFT)
                 set_zookeeper(&writer);
-        authorization_add_options(cluster, &writer.pairs, parts);
+        authorization_add_options(cluster, node, &writer.pairs, parts);
         oauth_add_common(cluster, &writer.pairs);
         kafka_metrics_options(cluster, node, &writer.pairs, parts);
         quotas_add_options(cluster, node, &writer.pairs, parts);

@@ -27,7 +27,7 @@ static const char *waits_of_broker(const KafkaLook *look, const KafkaNode *node)
  * restart. */
 static bool has_followed(const KafkaLook *look, const KafkaNode *node) {
         const MrNodeFact *fact = mr_facts_node(look->cluster->facts, node->name);
-        const MrTree *quorum = mr_tree_get(look->view, "quorum"),
+        const MrTree *quorum = kafka_quorum_view(look->cluster),
                      *voter =
                              mr_tree_get(look_voters(look), kafka_id_text(look->cluster, node->id));
 
@@ -38,7 +38,7 @@ static bool has_followed(const KafkaLook *look, const KafkaNode *node) {
 }
 
 static const char *waits_of_controller(const KafkaLook *look, const KafkaNode *node) {
-        const MrTree *quorum = mr_tree_get(look->view, "quorum");
+        const MrTree *quorum = kafka_quorum_view(look->cluster);
 
         if (mr_tree_get_int(quorum, "leader", -1) < 0)
                 return "the controllers have no leader yet";
@@ -111,8 +111,8 @@ static void judge_data(const KafkaLook *look, const KafkaNode *node, MrNodeHealt
 }
 
 static int64_t active_controller(const KafkaLook *look) {
-        return look->cluster->is_kraft
-                       ? mr_tree_get_int(mr_tree_get(look->view, "quorum"), "leader", -1)
+        return look->cluster->is_kraft && look->cluster->migration.phase != MIGRATION_COPYING
+                       ? mr_tree_get_int(kafka_quorum_view(look->cluster), "leader", -1)
                        : mr_tree_get_int(look->view, "controller", -1);
 }
 

@@ -23,7 +23,7 @@ const MrTree *look_partitions(const KafkaLook *look) {
 }
 
 const MrTree *look_voters(const KafkaLook *look) {
-        return mr_tree_get(mr_tree_get(look->view, "quorum"), "voters");
+        return mr_tree_get(kafka_quorum_view(look->cluster), "voters");
 }
 
 bool look_has_broker(const KafkaLook *look, const KafkaNode *node) {
@@ -91,7 +91,7 @@ static bool is_seen_down(const KafkaCluster *cluster, const char *voter) {
 
 int64_t look_others_caught_up(const KafkaLook *look, const KafkaNode *node) {
         const MrTree *voters = look_voters(look);
-        int64_t n = 0, leader = mr_tree_get_int(mr_tree_get(look->view, "quorum"), "leader", -1);
+        int64_t n = 0, leader = mr_tree_get_int(kafka_quorum_view(look->cluster), "leader", -1);
         const MrTree *leading = mr_tree_get(voters, kafka_id_text(look->cluster, leader));
         int64_t leader_ms = mr_tree_get_int(leading, "last_caught_up_ms", -1);
 

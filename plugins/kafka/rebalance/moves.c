@@ -269,8 +269,8 @@ void moves_desire(const KafkaCluster *cluster, MrDesired *out) {
 
         if (cluster->resource->is_deleted)
                 return;
-        /* A procedure of another kind may have the record. */
-        if (!procedure->kind)
+        /* A procedure of another kind may have the record, or have just ended. */
+        if (!procedure->data)
                 *procedure = mr_procedure_read(&moves_kind, cluster->resource, cluster->facts,
                                                out->parts);
         if (layout_read(cluster, &mover.layout))

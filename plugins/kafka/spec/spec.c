@@ -265,7 +265,11 @@ static const MrField kafka_status_fields[] = {
                   .doc = "Version of Kafka that runs: the former one until every node has the "
                          "new one."),
         MR_STRING("kafkaMetadataVersion", MrUnread, text, .doc = "Version of the metadata."),
-        MR_STRING("kafkaMetadataState", MrUnread, text, .doc = "ZooKeeper or KRaft."),
+        MR_STRING("kafkaMetadataState", MrUnread, text,
+                  .doc = "ZooKeeper or KRaft. A migration passes KRaftMigration, KRaftDualWriting, "
+                         "KRaftPostMigration and PreKRaft."),
+        MR_BOOL("mayMigrate", MrUnread, word,
+                .doc = "No request to migrate is left from an earlier version of millrace."),
         MR_OBJECT("autoRebalance", MrUnread, object, MrUnread, rebalance_status_fields,
                   .doc = "How partitions move when brokers come or go."),
         MR_TREE("clusterSecurity", MrUnread, tree, .flags = MR_ONLY_MAP,

@@ -7,6 +7,7 @@
 #include "base/clock.h"
 #include "ensemble.h"
 #include "host/common/batch.h"
+#include "migration.h"
 #include "model/annotations.h"
 #include "racks.h"
 #include "sdk/str.h"
@@ -187,7 +188,8 @@ static bool is_discarded(Sim *sim, const char *claim) {
 }
 
 static void remove_claim(Sim *sim, const MrTree *step) {
-        if (!sim->may_delete_data && !is_discarded(sim, text(step, "claim")))
+        if (!sim->may_delete_data && !sim_migration_spares_claim(sim, text(step, "claim")) &&
+            !is_discarded(sim, text(step, "claim")))
                 sim_violated(sim, "the data of claim %s was deleted, and nobody asked for it",
                              text(step, "claim"));
         /* What is gone already is no reason to complain. */
@@ -245,6 +247,8 @@ static void check_needed(Sim *sim, const SimNode *node) {
 
 /* Neither replicas nor a vote are on it. */
 static bool may_go(const Sim *sim, const SimNode *node) {
+        if (sim_migration_spares(sim, node))
+                return true;
         return !sim_quorum_has(sim, node) &&
                (node->is_drained || sim_ensemble_spares(sim, node) ||
                 (!mr_streq(node->role, "zookeeper") && !sim_node_has_role(sim, node, "broker")));
@@ -260,6 +264,7 @@ static void remove_unit(Sim *sim, const MrTree *step) {
                              text(step, "instance"));
         sim_node_remove(sim, text(step, "instance"));
         mr_tree_remove(sim->instances, text(step, "instance"));
+        sim_migration_removed(sim);
         sim_happened(sim, "remove", "Unit");
 }
 

@@ -3,6 +3,7 @@
 
 #include "protocols/link.h"
 
+#include "migration.h"
 #include "sdk/str.h"
 #include "sim.h"
 
@@ -182,12 +183,15 @@ static void write_settings(Link *link, const MrTree *changes, MrProtocolDone don
         Operation *operation = link->operation = mr_new(Operation, 1);
 
         *operation = (Operation){.link = link, .done = done, .userdata = userdata};
-        operation->result = sim_write_settings(sim_now, changes);
+        operation->result = mr_tree_element(changes, "kind", "Znode")
+                                    ? sim_write_znodes(sim_now, changes)
+                                    : sim_write_settings(sim_now, changes);
         sim_at(sim_now, SIM_MSEC * (5 + sim_random(sim_now, 50)), answer, operation);
 }
 
 void link_change(Link *link, const MrTree *changes, MrProtocolDone done, void *userdata) {
-        if (mr_streq(mr_tree_get_string(mr_tree_at(changes, 0), "kind"), "Setting"))
+        if (mr_streq(mr_tree_get_string(mr_tree_at(changes, 0), "kind"), "Setting") ||
+            mr_tree_element(changes, "kind", "Znode"))
                 return write_settings(link, changes, done, userdata);
         for (size_t i = 0; sim_now->on_entity_change && i < mr_tree_size(changes); i++)
                 sim_now->on_entity_change(sim_now,

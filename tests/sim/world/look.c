@@ -2,6 +2,7 @@
 
 #include "protocols/look.h"
 
+#include "migration.h"
 #include "reconcile/entities.h"
 #include "replicas.h"
 #include "sdk/str.h"
@@ -48,9 +49,11 @@ int look_new(const LookMeans *means _unused_, const MrProbe *probe,
                 return mr_fail(err, MR_TRANSIENT, NULL, "there are no credentials yet");
         Look *look = *ret = mr_new(Look, 1);
         *look = (Look){.seen = seen, .userdata = userdata};
-        look->tree = mr_streq(probe->protocol, "kafka") ? sim_see_kafka(sim)
-                     : mr_streq(probe->protocol, "tls") ? sim_see_tls(sim, probe)
-                                                        : sim_see_zookeeper(sim);
+        look->tree = sim_migration_see(sim, probe);
+        if (!look->tree)
+                look->tree = mr_streq(probe->protocol, "kafka") ? sim_see_kafka(sim)
+                             : mr_streq(probe->protocol, "tls") ? sim_see_tls(sim, probe)
+                                                                : sim_see_zookeeper(sim);
         if (mr_streq(probe->protocol, "kafka"))
                 sim_see_replicas(sim, probe, look->tree);
         if (sim_chance(sim, sim->look_fails)) {

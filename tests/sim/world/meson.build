@@ -8,6 +8,7 @@ sim_sources += files(
   'link.c',
   'look.c',
   'machine.c',
+  'migration.c',
   'node.c',
   'observation.c',
   'quorum.c',

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "ensemble.h"
+#include "migration.h"
 #include "sdk/str.h"
 
 #define PARTITIONS 12
@@ -242,6 +243,7 @@ static void started(Sim *sim, void *data) {
                 after(sim, node, 500 * SIM_MSEC, started);
                 return;
         }
+        sim_migration_started(sim, node);
         prepare_claims(sim, node);
         read_configs(sim, node);
         set_state(sim, node, SIM_RUNNING);
@@ -447,7 +449,7 @@ MrTree *sim_see_kafka(Sim *sim) {
                 sim_quorum_see(sim, view);
         mr_tree_set(view, "quotas", mr_tree_copy(sim->quotas));
         mr_tree_set(mr_tree_need_map(view, "overrides"), "", mr_tree_copy(sim->shared));
-        mr_tree_set_string(view, "cluster_id", "simulated");
+        mr_tree_set_string(view, "cluster_id", sim->migration ? SIM_CLUSTER_ID : "simulated");
         mr_tree_set_int(view, "controller", controller);
         if (controller < 0 || n_open == 0)
                 mr_tree_set_string(view, "error", "no broker answers");

@@ -122,6 +122,7 @@ struct Sim {
         unsigned n_formatted;   /* disks of controllers that joined */
         MrTree *entities;       /* KIND → NAME → body */
         MrTree *replicas;       /* see replicas.h; may be NULL */
+        MrTree *migration;      /* see migration.h; may be NULL */
         const char *cluster_id; /* NULL: "first" */
         size_t n_topics, n_entity_changes, n_link_requests, n_named_entities;
         void (*on_entity_change)(Sim *sim, const char *name); /* when it is sent; may be NULL */

@@ -460,6 +460,7 @@ Sim *sim_free(Sim *sim) {
         mr_tree_free(sim->away);
         mr_tree_free(sim->entities);
         mr_tree_free(sim->replicas);
+        mr_tree_free(sim->migration);
         certificate_memo_free(sim->memo);
         free(sim->violation);
         sim_now = NULL;

@@ -1,0 +1,55 @@
+#pragma once
+
+/* How far a cluster is on its way from ZooKeeper to KRaft (KIP-866), on which both operands must
+ * agree. The record of the procedure names the phase. A status can be lost or restored, so the
+ * settings of the nodes overrule a record that does not fit them. */
+
+#include "procedure.h"
+
+#define MIGRATION_FLAG "zookeeper.metadata.migration.enable"
+
+typedef enum MigrationPhase {
+        MIGRATION_CHECKING,
+        MIGRATION_STARTING_CONTROLLERS,
+        MIGRATION_COPYING,
+        MIGRATION_SWITCHING_BROKERS,
+        MIGRATION_AWAITING_APPROVAL,
+        /* There is no way back from these two. */
+        MIGRATION_FINALIZING,
+        MIGRATION_REMOVING_ZOOKEEPER,
+        /* The rollback. */
+        MIGRATION_REVERTING_BROKERS,
+        MIGRATION_REMOVING_CONTROLLERS,
+        MIGRATION_RESTORING_BROKERS,
+        MIGRATION_NONE,
+} MigrationPhase;
+
+/* Where a broker or controller expects the metadata. */
+typedef enum MetadataMode {
+        MODE_UNKNOWN,
+        MODE_ZOOKEEPER,
+        MODE_BOTH, /* it has MIGRATION_FLAG */
+        MODE_KRAFT,
+        _MODE_MAX,
+} MetadataMode;
+
+typedef struct Migration {
+        MigrationPhase phase;
+        MigrationPhase recorded; /* MIGRATION_NONE without a readable record */
+        bool is_active;          /* the phase decides how nodes are configured */
+        const char *version;     /* of Kafka: the spec's, or the one that a migration keeps */
+        const char *cluster_id;  /* Kafka's own; may be NULL */
+
+        /* What exists. A node counts with its running and its applied settings. */
+        bool brokers[_MODE_MAX], controllers[_MODE_MAX];
+        const char *zookeeper_node, *unseen_node, *zookeeper_claim, *kraft_claim; /* one, or NULL */
+} Migration;
+
+extern const MrProcedureKind migration_kind;
+
+Migration migration_of(const MrResource *resource, const MrFacts *facts, MrArena *arena);
+bool migration_wants_zookeeper(const Migration *migration, const MrResource *resource);
+bool migration_wants_controllers(const Migration *migration, const MrResource *resource);
+/* Whether the user asks to remove the controllers again. */
+bool migration_is_abandoned(const MrResource *resource);
+MetadataMode migration_mode(const MrTree *settings);

@@ -1,0 +1,6 @@
+kafka_sources += files(
+  'compare.c',
+  'modes.c',
+  'phases.c',
+  'znodes.c',
+)

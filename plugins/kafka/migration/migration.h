@@ -1,0 +1,53 @@
+#pragma once
+
+/* The migration from ZooKeeper to KRaft. The phase gives each node a mode, and ordinary rolls do
+ * the rest. In the data of the record:
+ *
+ *      clusterId, kafkaVersion
+ *      metadata: {KIND: {NAME: DIGEST}}        as listed before the phase began */
+
+#include "plugins/kafka/cluster/cluster.h"
+
+#define MIGRATION_REASON "Migration"
+
+/* --- modes.c */
+
+/* Refuses ZooKeeper for a cluster whose status says that it has left it. */
+int migration_admit(const MrResource *resource, MrError *err);
+/* Refuses a spec that contradicts where the metadata is. */
+int migration_check_spec(KafkaCluster *cluster, MrError *err);
+/* Leaves out the controllers of a cluster that does not migrate, and refuses impossible roles. */
+int migration_select_nodes(KafkaCluster *cluster, MrError *err);
+/* Sets the ids of the cluster and the mode of each node. Storage must be settled. */
+int migration_settle(KafkaCluster *cluster, MrError *err);
+/* Whether a claim has, or gets, the identity of the cluster's time with ZooKeeper. Hosts never
+ * rewrite an identity, and Kafka never rewrites meta.properties. */
+bool migration_is_old_claim(const KafkaCluster *cluster, const KafkaNode *node, const char *claim);
+/* Whether the claims of this node go when it does, whatever the spec says. */
+bool migration_discards(const KafkaCluster *cluster, const KafkaNode *node);
+const char *migration_state(const KafkaCluster *cluster); /* status.kafkaMetadataState */
+
+/* --- phases.c */
+
+/* Sets the procedure if the cluster migrates. `out` must have the probes and the health. */
+void migration_desire(const KafkaCluster *cluster, MrDesired *out);
+/* Adds a probe with the credentials and nodes of the brokers' probe. The name is its protocol. */
+MrProbe *migration_add_probe(const KafkaCluster *cluster, const char *name, MrDesired *out);
+
+/* --- compare.c */
+
+/* Asks for a list of all metadata. Returns it, or NULL and what it waits for. */
+const MrTree *metadata_list(const KafkaCluster *cluster, MrDesired *out, const char **ret_waits);
+/* A copy of bounded size for the record. The caller frees it. */
+MrTree *metadata_summary(const MrTree *listed);
+/* What is missing or has changed since the summary, and how to accept that. NULL: nothing, or the
+ * user has accepted it. */
+const char *metadata_compare(const KafkaCluster *cluster, const MrTree *summary,
+                             const MrTree *listed);
+
+/* --- znodes.c; each returns what it waits for, or NULL */
+
+/* Whether the controllers have copied the metadata, and keep ZooKeeper up to date. */
+const char *znodes_await_copy(const KafkaCluster *cluster, MrDesired *out);
+/* Adds the next step that removes the traces of controllers. None of them may exist. */
+const char *znodes_reset(const KafkaCluster *cluster, MrDesired *out);

@@ -1,0 +1,427 @@
+/* When a migration begins, and when each of its phases is done. */
+
+#include "migration.h"
+
+#include "plugins/common/nodes/ensemble.h"
+
+#define ARMED_KEY "mayMigrate"
+/* A rollback must not wait long for a broker that the migration has broken. */
+#define PATIENCE_SEC 120
+
+typedef struct Run {
+        const KafkaCluster *cluster;
+        const Migration *migration;
+        MrDesired *out;
+        MrProcedure *procedure;
+        const char *asked; /* the annotation, or "" */
+} Run;
+
+MrProbe *migration_add_probe(const KafkaCluster *cluster, const char *name, MrDesired *out) {
+        MrProbe *items = mr_arena_new_array(cluster->arena, MrProbe, out->probes.n + 1),
+                *probe = &items[out->probes.n];
+
+        for (size_t i = 0; i < out->probes.n; i++)
+                items[i] = out->probes.items[i];
+        *probe = items[0];
+        probe->name = probe->protocol = name;
+        probe->also = (MrStrings){};
+        probe->exporter = NULL;
+        out->probes = (MrProbes){items, out->probes.n + 1};
+        return probe;
+}
+
+/* Marks a wait that only a user can end. */
+static const char *ask_user(const Run *run, const char *text) {
+        run->procedure->is_blocked = true;
+        return text;
+}
+
+/* --- checks; each returns what it waits for, or NULL */
+
+static const char *await_node(const Run *run, size_t i, MetadataMode mode) {
+        const KafkaCluster *cluster = run->cluster;
+        const KafkaNode *node = &cluster->nodes[i];
+        const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
+        const MrTree *flag = mr_tree_get(
+                mr_tree_get(mr_facts_view(cluster->facts, MIGRATION_PROBE), "migrating"),
+                node->name);
+
+        if (!run->out->health.items[i].is_ready)
+                return mr_arena_strf(cluster->arena, "%s is not ready", node->name);
+        if (migration_mode(fact->settings) != mode || migration_mode(mr_node_told(fact)) != mode)
+                return mr_arena_strf(cluster->arena, "%s has yet to restart", node->name);
+        if (node->is_controller && (!flag || mr_tree_bool(flag, false) != (mode == MODE_BOTH)))
+                return mr_arena_strf(cluster->arena, "%s has not confirmed its mode", node->name);
+        return NULL;
+}
+
+static const char *await_nodes(const Run *run, MetadataMode brokers) {
+        const KafkaCluster *cluster = run->cluster;
+        const char *waits = NULL;
+
+        for (size_t i = 0; i < cluster->n_nodes; i++) {
+                if (waits && run->out->health.items[i].is_ready)
+                        continue;
+                waits = await_node(run, i,
+                                   cluster->nodes[i].is_broker ? brokers : cluster->nodes[i].mode);
+        }
+        if (!waits && cluster->n_leftovers > 0)
+                return mr_arena_strf(cluster->arena, "%s is in no node pool",
+                                     cluster->leftovers[0].name);
+        return waits;
+}
+
+static const char *await_reverted(const Run *run) {
+        const KafkaCluster *cluster = run->cluster;
+
+        if (run->migration->brokers[MODE_KRAFT])
+                return await_nodes(run, MODE_BOTH) ?: "a broker still runs without ZooKeeper";
+        for (size_t i = 0; i < cluster->n_nodes; i++) {
+                const MrNodeFact *fact = mr_facts_node(cluster->facts, cluster->nodes[i].name);
+                if (cluster->nodes[i].is_broker && !run->out->health.items[i].is_ready && fact &&
+                    fact->restarts == 0 &&
+                    mr_facts_now(cluster->facts) - fact->since < PATIENCE_SEC)
+                        return await_node(run, i, MODE_BOTH);
+        }
+        return NULL;
+}
+
+/* --- changes of the phase */
+
+static const char *enter(const Run *run, MigrationPhase next) {
+        if (run->procedure->request == MR_PROCEDURE_PAUSE)
+                return ask_user(run, "it is paused; remove the annotation millrace.io/procedure");
+        if (next == MIGRATION_NONE)
+                run->procedure->kind = NULL;
+        mr_procedure_enter(run->procedure, next == MIGRATION_NONE ? 0 : next, run->cluster->facts);
+        return NULL;
+}
+
+/* Enters the phase if the metadata is as before, and records it for the next comparison. A rollback
+ * goes on even if nothing can be listed, because that may be its reason. */
+static const char *compare_and_enter(const Run *run, MigrationPhase next) {
+        const char *waits;
+        const MrTree *listed = metadata_list(run->cluster, run->out, &waits);
+        bool turns_back = next == MIGRATION_REVERTING_BROKERS;
+        MrTree *data = run->procedure->data;
+
+        if (!listed)
+                return (turns_back || next == MIGRATION_REMOVING_CONTROLLERS) &&
+                                       mr_facts_view(run->cluster->facts, "kafka-metadata")
+                               ? enter(run, next)
+                               : waits;
+        if (next <= MIGRATION_COPYING && mr_tree_get_string(listed, "moving"))
+                return mr_arena_strf(run->cluster->arena, "the reassignment of %s ends first",
+                                     mr_tree_get_string(listed, "moving"));
+        waits = turns_back ? NULL
+                           : metadata_compare(run->cluster, mr_tree_get(data, "metadata"), listed);
+        waits = waits ? ask_user(run, waits) : enter(run, next);
+        if (waits)
+                return waits;
+        /* The wait for the user is no step, and may take weeks. */
+        mr_tree_set(data, "metadata",
+                    metadata_summary(next == MIGRATION_AWAITING_APPROVAL ? NULL : listed));
+        return NULL;
+}
+
+static const char *check(const Run *run) {
+        const KafkaCluster *cluster = run->cluster;
+        const char *id = mr_tree_get_string(kafka_view(cluster), "cluster_id"),
+                   *waits = await_nodes(run, MODE_ZOOKEEPER) ?: znodes_reset(cluster, run->out);
+
+        if (waits || !id || !mr_matches(id, CLUSTER_ID_PATTERN))
+                return waits ?: "the brokers report no valid cluster id";
+        mr_tree_set_string(run->procedure->data, "clusterId", id);
+        mr_tree_set_string(run->procedure->data, "kafkaVersion", cluster->version->name);
+        return compare_and_enter(run, MIGRATION_STARTING_CONTROLLERS);
+}
+
+static const char *start_controllers(const Run *run) {
+        return await_nodes(run, MODE_ZOOKEEPER) ?: compare_and_enter(run, MIGRATION_COPYING);
+}
+
+static const char *copy(const Run *run) {
+        const char *waits =
+                await_nodes(run, MODE_BOTH) ?: znodes_await_copy(run->cluster, run->out);
+
+        return waits ?: compare_and_enter(run, MIGRATION_SWITCHING_BROKERS);
+}
+
+static const char *switch_brokers(const Run *run) {
+        return await_nodes(run, MODE_KRAFT) ?: compare_and_enter(run, MIGRATION_AWAITING_APPROVAL);
+}
+
+static const char *await_approval(const Run *run) {
+        if (!mr_streq(run->asked, "enabled"))
+                return ask_user(run,
+                                "the brokers run on KRaft; set the annotation " KRAFT_ANNOTATION
+                                " to enabled, which cannot be undone, or to rollback");
+        return await_nodes(run, MODE_KRAFT) ?: compare_and_enter(run, MIGRATION_FINALIZING);
+}
+
+static const char *finalize(const Run *run) {
+        return await_nodes(run, MODE_KRAFT) ?: compare_and_enter(run, MIGRATION_REMOVING_ZOOKEEPER);
+}
+
+static void release_node(const Run *run, const char *node) {
+        MrHealth *health = &run->out->health;
+        MrNodeHealth *items = mr_arena_new_array(run->cluster->arena, MrNodeHealth, health->n + 1);
+
+        for (size_t i = 0; i < health->n; i++)
+                items[i] = health->items[i];
+        items[health->n++] = (MrNodeHealth){.node = node, .is_ready = true, .may_stop = true};
+        health->items = items;
+}
+
+static const char *remove_zookeeper(const Run *run) {
+        const KafkaCluster *cluster = run->cluster;
+        const char *waits = NULL;
+        const MrNodeFact *fact;
+
+        for (size_t i = 0;
+             (fact = mr_facts_next_node(cluster->facts, cluster->resource->name, &i));)
+                if (ensemble_ordinal(cluster->resource, fact) >= 0 &&
+                    fact->state != MR_NODE_ABSENT) {
+                        release_node(run, fact->node);
+                        waits = mr_arena_strf(cluster->arena, "%s still exists", fact->node);
+                }
+        return waits ?: enter(run, MIGRATION_NONE);
+}
+
+static const char *revert_brokers(const Run *run) {
+        const char *waits = await_reverted(run);
+
+        if (waits)
+                return waits;
+        if (migration_is_abandoned(run->cluster->resource))
+                return znodes_await_copy(run->cluster, run->out)
+                               ?: compare_and_enter(run, MIGRATION_REMOVING_CONTROLLERS);
+        if (mr_streq(run->asked, "migration") && kafka_controllers(run->cluster) > 0)
+                return enter(run, MIGRATION_COPYING);
+        return ask_user(run, "the brokers use ZooKeeper again; set the annotation " KRAFT_ANNOTATION
+                             " to disabled to remove the controllers, or to migration");
+}
+
+/* The cluster has no controller meanwhile, so the znodes follow at once. */
+static const char *remove_controllers(const Run *run) {
+        const KafkaCluster *cluster = run->cluster;
+        const char *waits = NULL;
+
+        for (size_t i = 0; i < cluster->n_leftovers; i++) {
+                const KafkaLeftover *leftover = &cluster->leftovers[i];
+                const MrNodeFact *fact = mr_facts_node(cluster->facts, leftover->name);
+                if (leftover->was_controller)
+                        run->out->health.items[cluster->n_nodes + i].may_stop = true;
+                if (leftover->was_controller || !mr_node_told(fact))
+                        waits = mr_arena_strf(cluster->arena, "%s still exists", leftover->name);
+        }
+        waits = waits ?: znodes_reset(cluster, run->out);
+        return waits ?: enter(run, MIGRATION_RESTORING_BROKERS);
+}
+
+/* A controller that was slow to die may have claimed ZooKeeper once more. */
+static const char *restore_brokers(const Run *run) {
+        const char *waits =
+                znodes_reset(run->cluster, run->out) ?: await_nodes(run, MODE_ZOOKEEPER);
+
+        return waits ?: compare_and_enter(run, MIGRATION_NONE);
+}
+
+static const struct {
+        const char *(*advance)(const Run *run);
+        const char *activity;
+} steps[] = {
+        [MIGRATION_CHECKING] = {check, "checking the cluster for the migration"},
+        [MIGRATION_STARTING_CONTROLLERS] = {start_controllers, "starting the controllers"},
+        [MIGRATION_COPYING] = {copy, "connecting the brokers to the controllers"},
+        [MIGRATION_SWITCHING_BROKERS] = {switch_brokers, "switching the brokers to KRaft"},
+        [MIGRATION_AWAITING_APPROVAL] = {await_approval, "checking the migrated cluster"},
+        [MIGRATION_FINALIZING] = {finalize, "disconnecting the controllers from ZooKeeper"},
+        [MIGRATION_REMOVING_ZOOKEEPER] = {remove_zookeeper, "removing ZooKeeper"},
+        [MIGRATION_REVERTING_BROKERS] = {revert_brokers, "switching the brokers back to ZooKeeper"},
+        [MIGRATION_REMOVING_CONTROLLERS] = {remove_controllers, "removing the controllers"},
+        [MIGRATION_RESTORING_BROKERS] = {restore_brokers,
+                                         "disconnecting the brokers from the controllers"},
+};
+
+/* An old file may say "disabled". As in Strimzi, that does not undo a migration that is complete.
+ */
+static bool turns_back(const Run *run) {
+        return mr_streq(run->asked, "rollback") || run->procedure->request == MR_PROCEDURE_CANCEL ||
+               (mr_streq(run->asked, "disabled") &&
+                run->migration->phase != MIGRATION_AWAITING_APPROVAL);
+}
+
+static const char *advance(const Run *run) {
+        const Migration *m = run->migration;
+
+        if (m->unseen_node)
+                return mr_arena_strf(run->cluster->arena, "the host of %s is offline",
+                                     m->unseen_node);
+        if (m->phase <= MIGRATION_AWAITING_APPROVAL && turns_back(run))
+                return compare_and_enter(run, MIGRATION_REVERTING_BROKERS);
+        if (m->phase < MIGRATION_SWITCHING_BROKERS && !mr_streq(run->asked, "migration"))
+                return ask_user(run, "set the annotation " KRAFT_ANNOTATION
+                                     " to migration to go on, or to disabled to go back");
+        return steps[m->phase].advance(run);
+}
+
+/* --- the beginning */
+
+static bool is_current(const KafkaCluster *cluster, const char *version) {
+        const KafkaMetadata *metadata = version ? kafka_metadata(version) : NULL;
+
+        return !version ||
+               (metadata &&
+                metadata->level == kafka_metadata(cluster->version->metadata_version)->level);
+}
+
+static const char *obstacle_of_brokers(const KafkaCluster *cluster) {
+        const MrTree *hosted = mr_tree_find(kafka_view(cluster), "partitions.hosted", false);
+        MrStrings ids = {};
+
+        for (size_t i = 0; i < cluster->n_nodes; i++) {
+                const MrNodeFact *fact = mr_facts_node(cluster->facts, cluster->nodes[i].name);
+                if (cluster->nodes[i].kept_because)
+                        return "the scale-down ends first";
+                if (fact &&
+                    (!is_current(cluster, mr_tree_get_string(fact->settings,
+                                                             "inter.broker.protocol.version")) ||
+                     (fact->version && !mr_streq(fact->version, cluster->version->name))))
+                        return "the upgrade of Kafka ends first";
+                mr_strings_add(cluster->arena, &ids, kafka_id_text(cluster, cluster->nodes[i].id));
+        }
+        /* The controllers would wait for that broker for ever. */
+        for (size_t i = 0; i < mr_tree_size(hosted); i++)
+                if (mr_tree_int(mr_tree_at(hosted, i), 0) > 0 &&
+                    !mr_strings_has(&ids, mr_tree_key(hosted, i)))
+                        return mr_arena_strf(
+                                cluster->arena,
+                                "broker %s has replicas but is not in the spec; reassign them",
+                                mr_tree_key(hosted, i));
+        return NULL;
+}
+
+static const char *find_obstacle(const Run *run) {
+        const KafkaCluster *cluster = run->cluster;
+        _cleanup_(mr_tree_freep) MrTree *record = mr_procedure_stored(cluster->facts);
+
+        if (!cluster->idle_pool)
+                return "no node pool has the role controller; see 'millctl help migrate'";
+        if (cluster->idle_pool_is_ephemeral)
+                return "the controllers restart during a migration; give them persistent storage";
+        if (!cluster->spec->kafka->version)
+                return "the default version differs without ZooKeeper; set spec.kafka.version";
+        if (!is_current(cluster, cluster->spec->kafka->metadata_version) ||
+            !is_current(cluster, mr_pairs_get(&cluster->spec->kafka->config,
+                                              "inter.broker.protocol.version")))
+                return "inter.broker.protocol.version and spec.kafka.metadataVersion must match "
+                       "the Kafka version; raise or remove them";
+        if (run->migration->kraft_claim)
+                return mr_arena_strf(
+                        cluster->arena,
+                        "storage %s has outdated metadata of an earlier controller; delete it",
+                        run->migration->kraft_claim);
+        if (migration_is_abandoned(cluster->resource))
+                return "it is cancelled; remove the annotation millrace.io/procedure";
+        if (record && run->migration->recorded == MIGRATION_NONE)
+                return "the procedure in status.procedure ends first";
+        if (ensemble_plan(cluster->resource, cluster->facts).is_changing)
+                return "ZooKeeper changes its size first";
+        return obstacle_of_brokers(cluster);
+}
+
+/* Earlier versions stored the request without acting on it, and an upgrade must restart no node. */
+static bool is_request_new(const Run *run) {
+        _cleanup_(mr_tree_freep) MrTree *status =
+                mr_status_stored(run->cluster->facts, run->cluster->resource);
+        bool is_asked = mr_streq(run->asked, "migration") && run->cluster->idle_pool,
+             is_new = !is_asked || run->migration->is_active ||
+                      !mr_tree_get(status, "kafkaMetadataState") ||
+                      mr_tree_get_bool(status, ARMED_KEY, false);
+
+        if (is_new && (status || is_asked))
+                mr_tree_set_bool(run->out->status, ARMED_KEY, true);
+        return is_new;
+}
+
+static bool may_begin(const Run *run, bool is_new) {
+        const KafkaCluster *cluster = run->cluster;
+
+        if (cluster->is_kraft)
+                return false;
+        if (!mr_streq(run->asked, "migration")) {
+                if (cluster->idle_pool)
+                        mr_parts_block(run->out->parts, MIGRATION_REASON,
+                                       "the controllers of the pool %s run only with the "
+                                       "annotation " KRAFT_ANNOTATION
+                                       "=migration; set it, or delete the pool",
+                                       cluster->idle_pool);
+                /* For a cluster that was deleted during a migration. */
+                if (mr_streq(run->asked, "rollback") && !run->migration->kraft_claim &&
+                    !run->migration->unseen_node)
+                        (void) znodes_reset(cluster, run->out);
+                return false;
+        }
+        const char *obstacle =
+                is_new ? find_obstacle(run)
+                       : "the annotation " KRAFT_ANNOTATION
+                         " was set under an earlier millrace; remove it, and set it again";
+        if (obstacle)
+                mr_parts_block(run->out->parts, MIGRATION_REASON,
+                               "the cluster stays with ZooKeeper: %s", obstacle);
+        return !obstacle;
+}
+
+/* Brokers that use ZooKeeper cannot tell the state of the quorum. */
+static void probe_controllers(const KafkaCluster *cluster, MrDesired *out) {
+        MrProbe *probe = migration_add_probe(cluster, MIGRATION_PROBE, out);
+
+        probe->endpoint = ENDPOINT_CONTROL;
+        probe->nodes = (MrStrings){};
+        for (size_t i = 0; i < cluster->n_nodes; i++)
+                if (cluster->nodes[i].is_controller)
+                        mr_strings_add(cluster->arena, &probe->nodes, cluster->nodes[i].name);
+}
+
+/* Records the first phase, or the one that the nodes are in. */
+static void record_phase(const Run *run) {
+        const KafkaCluster *cluster = run->cluster;
+        MrProcedure *procedure = run->procedure;
+
+        procedure->kind = &migration_kind;
+        procedure->data = mr_parts_own(run->out->parts, mr_tree_new_map());
+        mr_tree_set_string(procedure->data, "clusterId", run->migration->cluster_id);
+        mr_tree_set_string(procedure->data, "kafkaVersion", cluster->version->name);
+        mr_procedure_enter(procedure,
+                           run->migration->is_active ? run->migration->phase : MIGRATION_CHECKING,
+                           cluster->facts);
+        procedure->activity = steps[procedure->phase].activity;
+}
+
+void migration_desire(const KafkaCluster *cluster, MrDesired *out) {
+        const Migration *m = &cluster->migration;
+        MrProcedure *procedure = &out->procedure;
+        Run run = {cluster, m, out, procedure,
+                   mr_pairs_get(&cluster->resource->annotations, KRAFT_ANNOTATION) ?: ""};
+
+        if (cluster->resource->is_deleted)
+                return;
+        if (m->recorded != MIGRATION_NONE)
+                *procedure = mr_procedure_read(&migration_kind, cluster->resource, cluster->facts,
+                                               out->parts);
+        bool is_new = !cluster->is_kraft && is_request_new(&run);
+        if (!m->is_active && !may_begin(&run, is_new)) {
+                procedure->kind = NULL;
+                return;
+        }
+        if (kafka_controllers(cluster) > 0)
+                probe_controllers(cluster, out);
+        if (!procedure->kind || m->phase != m->recorded)
+                return record_phase(&run);
+        const char *waits = advance(&run), *activity = steps[procedure->phase].activity;
+        procedure->activity =
+                waits ? mr_arena_strf(cluster->arena, "%s: %s", activity, waits) : activity;
+        if (procedure->is_blocked)
+                mr_parts_block(out->parts, MIGRATION_REASON, "the migration waits: %s", waits);
+}

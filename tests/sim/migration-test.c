@@ -1,0 +1,388 @@
+/* A cluster leaves ZooKeeper, or returns to it. world/migration.c checks the order of the steps. */
+
+#include "sim/world/migration.h"
+#include "small-cluster.h"
+
+#define STORAGE "storage: {type: persistent-claim, size: 1Gi}"
+#define POOL(name, role, rest)                                                                     \
+        "apiVersion: kafka.strimzi.io/v1beta2\nkind: KafkaNodePool\nmetadata: {name: " name        \
+        ", labels: {strimzi.io/cluster: c}}\nspec: {roles: [" role "], " rest "}\n"
+#define BROKERS POOL("kafka", "broker", "replicas: 2, " STORAGE)
+#define CONTROLLERS(n) POOL("controller", "controller", "replicas: " n ", " STORAGE)
+#define ASK(value) "metadata: {annotations: {strimzi.io/kraft: " value "}}"
+#define TICK (50 * SIM_MSEC)
+
+static Sim *cluster(uint64_t seed, const char *controllers) {
+        Sim *sim = sim_new(seed);
+
+        sim->start_usec = 600 * SIM_MSEC;
+        sim->catch_up_usec = 200 * SIM_MSEC;
+        sim_migration_init(sim);
+        sim_start(sim);
+        sim_apply(sim, SPEC("512m"));
+        assert_true(sim_settle(sim, 300));
+        sim_apply(sim, BROKERS);
+        sim_apply(sim, controllers);
+        return sim;
+}
+
+static int with_pools(void **state) {
+        *state = cluster(7, CONTROLLERS("1"));
+        return 0;
+}
+
+static void patch(Sim *sim, const char *yaml) {
+        sim_patch(sim, "Kafka", "c", yaml);
+}
+
+static char *plan_text(Sim *sim) {
+        _cleanup_(mr_tree_freep) MrTree *plan = sim_plan(sim, "Kafka", "c");
+        _cleanup_buf_ MrBuf text = {};
+
+        mr_json_write(plan, 0, &text);
+        return mr_strdup(mr_buf_text(&text));
+}
+
+/* A phase of the procedure, or a state. */
+static bool is_in(Sim *sim, const char *name) {
+        return mr_streq(condition(sim, "procedure.phase"), name) ||
+               mr_streq(condition(sim, "kafkaMetadataState"), name);
+}
+
+/* `mishap` happens once as each phase begins, and once within it. It may be NULL. */
+static void reach_despite(Sim *sim, const char *name, void (*mishap)(Sim *sim)) {
+        _cleanup_(mr_tree_freep) MrTree *seen = mr_tree_new_map();
+        uint64_t again = UINT64_MAX;
+
+        for (uint64_t i = 0; i < 12000 && !sim->violation && !is_in(sim, name); i++) {
+                bool is_new = !mr_tree_get(seen, condition(sim, "procedure.phase"));
+                mr_tree_set(seen, condition(sim, "procedure.phase"), NULL);
+                again = is_new ? i + 1 + sim_random(sim, 30) : again;
+                if (mishap && (is_new || i == again))
+                        mishap(sim);
+                sim_run(sim, TICK);
+        }
+        if (!sim->violation && is_in(sim, name))
+                return;
+        printf("%s%s\n", mr_buf_text(&sim->trace), plan_text(sim));
+        fail_msg("seed %d: not in %s: %s", (int) sim->seed, name,
+                 sim->violation ?: condition(sim, "procedure.phase"));
+}
+
+static void reach(Sim *sim, const char *yaml, const char *name) {
+        patch(sim, yaml);
+        reach_despite(sim, name, NULL);
+}
+
+static int pids(const Sim *sim) {
+        int sum = 0;
+
+        for (size_t i = 0; i < sim->n_nodes; i++)
+                sum += sim->nodes[i]->pid;
+        return sum;
+}
+
+/* No node starts or stops, and the plan says why. */
+static void assert_waits(Sim *sim, const char *words) {
+        int before = pids(sim);
+
+        sim_run(sim, 20 * SIM_SEC);
+        assert_well(sim);
+        _cleanup_free_ char *text = plan_text(sim);
+        if (!strstr(text, words))
+                fail_msg("no \"%s\" in %s", words, text);
+        assert_int_equal(pids(sim), before);
+}
+
+static void set_status(Sim *sim, MrTree *take_status) {
+        sim_stop(sim);
+        assert_true(store_update_status(sim->store, "Kafka", "default", "c", take_status, 0,
+                                        NULL) >= 0);
+        mr_tree_free(take_status);
+        sim_start(sim);
+}
+
+static void drop_from_status(Sim *sim, const char *key) {
+        MrTree *status = sim_status(sim, "Kafka", "c");
+
+        mr_tree_remove(status, key);
+        set_status(sim, status);
+}
+
+static void lose_record(Sim *sim) {
+        drop_from_status(sim, "procedure");
+}
+
+static void assert_settled(Sim *sim, const char *state) {
+        reach_despite(sim, state, NULL);
+        assert_true(sim_settle(sim, 300));
+        sim_check_settled(sim);
+        assert_well(sim);
+        assert_string_equal(condition(sim, "procedure.phase"), "");
+        assert_true(!sim_node(sim, "c-zookeeper-0") == mr_streq(state, "KRaft"));
+        assert_true(!sim_node(sim, "c-controller-2") == mr_streq(state, "ZooKeeper"));
+        assert_non_null(mr_tree_get(sim->claims, "data-c-zookeeper-0"));
+}
+
+static void migrate(Sim *sim) {
+        reach(sim, ASK("migration"), "KRaftPostMigration");
+        reach(sim, ASK("enabled"), "KRaft");
+}
+
+static void there_and_back_and_there(Sim *sim, void (*mishap)(Sim *sim)) {
+        static const MrPair legs[] = {
+                {ASK("migration"), "KRaftPostMigration"},
+                {ASK("rollback"), "RevertingBrokers"},
+                {ASK("disabled"), "ZooKeeper"},
+                {ASK("migration"), "KRaftPostMigration"},
+                {ASK("enabled"), "KRaft"},
+        };
+
+        for (size_t i = 0; i < MR_ELEMENTS(legs); i++) {
+                patch(sim, legs[i].key);
+                reach_despite(sim, legs[i].value, mishap);
+        }
+        assert_settled(sim, "KRaft");
+}
+
+static void the_annotations_lead_through_the_states_of_strimzi(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = cluster(1, CONTROLLERS("3"));
+
+        assert_waits(sim, "run only with the annotation");
+        reach(sim, ASK("migration"), "KRaftMigration");
+        reach(sim, ASK("migration"), "KRaftDualWriting");
+        reach(sim, ASK("migration"), "KRaftPostMigration");
+        patch(sim, ASK("disabled"));
+        assert_waits(sim, "cannot be undone");
+        reach(sim, ASK("rollback"), "KRaftDualWriting");
+        sim_run(sim, 5 * SIM_SEC);
+        sim_delete(sim, "KafkaNodePool", "controller");
+        assert_waits(sim, "to disabled");
+        patch(sim, ASK("disabled"));
+        assert_settled(sim, "ZooKeeper");
+        assert_int_equal(sim->n_data_removed, 3);
+        sim_apply(sim, CONTROLLERS("3"));
+        reach(sim, ASK("migration"), "KRaftPostMigration");
+        reach(sim, ASK("enabled"), "PreKRaft");
+        patch(sim, ASK("rollback"));
+        reach_despite(sim, "RemovingZooKeeper", NULL);
+        patch(sim, ASK("enabled"));
+        assert_settled(sim, "KRaft");
+}
+
+static void a_migration_survives_crashes_in_every_phase(void **state) {
+        there_and_back_and_there(*state, sim_crash);
+}
+
+static void a_migration_survives_the_loss_of_its_record_in_every_phase(void **state) {
+        there_and_back_and_there(*state, lose_record);
+}
+
+static void every_phase_before_the_approval_can_be_cancelled(void **state) {
+        static const char *const phases[] = {"Checking", "StartingControllers", "CopyingMetadata",
+                                             "SwitchingBrokers", "AwaitingApproval"};
+        Sim *sim = *state;
+
+        for (size_t i = 0; i < MR_ELEMENTS(phases); i++) {
+                patch(sim, "metadata: {annotations: {millrace.io/procedure: null}}");
+                reach(sim, ASK("migration"), phases[i]);
+                sim_run(sim, i * 300 * SIM_MSEC);
+                patch(sim, "metadata: {annotations: {millrace.io/procedure: cancel}}");
+                assert_settled(sim, "ZooKeeper");
+                assert_int_equal(mr_tree_size(mr_tree_get(sim->migration, "znodes")), 1);
+        }
+}
+
+static void a_restored_status_does_not_bring_zookeeper_back(void **state) {
+        reach(*state, ASK("migration"), "CopyingMetadata");
+        MrTree *old = sim_status(*state, "Kafka", "c");
+
+        migrate(*state);
+        patch(*state, ASK("migration"));
+        set_status(*state, old);
+        assert_waits(*state, "cannot go back");
+}
+
+static void an_old_spec_is_refused_even_after_a_deletion(void **state) {
+        Sim *sim = *state;
+
+        migrate(sim);
+        patch(sim, ASK("null"));
+        assert_waits(sim, "cannot go back");
+        sim->in_deletion = true;
+        sim_delete(sim, "Kafka", "c");
+        sim_run(sim, 60 * SIM_SEC);
+        assert_int_equal(sim->n_nodes, 0);
+        sim->in_deletion = false;
+        sim_apply(sim, SPEC("512m"));
+        assert_waits(sim, "has migrated to KRaft");
+        patch(sim, "spec: {zookeeper: null}");
+        sim_apply(sim, BROKERS "---\n" CONTROLLERS("1"));
+        assert_settled(sim, "KRaft");
+}
+
+static void a_migrated_broker_does_not_start_on_a_vanished_disk(void **state) {
+        migrate(*state);
+        sim_node_down(*state, sim_node(*state, "c-kafka-1"), SIM_FAILED);
+        sim_lose_disk(*state, "data-c-kafka-1", true);
+        assert_waits(*state, "has lost its data");
+}
+
+static void a_missing_topic_stops_the_migration_until_the_user_accepts_that(void **state) {
+        Sim *sim = *state;
+        MrTree *topics = mr_tree_get(sim->migration, "topics");
+
+        reach(sim, ASK("migration"), "SwitchingBrokers");
+        mr_tree_remove(topics, "orders");
+        mr_tree_set_string(topics, "new", "1");
+        patch(sim, ASK("enabled"));
+        sim_run(sim, 20 * SIM_SEC);
+        assert_waits(sim, "step: topic orders is missing; if");
+        _cleanup_free_ char *text = plan_text(sim);
+        _cleanup_free_ char *yaml =
+                mr_strf("metadata: {annotations: {millrace.io/accept-metadata: %.8s}}",
+                        strrchr(text, '=') + 1);
+        reach(sim, yaml, "KRaft");
+}
+
+static void many_topics_are_compared_in_groups(void **state) {
+        Sim *sim = *state;
+
+        for (int i = 0; i < 600; i++) {
+                _cleanup_free_ char *name = mr_strf("t%d", i);
+                mr_tree_set_string(mr_tree_get(sim->migration, "topics"), name, "1");
+        }
+        reach(sim, ASK("migration"), "CopyingMetadata");
+        mr_tree_set_string(mr_tree_get(sim->migration, "topics"), "t7", "2");
+        sim_run(sim, 20 * SIM_SEC);
+        assert_waits(sim, "topic in group #");
+}
+
+static void the_controllers_stay_while_zookeeper_lags(void **state) {
+        Sim *sim = *state;
+
+        reach(sim, ASK("migration"), "KRaftPostMigration");
+        mr_tree_set_int(sim->migration, "lag", 1000);
+        reach(sim, ASK("rollback"), "KRaftDualWriting");
+        patch(sim, ASK("disabled"));
+        sim_run(sim, 5 * SIM_SEC);
+        assert_waits(sim, "ZooKeeper lacks the latest metadata");
+}
+
+static void other_changes_wait_during_a_migration(void **state) {
+        reach(*state, ASK("migration"), "KRaftPostMigration");
+        patch(*state, "spec: {kafka: {version: 3.9.0}}");
+        assert_waits(*state, "the change to Kafka 3.9.0 waits");
+        sim_patch(*state, "KafkaNodePool", "kafka", "spec: {replicas: 1}");
+        assert_waits(*state, "c-kafka-1 stays");
+        assert_true(is_told(*state, "ProcedureWaits", "the scale-down waits"));
+        patch(*state, "spec: {zookeeper: null}");
+        assert_waits(*state, "still needs ZooKeeper");
+}
+
+static void a_request_from_before_the_upgrade_starts_nothing(void **state) {
+        patch(*state, ASK("migration"));
+        drop_from_status(*state, "mayMigrate");
+        assert_waits(*state, "under an earlier millrace");
+        patch(*state, ASK("null"));
+        assert_waits(*state, "run only with the annotation");
+        reach(*state, ASK("migration"), "KRaftMigration");
+}
+
+static void unfit_specs_start_no_migration(void **state) {
+        patch(*state, ASK("enabled"));
+        assert_waits(*state, "still has the metadata");
+        patch(*state, ASK("migration") "\nspec: {kafka: {metadataVersion: 3.8-IV0}}");
+        assert_waits(*state, "must match the Kafka version");
+        patch(*state, "spec: {kafka: {version: null}}");
+        assert_waits(*state, "set spec.kafka.version");
+        sim_apply(*state,
+                  POOL("controller", "controller", "replicas: 1, storage: {type: ephemeral}"));
+        assert_waits(*state, "persistent storage");
+        sim_delete(*state, "KafkaNodePool", "kafka");
+        assert_waits(*state, "name it kafka");
+        sim_apply(*state, POOL("kafka", "broker, controller", "replicas: 2, " STORAGE));
+        assert_waits(*state, "cannot be controllers");
+}
+
+static bool lacks_status(const MrPlatform *platform _unused_, const char *kind _unused_,
+                         const char *ns _unused_, const char *name _unused_) {
+        return false;
+}
+
+static void no_node_changes_until_the_api_server_has_the_phase(void **state) {
+        Sim *sim = *state;
+
+        sim->ops.has_status = lacks_status;
+        patch(sim, ASK("migration"));
+        assert_waits(sim, "must store status.procedure");
+        assert_true(is_in(sim, "Checking"));
+        sim->ops.has_status = NULL;
+        reach_despite(sim, "CopyingMetadata", NULL);
+        sim->ops.has_status = lacks_status;
+        assert_waits(sim, "must store status.procedure");
+}
+
+static void live_a_day(uint64_t seed) {
+        static const char *const wishes[] = {ASK("migration"), ASK("migration"), ASK("rollback"),
+                                             ASK("disabled"), ASK("null")};
+        _cleanup_(sim_freep) Sim *sim =
+                cluster(seed, seed % 2 ? CONTROLLERS("3") : CONTROLLERS("1"));
+
+        patch(sim, ASK("migration"));
+        for (int i = 0; i < 12 && !sim->violation; i++) {
+                sim_run(sim, sim_random(sim, 6 * SIM_SEC));
+                if (sim_chance(sim, 35))
+                        patch(sim, wishes[sim_random(sim, MR_ELEMENTS(wishes))]);
+                else
+                        sim_fault(sim);
+        }
+        sim->observe_fails = sim->apply_fails = sim->look_fails = 0;
+        sim->crash_after = SIZE_MAX;
+        for (size_t i = 0; i < sim->n_nodes; i++)
+                sim->nodes[i]->is_broken = sim->nodes[i]->is_masked = false;
+        for (size_t i = 0; i < sim->n_nodes; i++)
+                sim_release(sim, sim->nodes[i]->instance);
+        sim_host_changed(sim);
+        patch(sim, ASK("migration"));
+        sim_run(sim, 60 * SIM_SEC);
+        reach_despite(sim, "AwaitingApproval", NULL);
+        patch(sim, ASK("enabled"));
+        assert_settled(sim, "KRaft");
+}
+
+/* MILLRACE_SIM_SEED is the first day, and MILLRACE_SIM_SEEDS their number. */
+static void random_requests_and_faults_end_in_kraft(void **state _unused_) {
+        uint64_t first = strtoull(getenv("MILLRACE_SIM_SEED") ?: "1", NULL, 10),
+                 n = strtoull(getenv("MILLRACE_SIM_SEEDS")
+                                      ?: getenv("MILLRACE_QUICK") ? "2"
+                                                                  : "12",
+                              NULL, 10);
+
+        for (uint64_t seed = first; seed < first + n; seed++)
+                live_a_day(seed);
+}
+
+#define WITH_POOLS(f) cmocka_unit_test_setup_teardown(f, with_pools, tear_down)
+
+int main(void) {
+        const struct CMUnitTest tests[] = {
+                cmocka_unit_test(the_annotations_lead_through_the_states_of_strimzi),
+                WITH_POOLS(a_migration_survives_crashes_in_every_phase),
+                WITH_POOLS(a_migration_survives_the_loss_of_its_record_in_every_phase),
+                WITH_POOLS(every_phase_before_the_approval_can_be_cancelled),
+                WITH_POOLS(a_restored_status_does_not_bring_zookeeper_back),
+                WITH_POOLS(an_old_spec_is_refused_even_after_a_deletion),
+                WITH_POOLS(a_migrated_broker_does_not_start_on_a_vanished_disk),
+                WITH_POOLS(a_missing_topic_stops_the_migration_until_the_user_accepts_that),
+                WITH_POOLS(many_topics_are_compared_in_groups),
+                WITH_POOLS(the_controllers_stay_while_zookeeper_lags),
+                WITH_POOLS(other_changes_wait_during_a_migration),
+                WITH_POOLS(a_request_from_before_the_upgrade_starts_nothing),
+                WITH_POOLS(unfit_specs_start_no_migration),
+                WITH_POOLS(no_node_changes_until_the_api_server_has_the_phase),
+                cmocka_unit_test(random_requests_and_faults_end_in_kraft),
+        };
+
+        return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -86,6 +86,11 @@ const Verb ctl_verbs[] = {
          "Data that only this node had is lost. A node that still has its data is refused.\n"
          "If half or more of the controllers are lost, they wait for 'millctl recover'.\n",
          verb_renew},
+        {"migrate", "n=!^t", "kafka NAME", "move a cluster from ZooKeeper to KRaft",
+         "It adds a pool of controllers, switches the brokers to KRaft, and prints the resources "
+         "to\n"
+         "keep. It stops before the last step. Run it again with --finalize or --rollback.\n",
+         verb_migrate},
         {"recover", "nLut", "CLUSTER",
          "restore a lost majority of controllers from the best survivor",
          "It shows what it would do and what may be lost. With --lose-data, it does that.\n",

@@ -38,6 +38,9 @@ const Option ctl_options[] = {
         {'k', 0, "package", "FILE", "install this package, and not a copy of this host's"},
         {'u', 0, "user", "USER", "log in as this user, who needs sudo (default: root)"},
         {'L', 0, "lose-data", NULL, "go on even if lost disks had the only copy of some data"},
+        {'=', 0, "dry-run", NULL, "show what would be done, and change nothing"},
+        {'!', 0, "finalize", NULL, "remove ZooKeeper; this cannot be undone"},
+        {'^', 0, "rollback", NULL, "return to ZooKeeper, and delete the controllers' data"},
         {'<', 0, "from", "SOURCE", "an archive, its URL, or a directory (default: apache.org)"},
         {'5', 0, "sha512", "SUM", "the archive's checksum (default: from SOURCE.sha512)"},
         {'1', 0, "role", "ROLE", "view or edit"},
@@ -169,6 +172,15 @@ static int option_store(Options *options, const Option *option, const char *valu
                 return 0;
         case 'W':
                 options->no_wait = true;
+                return 0;
+        case '=':
+                options->dry_run = true;
+                return 0;
+        case '!':
+                options->finalize = true;
+                return 0;
+        case '^':
+                options->rollback = true;
                 return 0;
         case 'L':
                 options->lose_data = true;

@@ -33,6 +33,7 @@ typedef struct Options {
         bool host_key;
         const char *zones, *package, *user; /* of `host` */
         bool lose_data;
+        bool dry_run, finalize, rollback;
         const char *host;                    /* of `logs` */
         const char *from, *sha512;           /* of `install` */
         const char *role, *expires, *revoke; /* of `kubeconfig` */

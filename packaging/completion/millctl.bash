@@ -125,7 +125,7 @@ _millctl() {
                 if [[ $cur == *.* ]]; then _millctl_words fields "${cur%.*}"; else _millctl_words kinds; fi
                 compopt -o nospace 2>/dev/null
                 ;;
-        get | describe | edit | scale | delete | plan | wait | crd | pause | resume | annotate)
+        get | describe | edit | scale | migrate | delete | plan | wait | crd | pause | resume | annotate)
                 if ((${#words[@]} > 0)); then _millctl_words names "${words[0]}"; else _millctl_words kinds; fi
                 ;;
         esac

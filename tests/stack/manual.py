@@ -45,7 +45,7 @@ def matches(wanted, found):
 
 def run(prefix, command):
     done = subprocess.run(prefix + [command], stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                          stderr=subprocess.STDOUT, timeout=400)
+                          stderr=subprocess.STDOUT, timeout=900)
     return done.stdout.decode().splitlines()
 
 

@@ -14,6 +14,7 @@ ctl_sources += files(
   'install.c',
   'kubeconfig.c',
   'logs.c',
+  'migrate.c',
   'move.c',
   'plan.c',
   'rebalance.c',

@@ -33,6 +33,15 @@ static void report_gone(Reference *reference) {
                    reference->name);
 }
 
+/* A task knows its own ConfigMap by the owner reference. */
+static bool is_of_task(const Reference *reference, const MrTree *metadata) {
+        const Followed *owner = follow_find_kind(
+                reference->group->follow,
+                mr_tree_string(mr_tree_find(metadata, "ownerReferences[0].kind", false)));
+
+        return owner && owner->kind->is_task;
+}
+
 static void on_put(void *userdata, MrTree *object) {
         Reference *reference = userdata;
         const MrFollowing *core = reference->group->follow->core;
@@ -56,7 +65,8 @@ static void on_put(void *userdata, MrTree *object) {
         }
         mr_tree_remove(metadata, "managedFields");
         mr_tree_remove(metadata, "annotations");
-        mr_tree_remove(metadata, "ownerReferences");
+        if (!is_of_task(reference, metadata))
+                mr_tree_remove(metadata, "ownerReferences");
         reference->is_reported = true;
         core->seen(core->userdata, reference->group->kind, object);
 }

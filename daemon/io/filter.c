@@ -13,8 +13,6 @@
 
 #define SIZE_MAX_KIB 1024U
 
-extern char **environ;
-
 typedef struct Pipes {
         int in[2], out[2], errors[2];
 } Pipes;

@@ -303,7 +303,7 @@ static int read_entry(Reader *reader, const yaml_event_t *event, unsigned depth,
                       MrTree **merged) {
         bool is_merge = is_merge_key(event);
         _cleanup_free_ TreeKey *key = NULL;
-        MrTree *value;
+        MrTree *value = NULL;
 
         int r = is_merge ? 0 : read_key(reader, event, &key);
         if (r < 0)

@@ -41,8 +41,8 @@ static const char *const script[] = {
         "}",
         "maven() {",
         "  if [ \"$1\" = --config ]; then settings=$(cat \"$2\"); else settings=$2; fi",
-        "  printf '%s<proxies>%s</proxies></settings>' \"${settings%</settings>}\" >settings.xml "
-        "\\",
+        ("  printf '%s<proxies>%s</proxies></settings>' \"${settings%</settings>}\" >settings.xml "
+         "\\"),
         "    \"$(proxy http \"$http_proxy\"; proxy https \"${https_proxy:-$HTTPS_PROXY}\")\"",
         "  printf '<project><modelVersion>4.0.0</modelVersion><groupId>millrace</groupId>",
         "    <artifactId>artifacts</artifactId><version>1</version><dependencies><dependency>",

@@ -55,7 +55,7 @@ static void assert_told(const Seen *seen, const char *scope, const char *key, co
 
 /* A controller reads neither a broker's value nor, while it runs, its file. */
 static void what_controllers_go_by_is_set_for_the_cluster(void **state _unused_) {
-        static const char *const options[] = {UNCLEAN ": false",
+        static const char *const options[] = {(UNCLEAN ": false"),
                                               "min.insync.replicas: 2",
                                               "max.connections: 7",
                                               "max.connections.per.ip: 7",

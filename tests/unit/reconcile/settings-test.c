@@ -9,7 +9,7 @@
 #include <cmocka.h>
 
 #include "model/facts.h"
-#include "plugins/kafka/config/entity.c" /* NOLINT(bugprone-suspicious-include) */
+#include "plugins/kafka/config/entity.c"
 #include "reconcile/entities.h"
 #include "str.h"
 

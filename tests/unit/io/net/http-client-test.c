@@ -107,8 +107,8 @@ static void a_body_until_the_end_of_the_connection_is_read(void **state) {
 }
 
 static void chunks_are_put_together_however_they_arrive(void **state) {
-        static const char *const parts[] = {"HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 "
-                                            "OK\r\nTransfer-Encoding: chunked\r\n\r\n1",
+        static const char *const parts[] = {("HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 "
+                                             "OK\r\nTransfer-Encoding: chunked\r\n\r\n1"),
                                             "\r\na",
                                             "\r",
                                             "\n2;x=y\r\nb",

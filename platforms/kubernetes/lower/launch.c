@@ -68,6 +68,17 @@ static void add_expected(const Lowering *lowering, const MrWorkload *workload, M
         }
 }
 
+/* A volume that was added or emptied must be prepared although the first one is. */
+static void add_unprepared(const Lowering *lowering, const MrWorkload *workload, MrBuf *out) {
+        if (!workload->prepare_class || workload->directories.n < 2 || !lower_is_live(lowering))
+                return;
+        PART_EACH (part, lowering->parts, MR_PART_VOLUME)
+                if (part->volume.marker && mr_streq(part->volume.node, workload->node))
+                        mr_buf_printf(out, "prepared-too %s/%s\n",
+                                      lower_volume_path(lowering, &part->volume),
+                                      part->volume.marker);
+}
+
 static void add_ports(const Lowering *lowering, const MrWorkload *workload, MrBuf *out) {
         PART_EACH (part, lowering->parts, MR_PART_ENDPOINT)
                 if (part->endpoint.is_ready_check && mr_streq(part->endpoint.node, workload->node))
@@ -157,6 +168,7 @@ int lower_launch(Lowering *lowering, const MrWorkload *workload, const char **re
                 return r;
         /* These lines do not affect a running process, so they stay out of the digest. */
         add_expected(lowering, workload, &out);
+        add_unprepared(lowering, workload, &out);
         place_add_lines(lowering, workload, &out);
         mr_digest(mr_buf_text(&running), running.size, ret_digest);
         *ret = mr_arena_strdup(lowering->arena, mr_buf_text(&out));

@@ -47,13 +47,20 @@ static bool has_files(const Seen *seen, const char *ns, const char *node) {
         return files && mr_tree_get_string(files->state, KNOWN_KEY);
 }
 
-/* Records which node uses the claim and whether it holds data. All claims of a ready node do. */
+bool pod_mounts(const Object *pod, const char *claim) {
+        const MrTree *claims = pod ? mr_tree_get(pod->state, "claims") : NULL;
+
+        return pod && (!claims || mr_tree_get(claims, claim));
+}
+
+/* Records which node uses the claim and whether it holds data. All claims of a ready pod do. */
 static void add_use(const Seen *seen, const char *ns, const char *name, bool is_there,
                     MrTree *claim) {
         const MrTree *users = mr_tree_get(seen->index->users, name);
         const char *set = mr_tree_key(users, 0), *directory = mr_tree_string(mr_tree_at(users, 0));
         const Object *pod = set ? cache_pod(seen->cache, ns, set) : NULL;
-        bool is_ready = pod && is_there && mr_tree_get_bool(pod->state, "ready", false);
+        bool is_ready = pod && pod_mounts(pod, mr_below(name, ns)) && is_there &&
+                        mr_tree_get_bool(pod->state, "ready", false);
 
         mr_tree_set_string(claim, "node", set);
         mr_tree_set_string(claim, "directory", directory);

@@ -97,7 +97,8 @@ static MrManifest manifest_of(const Seen *seen, const Object *object) {
                 .keep = is_claim && !mr_tree_get(metadata, "ownerReferences"),
                 .lingers = object_is(object, "StatefulSet"),
                 .is_way = object->kind->rank == RANK_SERVICE,
-                .is_in_use = is_claim && node && cache_pod(seen->cache, object->ns, node),
+                .is_in_use = is_claim && node &&
+                             pod_mounts(cache_pod(seen->cache, object->ns, node), object->name),
                 .body = object_body(object),
         };
 }

@@ -17,6 +17,8 @@ const Object *seen_find(const Seen *seen, const char *manifest, const char *ns, 
 const char *seen_key(const Seen *seen, const char *ns, const char *name);
 /* The node that the object belongs to, or NULL. */
 const char *seen_node_of(const Seen *seen, const Object *object);
+/* A pod may be older than the volumes of its set. It may be NULL. */
+bool pod_mounts(const Object *pod, const char *claim);
 const char *seen_owner_of(const Seen *seen, const Object *object, const char *node);
 /* Adds the manifest, with the kind, name and rank of the object. */
 void seen_add(Seen *seen, const Object *object, MrManifest take_manifest);

@@ -176,6 +176,25 @@ static MrTree *object_of(const MrTree *pod, const char *own) {
         return object;
 }
 
+/* Maps each mounted claim to its path. */
+static MrTree *claims_of(const MrTree *pod_spec) {
+        const MrTree *volumes = mr_tree_get(pod_spec, "volumes"),
+                     *mounts = mr_tree_get(own_container(pod_spec), "volumeMounts");
+        MrTree *claims = mr_tree_new_map();
+
+        for (size_t i = 0; i < mr_tree_size(volumes); i++) {
+                const MrTree *volume = mr_tree_at(volumes, i);
+                const char *claim = mr_tree_get_string(mr_tree_get(volume, "persistentVolumeClaim"),
+                                                       "claimName");
+                const MrTree *mount =
+                        mr_tree_element(mounts, "name", mr_tree_get_string(volume, "name"));
+                const char *path = mr_tree_get_string(mount, "mountPath");
+                if (claim)
+                        mr_tree_set(claims, claim, mr_tree_new_string(path ? path : ""));
+        }
+        return claims;
+}
+
 static void state_of_pod(MrTree *state, const MrTree *pod) {
         const MrTree *metadata = mr_tree_get(pod, "metadata"), *status = mr_tree_get(pod, "status");
         const MrTree *conditions = mr_tree_get(status, "conditions");
@@ -185,6 +204,8 @@ static void state_of_pod(MrTree *state, const MrTree *pod) {
 
         mr_tree_set_string(state, "set", controller_of(metadata, "StatefulSet"));
         mr_tree_set_bool(state, "ready", is_ready);
+        if (mr_tree_find(pod, "spec.volumes", false))
+                mr_tree_set(state, "claims", claims_of(mr_tree_get(pod, "spec")));
         mr_tree_set_int(state, "since",
                         seconds_of(is_ready ? mr_tree_get_string(ready, "lastTransitionTime")
                                             : mr_tree_get_string(metadata, "creationTimestamp")));
@@ -217,25 +238,6 @@ static void set_order(MrTree *state, const MrTree *metadata) {
 
         if (text && mr_parse_int(text, &order) == 0)
                 mr_tree_set_int(state, "order", order);
-}
-
-/* Maps each mounted claim to its path. */
-static MrTree *claims_of(const MrTree *pod_spec) {
-        const MrTree *volumes = mr_tree_get(pod_spec, "volumes"),
-                     *mounts = mr_tree_get(own_container(pod_spec), "volumeMounts");
-        MrTree *claims = mr_tree_new_map();
-
-        for (size_t i = 0; i < mr_tree_size(volumes); i++) {
-                const MrTree *volume = mr_tree_at(volumes, i);
-                const char *claim = mr_tree_get_string(mr_tree_get(volume, "persistentVolumeClaim"),
-                                                       "claimName");
-                const MrTree *mount =
-                        mr_tree_element(mounts, "name", mr_tree_get_string(volume, "name"));
-                const char *path = mr_tree_get_string(mount, "mountPath");
-                if (claim)
-                        mr_tree_set(claims, claim, mr_tree_new_string(path ? path : ""));
-        }
-        return claims;
 }
 
 static void state_of_set(MrTree *state, const MrTree *set) {

@@ -75,8 +75,39 @@ static void the_kind_of_the_owner_is_read_back(void **state _unused_) {
         assert_owner("\"millrace.io/resource\": \"Workers/restored-from/c\"", "Workers/d/c");
 }
 
+static void a_claim_is_in_use_and_has_data_only_if_the_pod_mounts_it(void **state _unused_) {
+        for (int mounts = 0; mounts < 2; mounts++) {
+                _cleanup_(cache_done) Cache cache = {};
+                _cleanup_(mr_observation_done) MrObservation seen = {};
+                _cleanup_free_ char *pod = mr_strf(
+                        "\"spec\": {\"volumes\": [{\"name\": \"v\", \"persistentVolumeClaim\": "
+                        "{\"claimName\": \"%s\"}}]}, \"status\": {\"conditions\": [{\"type\": "
+                        "\"Ready\", \"status\": \"True\"}]}",
+                        mounts ? "data-n" : "other");
+                put_set(&cache, 1);
+                assert_true(put(&cache, "Pod", "1",
+                                "\"name\": \"n-0\", \"ownerReferences\": [{\"kind\": "
+                                "\"StatefulSet\", \"name\": \"n\", \"controller\": true}]",
+                                pod));
+                assert_true(put(&cache, "PersistentVolumeClaim", "1",
+                                "\"name\": \"data-n\", " LABELS
+                                ", \"annotations\": {\"millrace.io/identity\": "
+                                "\"{\\\"node\\\":\\\"n\\\"}\"}, " OURS("{" LABELS_OURS "}"),
+                                ""));
+                (void) look(&cache, &seen);
+                assert_int_equal(
+                        mr_manifests_find(seen.found, "PersistentVolumeClaim", "d", "data-n")
+                                ->is_in_use,
+                        mounts);
+                assert_int_equal(
+                        mr_tree_get_bool(mr_tree_get(seen.claims, "d/data-n"), "prepared", false),
+                        mounts);
+        }
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
+                cmocka_unit_test(a_claim_is_in_use_and_has_data_only_if_the_pod_mounts_it),
                 cmocka_unit_test(the_kind_of_the_owner_is_read_back),
                 cmocka_unit_test(storage_of_another_cluster_is_not_taken),
         };

@@ -172,7 +172,11 @@ static int record_discards(Batch *batch, MrError *err) {
 
         for (size_t i = 0; r >= 0 && i < batch->n; i++) {
                 const Step *step = batch->steps[i];
-                if (!step->begins_anew && !step->is_move)
+                if (step->verb == MR_VERB_START || step->verb == MR_VERB_RESTART ||
+                    step->verb == MR_VERB_REMOVE)
+                        r = records_add_dropped(batch->applier->records, step, batch->desire->parts,
+                                                arena, &values, err);
+                if (r < 0 || (!step->begins_anew && !step->is_move))
                         continue;
                 store_record_stage(arena, &values, MR_RECORD_DISCARD, step->ns, step->node,
                                    step->is_move ? step->reason : NULL);

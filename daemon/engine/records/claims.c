@@ -63,6 +63,28 @@ int records_add_storage(NodeRecords *records, const char *ns, const char *node, 
         return r;
 }
 
+static bool has_claim(const MrParts *parts, const char *claim) {
+        for (size_t i = 0; i < mr_parts_size(parts); i++)
+                if (mr_parts_at(parts, i)->kind == MR_PART_VOLUME &&
+                    mr_streq(mr_parts_at(parts, i)->volume.claim, claim))
+                        return true;
+        return false;
+}
+
+int records_add_dropped(NodeRecords *records, const Step *step, const MrParts *wanted,
+                        MrArena *arena, MrPairs *out, MrError *err) {
+        _cleanup_records_ StoreRecords claims = {};
+
+        if (!step->node || !mr_parts_find_workload(wanted, step->node))
+                return 0;
+        int r = claims_of(records, step->ns, step->node, &claims, err);
+        RECORD_EACH (claim, claims)
+                if (!has_claim(wanted, claim->name))
+                        store_record_stage(arena, out, MR_RECORD_CLAIM, step->ns, claim->name,
+                                           NULL);
+        return r;
+}
+
 static bool is_alive(const NodeRecords *records, const char *cluster) {
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
         const Tracked *tracked = cache_get_key(records->cache, mr_owner_read(arena, cluster));

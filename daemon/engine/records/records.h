@@ -28,6 +28,9 @@ int records_may_renew(NodeRecords *records, const char *ns, const char *node, Mr
 /* Adds the records of a node's storage to `out`, marked for deletion. */
 int records_add_storage(NodeRecords *records, const char *ns, const char *node, MrArena *arena,
                         MrPairs *out, MrError *err);
+/* Does the same for the claims that a node no longer wants. They must not count as lost later. */
+int records_add_dropped(NodeRecords *records, const Step *step, const MrParts *wanted,
+                        MrArena *arena, MrPairs *out, MrError *err);
 /* Deletes the records of a removed node and its storage. Retained storage carries its own
  * identity. */
 void records_forget_node(NodeRecords *records, const char *ns, const char *node);

@@ -227,3 +227,16 @@ def test_a_view_covers_every_broker(kafka):
     for part in view["brokers"], view["configs"], view["loggers"], view["partitions"]["hosted"]:
         same(set(part), brokers)
     same((view["read"]["0"]["log.retention.ms"], "quorum" in view), ("86400000", not kafka.zookeeper))
+
+
+def test_a_replica_moves_only_to_a_log_directory_of_its_broker(kafka):
+    kafka.set("Topic", "on-disk", {"partitions": 1, "replicas": kafka.count})
+    kafka.produce("on-disk", "record\n")
+    broker = kafka.probe("--request=DescribeCluster", {})["brokers"][0]["broker_id"]
+
+    def move(path):
+        wanted = {"scope": f"directory/{broker}", "key": "on-disk-0", "value": str(path)}
+        return kafka.probe("--change", [{"kind": "Setting", "name": "move", "wanted": wanted}])[0]
+
+    assert "error" in move(kafka.folder / "unknown")
+    kafka.wait("the replica", lambda: "error" not in move(kafka.folder / f"data-{broker}"))

@@ -327,6 +327,38 @@ static KafkaRequest elect_leaders(const char *name, const MrTree *changes) {
         return (KafkaRequest){KAFKA_ELECT_LEADERS, KAFKA_CONTROLLER, body};
 }
 
+static int check_directories(const MrTree *response, MrError *err) {
+        int r = 0;
+
+        TREE_EACH_IN (topic, response, "results")
+                if (r >= 0)
+                        r = check_all(topic, err);
+        return r;
+}
+
+static MrTree *need_named(MrTree *map, const char *list, const char *key, const char *name) {
+        return mr_tree_element(mr_tree_get(map, list), key, name)
+                       ?: tree_add_named(map, list, key, name);
+}
+
+/* A key is "TOPIC-PARTITION", and its value is a log directory. */
+static KafkaRequest alter_directories(const char *broker, const MrTree *changes) {
+        MrTree *body = mr_tree_new_map();
+
+        TREE_EACH (path, changes) {
+                const char *key = mr_tree_key(changes, path_at), *dash = strrchr(key, '-');
+                if (!dash || !mr_tree_string(path))
+                        continue;
+                _cleanup_free_ char *name = mr_strndup(key, (size_t) (dash - key));
+                MrTree *dir = need_named(body, "dirs", "path", mr_tree_string(path));
+                mr_tree_append(
+                        mr_tree_need_list(need_named(dir, "topics", "name", name), "partitions"),
+                        mr_tree_new_int(number_or(dash + 1, -1)));
+        }
+        return (KafkaRequest){KAFKA_ALTER_REPLICA_LOG_DIRS, (int32_t) number_or(broker, KAFKA_ANY),
+                              body, .check = check_directories};
+}
+
 static const KafkaSubjectRow rows[] = {
         {"broker", NULL, 0, true, describe_options, keep_options, alter_options},
         {"logger", "loggers", KAFKA_ASK_LOGGERS, true, describe_loggers, keep_loggers,
@@ -343,6 +375,7 @@ static const KafkaSubjectRow rows[] = {
         {NULL, "replicas", KAFKA_ASK_REPLICAS, true, describe_log_dirs, kafka_view_sizes},
         {"reassignment", "replicas", KAFKA_ASK_REPLICAS, false, describe_reassignments,
          kafka_view_reassignments, alter_reassignments},
+        {"directory", "replicas", KAFKA_ASK_REPLICAS, .alter = alter_directories},
         {"leader", "replicas", KAFKA_ASK_REPLICAS, .alter = elect_leaders},
         {"topic", "replicas", KAFKA_ASK_REPLICAS, .alter = alter_topic},
 };

@@ -13,6 +13,12 @@ static bool is_fixed(const char *name, const MrTree *entry) {
                !mr_starts_with(name, "listener.name.");
 }
 
+static const char *part_of_rate(const char *name) {
+        if (mr_streq(name, "replica.alter.log.dirs.io.max.bytes.per.second"))
+                return "disk_rates";
+        return mr_ends_with(name, ".replication.throttled.rate") ? "rates" : NULL;
+}
+
 void kafka_view_configs(const MrTree *configs, const char *broker, MrTree *view) {
         MrTree *kept = mr_tree_need_map(mr_tree_need_map(view, "configs"), broker);
         MrTree *overrides = mr_tree_need_map(mr_tree_need_map(view, "overrides"), broker);
@@ -22,11 +28,10 @@ void kafka_view_configs(const MrTree *configs, const char *broker, MrTree *view)
                 const char *name = mr_tree_get_string(entry, "name"),
                            *value = mr_tree_get_string(entry, "value");
                 /* Kafka calls these read-only, too. */
-                if (name && mr_ends_with(name, ".replication.throttled.rate") &&
-                    mr_tree_get_int(entry, "config_source", 0) == SOURCE_DYNAMIC_BROKER)
-                        mr_tree_set_string(
-                                mr_tree_need_map(mr_tree_need_map(view, "rates"), broker), name,
-                                value);
+                const char *rates = name ? part_of_rate(name) : NULL;
+                if (rates && mr_tree_get_int(entry, "config_source", 0) == SOURCE_DYNAMIC_BROKER)
+                        mr_tree_set_string(mr_tree_need_map(mr_tree_need_map(view, rates), broker),
+                                           name, value);
                 if (!name || is_fixed(name, entry) || mr_tree_get_bool(entry, "is_sensitive", true))
                         continue;
                 /* Without a value it falls back to another key, and can still be set. */

@@ -8,7 +8,7 @@
 #define SOURCE_TOPIC 1
 
 /* A future replica is a second copy on its way to another disk of the same broker. */
-static void add_sizes(MrTree *sizes, const MrTree *topic) {
+static void add_sizes(MrTree *sizes, const MrTree *topic, bool of_futures) {
         const char *name = mr_tree_get_string(topic, "name");
         _cleanup_buf_ MrBuf text = {};
 
@@ -17,27 +17,42 @@ static void add_sizes(MrTree *sizes, const MrTree *topic) {
         if (mr_tree_get(sizes, name))
                 mr_buf_puts(&text, mr_tree_get_string(sizes, name));
         TREE_EACH_IN (partition, topic, "partitions")
-                if (!mr_tree_get_bool(partition, "is_future_key", false))
+                if (mr_tree_get_bool(partition, "is_future_key", false) == of_futures)
                         mr_buf_printf(&text, " %" PRId64 " %" PRId64,
                                       mr_tree_get_int(partition, "partition_index", -1),
                                       mr_tree_get_int(partition, "partition_size", 0));
-        mr_tree_set_string(sizes, name, mr_buf_text(&text));
+        if (text.size > 0)
+                mr_tree_set_string(sizes, name, mr_buf_text(&text));
+}
+
+static void add_space(MrTree *sums, const MrTree *dir) {
+        if (kafka_error_code(dir) != KAFKA_OK || mr_tree_get_bool(dir, "is_cordoned", false))
+                return;
+        tree_increase(sums, "open", 1);
+        if (mr_tree_get_int(dir, "total_bytes", -1) <= 0)
+                return;
+        tree_increase(sums, "total", mr_tree_get_int(dir, "total_bytes", 0));
+        tree_increase(sums, "usable", mr_tree_get_int(dir, "usable_bytes", 0));
 }
 
 void kafka_view_sizes(const MrTree *describe_log_dirs, const char *broker, MrTree *view) {
         MrTree *disks = mr_tree_need_map(mr_tree_need_map(view, "disks"), broker);
 
         TREE_EACH_IN (dir, describe_log_dirs, "results") {
+                const char *path = mr_tree_get_string(dir, "log_dir");
                 TREE_EACH_IN (topic, dir, "topics")
-                        add_sizes(mr_tree_need_map(disks, "sizes"), topic);
-                if (kafka_error_code(dir) != KAFKA_OK ||
-                    mr_tree_get_bool(dir, "is_cordoned", false))
+                        add_sizes(mr_tree_need_map(disks, "sizes"), topic, false);
+                add_space(disks, dir);
+                if (!path)
                         continue;
-                tree_increase(disks, "open", 1);
-                if (mr_tree_get_int(dir, "total_bytes", -1) <= 0)
+                MrTree *own = mr_tree_need_map(mr_tree_need_map(disks, "dirs"), path);
+                add_space(own, dir);
+                if (tree_count(describe_log_dirs, "results") == 1)
                         continue;
-                tree_increase(disks, "total", mr_tree_get_int(dir, "total_bytes", 0));
-                tree_increase(disks, "usable", mr_tree_get_int(dir, "usable_bytes", 0));
+                TREE_EACH_IN (topic, dir, "topics") {
+                        add_sizes(mr_tree_need_map(own, "sizes"), topic, false);
+                        add_sizes(mr_tree_need_map(own, "futures"), topic, true);
+                }
         }
 }
 

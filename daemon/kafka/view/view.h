@@ -35,8 +35,11 @@
  * With KAFKA_ASK_REPLICAS, `partitions` accounts for reassignments, and there are:
  *
  *      replicas: {TOPIC: " INDEX LEADER N REPLICA… N IN-SYNC… …"}, in the order of the index
- *      disks: {ID: {sizes: {TOPIC: " INDEX BYTES …"}, open, total, usable}}
+ *      disks: {ID: {sizes: {TOPIC: " INDEX BYTES …"}, open, total, usable, dirs}}
  *                                     the number and bytes of directories that take new replicas
+ *                                     dirs: {PATH: the same, and futures: sizes of partial copies}
+ *                                     A broker's only directory does not repeat the sizes.
+ *      disk_rates: {ID: {KEY: VALUE}} the throttle of moves between disks
  *      reassignments: {TOPIC: {INDEX: {replicas, adding_replicas, removing_replicas}}}
  *      minimums: {TOPIC: n}           min.insync.replicas in force
  *      topic_options: {TOPIC: {KEY: VALUE}}     that and the throttled replicas, if set on it

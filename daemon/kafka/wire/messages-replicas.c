@@ -107,3 +107,38 @@ const CodecField elect_leaders_response[] = {
         {STRUCTS("replica_election_results", replica_election_result)},
         {},
 };
+
+static const CodecField log_dir_topic[] = {
+        {STRING("name")},
+        {INT32S("partitions")},
+        {},
+};
+
+static const CodecField log_dir[] = {
+        {STRING("path")},
+        {STRUCTS("topics", log_dir_topic)},
+        {},
+};
+
+const CodecField alter_log_dirs_request[] = {
+        {STRUCTS("dirs", log_dir)},
+        {},
+};
+
+static const CodecField log_dir_partition_result[] = {
+        {INT32("partition_index")},
+        {INT16("error_code")},
+        {},
+};
+
+static const CodecField log_dir_topic_result[] = {
+        {STRING("topic_name")},
+        {STRUCTS("partitions", log_dir_partition_result)},
+        {},
+};
+
+const CodecField alter_log_dirs_response[] = {
+        {INT32("throttle_time_ms")},
+        {STRUCTS("results", log_dir_topic_result)},
+        {},
+};

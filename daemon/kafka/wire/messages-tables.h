@@ -33,6 +33,7 @@ extern const CodecField metadata_request[], metadata_response[];
 extern const CodecField sasl_handshake_request[], sasl_handshake_response[];
 extern const CodecField api_versions_request[], api_versions_response[];
 extern const CodecField describe_configs_request[], describe_configs_response[];
+extern const CodecField alter_log_dirs_request[], alter_log_dirs_response[];
 extern const CodecField describe_log_dirs_request[], describe_log_dirs_response[];
 extern const CodecField sasl_authenticate_request[], sasl_authenticate_response[];
 extern const CodecField incremental_alter_configs_request[], incremental_alter_configs_response[];

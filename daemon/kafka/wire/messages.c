@@ -24,6 +24,7 @@ static const KafkaMessage messages[] = {
         {KAFKA_CREATE_ACLS, "CreateAcls", 2, 3, 2, TABLES(create_acls)},
         {KAFKA_DELETE_ACLS, "DeleteAcls", 2, 3, 2, TABLES(delete_acls)},
         {KAFKA_DESCRIBE_CONFIGS, "DescribeConfigs", 1, 4, 4, TABLES(describe_configs)},
+        {KAFKA_ALTER_REPLICA_LOG_DIRS, "AlterReplicaLogDirs", 2, 2, 2, TABLES(alter_log_dirs)},
         {KAFKA_DESCRIBE_LOG_DIRS, "DescribeLogDirs", 1, 5, 2, TABLES(describe_log_dirs)},
         {KAFKA_SASL_AUTHENTICATE, "SaslAuthenticate", 0, 2, 2, TABLES(sasl_authenticate)},
         {KAFKA_CREATE_PARTITIONS, "CreatePartitions", 3, 3, 2, TABLES(create_partitions)},

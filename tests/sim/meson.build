@@ -38,6 +38,7 @@ sim_tests += [
   'topics',
   'upgrade',
   'users',
+  'volumes',
   'votes',
   'wording',
 ]
@@ -45,4 +46,4 @@ sim_tests += [
 subdir('world')
 
 # These simulate weeks. Under sanitizers they take as long as all other test programs.
-simulates_weeks = ['authorities', 'ensemble', 'fleet', 'machines', 'majority', 'migration', 'outages', 'rebalance', 'reboots', 'renewals', 'rotation', 'scale-down', 'shapes', 'votes']
+simulates_weeks = ['authorities', 'ensemble', 'fleet', 'machines', 'majority', 'migration', 'outages', 'rebalance', 'reboots', 'renewals', 'rotation', 'scale-down', 'shapes', 'volumes', 'votes']

@@ -6185,6 +6185,10 @@ spec:
                 items:
                   type: string
                 type: array
+              specifiedVolumes:
+                description: JBOD volumes that millrace has seen in the spec, as POOL/ID, with Delete or Retain for their claims. Only these are emptied.
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
             type: object
             x-kubernetes-preserve-unknown-fields: true
         required:
@@ -12358,6 +12362,10 @@ spec:
                 items:
                   type: string
                 type: array
+              specifiedVolumes:
+                description: JBOD volumes that millrace has seen in the spec, as POOL/ID, with Delete or Retain for their claims. Only these are emptied.
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
             type: object
             x-kubernetes-preserve-unknown-fields: true
         required:

@@ -28,6 +28,9 @@ typedef struct Storage {
         MrPairs selector;
         const char *attributes_class;
         MrList overrides; /* of StorageOverride */
+        /* These are not fields of the spec. */
+        bool is_dropped; /* the spec no longer has this volume */
+        bool is_emptied; /* its data is to be moved to the node's other volumes */
 } Storage;
 
 extern const MrField storage_fields[];        /* with jbod */

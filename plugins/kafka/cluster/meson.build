@@ -13,5 +13,6 @@ kafka_sources += files(
   'storage.c',
   'trust.c',
   'upgrade.c',
+  'volumes.c',
   'voters.c',
 )

@@ -1,11 +1,14 @@
 /* A node's effective storage. A change that would move or lose data is ignored with a warning. A
  * volume that the spec dropped stays until it is empty. */
 
-#include "cluster.h"
+#include "volumes.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+
+#include "plugins/kafka/rebalance/scale-down.h"
+#include "sdk/claim.h"
 
 #define REASON "StorageChange"
 
@@ -41,8 +44,11 @@ static void settle_class(Settling *s, Storage *volume, const MrTree *claim, cons
         if (volume->storage_class)
                 kafka_block(s->cluster, REASON,
                             "storage %s stays in class %s: moving it to %s would leave its data "
-                            "behind",
-                            name, class, volume->storage_class);
+                            "behind; to move the data, %s",
+                            name, class, volume->storage_class,
+                            s->storage->type == STORAGE_JBOD && !s->node->is_controller
+                                    ? "give the volume a new id as well"
+                                    : "add a node pool with that class and scale this one to 0");
         volume->storage_class = class;
 }
 
@@ -81,10 +87,14 @@ static bool is_wanted(const Settling *s, const char *claim) {
         return false;
 }
 
+static const MrTree *seen_dirs(const Settling *s) {
+        return mr_tree_get(mr_tree_get(kafka_view(s->cluster), "log_dirs"),
+                           kafka_id_text(s->cluster, s->node->id));
+}
+
 /* Replicas in the log directories beneath a directory; -1 while that is not known. */
 static int64_t replicas_in(const Settling *s, const char *directory) {
-        const MrTree *all = mr_tree_get(kafka_view(s->cluster), "log_dirs");
-        const MrTree *dirs = mr_tree_get(all, kafka_id_text(s->cluster, s->node->id));
+        const MrTree *dirs = seen_dirs(s);
         size_t n_directory = directory ? strlen(directory) : 0;
         int64_t n = -1;
 
@@ -108,22 +118,38 @@ static bool is_of_metadata(const Settling *s, const MrTree *claim) {
         return path && directory && mr_below(path, directory);
 }
 
-/* Why a volume that the spec dropped must stay, or NULL. */
-static const char *reason_to_keep(const Settling *s, const MrTree *claim) {
-        s->cluster->needs_log_dirs = true;
-        int64_t n = replicas_in(s, mr_tree_get_string(claim, "directory"));
+/* An empty directory proves nothing while the broker does not show all its replicas. */
+static bool shows_all(const Settling *s) {
+        const MrTree *dirs = seen_dirs(s);
+        int64_t n = 0;
 
-        if (s->node->is_controller && is_of_metadata(s, claim))
-                return "it holds the metadata of a controller";
+        for (size_t i = 0; i < mr_tree_size(dirs); i++)
+                n += mr_tree_int(mr_tree_at(dirs, i), 0);
+        return n >= kafka_hosted(s->cluster, s->node->id);
+}
+
+/* Why a volume that the spec dropped must stay, or NULL. `n` is from replicas_in(). */
+static const char *reason_to_keep(const Settling *s, const MrTree *claim, int64_t n,
+                                  Storage *volume) {
+        if (s->node->is_controller && is_of_metadata(s, claim)) {
+                volume->is_emptied = false;
+                return "it holds the metadata of a controller; put it back, or replace the node "
+                       "pool";
+        }
         if (!s->node->is_broker)
                 return NULL;
-        if (n < 0)
+        if (n < 0 || (n == 0 && !shows_all(s)))
                 return "it is not known yet whether replicas are on it";
-        return n > 0 ? mr_arena_strf(s->cluster->arena,
-                                     "%" PRId64 " replicas are on it; move them to other volumes "
-                                     "with kafka-reassign-partitions.sh",
-                                     n)
-                     : NULL;
+        if (n == 0)
+                return NULL;
+        if (volume->is_emptied)
+                return "millrace moves its replicas to other volumes first";
+        return mr_arena_strf(
+                s->cluster->arena,
+                "%" PRId64 " replicas are on it; move them to other volumes with "
+                "kafka-reassign-partitions.sh, or annotate the Kafka with " SCALE_DOWN_ANNOTATION
+                "=automatic",
+                n);
 }
 
 /* "data-3-NODE" → 3; -1 when it is no volume of a jbod of this node. */
@@ -162,15 +188,51 @@ static void keep_volume(Settling *s, Storage volume) {
         s->storage->volumes = (MrList){.items = volumes, .n = n + 1};
 }
 
-static void settle_surplus(Settling *s, const char *name, const MrTree *claim) {
-        int64_t id = volume_id(s, name);
-        const char *why = s->cluster->resource->is_deleted ? NULL : reason_to_keep(s, claim);
+static MrVolume part_of(const Settling *s, const char *claim) {
+        return (MrVolume){.node = s->node->name, .claim = claim};
+}
 
+static void settle_surplus(Settling *s, const char *name, int64_t n_replicas) {
+        KafkaCluster *cluster = s->cluster;
+        const MrTree *claim = mr_facts_claim(cluster->facts, name);
+        Storage volume = volume_of(volume_id(s, name), claim);
+        MrVolume part = part_of(s, name);
+
+        /* A disk that seems lost may only be unmounted, so a user must give it up. */
+        if (cluster->resource->is_deleted ||
+            (mr_claim_is_lost(cluster->facts, cluster->resource->ns, &part) &&
+             mr_claim_may_begin_anew(cluster->facts, cluster->resource->ns, &part)))
+                return;
+        cluster->needs_log_dirs = true;
+        volume.is_dropped = true;
+        volume_recall(cluster, s->node, &volume);
+        const char *why = reason_to_keep(s, claim, n_replicas, &volume);
         if (!why)
                 return;
-        kafka_block(s->cluster, REASON, "volume %" PRId64 " of %s stays: %s", id, s->node->name,
+        kafka_block(cluster, REASON, "volume %" PRId64 " of %s stays: %s", volume.id, s->node->name,
                     why);
-        keep_volume(s, volume_of(id, claim));
+        keep_volume(s, volume);
+}
+
+/* Finds dropped volumes that no claim ties to the node. Either the disk is missing, or the node's
+ * files have dropped it and the process still uses it. It may then get a new partition. */
+static void settle_unclaimed(Settling *s) {
+        KafkaCluster *cluster = s->cluster;
+        MrPairs used = volumes_in_use(cluster, s->node);
+
+        for (size_t i = 0; s->node->is_broker && i < used.n; i++) {
+                const char *name = mr_arena_strf(cluster->arena, "data-%s-%s", used.items[i].key,
+                                                 s->node->name);
+                if (is_wanted(s, name))
+                        continue;
+                int64_t n = mr_tree_get_int(seen_dirs(s), used.items[i].value, -1);
+                MrVolume part = part_of(s, name);
+                cluster->needs_log_dirs = true;
+                if (mr_facts_claim(cluster->facts, name)
+                            ? n > 0
+                            : mr_claim_is_lost(cluster->facts, cluster->resource->ns, &part))
+                        settle_surplus(s, name, n);
+        }
 }
 
 /* The node's next claim. Only claims that the node uses count, because others may be left from an
@@ -198,7 +260,9 @@ static void settle_claims(Settling *s) {
 
         for (size_t cursor = 0; (claim = next_claim(s, &cursor, &name));)
                 if (is_of_form(s, name) && !is_wanted(s, name))
-                        settle_surplus(s, name, claim);
+                        settle_surplus(s, name,
+                                       replicas_in(s, mr_tree_get_string(claim, "directory")));
+        settle_unclaimed(s);
 }
 
 /* --- a single volume, or a jbod */

@@ -2,6 +2,7 @@
 
 #include <inttypes.h>
 
+#include "disks.h"
 #include "plugins/kafka/config/entity.h"
 #include "throttle.h"
 
@@ -154,11 +155,14 @@ const char *batch_begin(Mover *mover) {
                         else
                                 stuck = partition;
                 }
-        if (batch_size(mover) > 0) {
+        const char *left_out = batch_size(mover) == 0 ? disk_batch_record(mover) : NULL;
+        if (batch_size(mover) > 0 || disk_batch(mover)) {
                 throttle_adapt(mover);
                 enter(mover, BATCH_THROTTLING);
                 return NULL;
         }
+        if (left_out)
+                return left_out;
         return stuck ? mr_arena_strf(mover->cluster->arena,
                                      "%s-%" PRId32 " has no leader, or a replica is out of sync",
                                      stuck->topic, stuck->index)
@@ -216,7 +220,7 @@ static void throttle(Mover *mover) {
 }
 
 static void follow_moves(Mover *mover) {
-        size_t n = 0;
+        size_t n = disk_batch_follow(mover, false);
 
         for (size_t i = 0; i < batch_size(mover); i++) {
                 Move move = batch_move(mover, i);
@@ -251,6 +255,7 @@ static void cancel_moves(Mover *mover) {
         size_t n = 0;
 
         mover->procedure->activity = "cancelling the moves of partitions";
+        n += disk_batch_follow(mover, true);
         for (size_t i = 0; i < batch_size(mover); i++) {
                 Move move = batch_move(mover, i);
                 if (!is_under_way(mover, move))
@@ -285,7 +290,7 @@ static void clean(Mover *mover) {
 
 static void count_progress(const Mover *mover) {
         MrProcedure *procedure = mover->procedure;
-        int64_t copied = 0;
+        int64_t copied = disk_batch_count(mover);
 
         for (size_t i = 0; i < batch_size(mover); i++) {
                 Move move = batch_move(mover, i);

@@ -2,8 +2,7 @@
 
 #include <string.h>
 
-/* The share of its free space that a broker may get. The rest is for producers. */
-#define USABLE_PERCENT 90
+#include "plugins/kafka/cluster/volumes.h"
 
 const MrTree *layout_seen(const KafkaCluster *cluster, const char *part, const char *key) {
         return key ? mr_tree_get(mr_tree_get(kafka_view(cluster), part), key) : NULL;
@@ -100,6 +99,7 @@ bool layout_read(const KafkaCluster *cluster, Layout *ret) {
                         read_sizes(&layout, id, mr_tree_key(sizes, k),
                                    mr_tree_string(mr_tree_at(sizes, k)));
         }
+        layout.disks = mr_arena_new_array(cluster->arena, BrokerDisks, cluster->n_nodes + 1);
         *ret = layout;
         return true;
 }
@@ -127,9 +127,79 @@ RebalanceBroker layout_broker(const KafkaCluster *cluster, const Layout *layout,
         if (usable < 0)
                 return broker;
         /* A limit of 0 would be none. */
-        broker.limit = usable / 100 * USABLE_PERCENT + 1;
+        broker.limit = disk_room(&(Disk){.usable = usable}) + 1;
         for (size_t i = 0; i < layout->n; i++)
                 if (replicas_have(layout->partitions[i].replicas, node->id))
                         broker.limit += layout->partitions[i].bytes;
+        return broker;
+}
+
+/* --- the volumes of a broker */
+
+/* `all` has an entry for each partition of the layout. */
+static void read_volume(const Layout *layout, const MrTree *sizes, int32_t id, bool is_future,
+                        DiskReplica *all) {
+        for (size_t i = 0; i < mr_tree_size(sizes); i++)
+                for (const char *text = mr_tree_string(mr_tree_at(sizes, i)); !mr_is_empty(text);) {
+                        const RebalancePartition *partition =
+                                layout_find(layout, mr_tree_key(sizes, i), next_number(&text));
+                        int64_t bytes = next_number(&text);
+                        if (!partition)
+                                continue;
+                        DiskReplica *replica = &all[partition - layout->partitions];
+                        bytes = bytes < 0 ? 0 : bytes < LAYOUT_BYTES_MAX ? bytes : LAYOUT_BYTES_MAX;
+                        if (is_future) {
+                                replica->future = id;
+                                replica->copied = bytes;
+                        } else
+                                *replica = (DiskReplica){partition, bytes, id, NO_VOLUME,
+                                                         .target = id};
+                }
+}
+
+static bool is_in_spec(const KafkaNode *node, int64_t id) {
+        for (size_t i = 0; i < node->storage->volumes.n; i++)
+                if (storage_volume_at(node->storage, i)->id == id)
+                        return !storage_volume_at(node->storage, i)->is_dropped;
+        return false;
+}
+
+BrokerDisks *layout_disks(const KafkaCluster *cluster, const Layout *layout,
+                          const KafkaNode *node) {
+        const MrTree *seen = layout_seen(cluster, "disks", kafka_id_text(cluster, node->id)),
+                     *dirs = mr_tree_get(seen, "dirs");
+        BrokerDisks *broker = &layout->disks[node - cluster->nodes];
+        size_t n = 0;
+
+        if (broker->disks || node->storage->type != STORAGE_JBOD)
+                return broker;
+        _cleanup_(mr_arena_freep) MrArena *scratch = mr_arena_new();
+        DiskReplica *all = mr_arena_new_array(scratch, DiskReplica, layout->n + 1);
+        broker->disks = mr_arena_new_array(cluster->arena, Disk, mr_tree_size(dirs) + 1);
+        for (size_t i = 0; i < mr_tree_size(dirs); i++) {
+                const MrTree *dir = mr_tree_at(dirs, i);
+                int32_t id = (int32_t) volume_of_path(node, mr_tree_key(dirs, i));
+                if (id < 0 || disk_find(broker, id))
+                        continue;
+                broker->disks[broker->n_disks++] = (Disk){
+                        .id = id,
+                        .path = mr_tree_key(dirs, i),
+                        .capacity = mr_tree_get_int(dir, "total", 0),
+                        .usable = mr_tree_get_int(dir, "usable", -1),
+                        .is_closed = !mr_tree_get(dir, "open") || !is_in_spec(node, id),
+                };
+                read_volume(layout, mr_tree_get(mr_tree_size(dirs) > 1 ? dir : seen, "sizes"), id,
+                            false, all);
+        }
+        for (size_t i = 0; i < broker->n_disks; i++)
+                read_volume(layout,
+                            mr_tree_get(mr_tree_get(dirs, broker->disks[i].path), "futures"),
+                            broker->disks[i].id, true, all);
+        for (size_t i = 0; i < layout->n; i++)
+                if (all[i].partition && replicas_have(all[i].partition->replicas, node->id))
+                        all[n++] = all[i];
+        broker->replicas = mr_arena_new_array(cluster->arena, DiskReplica, n + 1);
+        broker->n_replicas = n;
+        memcpy(broker->replicas, all, n * sizeof(*all));
         return broker;
 }

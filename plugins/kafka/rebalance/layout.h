@@ -2,7 +2,7 @@
 
 /* Where the replicas of a running cluster are, from the part "replicas" of its view. */
 
-#include "planner.h"
+#include "disk-planner.h"
 #include "plugins/kafka/cluster/cluster.h"
 
 /* Larger sizes count as this one, so that sums cannot overflow. */
@@ -19,6 +19,7 @@ typedef struct Layout {
         RebalancePartition *partitions; /* by topic and index */
         PartitionState *states;         /* for each of them */
         size_t n;
+        BrokerDisks *disks; /* for each node; see layout_disks() */
 } Layout;
 
 /* Memory is from the cluster's arena. Returns false if the view lacks that part. */
@@ -29,5 +30,7 @@ const PartitionState *layout_state(const Layout *layout, const RebalancePartitio
 /* The rack and the disks of a broker, for the planner. */
 RebalanceBroker layout_broker(const KafkaCluster *cluster, const Layout *layout,
                               const KafkaNode *node);
+/* The JBOD volumes of a broker and their replicas. They are read at the first call. */
+BrokerDisks *layout_disks(const KafkaCluster *cluster, const Layout *layout, const KafkaNode *node);
 /* view[part][key], or NULL. */
 const MrTree *layout_seen(const KafkaCluster *cluster, const char *part, const char *key);

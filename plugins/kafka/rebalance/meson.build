@@ -1,5 +1,6 @@
 # Tests link with the planner directly.
 rebalance_planner_sources = files(
+  'disk-planner.c',
   'leaders.c',
   'move-text.c',
   'planner.c',
@@ -7,6 +8,8 @@ rebalance_planner_sources = files(
 
 kafka_sources += rebalance_planner_sources + files(
   'batch.c',
+  'disk-removal.c',
+  'disks.c',
   'factor.c',
   'layout.c',
   'moves.c',

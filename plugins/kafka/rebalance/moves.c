@@ -1,5 +1,6 @@
 #include "moves.h"
 
+#include "disks.h"
 #include "factor.h"
 #include "scale-down.h"
 #include "scale-up.h"
@@ -11,10 +12,8 @@ static const MrProcedureKind moves_kind = {"Moves", 1, batch_phases};
 
 /* The most urgent comes first. */
 static const Purpose *const purposes[] = {
-        &factor_purpose,
-        &scale_down_purpose,
-        &scale_up_purpose,
-        &request_purpose,
+        &factor_purpose,   &scale_down_purpose, &disk_removal_purpose,
+        &scale_up_purpose, &request_purpose,
 };
 
 #define N_PURPOSES MR_ELEMENTS(purposes)
@@ -182,7 +181,8 @@ static bool keeps_batch(const Purpose *purpose, const Job *job) {
                 if (is_unfinished(job->mover, move) && !purpose->keeps(job, move))
                         return false;
         }
-        return job->mover->procedure->request != MR_PROCEDURE_CANCEL;
+        return job->mover->procedure->request != MR_PROCEDURE_CANCEL &&
+               disk_batch_keeps(job->mover, job->is_wanted);
 }
 
 /* Kafka would elect the new preferred leaders minutes later, if at all. Returns true while it waits

@@ -5,8 +5,6 @@
 #include "proposal.h"
 #include "scale-up.h"
 
-/* "manual": the user moves the partitions. "automatic": see is_specified(). */
-#define SCALE_DOWN_ANNOTATION "millrace.io/scale-down"
 #define REASON "ScaleDownPreventionCheck"
 
 typedef struct ScaleDown {

@@ -5,6 +5,10 @@
 
 #include "moves.h"
 
-extern const Purpose scale_down_purpose;
+/* "manual": the user moves the partitions. "automatic": millrace also empties brokers and volumes
+ * that it has never seen in the spec. */
+#define SCALE_DOWN_ANNOTATION "millrace.io/scale-down"
+
+extern const Purpose scale_down_purpose, disk_removal_purpose;
 
 int scale_down_admit(const MrResource *resource, MrError *err);

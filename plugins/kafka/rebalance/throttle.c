@@ -3,11 +3,13 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "disks.h"
 #include "plugins/kafka/policy.h"
 
 #define MINIMUM "min.insync.replicas"
 #define LEADERS "leader.replication.throttled.replicas"
 #define FOLLOWERS "follower.replication.throttled.replicas"
+#define DISK_RATE "replica.alter.log.dirs.io.max.bytes.per.second"
 /* The rate changes by a factor of two in this time, and by RATE_RANGE in all. */
 #define ADAPT_SEC 30
 #define RATE_RANGE 8
@@ -139,6 +141,20 @@ static void claim_rates(const Mover *mover, Replicas brokers) {
         }
 }
 
+static void claim_disk_rates(const Mover *mover) {
+        const KafkaCluster *cluster = mover->cluster;
+
+        if (mr_tree_get(layout_seen(cluster, "overrides", ""), DISK_RATE))
+                return;
+        for (size_t i = 0; i < mr_tree_size(disk_batch(mover)); i++) {
+                const char *id = kafka_id_text(
+                        cluster, mr_tree_get_int(mr_tree_at(disk_batch(mover), i), "broker", -1));
+                if (layout_seen(cluster, "configs", id) &&
+                    mr_tree_size(layout_seen(cluster, "disk_rates", id)) == 0)
+                        mr_tree_set_bool(mr_tree_need_map(batch_of(mover), "rates"), id, true);
+        }
+}
+
 /* A direct change of a replication factor leaves its rates if another move ran at its end. A batch
  * begins while nothing moves, so it takes them over. */
 static void claim_leftovers(const Mover *mover) {
@@ -184,7 +200,9 @@ void throttle_adapt(const Mover *mover) {
                 last = mr_tree_get_int(data, "rate", 0),
                 rate = next_rate(mover, first > RATE_MIN ? first : RATE_MIN, last);
 
-        if (mover->procedure->phase == BATCH_PLANNING)
+        if (disk_batch(mover))
+                claim_disk_rates(mover);
+        else if (mover->procedure->phase == BATCH_PLANNING)
                 claim_leftovers(mover);
         if (rate != last) {
                 mr_tree_set_int(data, "rate", rate);
@@ -215,7 +233,7 @@ static bool is_awaited(const Mover *mover, const char *id) {
 static bool write_rates(const Mover *mover, const char *rate) {
         const MrTree *brokers = mr_tree_get(batch_of(mover), "rates");
         const KafkaCluster *cluster = mover->cluster;
-        bool is_done = true;
+        bool is_done = true, of_disks = disk_batch(mover);
 
         for (size_t i = 0; i < mr_tree_size(brokers); i++) {
                 const char *id = mr_tree_key(brokers, i);
@@ -223,13 +241,14 @@ static bool write_rates(const Mover *mover, const char *rate) {
                         is_done &= !is_awaited(mover, id);
                         continue;
                 }
-                for (size_t k = 0; k < MR_ELEMENTS(rate_keys); k++) {
-                        const char *seen =
-                                mr_tree_get_string(layout_seen(cluster, "rates", id), rate_keys[k]);
+                const MrTree *rates = layout_seen(cluster, of_disks ? "disk_rates" : "rates", id);
+                for (size_t k = 0; k < (of_disks ? 1 : MR_ELEMENTS(rate_keys)); k++) {
+                        const char *key = of_disks ? DISK_RATE : rate_keys[k],
+                                   *seen = mr_tree_get_string(rates, key);
                         if (mr_streq(seen, rate))
                                 continue;
-                        batch_write(mover, mr_arena_strf(cluster->arena, "broker/%s", id),
-                                    rate_keys[k], seen, rate);
+                        batch_write(mover, mr_arena_strf(cluster->arena, "broker/%s", id), key,
+                                    seen, rate);
                         is_done = false;
                 }
         }

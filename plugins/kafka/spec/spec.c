@@ -261,6 +261,9 @@ static const MrField kafka_status_fields[] = {
         MR_STRINGS(MR_SPECIFIED_KEY, MrUnread, texts,
                    .doc = "Nodes that millrace has seen in the spec, as POOL/ID or ID. A "
                           "scale-down empties only these."),
+        MR_MAP("specifiedVolumes", MrUnread, pairs,
+               .doc = "JBOD volumes that millrace has seen in the spec, as POOL/ID, with Delete or "
+                      "Retain for their claims. Only these are emptied."),
         MR_STRING("kafkaVersion", MrUnread, text,
                   .doc = "Version of Kafka that runs: the former one until every node has the "
                          "new one."),

@@ -20,6 +20,7 @@ sim_sources += files(
   'steps.c',
   'tls.c',
   'user.c',
+  'volumes.c',
   'wire.c',
   'worker.c',
   'world.c',

@@ -155,6 +155,7 @@ static void tick(Sim *sim, void *data _unused_) {
         TREE_EACH_IN (partition, sim->replicas, "partitions")
                 if (mr_tree_get(partition, "to") && !mr_tree_get(partition, "foreign"))
                         copy(sim, partition);
+        sim_volumes_tick(sim);
         note_drained(sim);
         sim_at(sim, SIM_SEC, tick, NULL);
 }
@@ -206,6 +207,11 @@ bool sim_replicas_alter(Sim *sim, const char *scope, const char *key, const char
                 reassign(sim, mr_below(scope, "reassignment"), atoi(key), value);
         else if (mr_below(scope, "leader"))
                 elect(sim, mr_below(scope, "leader"), atoi(key));
+        else if (mr_below(scope, "directory"))
+                sim_volumes_alter(sim, atoi(mr_below(scope, "directory")), key, value);
+        else if (mr_starts_with(key, "replica.alter.log.dirs."))
+                options = mr_tree_need_map(mr_tree_need_map(sim->replicas, "disk_rates"),
+                                           mr_below(scope, "broker"));
         else if (mr_below(scope, "topic"))
                 options = options_of(sim, mr_below(scope, "topic"));
         else if (mr_ends_with(key, ".throttled.rate"))
@@ -327,6 +333,7 @@ void sim_see_replicas(Sim *sim, const MrProbe *probe, MrTree *view) {
                         see_disk(sim, id, view);
                 }
         }
+        sim_volumes_see(sim, view);
         tree_carry(view, "rates", sim->replicas, "rates");
         if (sim->replicas)
                 mr_tree_set(view, "partitions",

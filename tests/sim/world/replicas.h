@@ -25,3 +25,10 @@ size_t sim_count_moving(const Sim *sim);
 void sim_see_replicas(Sim *sim, const MrProbe *probe, MrTree *view);
 /* Returns false if the setting has nothing to do with moves. */
 bool sim_replicas_alter(Sim *sim, const char *scope, const char *key, const char *value);
+
+/* volumes.c: the replicas on a JBOD volume, and those that a broker is copying to another. */
+size_t sim_count_on_volume(const Sim *sim, int broker, int volume);
+size_t sim_count_copies(const Sim *sim, int broker);
+void sim_volumes_tick(Sim *sim);
+void sim_volumes_alter(Sim *sim, int broker, const char *name, const char *path);
+void sim_volumes_see(const Sim *sim, MrTree *view);

@@ -27,5 +27,6 @@ unit_tests += [
   'plugins/operand-storage',
   'plugins/operand-versions',
   'plugins/operand-workers',
+  'plugins/rebalance/disk-planner',
   'plugins/rebalance/planner',
 ]

@@ -362,6 +362,41 @@ static void a_node_that_loses_its_broker_role_is_emptied(void **state) {
         assert_false(sim_node_has_role(sim, sim_node(sim, "c-x-3"), "broker"));
 }
 
+#define OFF(ids) "mode: remove-disks, moveReplicasOffVolumes: [{brokerId: 1, volumeIds: [" ids "]}]"
+
+static void a_volume_is_emptied_and_then_gets_its_share_again(void **state) {
+        Sim *sim = *state;
+
+        put(sim, "KafkaNodePool", "b",
+            "replicas: 3, roles: [controller, broker], storage: {type: jbod, volumes: ["
+            "{id: 0, type: persistent-claim, size: 1Gi}, {id: 1, type: persistent-claim, size: "
+            "1Gi}]}");
+        put(sim, "Kafka", "c",
+            "kafka: {version: 4.3.1, listeners: [{name: a, port: 9092, type: internal, tls: "
+            "false}]}");
+        settle(sim);
+        sim_add_topic(sim, (SimTopic){"orders", 4, 3, 100 * MIB});
+        propose(sim, OFF("7"));
+        assert_unready(sim, KIND, "r", "broker 1 has no JBOD volume 7");
+        propose(sim, OFF("0, 1"));
+        assert_unready(sim, KIND, "r", "no other volume of broker 1 has room");
+        propose(sim, OFF("1") ", " SLOW);
+        assert_string_equal(field(sim, "status.optimizationResult.intraBrokerDataToMoveMB"), "200");
+        ask(sim, "approve");
+        run(sim, 10);
+        assert_int_equal(sim_count_copies(sim, 1), 2);
+        propose(sim, OFF("1") ", replicationThrottle: 0");
+        assert_int_equal(sim_count_on_volume(sim, 1, 1), 2);
+        ask(sim, "approve");
+        crash_until(sim, KIND, "r", "status.state", "Ready");
+        assert_int_equal(sim_count_on_volume(sim, 1, 1), 0);
+        assert_int_equal(sim_count_on_volume(sim, 0, 1), 2);
+        propose(sim, "mode: full, rebalanceDisk: true");
+        approve(sim);
+        assert_state(sim, "Ready");
+        assert_int_equal(sim_count_on_volume(sim, 1, 1), 2);
+}
+
 static void random_requests_scaling_and_crashes_end_in_balance(void **state _unused_) {
         static const char *const actions[] = {"approve", "approve", "approve", "refresh", "stop"},
                                  *const specs[] = {"", "mode: remove-brokers, brokers: [1]", SLOW};
@@ -414,6 +449,8 @@ int main(void) {
                 UNEVEN(a_config_map_of_the_same_name_is_neither_changed_nor_deleted),
                 UNEVEN(a_plan_that_is_too_large_for_a_status_is_proposed_in_part),
                 cmocka_unit_test_setup_teardown(a_node_that_loses_its_broker_role_is_emptied,
+                                                set_up_empty, tear_down),
+                cmocka_unit_test_setup_teardown(a_volume_is_emptied_and_then_gets_its_share_again,
                                                 set_up_empty, tear_down),
                 cmocka_unit_test(random_requests_scaling_and_crashes_end_in_balance),
         };

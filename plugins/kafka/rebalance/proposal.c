@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "disks.h"
 #include "move-text.h"
 #include "user-pattern.h"
 
@@ -20,6 +21,7 @@ typedef struct Load {
 /* A proposal in the making. */
 typedef struct Draft {
         Rebalance input;
+        BrokerDisks *disks; /* for each broker; NULL: replicas move between brokers */
         const char *excluded;
         MrTree *made;
         MrBuf text;  /* the moves of the current topic */
@@ -62,11 +64,38 @@ static void pin_excluded(const Draft *draft) {
         }
 }
 
-static void add_move(Draft *draft, const RebalancePartition *partition) {
+/* Returns false if the proposal is full. */
+static bool write_move(Draft *draft, FixedMove move) {
+        if (draft->size + draft->text.size > TEXT_MAX) {
+                mr_tree_set_bool(proposal_of(draft), "partial", true);
+                return false;
+        }
+        move_text_write(move, &draft->text);
+        return true;
+}
+
+static void add_disk_moves(Draft *draft, const RebalancePartition *partition) {
+        for (size_t i = 0; i < draft->input.n_brokers; i++) {
+                DiskReplica *replica = disk_replica(&draft->disks[i], partition);
+                if (!replica || replica->target == replica->volume ||
+                    !write_move(draft, (FixedMove){partition->index,
+                                                   draft->input.brokers[i].id,
+                                                   {&replica->volume, 1},
+                                                   {&replica->target, 1}}))
+                        continue;
+                draft->within.replicas++;
+                draft->within.bytes += replica->bytes;
+        }
+}
+
+static void add_move(Draft *draft, RebalancePartition *partition) {
         int64_t n = replicas_added(partition->replicas, partition->target);
 
-        move_text_write((FixedMove){partition->index, -1, partition->replicas, partition->target},
-                        &draft->text);
+        if (!write_move(draft, (FixedMove){partition->index, -1, partition->replicas,
+                                           partition->target})) {
+                partition->reason = REBALANCE_STAYS;
+                return;
+        }
         draft->between.replicas += n;
         draft->between.bytes += n * partition->bytes;
         draft->between.leaders += partition->replicas.ids[0] != partition->target.ids[0];
@@ -77,11 +106,9 @@ static void add_moves(Draft *draft) {
         RebalancePartition *all = draft->input.partitions;
 
         for (size_t i = 0, n = draft->input.n_partitions; i < n; i++) {
-                if (all[i].reason && draft->size + draft->text.size > TEXT_MAX) {
-                        mr_tree_set_bool(proposal_of(draft), "partial", true);
-                        all[i].reason = REBALANCE_STAYS;
-                }
-                if (all[i].reason)
+                if (draft->disks)
+                        add_disk_moves(draft, &all[i]);
+                else if (all[i].reason)
                         add_move(draft, &all[i]);
                 if (draft->text.size == 0 ||
                     (i + 1 < n && mr_streq(all[i].topic, all[i + 1].topic)))
@@ -181,7 +208,24 @@ static MrTree *finish(Draft *draft) {
 /* --- the thread */
 
 static void *duplicate(const void *items, size_t size, MrArena *arena) {
-        return memcpy(mr_arena_alloc(arena, size + 1), items, size);
+        void *copy = mr_arena_alloc(arena, size + 1);
+
+        return size > 0 ? memcpy(copy, items, size) : copy;
+}
+
+/* `to` is the copy of the draft's partitions. */
+static BrokerDisks *copy_disks(const Draft *draft, const RebalancePartition *to, MrArena *arena) {
+        BrokerDisks *all = duplicate(draft->disks, draft->input.n_brokers * sizeof(*all), arena);
+
+        for (size_t i = 0; i < draft->input.n_brokers; i++) {
+                all[i].disks = duplicate(all[i].disks, all[i].n_disks * sizeof(Disk), arena);
+                all[i].replicas =
+                        duplicate(all[i].replicas, all[i].n_replicas * sizeof(DiskReplica), arena);
+                for (size_t k = 0; k < all[i].n_replicas; k++)
+                        all[i].replicas[k].partition =
+                                to + (all[i].replicas[k].partition - draft->input.partitions);
+        }
+        return all;
 }
 
 static void *copy_draft(const void *input, MrArena *arena) {
@@ -202,10 +246,27 @@ static void *copy_draft(const void *input, MrArena *arena) {
                 to[i].replicas.ids = duplicate(from[i].replicas.ids,
                                                from[i].replicas.n * sizeof(int32_t), arena);
         }
+        if (draft->disks)
+                draft->disks = copy_disks(draft, to, arena);
         draft->input.brokers = brokers;
         draft->input.partitions = to;
         draft->excluded = mr_arena_strdup(arena, draft->excluded);
         return draft;
+}
+
+/* Returns the obstacle, or NULL. */
+static const char *plan(const Draft *draft, MrArena *arena) {
+        if (!draft->disks) {
+                rebalance_plan(&draft->input, arena);
+                return moves_lack(&draft->input, arena);
+        }
+        for (size_t i = 0; i < draft->input.n_brokers; i++)
+                if (!disk_plan(&draft->disks[i], draft->input.balances, arena))
+                        return mr_arena_strf(arena,
+                                             "no other volume of broker %" PRId32
+                                             " has room for the replicas; add or enlarge one",
+                                             draft->input.brokers[i].id);
+        return NULL;
 }
 
 static MrTree *plan_draft(void *copy, MrArena *arena) {
@@ -213,8 +274,7 @@ static MrTree *plan_draft(void *copy, MrArena *arena) {
 
         draft->made = mr_tree_new_map();
         pin_excluded(draft);
-        rebalance_plan(&draft->input, arena);
-        mr_tree_set_string(draft->made, "obstacle", moves_lack(&draft->input, arena));
+        mr_tree_set_string(draft->made, "obstacle", plan(draft, arena));
         return finish(draft);
 }
 
@@ -246,7 +306,7 @@ static Rebalance input_of(const Job *job, const RebalanceSpec *spec) {
         }
         input.brokers = brokers;
         input.n_brokers = n;
-        input.balances = spec->mode != MODE_REMOVE_BROKERS;
+        input.balances = spec->mode == MODE_FULL || spec->mode == MODE_ADD_BROKERS;
         return input;
 }
 
@@ -260,8 +320,6 @@ static const KafkaNode *find_broker(const KafkaCluster *cluster, int64_t id) {
 static const char *find_unknown(const KafkaCluster *cluster, const RebalanceSpec *spec) {
         bool has_brokers = spec->mode == MODE_ADD_BROKERS || spec->mode == MODE_REMOVE_BROKERS;
 
-        if (spec->mode == MODE_REMOVE_DISKS || (spec->mode == MODE_FULL && spec->balances_disks))
-                return "this version does not move replicas between volumes";
         for (size_t i = 0; has_brokers && i < spec->brokers.n; i++)
                 if (!find_broker(cluster, spec->brokers.items[i]))
                         return mr_arena_strf(cluster->arena,
@@ -271,15 +329,45 @@ static const char *find_unknown(const KafkaCluster *cluster, const RebalanceSpec
         return NULL;
 }
 
+/* Returns what is wrong with the spec, or NULL. */
+static const char *add_disks(const Job *job, const RebalanceSpec *spec, Draft *draft) {
+        const BrokerVolumes *listed = spec->volumes.items;
+        MrArena *arena = job->cluster->arena;
+        bool has_several = false;
+
+        for (size_t i = 0; spec->mode == MODE_REMOVE_DISKS && i < spec->volumes.n; i++)
+                for (size_t k = 0; k < listed[i].volumes.n; k++) {
+                        Disk *disk = disk_find(disks_of(job->mover, listed[i].broker),
+                                               listed[i].volumes.items[k]);
+                        if (!disk)
+                                return mr_arena_strf(arena,
+                                                     "broker %" PRId64
+                                                     " has no JBOD volume %" PRId64
+                                                     "; correct spec.moveReplicasOffVolumes",
+                                                     listed[i].broker, listed[i].volumes.items[k]);
+                        disk->leaves = true;
+                }
+        draft->disks = mr_arena_new_array(arena, BrokerDisks, draft->input.n_brokers + 1);
+        for (size_t i = 0; i < draft->input.n_brokers; i++) {
+                draft->disks[i] = *disks_of(job->mover, draft->input.brokers[i].id);
+                has_several |= draft->disks[i].n_disks > 1;
+        }
+        return has_several ? NULL : "no broker has several volumes; add one, or use another mode";
+}
+
 const MrTree *proposal_make(Job *job, const char *key, const RebalanceSpec *spec) {
         const KafkaCluster *cluster = job->cluster;
+        bool is_of_disks = spec->mode == MODE_REMOVE_DISKS ||
+                           (spec->mode == MODE_FULL && spec->balances_disks);
 
         if (mr_computed(cluster->facts, key))
                 return mr_computed(cluster->facts, key);
         Draft *draft = mr_arena_new_array(cluster->arena, Draft, 1);
         *draft = (Draft){input_of(job, spec), .excluded = spec->excluded_topics,
                          .made = mr_parts_own(job->out->parts, mr_tree_new_map())};
-        if (mr_tree_set_string(draft->made, "obstacle", find_unknown(cluster, spec)))
+        if (mr_tree_set_string(draft->made, "obstacle",
+                               is_of_disks ? add_disks(job, spec, draft)
+                                           : find_unknown(cluster, spec)))
                 return draft->made;
         if (!job->out->computation.key)
                 job->out->computation = (MrComputation){key, draft, copy_draft, plan_draft};
@@ -288,6 +376,14 @@ const MrTree *proposal_make(Job *job, const char *key, const RebalanceSpec *spec
 }
 
 bool proposal_is_needed(const Job *job, const RebalanceSpec *spec) {
+        const BrokerVolumes *listed = spec->volumes.items;
+
+        for (size_t i = 0; spec->mode == MODE_REMOVE_DISKS && i < spec->volumes.n; i++) {
+                const BrokerDisks *broker = disks_of(job->mover, listed[i].broker);
+                for (size_t k = 0; k < broker->n_replicas; k++)
+                        if (has_id(listed[i].volumes, broker->replicas[k].volume))
+                                return true;
+        }
         for (size_t i = 0; spec->mode == MODE_REMOVE_BROKERS && i < spec->brokers.n; i++)
                 if (kafka_hosted(job->cluster, spec->brokers.items[i]) > 0)
                         return true;

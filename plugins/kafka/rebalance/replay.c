@@ -3,6 +3,7 @@
 
 #include <inttypes.h>
 
+#include "disks.h"
 #include "move-text.h"
 #include "proposal.h"
 
@@ -45,12 +46,22 @@ static bool are_same(Replicas a, Replicas b) {
         return a.n == b.n && replicas_added(a, b) == 0;
 }
 
+static int64_t bytes_left(const Job *job, const RebalancePartition *partition, FixedMove move) {
+        if (move.broker < 0)
+                return are_same(partition->replicas, move.to)
+                               ? 0
+                               : partition->bytes * replicas_added(move.from, move.to);
+        const DiskReplica *replica = disk_replica(disks_of(job->mover, move.broker), partition);
+        if (!replica)
+                return partition->bytes;
+        return replica->volume == move.to.ids[0] ? 0 : replica->bytes;
+}
+
 int64_t proposal_bytes_left(const Job *job, const MrTree *proposal) {
         int64_t bytes = 0;
 
         for (Cursor at = {job, mr_tree_get(proposal, "moves"), .text = ""}; next_move(&at);)
-                if (!are_same(at.partition->replicas, at.move.to))
-                        bytes += at.partition->bytes * replicas_added(at.move.from, at.move.to);
+                bytes += bytes_left(job, at.partition, at.move);
         return bytes;
 }
 
@@ -68,20 +79,40 @@ void proposal_limit(const Job *job, const RebalanceSpec *spec) {
                 spec && spec->moves_per_broker > 0 ? spec->moves_per_broker : 0;
 }
 
-/* Returns false if the partition is neither before nor after its move. */
-static bool set_target(Job *job, RebalancePartition *partition, FixedMove move) {
+typedef enum Stage {
+        STAGE_DONE,
+        STAGE_DUE,
+        STAGE_STALE, /* the partition is neither before nor after its move, or its target is gone */
+} Stage;
+
+static Stage set_volume(const Job *job, const RebalancePartition *partition, FixedMove move) {
+        const BrokerDisks *broker = disks_of(job->mover, move.broker);
+        DiskReplica *replica = disk_replica(broker, partition);
+        const Disk *to = disk_find(broker, move.to.ids[0]);
+
+        if (replica && replica->volume == move.to.ids[0])
+                return STAGE_DONE;
+        if (!replica || replica->volume != move.from.ids[0] || !to || to->is_closed)
+                return STAGE_STALE;
+        replica->target = to->id;
+        return STAGE_DUE;
+}
+
+static Stage set_target(Job *job, RebalancePartition *partition, FixedMove move) {
         Replicas now = partition->replicas;
 
         if (replicas_equal(now, move.to))
-                return true;
+                return STAGE_DONE;
         if (are_same(now, move.from) || are_same(now, move.to)) {
                 partition->target = move.to;
                 partition->reason = REBALANCE_BYTES;
-                return proposal_keeps(job, (Move){partition, now, move.to});
+                return proposal_keeps(job, (Move){partition, now, move.to}) ? STAGE_DUE
+                                                                            : STAGE_STALE;
         }
         job->waits = "Kafka does not show the end of the last moves yet";
-        return replicas_added(now, move.from) + replicas_added(now, move.to) == 0 &&
-               job->mover->procedure->since > mr_facts_now(job->cluster->facts) - LAG_SEC;
+        bool may_lag = replicas_added(now, move.from) + replicas_added(now, move.to) == 0 &&
+                       job->mover->procedure->since > mr_facts_now(job->cluster->facts) - LAG_SEC;
+        return may_lag ? STAGE_DUE : STAGE_STALE;
 }
 
 static bool has_room(const Layout *layout, const RebalanceBroker *broker) {
@@ -115,11 +146,14 @@ Replay proposal_replay(Job *job, const MrTree *proposal) {
         bool has_work = false;
 
         while (!stale && next_move(&at)) {
-                if (!set_target(job, at.partition, at.move))
+                Stage stage = at.move.broker < 0 ? set_target(job, at.partition, at.move)
+                                                 : set_volume(job, at.partition, at.move);
+                if (stage == STAGE_STALE)
                         stale = mr_arena_strf(job->cluster->arena,
-                                              "the replicas of %s-%" PRId32 " have changed",
+                                              "the replicas of %s-%" PRId32
+                                              " have changed, or their target has",
                                               at.partition->topic, at.partition->index);
-                has_work |= at.partition->reason || job->waits;
+                has_work |= stage == STAGE_DUE;
         }
         if (!stale && (*at.text || mr_tree_type(at.moves) != MR_TREE_MAP))
                 stale = "status.proposal is damaged";

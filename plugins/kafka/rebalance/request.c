@@ -166,7 +166,8 @@ static bool wants(Job *job) {
         if (first && job->has_batch)
                 proposal_limit(job, first->resource->spec);
         job->own = first;
-        return first;
+        /* The batch of a session that has ended is cancelled before the next one begins. */
+        return first && (!job->has_batch || (is_in(first, RUNNING) && is_noted(job, first)));
 }
 
 static void propose(Job *job, MrTaskReport *task) {
@@ -219,8 +220,7 @@ static const char *plan(Job *job) {
 }
 
 static bool keeps(const Job *job, Move move) {
-        return job->own && is_in(job->own, RUNNING) && is_noted(job, job->own) &&
-               proposal_keeps(job, move);
+        return job->is_wanted && proposal_keeps(job, move);
 }
 
 static int64_t bytes_left(const Job *job) {

@@ -239,6 +239,19 @@ static void status_and_metrics_show_the_progress(void **state) {
                    "millrace_procedure_planned_bytes{resource=\"Kafka/default/c\"} 631242752\n");
 }
 
+static void moves_end_before_their_target_is_full(void **state) {
+        Sim *sim = *state;
+
+        begin_slowly(sim);
+        mr_tree_set_int(sim->replicas, "usable", 50 * MIB);
+        run(sim, 20);
+        assert_unthrottled(sim);
+        assert_says(sim_plan(sim, "Kafka", "c"), "too little disk space");
+        mr_tree_remove(sim->replicas, "usable");
+        run(sim, 61);
+        assert_ends_with(sim, 3);
+}
+
 static void nothing_moves_if_the_rest_lacks_brokers_racks_or_space(void **state) {
         Sim *sim = *state;
 
@@ -520,6 +533,7 @@ int main(void) {
                 cmocka_unit_test(random_crashes_failures_and_changes_of_mind_leave_no_throttle),
                 cmocka_unit_test(a_preview_shows_the_bytes_and_moves_nothing),
                 TEST_FIVE(status_and_metrics_show_the_progress),
+                TEST_FIVE(moves_end_before_their_target_is_full),
                 TEST_FIVE(nothing_moves_if_the_rest_lacks_brokers_racks_or_space),
                 TEST_FIVE(a_manual_scale_down_waits_for_the_user),
                 TEST_FIVE(a_scale_down_from_before_the_upgrade_needs_an_annotation),

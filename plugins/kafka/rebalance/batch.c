@@ -119,7 +119,43 @@ static int64_t charge(MrTree *costs, Replicas these, Replicas others, int64_t co
         return highest;
 }
 
-static void add_if_room(Mover *mover, const RebalancePartition *partition, MrTree *costs) {
+/* Adds what a move has yet to write to `due`, by broker. If that exceeds the free space of one,
+ * adds nothing and returns false. Kafka takes a full disk offline. */
+static bool reserve(const Mover *mover, Move move, MrTree *due) {
+        const PartitionState *state = layout_state(&mover->layout, move.partition);
+
+        for (int adds = 0; adds < 2; adds++)
+                for (size_t i = 0; i < move.to.n; i++) {
+                        int32_t id = move.to.ids[i];
+                        if (replicas_have(move.from, id) || replicas_have(state->in_sync, id))
+                                continue;
+                        const char *key = kafka_id_text(mover->cluster, id);
+                        int64_t bytes = mr_tree_get_int(due, key, 0) + move.partition->bytes;
+                        for (size_t k = 0; k < move.partition->replicas.n; k++)
+                                if (move.partition->replicas.ids[k] == id)
+                                        bytes -= state->sizes[k];
+                        if (adds)
+                                mr_tree_set_int(due, key, bytes);
+                        else if (bytes > mr_tree_get_int(layout_seen(mover->cluster, "disks", key),
+                                                         "usable", INT64_MAX))
+                                return false;
+                }
+        return true;
+}
+
+static bool still_fits(const Mover *mover) {
+        _cleanup_(mr_tree_freep) MrTree *due = mr_tree_new_map();
+
+        for (size_t i = 0; i < batch_size(mover); i++) {
+                Move move = batch_move(mover, i);
+                if (move.partition && !reserve(mover, move, due))
+                        return false;
+        }
+        return true;
+}
+
+static void add_if_room(Mover *mover, const RebalancePartition *partition, MrTree *costs,
+                        MrTree *due) {
         int64_t cost = partition->bytes >= LARGE_BYTES || mr_streq(partition->topic, OFFSETS_TOPIC)
                                ? LARGE_COST
                                : 1;
@@ -127,7 +163,8 @@ static void add_if_room(Mover *mover, const RebalancePartition *partition, MrTre
         int64_t most = mover->moves_per_broker > 0 ? mover->moves_per_broker * LARGE_COST
                                                    : BROKER_COST_MAX;
 
-        if (charge(costs, from, to, 0) + cost > most || charge(costs, to, from, 0) + cost > most)
+        if (charge(costs, from, to, 0) + cost > most || charge(costs, to, from, 0) + cost > most ||
+            !reserve(mover, (Move){partition, from, to}, due))
                 return;
         (void) charge(costs, from, to, cost);
         (void) charge(costs, to, from, cost);
@@ -141,8 +178,9 @@ static void add_if_room(Mover *mover, const RebalancePartition *partition, MrTre
 }
 
 const char *batch_begin(Mover *mover) {
-        _cleanup_(mr_tree_freep) MrTree *costs = mr_tree_new_map();
+        _cleanup_(mr_tree_freep) MrTree *costs = mr_tree_new_map(), *due = mr_tree_new_map();
         const RebalancePartition *stuck = NULL;
+        bool has_moves = false;
 
         for (int of_offsets = 0; of_offsets < 2 && batch_size(mover) == 0; of_offsets++)
                 for (size_t i = 0; i < mover->layout.n && batch_size(mover) < MOVES_MAX; i++) {
@@ -150,8 +188,9 @@ const char *batch_begin(Mover *mover) {
                         if (!partition->reason ||
                             mr_streq(partition->topic, OFFSETS_TOPIC) != of_offsets)
                                 continue;
+                        has_moves = true;
                         if (can_end(mover, partition, partition->target))
-                                add_if_room(mover, partition, costs);
+                                add_if_room(mover, partition, costs, due);
                         else
                                 stuck = partition;
                 }
@@ -163,6 +202,8 @@ const char *batch_begin(Mover *mover) {
         }
         if (left_out)
                 return left_out;
+        if (has_moves && !stuck)
+                return "the target brokers have too little disk space";
         return stuck ? mr_arena_strf(mover->cluster->arena,
                                      "%s-%" PRId32 " has no leader, or a replica is out of sync",
                                      stuck->topic, stuck->index)
@@ -317,7 +358,7 @@ void batch_continue(Mover *mover, bool cancels) {
                 clean(mover);
         else if (phase == BATCH_CANCELLING)
                 cancel_moves(mover);
-        else if (cancels || (phase == BATCH_THROTTLING && mover->unready))
+        else if (cancels || !still_fits(mover) || (phase == BATCH_THROTTLING && mover->unready))
                 enter(mover, BATCH_CANCELLING);
         else if (phase == BATCH_MOVING)
                 follow_moves(mover);

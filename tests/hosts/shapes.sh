@@ -138,6 +138,7 @@ test_disks() {
         check "the controllers went on" same "$before" "$(pids "$(unit controller-2)" "$(unit controller-3)" "$(unit controller-4)")"
         check "a topic spreads over the disks" tool org.apache.kafka.tools.TopicCommand --bootstrap-server "$(bootstrap)" --create --topic wide --partitions 12 --replication-factor 2
         before=$(pid broker-0)
+        check "moves are left to the user" ctl annotate kafka my-cluster millrace.io/scale-down=manual
         check "the disk is given up" change 's/{id: 1, type: persistent-claim, size: 1Gi}, //'
         check "it stays, because replicas are on it" wait_for 60 "the warning" warning "volume 1 of my-cluster-broker-0 stays:"
         check "and says how many" wait_for 90 "the count" warning "replicas are on it"
@@ -145,6 +146,7 @@ test_disks() {
         check "the topic is removed" tool org.apache.kafka.tools.TopicCommand --bootstrap-server "$(bootstrap)" --delete --topic wide
         check "the messages' topic leaves the disk, too" tool org.apache.kafka.tools.TopicCommand --bootstrap-server "$(bootstrap)" --delete --topic demo
         check "then it goes" wait_for 300 "one disk" has_disks broker-0 1
+        check "the annotation is removed" ctl annotate kafka my-cluster millrace.io/scale-down-
         calm "a disk given up"
         check "its data is still there" h1 test -e "$data/data-1-my-cluster-broker-0/data"
         check "messages pass" passes "$(bootstrap)" demo

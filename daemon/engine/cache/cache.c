@@ -101,7 +101,9 @@ CacheCounts cache_count(const ResourceCache *cache) {
 
         TRACKED_EACH (tracked, &cache->resources) {
                 const MrTree *nodes = tracked_nodes(tracked);
-                counts.settled += tracked->is_settled;
+                /* A member, such as a pool, has no plan. Its work counts as its owner's. */
+                counts.settled +=
+                        tracked->is_settled || (tracked->document && tracked->kind->owner_kind);
                 counts.nodes += mr_tree_size(nodes);
                 for (size_t i = 0; i < mr_tree_size(nodes); i++)
                         counts.ready_nodes +=

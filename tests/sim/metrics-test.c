@@ -129,9 +129,60 @@ static void warnings_are_counted_by_their_escaped_reason(void **state) {
                        "millrace_resource_warnings" CLUSTER ",reason=\"a\\\"b\\\\c\\n\"} 2\n");
 }
 
+/* In pods, a ZooKeeper node may have the id and the directory of a broker. */
+static void a_broker_reports_the_disk_that_the_platform_cannot_measure(void **state) {
+        static const char *const nodes[] = {"c-kafka-0", "c-zookeeper-0"};
+        Sim *sim = *state;
+        _cleanup_(mr_tree_freep) MrTree *view = tree_of(
+                "space: {'0': {/d-2/log: {size: 9, free: 1}, /d/log: {size: 100, free: 30}}}");
+        _cleanup_(mr_tree_freep) MrTree *claims =
+                tree_of("{default/data-c-kafka-0: &a {directory: /d, capacity: 110}, "
+                        "default/data-c-zookeeper-0: *a}");
+        _cleanup_(facts_freep) MrFacts *facts = facts_new(0, "kubernetes");
+        _cleanup_(mr_parts_freep) MrParts *parts = mr_parts_new();
+        MrArena *arena = mr_parts_arena(parts);
+        MrProbe probe = {.name = "kafka", .protocol = "kafka"};
+
+        mr_strings_add(arena, &probe.nodes, nodes[0]);
+        for (size_t i = 0; i < MR_ELEMENTS(nodes); i++)
+                mr_parts_add(parts, (MrPart){.kind = MR_PART_VOLUME,
+                                             .volume = {.node = nodes[i],
+                                                        .claim = mr_arena_strf(arena, "data-%s",
+                                                                               nodes[i])}});
+        facts_set_view(facts, "kafka", view);
+        facts_set_claims(facts, "default", claims);
+        meter_note_pass(cache_get_key(sim->engine->cache, "Kafka/default/c"),
+                        &(Desire){.parts = parts, .probes = {&probe, 1}}, facts);
+        assert_exports(sim, "millrace_claim_used_bytes" CLUSTER
+                            ",node=\"c-kafka-0\",claim=\"data-c-kafka-0\"} 70\n");
+        assert_int_equal(occurrences(sim, "millrace_claim_available_bytes{"), 1);
+}
+
+static void a_certificate_has_its_expiry_without_a_probe(void **state) {
+        Sim *sim = *state;
+
+        sim->start_usec = 100 * SIM_SEC;
+        sim_apply(sim, SPEC("512m"));
+        sim_run(sim, 10 * SIM_SEC);
+        assert_exports(sim, "millrace_certificate_expiration_timestamp_seconds" CLUSTER
+                            ",node=\"c-kafka-0\",port=\"tcp-replication\"} 1");
+}
+
+static void a_pool_counts_as_settled(void **state) {
+        put(*state, "KafkaNodePool", "kafka",
+            "replicas: 2, roles: [broker], storage: {type: persistent-claim, size: 1Gi}");
+        sim_apply(*state, SPEC("512m"));
+        assert_true(sim_settle(*state, 300));
+        assert_exports(*state, "millrace_resources 2\n");
+        assert_exports(*state, "millrace_resources_settled 2\n");
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 TEST(a_failed_node_is_named),
+                TEST_EMPTY(a_pool_counts_as_settled),
+                TEST_EMPTY(a_certificate_has_its_expiry_without_a_probe),
+                TEST(a_broker_reports_the_disk_that_the_platform_cannot_measure),
                 TEST(partition_counts_go_when_the_cluster_does_not_answer),
                 TENANT_TEST(more_topics_add_no_series),
                 TENANT_TEST(scrapes_cause_no_write_and_no_request),

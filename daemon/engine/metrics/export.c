@@ -76,17 +76,18 @@ static void put_claim(Samples *samples, const char *labels, const MrTree *notes,
         samples_put(samples, FAMILY_AVAILABLE, labels, mr_tree_get_int(usage, "available", -1));
 }
 
-static const MrTree *seen_of(const Tracked *tracked, const char *key) {
+static const MrTree *partitions_of(const Tracked *tracked) {
         if (now_usec() - views_since(monitor_views(tracked)) > VIEW_MAX_AGE_USEC)
                 return NULL;
-        return mr_tree_get(mr_tree_get(tracked->metrics->pass, "seen"), key);
+        return mr_tree_get(tracked->metrics->pass, "partitions");
 }
 
 static void put_node(Samples *samples, const char *labels, const Tracked *tracked,
                      const MrTree *node) {
         const char *name = mr_tree_get_string(node, "name");
         const MrTree *storage = mr_tree_get(node, "storage"),
-                     *ports = mr_tree_get(seen_of(tracked, "certificates"), name);
+                     *ports =
+                             mr_tree_get(mr_tree_get(tracked->metrics->pass, "certificates"), name);
 
         labels = samples_label(samples, labels, "node", name);
         labels = samples_label(samples, labels, "host", mr_tree_get_string(node, "host"));
@@ -101,7 +102,7 @@ static void put_node(Samples *samples, const char *labels, const Tracked *tracke
 }
 
 static void put_cluster(Samples *samples, const char *labels, const Tracked *tracked) {
-        const MrTree *nodes = tracked_nodes(tracked), *partitions = seen_of(tracked, "partitions");
+        const MrTree *nodes = tracked_nodes(tracked), *partitions = partitions_of(tracked);
         int64_t n_ready = 0;
 
         for (size_t i = 0; i < mr_tree_size(nodes); i++) {

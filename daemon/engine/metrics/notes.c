@@ -4,6 +4,7 @@
 #include <inttypes.h>
 
 #include "private.h"
+#include "reconcile/references.h"
 
 void meter_done(Meter *meter) {
         meter->passes = mr_tree_free(meter->passes);
@@ -95,24 +96,33 @@ static MrTree *usage_of(const MrVolume *volume, const Desire *desire, const MrFa
         return usage;
 }
 
-static void note_certificates(MrTree *certificates, const MrTree *view) {
-        for (size_t i = 0; i < mr_tree_size(view); i++) {
-                const MrTree *ports = mr_tree_at(view, i);
-                for (size_t k = 0; k < mr_tree_size(ports); k++)
-                        mr_tree_set_int(mr_tree_need_map(certificates, mr_tree_key(view, i)),
-                                        mr_tree_key(ports, k),
-                                        mr_tree_get_int(mr_tree_at(ports, k), "not_after", -1));
+/* Only ports that reload their certificate are probed. For others, the file must tell. */
+static void note_certificate(MrTree *ports, const MrFile *file, const Desire *desire,
+                             const MrFacts *facts) {
+        const MrProbe *probe = desire_probe(desire, "tls");
+        const MrTree *shown =
+                probe ? mr_tree_get(mr_facts_view(facts, probe->name), file->node) : NULL;
+        const char *content;
+
+        if (reference_text(file->content, desire->wanted, facts, desire->arena, &content, NULL) !=
+            0)
+                return;
+        CertificateBriefs chain =
+                certificate_memo_briefs(facts_certificate_memo(facts), content, desire->arena);
+        for (size_t i = 0; chain.n > 0 && i < file->shown_at.n; i++) {
+                const char *port = file->shown_at.items[i];
+                mr_tree_set_int(ports, port,
+                                mr_tree_get_int(mr_tree_get(shown, port), "not_after",
+                                                chain.items[0].not_after));
         }
 }
 
-static void note_view(MrTree *seen, const MrProbe *probe, const MrTree *view) {
+static void note_partitions(MrTree *notes, const MrTree *view) {
         static const char *const keys[] = {"total", "under_replicated", "below_minimum", "offline"};
         const MrTree *partitions = mr_tree_get(view, "partitions");
 
-        if (mr_streq(probe->protocol, "tls"))
-                note_certificates(mr_tree_need_map(seen, "certificates"), view);
         for (size_t i = 0; partitions && i < MR_ELEMENTS(keys); i++)
-                mr_tree_set_int(mr_tree_need_map(seen, "partitions"), keys[i],
+                mr_tree_set_int(mr_tree_need_map(notes, "partitions"), keys[i],
                                 mr_tree_get_int(partitions, keys[i], 0));
 }
 
@@ -130,8 +140,12 @@ void meter_note_pass(const Tracked *tracked, const Desire *desire, const MrFacts
                         mr_tree_set(mr_tree_need_map(notes, "claims"), part->volume.claim,
                                     usage_of(&part->volume, desire, facts));
         for (size_t i = 0; i < desire->probes.n; i++)
-                note_view(mr_tree_need_map(notes, "seen"), &desire->probes.items[i],
-                          mr_facts_view(facts, desire->probes.items[i].name));
+                note_partitions(notes, mr_facts_view(facts, desire->probes.items[i].name));
+        PART_EACH (part, desire->parts, MR_PART_FILE)
+                if (part->file.shows == MR_SHOWS_CERTIFICATE)
+                        note_certificate(mr_tree_need_map(mr_tree_need_map(notes, "certificates"),
+                                                          part->file.node),
+                                         &part->file, desire, facts);
         mr_tree_set(notes, "targets", meter_targets_of(&tracked->document->resource, desire));
         mr_tree_free(tracked->metrics->pass);
         tracked->metrics->pass = notes;

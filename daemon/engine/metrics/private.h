@@ -13,7 +13,8 @@ typedef struct MeterNotes {
          *      authorities: {SECRET: null}
          *      claims: {CLAIM: {used, capacity, available}}
          *      targets: as for meter_targets()
-         *      seen: {partitions: {total, …}, certificates: {NODE: {ENDPOINT: expiry}}} */
+         *      partitions: {total, …}
+         *      certificates: {NODE: {ENDPOINT: expiry}} */
         MrTree *pass;
 } MeterNotes;
 

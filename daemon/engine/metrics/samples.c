@@ -35,7 +35,7 @@ static const struct {
         [FAMILY_CA_EXPIRY] = {"strimzi_certificate_expiration_timestamp_ms",
                               "When the certificate of a CA expires."},
         [FAMILY_EXPIRY] = {"millrace_certificate_expiration_timestamp_seconds",
-                           "When the certificate that a port presents expires."},
+                           "When the certificate of a port expires."},
         [FAMILY_REQUESTED] = {"millrace_claim_requested_bytes", "Size of the claim in the spec."},
         [FAMILY_USED] = {"millrace_claim_used_bytes", "Size of the data in the claim."},
         [FAMILY_CAPACITY] = {"millrace_claim_capacity_bytes", "Size of the claim's file system."},

@@ -1,0 +1,104 @@
+#!/bin/bash
+# Debian's Prometheus, with the shipped configuration and rules, finds real brokers on three hosts by discovery. Every query of
+# the dashboard returns data. A killed broker fires an alert that names it, and a lost host shows in the metrics.
+. "$(dirname "$0")/../stack/lib.sh"
+. "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/../stack/several.sh"
+KRAFT=yes
+. "$(dirname "$0")/../stack/knobs.sh"
+
+shipped=/usr/share/millrace/monitoring
+cluster() {
+        cat <<'END'
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: metrics}
+data:
+  rules: |
+    includeObjectNames: ["kafka.server:type=ReplicaManager,name=LeaderCount"]
+    rules: [{pattern: ".*Value", name: kafka_server_replicamanager_leadercount}]
+---
+apiVersion: kafka.strimzi.io/v1
+kind: KafkaNodePool
+metadata: {name: dual, labels: {strimzi.io/cluster: my-cluster}}
+spec:
+  replicas: 3
+  roles: [controller, broker]
+  jvmOptions: {-Xms: 64m, -Xmx: 256m, -XX: {TieredStopAtLevel: 1}}
+  storage: {type: persistent-claim, size: 1Gi}
+---
+apiVersion: kafka.strimzi.io/v1
+kind: Kafka
+metadata: {name: my-cluster}
+spec:
+  kafka:
+    version: 4.3.1
+    listeners: [{name: plain, port: 9092, type: internal, tls: false}]
+    config: {log.cleaner.dedupe.buffer.size: 4194304}
+    metricsConfig: {type: jmxPrometheusExporter, valueFrom: {configMapKeyRef: {name: metrics, key: rules}}}
+END
+        topic strict "partitions: 2, replicas: 3, config: {min.insync.replicas: 3}"
+        topic spare "partitions: 4, replicas: 3, config: {min.insync.replicas: 2}"
+        topic single "partitions: 3, replicas: 1, config: {min.insync.replicas: 1}"
+}
+topic() { # NAME SPEC
+        printf '%s\n' --- 'apiVersion: kafka.strimzi.io/v1' 'kind: KafkaTopic' \
+                "metadata: {name: $1, labels: {strimzi.io/cluster: my-cluster}}" "spec: {$2}"
+}
+prometheus_start() {
+        cp "$programs/prometheus" "$(root_of h1)/usr/local/bin/" &&
+                { echo 'global: {scrape_interval: 4s, evaluation_interval: 4s}' && h1 cat $shipped/prometheus.yaml; } >"$(root_of h1)/etc/prometheus.yaml" &&
+                h1 systemd-run -q -u scraper /usr/local/bin/prometheus --config.file /etc/prometheus.yaml \
+                        --storage.tsdb.path /var/tmp/prometheus --web.listen-address 127.0.0.1:9900
+}
+query() { h1 curl -sf http://127.0.0.1:9900/api/v1/query --data-urlencode "query=$1" | jq -e '.data.result[]'; }
+holds() { wait_for 120 "$1" query "$1"; } # QUERY
+dashboard_has_data() {
+        local queries one
+        mapfile -t queries < <(h1 cat $shipped/dashboard.json | jq -r '.panels[].targets[].expr,
+                (.templating.list[].query | capture("label_values\\((?<series>.*), (?<name>\\w+)\\)") | "count by (\(.name)) (\(.series))")' |
+                sed 's/\$namespace/default/g; s/\$cluster/my-cluster/g')
+        [ ${#queries[@]} -gt 20 ] || return
+        for one in "${queries[@]}"; do holds "$one" || return; done
+}
+fires() { h1 curl -sf http://127.0.0.1:9900/api/v1/alerts | jq -r '.data.alerts[] | select(.state == "firing") | .annotations.summary' | contains "$1"; }
+# Strimzi's name for the expiry ends in an abbreviated unit.
+format_problems() { api /metrics | "$programs/promtool" check metrics 2>&1 | grep -v '^strimzi_certificate.*abbreviated units'; }
+
+programs=$("$MILLRACE_REPOSITORY/tests/stack/prometheus") || bail "there is no Prometheus"
+set_up "the agent" extras_fetch
+hosts_fresh h1 h2 h3
+printf 'http: {address: 127.0.0.1, port: 8085}\n' >>"$(root_of h1)/etc/millrace/millraced.yaml"
+check "the daemon restarts with its TCP port" h1 systemctl restart millraced
+check "three hosts are added" ctl host add root@h1 root@h2 root@h3 --zones a,b,c || bail "there are no hosts"
+for name in h1 h2 h3; do
+        sed -i "s|^[- ] directory:.*|&\n  extras: $extras|" "$(root_of $name)/etc/millrace/hostd.yaml"
+        on $name systemctl try-restart millrace-hostd
+done
+check "the cluster is applied" eval 'cluster | ctl apply -f -' || bail "there is no cluster"
+check "it becomes ready" settled 400 || bail "there is no cluster"
+check "Prometheus starts" prometheus_start
+check "the topics exist" ctl wait kafkatopic strict spare single --timeout 120s
+check "a backup is made" h1 sh -c 'echo a-long-passphrase-for-tests >/root/pass && chmod 600 /root/pass &&
+        millctl backup /root/backup --passphrase-file /root/pass'
+check "promtool accepts the daemon's metrics" same "" "$(format_problems)"
+check "one job scrapes a node on each host" holds 'count(count by (node_name) (up{job="millrace-nodes"} == 1)) == 3' || bail "nothing is scraped"
+check "their series have the labels of Strimzi's queries" holds 'count(kafka_server_replicamanager_leadercount{namespace="default",
+        strimzi_io_cluster="my-cluster", strimzi_io_kind="Kafka", strimzi_io_name="my-cluster-kafka", container="kafka",
+        kubernetes_pod_name=~"my-cluster-dual-[012]"}) == 3'
+check "every query of the dashboard returns data" dashboard_has_data
+check "describe has the disk use" eval 'own describe | jq -e "all(.nodes[].storage[0]; .used > 0 and .capacity > .available)"'
+check "the brokers report their file systems too, as they must in pods" \
+        eval 'own record | jq -e "[.. | .space? | objects | .[] | objects | .[] | select(.size > .free)] | length == 3"'
+check "the page that the alerts link to is installed" h1 test -e /usr/share/doc/millrace/manual/troubleshooting.md
+check "no alert fires" query 'absent(ALERTS{alertstate="firing"})'
+
+victim=$(own describe | jq -r '.nodes[] | select(.host == "h3") | .name')
+check "a broker is killed" on h3 systemctl kill -s KILL "kafka@$victim"
+check "an alert fires and names it" wait_for 120 "the alert" fires "Node $victim of Kafka default/my-cluster exited"
+host crash h3
+check "the alert for its lost host is pending" holds 'ALERTS{alertname="MillraceHostDown", host="h3"}'
+check "so is that for the node" holds "ALERTS{alertname=\"MillraceNodeDown\", node=\"$victim\"}"
+check "the node stays a target" holds "ALERTS{alertname=\"MillraceScrapeFailed\", node=\"$victim\"}"
+check "the partitions are counted" holds 'millrace_partitions == 9 and millrace_partitions_offline == 1 and
+        millrace_partitions_under_replicated >= 6 and 2 <= millrace_partitions_under_min_isr <= 3'

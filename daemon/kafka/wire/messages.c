@@ -24,7 +24,6 @@ static const KafkaMessage messages[] = {
         {KAFKA_CREATE_ACLS, "CreateAcls", 2, 3, 2, TABLES(create_acls)},
         {KAFKA_DELETE_ACLS, "DeleteAcls", 2, 3, 2, TABLES(delete_acls)},
         {KAFKA_DESCRIBE_CONFIGS, "DescribeConfigs", 1, 4, 4, TABLES(describe_configs)},
-        {KAFKA_ALTER_REPLICA_LOG_DIRS, "AlterReplicaLogDirs", 2, 2, 2, TABLES(alter_log_dirs)},
         {KAFKA_DESCRIBE_LOG_DIRS, "DescribeLogDirs", 1, 5, 2, TABLES(describe_log_dirs)},
         {KAFKA_SASL_AUTHENTICATE, "SaslAuthenticate", 0, 2, 2, TABLES(sasl_authenticate)},
         {KAFKA_CREATE_PARTITIONS, "CreatePartitions", 3, 3, 2, TABLES(create_partitions)},
@@ -55,6 +54,8 @@ static const KafkaMessage messages[] = {
         {KAFKA_REMOVE_RAFT_VOTER, "RemoveRaftVoter", 0, 0, 0, TABLES(remove_raft_voter)},
         {KAFKA_UNREGISTER_CONTROLLER, "UnregisterController", 0, 0, 0,
          TABLES(unregister_controller)},
+        /* New rows go last: a seed of the fuzzer names its message by position. */
+        {KAFKA_ALTER_REPLICA_LOG_DIRS, "AlterReplicaLogDirs", 2, 2, 2, TABLES(alter_log_dirs)},
 };
 
 const KafkaMessage *kafka_message_at(size_t i) {

@@ -62,6 +62,13 @@ dashboard_has_data() {
         for one in "${queries[@]}"; do holds "$one" || return; done
 }
 fires() { h1 curl -sf http://127.0.0.1:9900/api/v1/alerts | jq -r '.data.alerts[] | select(.state == "firing") | .annotations.summary' | contains "$1"; }
+# Kafka decides how many partitions of the topic "single" are on the lost host.
+counts_partitions() {
+        local n
+        n=$(h1 kcat -L -J -m 20 -b h1:9092 | jq '[.topics[].partitions[] | select(.leader == -1)] | length') &&
+                query "millrace_partitions == 9 and millrace_partitions_offline == $n and
+                        millrace_partitions_under_replicated == 6 + $n and millrace_partitions_under_min_isr == 2 + $n"
+}
 # Strimzi's name for the expiry ends in an abbreviated unit.
 format_problems() { api /metrics | "$programs/promtool" check metrics 2>&1 | grep -v '^strimzi_certificate.*abbreviated units'; }
 
@@ -100,5 +107,4 @@ host crash h3
 check "the alert for its lost host is pending" holds 'ALERTS{alertname="MillraceHostDown", host="h3"}'
 check "so is that for the node" holds "ALERTS{alertname=\"MillraceNodeDown\", node=\"$victim\"}"
 check "the node stays a target" holds "ALERTS{alertname=\"MillraceScrapeFailed\", node=\"$victim\"}"
-check "the partitions are counted" holds 'millrace_partitions == 9 and millrace_partitions_offline == 1 and
-        millrace_partitions_under_replicated >= 6 and 2 <= millrace_partitions_under_min_isr <= 3'
+check "the counts of partitions agree with kcat" wait_for 120 "the counts" counts_partitions

@@ -49,6 +49,17 @@ export const acting = {
     assert.equal(retention(), "86400000");
   },
 
+  async "deleteClaim on a node pool names the nodes whose disks it can delete"({ frame, dialog, tab }) {
+    await tab("Spec");
+    await frame.getByRole("combobox").selectOption({ label: "KafkaNodePool main" });
+    await until(async () => (await frame.getByRole("textbox").inputValue()).includes("64Mi"));
+    await planEdit(frame, "64Mi", "64Mi\n    deleteClaim: true");
+    await press(frame, "Apply");
+    await sees(dialog, "The disk of shop-main-0, shop-main-1, shop-main-2");
+    await press(dialog, "Cancel");
+    assert.equal(json("get", "kafkanodepool", "main").spec.storage.deleteClaim, undefined);
+  },
+
   async "an edit does not overwrite another user's change"({ frame, dialog, tab }) {
     await tab("Topics");
     await follow(frame, "orders");
@@ -117,9 +128,21 @@ export const acting = {
     await sees(tile(name), /^Ready$/);
   },
 
+  async "maintenance stops the nodes of a host without a drain"({ frame, dialog, tile }) {
+    const { name } = nodeOn("h3");
+    await press(frame, "Maintain h3");
+    await press(dialog, "Stop its nodes");
+    await sees(tile(name), /^Stopped$/);
+    const { drain, maintenance } = json("get", "host", "h3").spec;
+    assert.deepEqual([drain, maintenance], [undefined, true]);
+    await press(frame, "Resume h3");
+    await press(dialog, "Resume");
+    await sees(tile(name), /^Ready$/);
+  },
+
   async "an approved rebalance shows its progress and ends"({ frame, dialog, card, shot }) {
-    on("h1", "sh", "-c", "seq -f '%g:' 600 | sed \"s/$/$(printf %040000d 0)/\" | millctl kafka produce clicks --key-separator :");
-    apply([resource("KafkaRebalance", "even", { replicationThrottle: 400_000 })]);
+    on("h1", "sh", "-c", "seq -f '%g:' 600 | sed \"s/$/$(printf %010000d 0)/\" | millctl kafka produce clicks --key-separator :");
+    apply([resource("KafkaRebalance", "even", { replicationThrottle: 150_000 })]);
     await press(frame, "Approve even");
     await sees(dialog, /moves [1-9]\d* replica/);
     await press(dialog, "Approve");

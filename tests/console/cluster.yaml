@@ -21,7 +21,7 @@ spec:
   replicas: 3
   roles: [controller, broker]
   jvmOptions: {-Xms: 64m, -Xmx: 256m, "-XX": {TieredStopAtLevel: 1}}
-  storage: {type: persistent-claim, size: 256Mi}
+  storage: {type: persistent-claim, size: 64Mi}
 ---
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaTopic

@@ -7,7 +7,7 @@ import { lossesOf } from "../../packaging/cockpit/model/losses.js";
 import { clusterVerdict, rolesOf } from "../../packaging/cockpit/model/verdict.js";
 
 const metadata = { name: "a", labels: { "strimzi.io/cluster": "k" } };
-const nodes = [{ name: "k-a-0", group: "k-a" }, { name: "k-a-1", group: "k-a" }, { name: "a-kafka-0", group: "a-kafka" }];
+const nodes = ["k-a-0", "k-a-1", "k-a-b-2", "a-kafka-0"].map(name => ({ name }));
 const losses = (kind, spec, after, steps = []) => lossesOf({ kind, metadata, spec }, after, [{ steps }], nodes);
 
 test("a retention that may be shorter is a loss", () => {

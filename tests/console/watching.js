@@ -5,7 +5,7 @@ import { feed, follow, json, logIn, millctl, nodeOn, on, press, sees, until } fr
 
 export const watching = {
   async "after login the page shows the verdict, zones, hosts, disks and addresses"({ frame, card, tile }) {
-    feed(`${"x".repeat(40_000)}\n`.repeat(1200), "millctl", "kafka", "produce", "orders");
+    feed(`${"x".repeat(5000)}\n`.repeat(1200), "millctl", "kafka", "produce", "orders");
     await sees(frame, "All nodes are ready. It survives the loss of any one host.");
     for (const [zone, host] of [["a", "h1"], ["b", "h2"], ["c", "h3"]]) {
       const { name } = nodeOn(host);
@@ -57,6 +57,7 @@ export const watching = {
     await sees(tile(name), /^Ready$/);
     await sees(frame, "It survives the loss of any one host.");
     await sees(card("Plan"), "Nothing to do.");
+    await sees(frame, "Active controller");
     await shots("overview");
   },
 

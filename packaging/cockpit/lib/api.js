@@ -67,9 +67,15 @@ export async function call(method, path, body) {
     body: new TextEncoder().encode(typeof body === "string" ? body : JSON.stringify(body)),
   };
   let text = "";
-  const status = await stream({ method, path, ...content }, AbortSignal.timeout(TIMEOUT_MS), part => {
-    text += part;
-  });
+  // Only silence ends a call, because a long list takes its time on a slow link.
+  const silence = new AbortController();
+  let seen = 0;
+  const timer = setInterval(() => {
+    if (text.length === seen) silence.abort();
+    seen = text.length;
+  }, TIMEOUT_MS);
+  const status = await stream({ method, path, ...content }, silence.signal, part => { text += part; })
+    .finally(() => clearInterval(timer));
   const answer = text.startsWith("{") ? JSON.parse(text) : { message: text };
   if (status !== 200) throw new ApiError(answer.message || `HTTP status ${status}`, status, answer.details?.line);
   return answer;

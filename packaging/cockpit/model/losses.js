@@ -38,7 +38,7 @@ function byStorage(nodes, before, after) {
 
 /** @type {(resource: Resource, after: Spec, nodes: ClusterNode[]) => string[]} */
 function bySpec({ kind, metadata: { name, labels }, spec: before = {} }, after, nodes) {
-  const group = (/** @type {string} */ wanted) => nodes.filter(node => node.group === wanted);
+  const group = (/** @type {string} */ prefix) => nodes.filter(node => node.name.replace(/-\d+$/, "") === prefix);
   if (kind === "KafkaNodePool") return byStorage(group(`${labels?.["strimzi.io/cluster"]}-${name}`), before, after);
   if (kind === "KafkaTopic") {
     const topic = `the topic ${before.topicName ?? name}`;

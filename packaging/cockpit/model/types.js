@@ -22,7 +22,6 @@
 /**
  * @typedef {object} ClusterNode
  * @property {string} name
- * @property {string} group
  * @property {string} role
  * @property {string} state
  * @property {boolean} ready

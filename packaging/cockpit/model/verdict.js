@@ -24,7 +24,8 @@ export function resourceVerdict(status) {
 export function nodeVerdict({ ready, state, waits, message }) {
   if (ready) return { tone: "good", label: "Ready" };
   if (state === "running") return { tone: "warn", label: "Not ready", reason: waits };
-  const reason = message ?? (waits === `is ${state}` ? undefined : waits);
+  // The last message of a process outlasts it.
+  const reason = [message, waits].find(text => text && text !== "running" && text !== `is ${state}`);
   return { tone: state.endsWith("ing") ? "busy" : "bad", label: capitalized(state), reason };
 }
 

@@ -49,7 +49,7 @@ function hostHeader(host) {
   const { name } = host.metadata;
   const ready = condition(host.status, "Ready");
   const isOut = Boolean(host.spec?.drain || host.spec?.maintenance);
-  const isDown = ready?.status === "False";
+  const isDown = ready?.status === "False" && condition(host.status, "Drained")?.status !== "True";
   return [
     h("div", { class: "row spread" }, h("h3", {}, name), h("div", { class: "row" },
       !isOut && action("Maintain", name, () => maintainHost(host)),

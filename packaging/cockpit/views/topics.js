@@ -44,6 +44,8 @@ export function topics(cluster) {
   const found = fromKafka(cluster, ["topics", "list"]);
   const resources = members(cluster, "kafkatopics");
   const data = memo("topics", [found.data, resources.data], () => found.data && join(found.data, resources.data ?? []));
+  // Kafka's own list is much smaller, so it is shown without waiting for the resources.
+  const none = resources.data ? "None" : "Loading…";
   /** @type {(topic: Topic) => string} */
   const key = topic => topic.resource?.metadata.uid ?? topic.name;
   return card("Topics", loaded({ data, error: found.error ?? resources.error }, rows => table("topics", rows, key, [
@@ -53,8 +55,8 @@ export function topics(cluster) {
     { title: "Retention", value: retention, show: showRetention, isNumber: true },
     {
       title: "Resource",
-      value: ({ resource }) => resource ? resourceVerdict(resource.status).label : "None",
-      show: ({ resource }) => resource ? explained(resourceVerdict(resource.status)) : note("None"),
+      value: ({ resource }) => resource ? resourceVerdict(resource.status).label : none,
+      show: ({ resource }) => resource ? explained(resourceVerdict(resource.status)) : note(none),
     },
   ])));
 }

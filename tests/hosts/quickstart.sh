@@ -38,6 +38,8 @@ check "it says that it starts the nodes" contains "starting 3 ZooKeeper servers 
 check "its output fits on one screen" test "$(wc -l <"$scratch/said")" -le 24
 check "it sends and reads messages over mTLS" contains "reading them back, and comparing" <"$scratch/said"
 check "it ends with what to try next" contains "millctl describe kafka my-cluster" <"$scratch/said"
+check "it says how to open the console" contains "packaging/quickstart console" <"$scratch/said"
+check "it does not open the port of the console" lacks -w 9089 -- h1 ss -ltn
 check "the Kafka command that it suggests works" contains "Topic: quickstart-" < <(h1 sh -c "$(grep kafka-topics.sh "$scratch/said")")
 check "the millctl command that it suggests reads the messages" contains "message 1000" < <(h1 sh -c "$(grep 'kafka consume' "$scratch/said")")
 check "its cluster is ready" h1 millctl wait kafka/my-cluster --timeout=30s

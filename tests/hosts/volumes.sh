@@ -100,7 +100,7 @@ check "the cluster settles on the new volumes" settled
 check "the old claims are deleted, as the spec says" lacks data-0- -- h1 ls /var/lib/millrace-data
 
 check "broker 0 uses its second volume" uses_volume_2 0
-check "remove-disks runs" rebalance off 'mode: remove-disks, moveReplicasOffVolumes: [{brokerId: 0, volumeIds: [2]}]'
+check "remove-disks runs" rebalance empty 'mode: remove-disks, moveReplicasOffVolumes: [{brokerId: 0, volumeIds: [2]}]'
 check "that volume is empty" fails uses_volume_2 0
 check "the broker stops" h1 systemctl mask --now "$(kafka 0)"
 check "the volume loses its files" h1 rm -r "$small/data-2-my-cluster-kafka-0/data/kafka-log0"

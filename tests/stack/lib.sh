@@ -267,4 +267,5 @@ finish() {
         exit $((tests_failed > 0))
 }
 trap finish EXIT
-trap 'exit 130' INT TERM HUP
+# timeout(1) repeats the signal, which must not interrupt the cleanup.
+trap 'trap : INT TERM HUP; exit 130' INT TERM HUP

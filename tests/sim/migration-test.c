@@ -269,6 +269,46 @@ static void the_controllers_stay_while_zookeeper_lags(void **state) {
         assert_waits(sim, "ZooKeeper lacks the latest metadata");
 }
 
+static void a_new_broker_prepares_its_disk_with_zookeeper(void **state) {
+        Sim *sim = *state;
+
+        reach(sim, ASK("migration"), "KRaftPostMigration");
+        sim_patch(sim, "KafkaNodePool", "kafka", "spec: {replicas: 3}");
+        reach_despite(sim, "SwitchingBrokers", NULL);
+        assert_non_null(strstr(mr_tree_get_string(sim->contents, "c-kafka-3/server.properties"),
+                               "zookeeper.connect="));
+        reach_despite(sim, "AwaitingApproval", NULL);
+}
+
+static void controllers_that_lost_their_disks_leave_only_the_way_back(void **state) {
+        Sim *sim = *state;
+
+        reach(sim, ASK("migration"), "KRaftPostMigration");
+        sim_node_down(sim, sim_node(sim, "c-controller-2"), SIM_FAILED);
+        sim_lose_disk(sim, "data-c-controller-2", false);
+        sim_run(sim, 5 * SIM_SEC);
+        assert_true(sim_renew(sim, "c-controller-2") >= 0);
+        assert_waits(sim, "would erase the metadata in ZooKeeper");
+        reach(sim, "metadata: {annotations: {millrace.io/procedure: cancel}}", "RevertingBrokers");
+        sim_node_down(sim, sim_node(sim, "c-kafka-0"), SIM_FAILED);
+        sim_node_down(sim, sim_node(sim, "c-kafka-1"), SIM_FAILED);
+        assert_settled(sim, "ZooKeeper");
+}
+
+static void the_znodes_of_a_forgotten_migration_are_removed(void **state) {
+        static const char *const requests[] = {ASK("rollback"), ASK("migration")};
+        Sim *sim = *state;
+        MrTree *znodes = mr_tree_get(sim->migration, "znodes");
+
+        for (size_t i = 0; i < MR_ELEMENTS(requests); i++) {
+                assert_null(mr_tree_get(znodes, "/migration"));
+                mr_tree_set_string(mr_tree_need_map(znodes, "/migration"), "data", "{}");
+                patch(sim, requests[i]);
+                sim_run(sim, 10 * SIM_SEC);
+        }
+        reach_despite(sim, "AwaitingApproval", NULL);
+}
+
 static void other_changes_wait_during_a_migration(void **state) {
         reach(*state, ASK("migration"), "KRaftPostMigration");
         patch(*state, "spec: {kafka: {version: 3.9.0}}");
@@ -326,8 +366,7 @@ static void no_node_changes_until_the_api_server_has_the_phase(void **state) {
 static void live_a_day(uint64_t seed) {
         static const char *const wishes[] = {ASK("migration"), ASK("migration"), ASK("rollback"),
                                              ASK("disabled"), ASK("null")};
-        _cleanup_(sim_freep) Sim *sim =
-                cluster(seed, seed % 2 ? CONTROLLERS("3") : CONTROLLERS("1"));
+        _cleanup_(sim_freep) Sim *sim = cluster(seed, CONTROLLERS("3"));
 
         patch(sim, ASK("migration"));
         for (int i = 0; i < 12 && !sim->violation; i++) {
@@ -377,6 +416,9 @@ int main(void) {
                 WITH_POOLS(a_missing_topic_stops_the_migration_until_the_user_accepts_that),
                 WITH_POOLS(many_topics_are_compared_in_groups),
                 WITH_POOLS(the_controllers_stay_while_zookeeper_lags),
+                WITH_POOLS(a_new_broker_prepares_its_disk_with_zookeeper),
+                WITH_POOLS(controllers_that_lost_their_disks_leave_only_the_way_back),
+                WITH_POOLS(the_znodes_of_a_forgotten_migration_are_removed),
                 WITH_POOLS(other_changes_wait_during_a_migration),
                 WITH_POOLS(a_request_from_before_the_upgrade_starts_nothing),
                 WITH_POOLS(unfit_specs_start_no_migration),

@@ -106,8 +106,10 @@ int migration_select_nodes(KafkaCluster *cluster, MrError *err) {
 static bool has_empty_disk(const KafkaCluster *cluster, const KafkaNode *node) {
         for (size_t i = 0; i < storage_volumes(node->storage); i++) {
                 const MrTree *claim = mr_facts_claim(cluster->facts, kafka_claim(cluster, node, i));
-                if (claim ? mr_tree_get_bool(claim, "lost",
-                                             !mr_tree_get_bool(claim, "prepared", false))
+                bool has_data = mr_tree_get_bool(claim, "prepared", false) &&
+                                !mr_tree_get_bool(claim, "lost", false);
+                /* Without a claim, the disk is empty at each start. */
+                if (claim ? !has_data
                           : storage_volume_at(node->storage, i)->type != STORAGE_EPHEMERAL)
                         return true;
         }

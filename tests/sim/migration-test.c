@@ -309,6 +309,30 @@ static void the_znodes_of_a_forgotten_migration_are_removed(void **state) {
         reach_despite(sim, "AwaitingApproval", NULL);
 }
 
+static void no_broker_restarts_right_after_the_controllers_are_gone(void **state) {
+        Sim *sim = *state;
+
+        reach(sim, ASK("migration"), "SwitchingBrokers");
+        reach(sim, ASK("disabled"), "RemovingControllers");
+        sim_run(sim, 10 * SIM_SEC);
+        assert_null(sim_node(sim, "c-controller-2"));
+        assert_true(is_in(sim, "RemovingControllers"));
+}
+
+static void a_claim_that_outlived_a_rollback_blocks_the_next_try(void **state) {
+        Sim *sim = *state;
+
+        reach(sim, ASK("migration"), "CopyingMetadata");
+        sim_hold(sim, "c-controller-2", "for the test");
+        reach(sim, ASK("disabled"), "RemovingControllers");
+        sim_release(sim, "c-controller-2");
+        assert_settled(sim, "ZooKeeper");
+        patch(sim, ASK("migration"));
+        assert_waits(sim, "data-c-controller-2 has outdated metadata");
+        assert_true(sim_discard(sim, "c-controller-2") >= 0);
+        reach_despite(sim, "AwaitingApproval", NULL);
+}
+
 static void other_changes_wait_during_a_migration(void **state) {
         reach(*state, ASK("migration"), "KRaftPostMigration");
         patch(*state, "spec: {kafka: {version: 3.9.0}}");
@@ -384,7 +408,12 @@ static void live_a_day(uint64_t seed) {
                 sim_release(sim, sim->nodes[i]->instance);
         sim_host_changed(sim);
         patch(sim, ASK("migration"));
-        sim_run(sim, 60 * SIM_SEC);
+        sim_run(sim, 90 * SIM_SEC);
+        /* A controller that was held during a rollback has left its claim. */
+        for (int id = 2; id < 5 && is_in(sim, "ZooKeeper"); id++) {
+                _cleanup_free_ char *node = mr_strf("c-controller-%d", id);
+                (void) sim_discard(sim, node);
+        }
         reach_despite(sim, "AwaitingApproval", NULL);
         patch(sim, ASK("enabled"));
         assert_settled(sim, "KRaft");
@@ -419,6 +448,8 @@ int main(void) {
                 WITH_POOLS(a_new_broker_prepares_its_disk_with_zookeeper),
                 WITH_POOLS(controllers_that_lost_their_disks_leave_only_the_way_back),
                 WITH_POOLS(the_znodes_of_a_forgotten_migration_are_removed),
+                WITH_POOLS(no_broker_restarts_right_after_the_controllers_are_gone),
+                WITH_POOLS(a_claim_that_outlived_a_rollback_blocks_the_next_try),
                 WITH_POOLS(other_changes_wait_during_a_migration),
                 WITH_POOLS(a_request_from_before_the_upgrade_starts_nothing),
                 WITH_POOLS(unfit_specs_start_no_migration),

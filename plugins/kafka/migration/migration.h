@@ -4,6 +4,7 @@
  * the rest. In the data of the record:
  *
  *      clusterId, kafkaVersion
+ *      elected                                 when a rollback saw a broker as the controller
  *      metadata: {KIND: {NAME: DIGEST}}        as listed before the phase began */
 
 #include "plugins/kafka/cluster/cluster.h"
@@ -51,3 +52,5 @@ const char *metadata_compare(const KafkaCluster *cluster, const MrTree *summary,
 const char *znodes_await_copy(const KafkaCluster *cluster, MrDesired *out);
 /* Adds the next step that removes the traces of controllers. None of them may exist. */
 const char *znodes_reset(const KafkaCluster *cluster, MrDesired *out);
+/* After znodes_reset(): whether the brokers have elected a controller. */
+const char *znodes_await_election(const KafkaCluster *cluster);

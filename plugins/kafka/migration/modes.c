@@ -187,7 +187,7 @@ bool migration_is_old_claim(const KafkaCluster *cluster, const KafkaNode *node, 
 /* A second migration that began from their old log would undo every change since the rollback. */
 bool migration_discards(const KafkaCluster *cluster, const KafkaNode *node) {
         return cluster->migration.phase == MIGRATION_REVERTING_BROKERS && !node->is_broker &&
-               !cluster->migration.brokers[MODE_KRAFT] && !cluster->resource->is_deleted;
+               !cluster->resource->is_deleted;
 }
 
 const char *migration_state(const KafkaCluster *cluster) {

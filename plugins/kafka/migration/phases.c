@@ -3,10 +3,12 @@
 #include "migration.h"
 
 #include "plugins/common/nodes/ensemble.h"
+#include "plugins/kafka/health/look.h"
 
 #define ARMED_KEY "mayMigrate"
 /* A rollback must not wait long for a broker that the migration has broken. */
 #define PATIENCE_SEC 120
+#define ANNOUNCEMENT_SEC 20
 
 typedef struct Run {
         const KafkaCluster *cluster;
@@ -202,6 +204,26 @@ static const char *revert_brokers(const Run *run) {
                              " to disabled to remove the controllers, or to migration");
 }
 
+/* A broker that stops before it has heard of the new controller asks the removed ones for leave,
+ * and hangs for five minutes. Its answers do not show whether it has heard. */
+static const char *await_new_controller(const Run *run) {
+        const KafkaCluster *cluster = run->cluster;
+        int64_t now = mr_facts_now(cluster->facts),
+                elected = mr_tree_get_int(run->procedure->data, "elected", now);
+        const char *waits = znodes_await_election(cluster);
+        bool is_needed = false;
+
+        for (size_t i = 0; i < cluster->n_nodes; i++)
+                is_needed |= cluster->nodes[i].mode == MODE_BOTH &&
+                             look_node_runs(cluster, &cluster->nodes[i]);
+        if (!is_needed || waits)
+                return is_needed ? waits : NULL;
+        mr_tree_set_int(run->procedure->data, "elected", elected);
+        return elected <= now && elected > now - ANNOUNCEMENT_SEC
+                       ? "the new controller is telling the brokers"
+                       : NULL;
+}
+
 /* The cluster has no controller meanwhile, so the znodes follow at once. */
 static const char *remove_controllers(const Run *run) {
         const KafkaCluster *cluster = run->cluster;
@@ -216,6 +238,7 @@ static const char *remove_controllers(const Run *run) {
                         waits = mr_arena_strf(cluster->arena, "%s still exists", leftover->name);
         }
         waits = waits ?: znodes_reset(cluster, run->out);
+        waits = waits ?: await_new_controller(run);
         return waits ?: enter(run, MIGRATION_RESTORING_BROKERS);
 }
 

@@ -63,6 +63,13 @@ const char *znodes_await_copy(const KafkaCluster *cluster, MrDesired *out) {
                                                       : NULL;
 }
 
+const char *znodes_await_election(const KafkaCluster *cluster) {
+        const MrTree *znodes = mr_tree_get(mr_facts_view(cluster->facts, PROBE), "znodes");
+
+        return mr_tree_get(znodes, CONTROLLER) ? NULL
+                                               : "the brokers have not elected a controller yet";
+}
+
 /* NULL deletes it. Either fails if the znode has changed since the view. */
 static const char *write_znode(const MrTree *znodes, const char *path, const char *data,
                                MrParts *parts) {

@@ -128,7 +128,10 @@ MrTree *sim_migration_see(Sim *sim, const MrProbe *probe) {
                 return NULL;
         if (mr_streq(probe->protocol, "znodes")) {
                 copy(sim);
-                mr_tree_set(view, "znodes", mr_tree_copy(znodes(sim)));
+                MrTree *all = mr_tree_set(view, "znodes", mr_tree_copy(znodes(sim)));
+                if (!is_copied(sim))
+                        mr_tree_set_string(mr_tree_need_map(all, "/controller"), "data",
+                                           "{\"brokerid\": 0, \"kraftControllerEpoch\": -1}");
         }
         if (mr_streq(probe->protocol, "kafka-metadata"))
                 mr_tree_set(mr_tree_need_map(view, "digests"), "topic",

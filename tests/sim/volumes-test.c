@@ -149,8 +149,6 @@ static void a_volume_is_replaced_broker_by_broker_despite_crashes(void **state _
         _cleanup_(sim_freep) Sim *sim = begin("0");
         _cleanup_buf_ MrBuf phases = {};
 
-        /* As with real Kafka, a restart lasts longer than a view stays fresh. */
-        sim->start_usec = 5 * SIM_SEC;
         set_volumes(sim, "1");
         crash_until_done(sim, &phases);
         assert_has(phases.data, " Planning Throttling Moving Cleaning Planning Throttling ");

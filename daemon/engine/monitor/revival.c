@@ -43,9 +43,12 @@ static void look_at(Monitor *monitor, const Tracked *tracked, const MrTree *node
                                 is_running(old) ? NULL : mr_tree_get_string(old, "message"));
         else if (!old && ended_unseen(monitor, ns, name, node))
                 emit_unseen(monitor, tracked, node);
-        if (is_running(node) &&
-            (!old || !is_running(old) || number(old, "since") != number(node, "since")))
-                (void) store_record_set(monitor->args->store, MR_RECORD_RUN, ns, name, since, NULL);
+        if (!is_running(node) || (is_running(old) && number(old, "since") == number(node, "since")))
+                return;
+        (void) store_record_set(monitor->args->store, MR_RECORD_RUN, ns, name, since, NULL);
+        /* Whoever started it, an older view may show its previous process as in sync. */
+        if (old)
+                monitor_acted(tracked, false);
 }
 
 void monitor_emit_revivals(Monitor *monitor, const Tracked *tracked, const MrTree *nodes) {

@@ -43,6 +43,8 @@ int call_patch(Call *call, MrTree **object);
 int call_patch_secret(Call *call, MrTree **secret);
 /* The object's kind, namespace and name must match the path. */
 int call_check_object(Call *call, MrTree *object);
+/* Clients cannot read CA keys. So a Secret that is written without any gets the stored ones. */
+void call_keep_hidden(const Call *call, MrTree *object);
 /* These validate and store an object, and send the response. */
 void call_create(Call *call, const MrTree *object);
 void call_update(Call *call, const MrTree *object);

@@ -205,6 +205,7 @@ static void handle_put(Call *call) {
 
         if (call_body(call, &object) < 0 || call_check_object(call, object) < 0)
                 return;
+        call_keep_hidden(call, object);
         call_update(call, object);
 }
 
@@ -217,6 +218,7 @@ static void handle_apply(Call *call) {
 
         if (call_body(call, &object) < 0 || call_check_object(call, object) < 0)
                 return;
+        call_keep_hidden(call, object);
         bool is_new = store_get(store, call->kind->name, call->ns, call->name, &stored, NULL) < 0;
         int r = store_preview_as(store, call->options.manager, object, &whole, &err);
         if (r >= 0 && call_admit(call, whole) < 0)

@@ -99,6 +99,38 @@ void api_hide_values(MrTree *object) {
                 mr_tree_remove(annotations, LAST_APPLIED);
 }
 
+/* Returns how many hidden keys there are. With a NULL `to`, it only counts. */
+static size_t copy_hidden(const char *name, const MrTree *from, MrTree *to) {
+        static const char *const fields[] = {"data", "stringData"};
+        size_t n = 0;
+
+        for (size_t f = 0; f < MR_ELEMENTS(fields); f++) {
+                const MrTree *values = mr_tree_get(from, fields[f]);
+                for (size_t i = 0; mr_tree_type(values) == MR_TREE_MAP && i < mr_tree_size(values);
+                     i++) {
+                        const char *key = mr_tree_key(values, i);
+                        if (!is_hidden(name, key))
+                                continue;
+                        n++;
+                        /* A field of the wrong type stays, so that validation refuses it. */
+                        MrTreeType type = mr_tree_type(mr_tree_get(to, fields[f]));
+                        if (to && (type == MR_TREE_MAP || type == MR_TREE_NULL))
+                                mr_tree_set(mr_tree_need_map(to, fields[f]), key,
+                                            mr_tree_copy(mr_tree_at(values, i)));
+                }
+        }
+        return n;
+}
+
+void call_keep_hidden(const Call *call, MrTree *object) {
+        _cleanup_resource_ StoreResource stored = {};
+
+        if (mr_streq(call->kind->name, "Secret") && copy_hidden(call->name, object, NULL) == 0 &&
+            store_get(call->api->store, "Secret", call->ns, call->name, &stored, NULL) >= 0 &&
+            !api_metadata(stored.tree, "deletionTimestamp"))
+                copy_hidden(call->name, stored.tree, object);
+}
+
 static void add_missing(MrTree *map, const MrTree *from) {
         for (size_t i = 0; i < mr_tree_size(from); i++)
                 if (!mr_tree_get(map, mr_tree_key(from, i)))

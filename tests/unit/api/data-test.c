@@ -155,6 +155,34 @@ static void no_key_of_an_authority_somebody_wrote_is_shown(void **state) {
         assert_null(strstr(mr_buf_text(&fixture->response.body), ".key"));
 }
 
+static void assert_stored(ApiFixture *fixture, const char *field, const char *expected) {
+        _cleanup_resource_ StoreResource stored = {};
+
+        assert_int_equal(store_get(fixture->store, "Secret", "default", "own", &stored, NULL), 0);
+        const char *key = mr_tree_get_string(mr_tree_get(stored.tree, field), "ca.key");
+        assert_string_equal(key ? key : "(none)", expected);
+}
+
+#define OWN(values) "{apiVersion: v1, kind: Secret, metadata: {name: own}, " values "}"
+
+static void writing_a_secret_back_keeps_its_hidden_ca_key(void **state) {
+        static const char apply[] = "application/apply-patch+yaml";
+        ApiFixture *fixture = *state;
+
+        serve_data(fixture);
+        assert_int_equal(ask_as(fixture, true, "PATCH", SECRETS "/own", apply,
+                                OWN("stringData: {ca.key: OLD}")),
+                         201);
+        assert_int_equal(ask_as(fixture, true, "PATCH", SECRETS "/own", apply, OWN("data: {}")),
+                         200);
+        assert_stored(fixture, "stringData", "OLD");
+        assert_int_equal(ask(fixture, "PUT", SECRETS "/own", OWN("stringData: null")), 200);
+        assert_stored(fixture, "stringData", "OLD");
+        assert_int_equal(ask(fixture, "PUT", SECRETS "/own", OWN("data: {ca.key: TkVX}")), 200);
+        assert_stored(fixture, "stringData", "(none)");
+        assert_stored(fixture, "data", "TkVX");
+}
+
 /* Who asks for something by an annotation hides nothing by it. */
 static void a_secret_without_values_hides_nothing(void **state) {
         ApiFixture *fixture = *state;
@@ -221,6 +249,7 @@ int main(void) {
                 API_TEST(secrets_are_shown_but_never_the_key_of_an_authority),
                 API_TEST(secrets_are_written_and_read_like_those_made_here),
                 API_TEST(secrets_made_here_are_written_by_nobody_else),
+                API_TEST(writing_a_secret_back_keeps_its_hidden_ca_key),
                 API_TEST(a_secret_without_values_hides_nothing),
                 API_TEST(the_credentials_of_a_user_can_be_deleted),
                 API_TEST(no_key_of_an_authority_somebody_wrote_is_shown),

@@ -222,6 +222,10 @@ static int refuse(int c, char *argv[], MrError *err) {
                 return mr_fail(err, MR_INVALID, NULL, "option %s needs a value", argv[optind - 1]);
         if (optopt)
                 return mr_fail(err, MR_INVALID, NULL, "%s has no option -%c", argv[0], optopt);
+        if (mr_starts_with(argv[optind - 1], "--kubeconfig") ||
+            mr_starts_with(argv[optind - 1], "--socket"))
+                return mr_fail(err, MR_INVALID, NULL, "write %s before the verb %s",
+                               argv[optind - 1], argv[0]);
         return mr_fail(err, MR_INVALID, NULL, "%s has no option %s", argv[0], argv[optind - 1]);
 }
 

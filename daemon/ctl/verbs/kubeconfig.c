@@ -85,8 +85,9 @@ static int issue_to(Ctl *ctl, int fd, const char *path, int64_t seconds, MrError
                 return mr_fail_errno(err, -r, NULL, "cannot write %s", path);
         time_text(mr_tree_get_int(reply.body, "expires", 0), expires);
         fprintf(ctl->out,
-                "%s gives %s the role %s until %s. It has a private key; keep it secret.\n", path,
-                name, ctl->options.role, expires);
+                "%s gives %s the role %s in %s until %s. It has a private key; keep it secret.\n",
+                path, name, ctl->options.role, ctl->options.ns ? ctl->options.ns : "all namespaces",
+                expires);
         return 0;
 }
 

@@ -8,6 +8,7 @@
 #include "registry.h"
 #include "str.h"
 #include "tree/yaml-cause.h"
+#include "view-mask.h"
 
 Document *document_free(Document *document) {
         if (!document)
@@ -421,14 +422,36 @@ const MrOperandOps *registry_operand_of(const Registry *registry, const MrKind *
         return NULL;
 }
 
+/* Applying a viewer's output would replace each password with its mask. */
+static int check_unmasked(const MrTree *tree, const char *path, MrError *err) {
+        const char *text = mr_tree_string(tree);
+        int r = 0;
+
+        if (text && strstr(text, VIEW_MASK))
+                return mr_fail(err, MR_INVALID, path,
+                               "is masked, because it was read with the role view; write the real "
+                               "value, or read the resource with the role edit");
+        for (size_t i = 0; r >= 0 && i < mr_tree_size(tree); i++) {
+                _cleanup_free_ char *inner = mr_tree_type(tree) == MR_TREE_MAP
+                                                     ? mr_strf("%s.%s", path, mr_tree_key(tree, i))
+                                                     : mr_strf("%s[%zu]", path, i);
+                r = check_unmasked(mr_tree_at(tree, i), inner, err);
+        }
+        return r;
+}
+
 int document_admit(const Registry *registry, const Document *document, MrError *err) {
         const MrResource *resource = &document->resource;
         const MrOperandOps *ops = registry_operand_of(registry, resource->kind);
         _cleanup_error_ MrError local = MR_ERROR_INIT;
 
-        if (!ops || !ops->admit || resource->is_deleted)
+        if (resource->is_deleted)
                 return 0;
-        int r = ops->admit(resource, resource->spec, &local);
+        int r = check_unmasked(mr_tree_get(document->tree, "spec"), "spec", &local);
+        if (r >= 0)
+                r = check_unmasked(mr_tree_get(document->tree, "data"), "data", &local);
+        if (r >= 0 && ops && ops->admit)
+                r = ops->admit(resource, resource->spec, &local);
         if (r >= 0)
                 return 0;
         mr_error_place(&local, document->tree);

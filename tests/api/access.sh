@@ -70,6 +70,12 @@ check "millctl reads in the kubeconfig's namespace" says one remotely inside get
 echo '{apiVersion: v1, kind: ConfigMap, metadata: {name: two}}' >two.yaml
 check "millctl applies in the kubeconfig's namespace" remotely inside apply -f two.yaml
 check "a file's namespace wins over the kubeconfig's" remotely edit apply -f "$here/secrets.yaml"
+for kind in kafkaconnector configmap; do
+        remotely view get "$kind" one -n team -o yaml >masked.yaml
+        check "a viewer's copy of a $kind cannot be applied" refused "is masked" remotely edit apply -f masked.yaml
+done
+check "millctl says where --kubeconfig belongs" refused "before the verb" millctl get kafka --kubeconfig view.kubeconfig
+check "a new kubeconfig says how far it reaches" says "in all namespaces" millctl kubeconfig wide --role view
 check "a viewer gets no logs" refused "role edit" remotely view logs node-0
 check "a verb for the control host refuses a kubeconfig" refused "control host" remotely edit backup backup.file
 sed "s/authority-data: .*/authority-data: $(base64 -w0 ca.crt)/" edit.kubeconfig >distrust.kubeconfig

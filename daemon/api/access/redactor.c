@@ -3,13 +3,12 @@
 #include <string.h>
 
 #include "api/private.h"
+#include "model/view-mask.h"
 #include "reconcile/report/mask.h"
 #include "sdk/inline-secrets.h"
 #include "sdk/list.h"
 #include "sdk/str.h"
 
-#define WHY "for the role view"
-#define MASK MR_SECRET_MASK WHY ")"
 #define VALUE_MAX 4096U
 #define QUOTED_MAX 3U
 
@@ -48,7 +47,7 @@ static Masks *need_masks(Redactor *redactor, const char *ns) {
 static void learn_value(const char *name _unused_, const char *lead _unused_, const char *value,
                         void *masks) {
         if (strlen(value) <= VALUE_MAX)
-                masks_add(masks, WHY, value, false);
+                masks_add(masks, VIEW_MASK_REASON, value, false);
 }
 
 /* A value of a Secret may be a file with passwords in it, or end with a line break. */
@@ -198,7 +197,7 @@ static MrTree *copy_text(const Place *place, const MrTree *tree) {
                                ? 0
                                : first_secret(tree);
         _cleanup_free_ char *cut =
-                start == SIZE_MAX ? NULL : mr_strf("%.*s" MASK, (int) start, text);
+                start == SIZE_MAX ? NULL : mr_strf("%.*s" VIEW_MASK, (int) start, text);
         _cleanup_(mr_tree_freep) MrTree *result = mr_tree_new_string(cut ? cut : text);
         /* Only in prose: a Secret may also hold the name of a user, a host or a resource. */
         const Masks *masks = strchr(text, ' ') || mr_streq(place->name, "message")
@@ -253,7 +252,7 @@ static MrTree *copy(Place place, const MrTree *tree) {
                 return list;
         }
         if (place.is_secret || has_secret_name(&place, tree))
-                return mr_tree_new_string(MASK);
+                return mr_tree_new_string(VIEW_MASK);
         return mr_tree_string(tree) ? copy_text(&place, tree) : mr_tree_copy(tree);
 }
 

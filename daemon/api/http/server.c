@@ -406,11 +406,10 @@ static int server_connect(HttpServer *server, sd_event *event, MrError *err) {
         server->event = sd_event_ref(event);
         int r = sd_event_add_io(event, &server->io_source, info->epoll_fd, EPOLLIN, server_on_io,
                                 server);
+        /* The timer also continues a large request. The default accuracy would delay each read by
+         * 250 ms. */
         if (r >= 0)
-                r = sd_event_add_time_relative(event, &server->time_source, CLOCK_MONOTONIC, 0, 0,
-                                               server_on_time, server);
-        if (r >= 0)
-                r = sd_event_source_set_enabled(server->time_source, SD_EVENT_OFF);
+                r = timer_add_off(event, &server->time_source, 1, server_on_time, server);
         if (r >= 0)
                 r = defer_add_off(event, &server->resume_source, server_on_resume, server);
         return r < 0 ? mr_fail_errno(err, -r, NULL, "cannot connect the HTTP server to the loop")

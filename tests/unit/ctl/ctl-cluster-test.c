@@ -152,6 +152,7 @@ static void nodes_are_held_released_and_restarted(void **state) {
         assert_int_equal(type(fixture, "restart c-kafka-0"), CTL_OK);
         assert_int_equal(type(fixture, "restart kafka c"), CTL_OK);
         assert_int_equal(type(fixture, "restart kafka/nobody"), CTL_FAILED);
+        assert_int_equal(type(fixture, "restart kafkaconnect c"), CTL_FAILED);
         assert_int_equal(type(fixture, "restart nobody"), CTL_FAILED);
         assert_int_equal(type(fixture, "restart"), CTL_USAGE);
 }

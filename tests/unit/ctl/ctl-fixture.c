@@ -121,7 +121,8 @@ static int preview(void *userdata _unused_, const MrTree *resources _unused_, Mr
 
 static int restart(void *userdata _unused_, const char *ns _unused_, const char *cluster,
                    const char *node, const char *reason, MrError *err) {
-        if (mr_streq(node, "nobody") || mr_streq(cluster, "nobody") || mr_is_empty(reason)) {
+        if (mr_streq(node, "nobody") || (cluster && !mr_streq(cluster, "Kafka/c")) ||
+            mr_is_empty(reason)) {
                 (void) mr_fail(err, MR_INVALID, NULL,
                                "there is no node nobody in namespace default");
                 return -ENOENT;

@@ -9,6 +9,7 @@
 #include "ctl/remote.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
+#include "tree/json-read.h"
 
 const char *api_namespace(const Ctl *ctl) {
         if (ctl->options.ns)
@@ -113,7 +114,7 @@ static int read_reply(HttpClient *client, ApiReply *reply, MrError *err) {
                 mr_tree_append(reply->warnings, mr_tree_new_string(http_client_warning(client, i)));
         int r = http_client_read(client, &text, err);
         if (r == 0)
-                r = mr_json_read(mr_buf_text(&text), text.size, NULL, &reply->body, err);
+                r = read_large_json(mr_buf_text(&text), text.size, &reply->body, err);
         if (r == 0 && reply->status >= 400)
                 r = fail_status(reply->status, reply->body, err);
         return r;

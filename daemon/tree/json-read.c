@@ -1,6 +1,8 @@
 /* Reads JSON. Jansson parses any text that json-quick.c gives up on. Size, depth and number of
  * values are checked before jansson allocates memory. */
 
+#include "json-read.h"
+
 #include <ctype.h>
 #include <jansson.h>
 #include <string.h>
@@ -17,6 +19,7 @@ typedef struct Bounds {
         unsigned depth, line, column;
         size_t values;
         bool in_string, is_open; /* is_open: just after a bracket, where a first value may follow */
+        bool is_large;
 } Bounds;
 
 static const char *check_character(Bounds *bounds, char c) {
@@ -32,14 +35,16 @@ static const char *check_character(Bounds *bounds, char c) {
         bounds->depth -= is_close && bounds->depth > 0;
         if (bounds->depth > MR_DEPTH_MAX)
                 return "nested deeper than 64 levels; flatten it";
-        return bounds->values > MR_NODES_MAX ? "more than 200000 values; send less at once" : NULL;
+        return !bounds->is_large && bounds->values > MR_NODES_MAX
+                       ? "more than 200000 values; send less at once"
+                       : NULL;
 }
 
 /* Counts depth and values outside of strings. Jansson checks the syntax. */
-static int check_bounds(const char *text, size_t size, MrError *err) {
-        Bounds bounds = {.line = 1, .values = 1};
+static int check_bounds(const char *text, size_t size, bool is_large, MrError *err) {
+        Bounds bounds = {.is_large = is_large, .line = 1, .values = 1};
 
-        if (size > MR_DOCUMENT_MAX)
+        if (!is_large && size > MR_DOCUMENT_MAX)
                 return fail_at(err, 0, 0, "the document is larger than 4 MiB; send less at once");
         for (size_t i = 0; i < size; i++) {
                 bounds.line += text[i] == '\n';
@@ -110,9 +115,9 @@ static MrTree *convert(json_t *json) {
         return mr_tree_new_null();
 }
 
-static int read_by_jansson(const char *text, size_t size, const char *source, MrTree **ret,
-                           MrError *err) {
-        int r = check_bounds(text, size, err);
+static int read_by_jansson(const char *text, size_t size, bool is_large, const char *source,
+                           MrTree **ret, MrError *err) {
+        int r = check_bounds(text, size, is_large, err);
         if (r < 0)
                 return mr_error_at(err, r, source, 0, 0);
 
@@ -141,9 +146,14 @@ int mr_json_read(const char *text, size_t size, const char *source, MrTree **ret
         MrTree *tree = json_read_quickly(text, size);
 
         if (!tree)
-                return read_by_jansson(text, size, source, ret, err);
+                return read_by_jansson(text, size, false, source, ret, err);
         *ret = tree;
         return 0;
+}
+
+int read_large_json(const char *text, size_t size, MrTree **ret, MrError *err) {
+        *ret = json_read_quickly(text, size);
+        return *ret ? 0 : read_by_jansson(text, size, true, NULL, ret, err);
 }
 
 MrTree *mr_json_parse(const char *text) {

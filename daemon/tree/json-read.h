@@ -1,0 +1,7 @@
+#pragma once
+
+#include "sdk/tree.h"
+
+/* Like mr_json_read(), for a list of many documents. It limits the depth, but not the bytes or the
+ * values, so the caller must limit `size`. */
+int read_large_json(const char *text, size_t size, MrTree **ret, MrError *err) _must_check_;

@@ -79,11 +79,20 @@ static int print_keys(Ctl *ctl, const MrTree *data, MrError *err) {
         return 0;
 }
 
+/* A habit from kubectl must not leave secrets in a directory that nobody meant to create. */
+static bool is_other_format(const char *output) {
+        return output && (mr_streq(output, "json") || mr_starts_with(output, "jsonpath=") ||
+                          mr_starts_with(output, "go-template="));
+}
+
 static int get_secret(Ctl *ctl, const char *name) {
         const MrKind *kind;
         _cleanup_(mr_tree_freep) MrTree *secret = NULL;
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 
+        if (is_other_format(ctl->options.output))
+                return ctl_misused(ctl, "-o takes yaml or a directory, such as ./json; for JSON, "
+                                        "run 'millctl get secret NAME -o json'");
         int r = ctl_kind(ctl, "secrets", &kind, &err);
         _cleanup_free_ char *target = api_target(kind, api_namespace(ctl), name);
         if (r >= 0)

@@ -93,12 +93,39 @@ static void secrets_are_written_to_private_files(void **state) {
         assert_int_equal(type(fixture, "secret"), CTL_USAGE);
 }
 
+static void a_format_is_not_taken_for_a_directory(void **state) {
+        CtlFixture *fixture = *state;
+
+        assert_int_equal(type(fixture, "secret get my-user -o json"), CTL_USAGE);
+        assert_says(fixture->errors, "./json");
+        assert_int_equal(type(fixture, "secret get my-user -o jsonpath={.data}"), CTL_USAGE);
+        assert_int_equal(type(fixture, "secret get my-user -o @/json"), CTL_OK);
+        assert_int_equal(type(fixture, "get secret my-user -o json"), CTL_OK);
+        assert_says(fixture->out, "S0VZ");
+}
+
+static void a_list_may_be_larger_than_a_document(void **state) {
+        CtlFixture *fixture = *state;
+
+        for (int i = 0; i < 9; i++) {
+                _cleanup_free_ char *text = mr_strf("apiVersion: v1\nkind: ConfigMap\nmetadata: "
+                                                    "{name: m%d}\ndata: {a: x%0*d}\n",
+                                                    i, 500000, 0);
+                put(fixture, "m.yaml", text);
+                assert_int_equal(type(fixture, "apply -f @/m.yaml"), CTL_OK);
+        }
+        assert_int_equal(type(fixture, "get configmaps -o json"), CTL_OK);
+        assert_true(strlen(fixture->out) > MR_DOCUMENT_MAX);
+}
+
 #define TEST(function) cmocka_unit_test_setup_teardown(function, ctl_fixture_begin, ctl_fixture_end)
 
 int main(void) {
         const struct CMUnitTest tests[] = {
                 TEST(data_is_applied_got_and_explained),
                 TEST(secrets_are_deleted),
+                TEST(a_format_is_not_taken_for_a_directory),
+                TEST(a_list_may_be_larger_than_a_document),
                 TEST(secrets_are_written_to_private_files),
         };
 

@@ -91,7 +91,15 @@ static int resolve_jar(Scope *scope, const char *name, MrBuf *out) {
         jar = find_jar(distribution, "libs", name);
         int r = resolve_library(scope, out);
         mr_buf_printf(out, jar ? "/%s" : "/%s.jar", jar ? jar : name);
-        return r;
+        if (jar || mr_tree_size(mr_tree_get(distribution, "libs")) == 0)
+                return r;
+        /* The operand saw the jar on another host. Java would not start without it. */
+        const char *machine = lower_home(scope->lowering, scope->node).machine;
+        scope->pending = mr_arena_strf(scope->lowering->arena,
+                                       "the jar %s on %s; put it into the libs or extras of %s %s",
+                                       name, machine ? machine : "this host",
+                                       part->workload.software, part->workload.version);
+        return 1;
 }
 
 /* The text is pending until the set is complete, so the node keeps its old files and set. */

@@ -145,6 +145,17 @@ static const char *files_pending(const Lowering *lowering, const char *node) {
         return NULL;
 }
 
+/* What a JVM option waits for, such as the jar of an agent, or NULL. */
+static const char *options_pending(Lowering *lowering, const MrWorkload *workload) {
+        for (size_t i = 0; i < workload->jvm_options.n; i++) {
+                const char *text, *pending = NULL;
+                if (lower_text(lowering, workload->node, workload->jvm_options.items[i], &text,
+                               NULL, &pending, NULL) > 0)
+                        return pending;
+        }
+        return NULL;
+}
+
 /* SHA-256 over the properties so far and the digests of the files the process reads only when it
  * starts. */
 static void fingerprint_of(const Lowering *lowering, const char *node, const MrTree *properties,
@@ -314,6 +325,8 @@ int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err)
                 fingerprint_of(lowering, workload->node, properties, fingerprint);
                 pending = distribution_pending(lowering, workload);
         }
+        if (!pending)
+                pending = options_pending(lowering, workload);
         if (!pending)
                 pending = founders_pending(lowering, workload);
         const char *problem = volumes_problem(lowering, workload->node),

@@ -134,9 +134,25 @@ static void what_a_file_is_for_the_process(void **state _unused_) {
         assert_true(!other->is_private && !other->reloads && other->restarts);
 }
 
+static void a_node_waits_for_the_jar_of_its_agent(void **state _unused_) {
+        _cleanup_world_ w = bare_world("default");
+        MrArena *arena = mr_parts_arena(w.parts);
+
+        bare_see_host(&w, "{\"distributions\": [{\"software\": \"fish\", \"version\": \"1.0\", "
+                          "\"state\": \"ready\", \"libs\": [\"fin.jar\"]}]}");
+        mr_strings_add(arena, &bare_add_node(&w, "a")->jvm_options, "-javaagent:@{jar:fin}");
+        mr_strings_add(arena, &bare_add_node(&w, "b")->jvm_options, "-javaagent:@{jar:tail}");
+        bare_lower_well(&w);
+        assert_null(bare_unit(&w, "a")->pending);
+        assert_string_equal(
+                bare_unit(&w, "b")->pending,
+                "the jar tail on this host; put it into the libs or extras of fish 1.0");
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(a_file_has_its_references_resolved),
+                cmocka_unit_test(a_node_waits_for_the_jar_of_its_agent),
                 cmocka_unit_test(a_missing_secret_keeps_the_node_waiting),
                 cmocka_unit_test(references_that_lead_nowhere),
                 cmocka_unit_test(another_namespace_has_names_of_its_own),

@@ -211,9 +211,43 @@ static void no_host_is_ok_to_stop_while_others_have_yet_to_restart(void **state 
         assert_true(sim_user_may_stop(sim, sim->machines[0]));
 }
 
+static void listen_on(SimMachine *machine, const char *port) {
+        mr_tree_set_bool(mr_tree_need_map(mr_tree_need_map(machine->relics, "host"), "listening"),
+                         port, true);
+}
+
+static void a_recent_socket_diverts_a_new_node_and_no_existing_one(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = sim_new(1);
+        size_t n_diverted = 0;
+
+        start_hosts(sim, 3, false);
+        listen_on(sim->machines[1], "22");
+        sim_kick(sim);
+        sim_run(sim, 5 * SIM_SEC);
+        listen_on(sim->machines[1], "9090");
+        apply_spec(sim, &(Spec){COMBINED, .voters = 3});
+        assert_true(sim_settle(sim, 300));
+        for (size_t i = 0; i < mr_tree_size(sim->instances); i++) {
+                const MrTree *ports =
+                        mr_tree_find(mr_tree_at(sim->instances, i), "unit.ready_ports", false);
+                n_diverted += mr_tree_int(mr_tree_at(ports, 0), 0) == 19091;
+                assert_int_equal(mr_tree_int(mr_tree_at(ports, 1), 0), 9092);
+        }
+        assert_int_equal(n_diverted, 1);
+
+        unsigned batches = sim->batches;
+        listen_on(sim->machines[0], "9090");
+        listen_on(sim->machines[1], "19090");
+        sim_kick(sim);
+        sim_run(sim, 30 * SIM_SEC);
+        assert_int_equal(sim->batches, batches);
+        assert_null(sim->violation);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(random_reboots_never_overlap),
+                cmocka_unit_test(a_recent_socket_diverts_a_new_node_and_no_existing_one),
                 cmocka_unit_test(a_status_from_before_a_reboot_is_not_confirmed),
                 cmocka_unit_test(a_silent_host_is_not_confirmed_as_ready),
                 cmocka_unit_test(a_frozen_broker_shows_in_wait_and_plan),

@@ -73,7 +73,8 @@ static void check_ports(Check *check) {
                           "the standard ports of Kafka and ZooKeeper are free");
         else
                 check_add(check, has_nodes(check) ? CHECK_OK : CHECK_WARN,
-                          "another program listens there; stop it, or nodes get other ports: ss "
+                          "another program listens there; new nodes avoid internal ports, but not "
+                          "those of listeners: ss "
                           "-ltnp",
                           "ports are taken: %s", mr_buf_text(&taken));
 }

@@ -127,6 +127,32 @@ static int follow_cluster(Engine *engine, Pass *pass, MrError *err) {
         return PASS_GOES_ON;
 }
 
+/* Whether any host reports its sockets. An older hostd does not. */
+static bool reports_sockets(const Observer *observer) {
+        const MrTree *machines = observer_machines(observer);
+
+        for (size_t i = 0; i < mr_tree_size(machines); i++)
+                if (mr_tree_get(mr_tree_at(machines, i), "listening"))
+                        return true;
+        return mr_tree_get(observer_last(observer)->host, "listening");
+}
+
+/* A port is allocated for good, and no host reports when another program starts to listen. Clusters
+ * that arrive together share one observation. */
+static bool allocates_from_old_facts(const Engine *engine, const Pass *pass) {
+        const MrPairs *records = mr_manifests_remembered(pass->desire->wanted);
+        uint64_t since_usec = observer_since_usec(engine->observer);
+
+        if (workqueue_is_observed(pass->tracked) ||
+            (since_usec > pass->tracked->arrived_usec && now_usec() < since_usec + SEC))
+                return false;
+        for (size_t i = 0; i < records->n; i++)
+                if (mr_below(records->items[i].key, mr_record_type_name(MR_RECORD_PORT)) &&
+                    !mr_facts_remembered(pass->facts, records->items[i].key))
+                        return reports_sockets(engine->observer);
+        return false;
+}
+
 static int report_cluster(Engine *engine, Pass *pass, MrError *err _unused_) {
         const unsigned ending =
                 STEP_BIT(MR_VERB_STOP) | STEP_BIT(MR_VERB_RESTART) | STEP_BIT(MR_VERB_REMOVE);
@@ -146,6 +172,11 @@ static int report_cluster(Engine *engine, Pass *pass, MrError *err _unused_) {
                                              !views_are_outdated(views) &&
                                              !views_lack_any(views, &pass->desire->probes));
         tracked->is_in_force = tracked->is_in_force || tracked->is_settled;
+        if (allocates_from_old_facts(engine, pass)) {
+                observer_refresh(engine->observer);
+                workqueue_add(tracked, WORK_OBSERVE, "it allocates ports");
+                return PASS_WAITS;
+        }
         /* An old observation is enough to create objects. Stopping anything needs a new one. */
         if (workqueue_is_observed(tracked) || !plan_has_ready(pass->plan, ending, STEP_ANY))
                 return PASS_GOES_ON;

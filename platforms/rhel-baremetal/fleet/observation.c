@@ -98,6 +98,10 @@ static void add_node(Seen *seen, const MrTree *instance, const char *name, const
         mr_tree_set_int(node, "order", mr_tree_get_int(unit, "order", 0));
         if (mr_tree_get(unit, "settings"))
                 mr_tree_set(node, "applied", mr_tree_share(mr_tree_get(unit, "settings")));
+        const MrTree *port = mr_tree_at(mr_tree_get(unit, "ready_ports"), 0);
+        if (port)
+                mr_tree_set(mr_tree_need_map(seen->out->host, "first_ports"), key,
+                            mr_tree_copy(port));
 }
 
 static void add_instance(Seen *seen, const char *name, const MrTree *instance) {

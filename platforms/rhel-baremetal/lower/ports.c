@@ -1,6 +1,9 @@
 /* Allocates ports on a shared host. The first node gets the standard ports. Further nodes get an
  * offset in steps of ten. Allocations are stored, because clients depend on them. A port that the
- * spec fixes for a node never moves. */
+ * spec fixes for a node never moves.
+ *
+ * If another program listens on an internal port of a new node, all its internal ports are diverted
+ * to a higher range. Ports for clients stay, and the launcher reports a conflict there. */
 
 #include <string.h>
 
@@ -9,10 +12,36 @@
 #include "str.h"
 
 #define STEP 10
+#define DIVERTED 10000 /* the least offset of diverted ports */
 #define PORT_MAX 65535
 
 static const char *name_of(Lowering *lowering, const MrEndpoint *endpoint) {
         return mr_arena_strf(lowering->arena, "%s/%s", endpoint->node, endpoint->name);
+}
+
+static bool is_of_node(const MrPart *part, const char *node) {
+        return part->kind == MR_PART_ENDPOINT && mr_streq(part->endpoint.node, node);
+}
+
+static bool is_internal(const MrEndpoint *endpoint) {
+        return !endpoint->is_external && !endpoint->is_aside && !endpoint->is_fixed;
+}
+
+/* The offset by which an existing node was diverted, or 0. Operands list internal endpoints first,
+ * so the first ready port of the unit shows it, even if the stored state is old or lost. */
+static int64_t diverted_offset(const Lowering *lowering, const char *node) {
+        _cleanup_free_ char *key = mr_strf("%s/%s", lowering->ns, node);
+        int64_t port = mr_tree_get_int(lower_host_fact(lowering, node, "first_ports"), key, 0);
+
+        if (port < DIVERTED || port > PORT_MAX)
+                return 0;
+        PART_EACH (part, lowering->parts, MR_PART_ENDPOINT) {
+                int64_t offset = port - part->endpoint.port;
+                if (is_of_node(part, node) && is_internal(&part->endpoint) && offset >= DIVERTED &&
+                    offset % STEP == 0)
+                        return offset;
+        }
+        return 0;
 }
 
 /* The stored port, or 0. A change of the standard port invalidates it. */
@@ -23,7 +52,8 @@ static int64_t remembered_port(Lowering *lowering, const MrEndpoint *endpoint) {
         if (record.standard != endpoint->port || endpoint->is_fixed ||
             !lower_home(lowering, endpoint->node).keeps_ports)
                 return 0;
-        return record.allocated;
+        int64_t offset = is_internal(endpoint) ? diverted_offset(lowering, endpoint->node) : 0;
+        return offset > 0 ? endpoint->port + offset : record.allocated;
 }
 
 /* Nodes without a machine take no ports from each other. */
@@ -87,10 +117,6 @@ static int give_fixed(Lowering *lowering, const MrEndpoint *endpoint, MrError *e
         return 0;
 }
 
-static bool is_of_node(const MrPart *part, const char *node) {
-        return part->kind == MR_PART_ENDPOINT && mr_streq(part->endpoint.node, node);
-}
-
 static bool is_given(const Lowering *lowering, const MrEndpoint *endpoint) {
         _cleanup_free_ char *key = mr_strf("%s/%s", endpoint->node, endpoint->name);
         return mr_pairs_get(&lowering->ports, key) != NULL;
@@ -100,10 +126,12 @@ static bool is_given(const Lowering *lowering, const MrEndpoint *endpoint) {
 typedef struct Together {
         const char *node;
         bool is_aside;
+        bool is_only_internal;
 } Together;
 
 static bool is_to_give(const Lowering *lowering, const MrPart *part, const Together *together) {
         return is_of_node(part, together->node) && part->endpoint.is_aside == together->is_aside &&
+               (!together->is_only_internal || is_internal(&part->endpoint)) &&
                !is_given(lowering, &part->endpoint);
 }
 
@@ -129,10 +157,48 @@ static int64_t first_offset(const Lowering *lowering, const char *node) {
                         continue;
                 _cleanup_free_ char *key = mr_strf("%s/%s", node, part->endpoint.name);
                 int64_t port;
-                if (mr_parse_int(mr_pairs_get(&lowering->ports, key), &port) == 0)
+                if (mr_parse_int(mr_pairs_get(&lowering->ports, key), &port) == 0 &&
+                    port - part->endpoint.port < DIVERTED)
                         return port - part->endpoint.port;
         }
         return 0;
+}
+
+static void give_at(Lowering *lowering, const Together *together, int64_t offset) {
+        PART_EACH (part, lowering->parts, MR_PART_ENDPOINT)
+                if (is_to_give(lowering, part, together))
+                        give(lowering, &part->endpoint, part->endpoint.port + offset);
+}
+
+/* Whether a process listens on one of the ports. An older hostd reports none. */
+static bool has_listener(const Lowering *lowering, const Together *together, int64_t offset) {
+        const MrTree *listening = lower_host_fact(lowering, together->node, "listening");
+
+        PART_EACH (part, lowering->parts, MR_PART_ENDPOINT) {
+                if (!is_to_give(lowering, part, together))
+                        continue;
+                _cleanup_free_ char *port =
+                        mr_strf("%lld", (long long) part->endpoint.port + offset);
+                if (mr_tree_get(listening, port))
+                        return true;
+        }
+        return false;
+}
+
+/* Allocates the node's internal ports if they must not have the usual offset. Sockets do not count
+ * for an existing node: they may be its own, and its peers know its ports. */
+static void divert(Lowering *lowering, const char *node, int64_t usual) {
+        const Together internal = {.node = node, .is_only_internal = true};
+        int64_t offset = diverted_offset(lowering, node);
+
+        if (!mr_facts_node(lowering->facts, node) && has_listener(lowering, &internal, usual)) {
+                offset = usual + DIVERTED;
+                while (offset < PORT_MAX && (!fits(lowering, &internal, offset) ||
+                                             has_listener(lowering, &internal, offset)))
+                        offset += STEP;
+        }
+        if (offset > 0 && fits(lowering, &internal, offset))
+                give_at(lowering, &internal, offset);
 }
 
 static int give_together(Lowering *lowering, const Together *together, MrError *err) {
@@ -147,11 +213,9 @@ static int give_together(Lowering *lowering, const Together *together, MrError *
                                        "listener ports",
                                        together->node);
         }
-        for (size_t i = 0; i < mr_parts_size(lowering->parts); i++) {
-                const MrPart *part = mr_parts_at(lowering->parts, i);
-                if (is_to_give(lowering, part, together))
-                        give(lowering, &part->endpoint, part->endpoint.port + offset);
-        }
+        if (!together->is_aside)
+                divert(lowering, together->node, offset);
+        give_at(lowering, together, offset);
         return 0;
 }
 

@@ -6,6 +6,7 @@
 #include <limits.h>
 #include <net/if.h>
 #include <netinet/in.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/statvfs.h>
@@ -16,6 +17,7 @@
 #include "host/common/distribution.h"
 #include "host/common/files.h"
 #include "host/common/peers.h"
+#include "launch/port-table.h"
 #include "sdk/facts.h"
 #include "sdk/str.h"
 
@@ -195,6 +197,25 @@ static void labels_add(MrTree *facts, const HostConfig *config) {
                                    config->labels.items[i].value);
 }
 
+/* Listeners come first in a table, so the connections of a busy machine are not read. */
+static void add_listening(const char *root, const char *table, MrTree *ports) {
+        _cleanup_free_ char *path = mr_strf("%s/proc/self/net/%s", root, table);
+        FILE *file = fopen(path, "re");
+        char line[512];
+        uint64_t inode;
+        uint16_t port;
+
+        if (!file)
+                return;
+        bool has_heading = fgets(line, sizeof(line), file);
+        while (has_heading && fgets(line, sizeof(line), file) &&
+               port_line_parse(line, &port, &inode)) {
+                _cleanup_free_ char *number = mr_strf("%u", port);
+                mr_tree_set_bool(ports, number, true);
+        }
+        (void) fclose(file);
+}
+
 MrTree *host_facts(const char *root, const HostConfig *config, HostIsFetching is_fetching,
                    void *userdata) {
         const HostDistribution *distributions = config->distributions.items;
@@ -203,6 +224,8 @@ MrTree *host_facts(const char *root, const HostConfig *config, HostIsFetching is
         names_add(facts, config);
         machine_add(facts, root);
         addresses_add(mr_tree_need_list(facts, "addresses"));
+        add_listening(root, "tcp", mr_tree_need_map(facts, "listening"));
+        add_listening(root, "tcp6", mr_tree_need_map(facts, "listening"));
         mr_tree_set_int(facts, "memory",
                         (int64_t) sysconf(_SC_PHYS_PAGES) * (int64_t) sysconf(_SC_PAGESIZE));
         mr_tree_set_int(facts, "cpus", (int64_t) sysconf(_SC_NPROCESSORS_ONLN));

@@ -167,9 +167,60 @@ static void endpoints_aside_move_alone(void **state _unused_) {
         assert_int_equal(port_of(&w, "b-1", "metrics"), 9424);
 }
 
+static void add_server(BareWorld *w, const char *node) {
+        bare_add_endpoint(w, node, "control", 9090);
+        bare_add_endpoint(w, node, "peers", 9091);
+        mr_parts_add(w->parts, (MrPart){.kind = MR_PART_ENDPOINT,
+                                        .endpoint = {.node = node,
+                                                     .name = "clients",
+                                                     .group = "g",
+                                                     .port = 9092,
+                                                     .is_external = true}});
+}
+
+static void assert_ports(BareWorld *w, const char *node, int64_t control, int64_t clients) {
+        bare_lower_well(w);
+        assert_int_equal(port_of(w, node, "control"), control);
+        assert_int_equal(port_of(w, node, "peers"), control + 1);
+        assert_int_equal(port_of(w, node, "clients"), clients);
+}
+
+static void internal_ports_of_a_new_node_avoid_other_programs(void **state _unused_) {
+        _cleanup_world_ w = bare_world("default");
+
+        add_server(&w, "n0");
+        add_server(&w, "n1");
+        bare_see_host(&w, "{\"listening\": {\"22\": true, \"9092\": true}}");
+        assert_ports(&w, "n0", 9090, 9092);
+        bare_see_host(&w, "{\"listening\": {\"9090\": true}}");
+        assert_ports(&w, "n0", 19090, 9092);
+        assert_ports(&w, "n1", 9100, 9102);
+        bare_see_host(&w, "{\"listening\": {\"9090\": true, \"9100\": true, \"19091\": true}}");
+        assert_ports(&w, "n0", 19100, 9092);
+        assert_ports(&w, "n1", 19110, 9102);
+}
+
+static void an_existing_node_keeps_its_ports_with_lost_or_old_state(void **state _unused_) {
+        _cleanup_(mr_tree_freep) MrTree *node = mr_json_parse("{\"state\": \"running\"}");
+        _cleanup_world_ w = bare_world("default");
+
+        add_server(&w, "n0");
+        facts_add_node(w.facts, "n0", node);
+        bare_see_host(&w,
+                      "{\"listening\": {\"9090\": true}, \"first_ports\": {\"default/n0\": 9091}}");
+        assert_ports(&w, "n0", 9090, 9092);
+        bare_see_host(&w, "{\"first_ports\": {\"default/n0\": 19101}}");
+        assert_ports(&w, "n0", 19100, 9092);
+        facts_remember(w.facts, "port/default/n0/control", "9090/9090");
+        facts_remember(w.facts, "port/default/n0/peers", "9091/9091");
+        assert_ports(&w, "n0", 19100, 9092);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(the_first_node_gets_the_standard_ports),
+                cmocka_unit_test(internal_ports_of_a_new_node_avoid_other_programs),
+                cmocka_unit_test(an_existing_node_keeps_its_ports_with_lost_or_old_state),
                 cmocka_unit_test(what_was_given_once_stays),
                 cmocka_unit_test(another_standard_port_makes_it_void),
                 cmocka_unit_test(ports_of_others_are_taken),

@@ -221,6 +221,25 @@ static void an_old_spec_is_refused_even_after_a_deletion(void **state) {
         assert_settled(sim, "KRaft");
 }
 
+static void a_spec_without_a_version_does_not_upgrade_a_migrated_cluster(void **state) {
+        Sim *sim = *state;
+
+        migrate(sim);
+        patch(sim, "spec: {zookeeper: null, kafka: {version: null}}");
+        assert_waits(sim, "set 3.9.1 to stay");
+        for (size_t i = 0; i < sim->n_nodes; i++)
+                mr_tree_set_string(sim->nodes[i]->running, "version", "3.9.2");
+        sim_crash(sim);
+        assert_waits(sim, "set 3.9.2 to stay");
+}
+
+static void a_migration_without_its_pools_asks_for_them(void **state) {
+        reach(*state, ASK("migration"), "KRaftPostMigration");
+        sim_delete(*state, "KafkaNodePool", "controller");
+        sim_delete(*state, "KafkaNodePool", "kafka");
+        assert_waits(*state, "its node pools are missing");
+}
+
 static void a_migrated_broker_does_not_start_on_a_vanished_disk(void **state) {
         migrate(*state);
         sim_node_down(*state, sim_node(*state, "c-kafka-1"), SIM_FAILED);
@@ -441,6 +460,8 @@ int main(void) {
                 WITH_POOLS(every_phase_before_the_approval_can_be_cancelled),
                 WITH_POOLS(a_restored_status_does_not_bring_zookeeper_back),
                 WITH_POOLS(an_old_spec_is_refused_even_after_a_deletion),
+                WITH_POOLS(a_spec_without_a_version_does_not_upgrade_a_migrated_cluster),
+                WITH_POOLS(a_migration_without_its_pools_asks_for_them),
                 WITH_POOLS(a_migrated_broker_does_not_start_on_a_vanished_disk),
                 WITH_POOLS(a_missing_topic_stops_the_migration_until_the_user_accepts_that),
                 WITH_POOLS(many_topics_are_compared_in_groups),
@@ -457,5 +478,6 @@ int main(void) {
                 cmocka_unit_test(random_requests_and_faults_end_in_kraft),
         };
 
+        cmocka_set_test_filter(getenv("MILLRACE_SIM_TEST"));
         return cmocka_run_group_tests(tests, NULL, NULL);
 }

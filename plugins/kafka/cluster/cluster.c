@@ -95,8 +95,9 @@ int kafka_check_mode(const MrResource *resource, const KafkaSpec *spec, MrError 
 
         if (has_zookeeper && version->major >= 4)
                 return mr_fail(err, MR_INVALID, "spec.zookeeper",
-                               "Kafka %s runs without ZooKeeper; use version 3.9.1, or remove "
-                               "spec.zookeeper and add node pools",
+                               "Kafka %s runs without ZooKeeper; use version 3.9.1 until 'millctl "
+                               "migrate' has moved the cluster to KRaft, or give a new cluster "
+                               "node pools in place of spec.zookeeper",
                                version->name);
         return 0;
 }

@@ -189,6 +189,10 @@ static int fail_without_nodes(const KafkaCluster *cluster, MrError *err) {
         if (stray)
                 return mr_fail(err, MR_INVALID, "spec.kafka", "the cluster has no nodes: %s",
                                stray);
+        if (cluster->migration.is_active)
+                return mr_fail(err, MR_INVALID, "spec",
+                               "the cluster is migrating to KRaft, and its node pools are missing; "
+                               "apply them again with the same names");
         if (cluster->spec->zookeeper)
                 return mr_fail(err, MR_INVALID, "spec.kafka",
                                "the cluster has no nodes: the annotation " KRAFT_ANNOTATION

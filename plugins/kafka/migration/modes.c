@@ -7,7 +7,7 @@
 static int refuse_old_spec(MrError *err) {
         return mr_fail(err, MR_INVALID, "spec.zookeeper",
                        "the cluster runs without ZooKeeper and cannot go back to it; remove "
-                       "spec.zookeeper, and keep the node pools");
+                       "spec.zookeeper, and keep its node pools or apply them again");
 }
 
 int migration_admit(const MrResource *resource, MrError *err) {
@@ -52,7 +52,7 @@ int migration_check_spec(KafkaCluster *cluster, MrError *err) {
             !m->brokers[MODE_ZOOKEEPER])
                 return mr_fail(err, MR_INVALID, "spec.zookeeper",
                                "storage %s shows that the cluster has migrated to KRaft; remove "
-                               "spec.zookeeper, and apply its node pools",
+                               "spec.zookeeper, set spec.kafka.version, and apply its node pools",
                                m->kraft_claim);
         return 0;
 }
@@ -147,6 +147,35 @@ static MetadataMode mode_of(const KafkaCluster *cluster, const KafkaNode *node) 
                                                                                       : MODE_BOTH;
 }
 
+/* A stopped node reports no version. NULL: unknown. */
+static const KafkaVersion *last_version(const KafkaCluster *cluster) {
+        _cleanup_(mr_tree_freep) MrTree *status =
+                mr_status_stored(cluster->facts, cluster->resource);
+        const char *name = mr_tree_get_string(status, "kafkaVersion");
+
+        for (size_t i = 0; i < cluster->n_nodes; i++) {
+                const MrNodeFact *fact = mr_facts_node(cluster->facts, cluster->nodes[i].name);
+                if (fact && fact->version)
+                        name = fact->version;
+        }
+        return name ? kafka_version(name, false) : NULL;
+}
+
+/* The default version is newer without ZooKeeper. An old file from which the user has only removed
+ * spec.zookeeper must not start an upgrade that cannot be undone. */
+static int check_default_version(const KafkaCluster *cluster, MrError *err) {
+        if (cluster->spec->kafka->version || cluster->resource->is_deleted ||
+            !cluster->migration.zookeeper_claim || !cluster->migration.kraft_claim)
+                return 0;
+        const KafkaVersion *running = last_version(cluster);
+        if (!running || !running->protocol || cluster->version->protocol)
+                return 0;
+        return mr_fail(err, MR_INVALID, "spec.kafka.version",
+                       "without ZooKeeper the default is Kafka %s, and that upgrade cannot be "
+                       "undone; set %s to stay, or %s to upgrade",
+                       cluster->version->name, running->name, cluster->version->name);
+}
+
 int migration_settle(KafkaCluster *cluster, MrError *err) {
         const Migration *m = &cluster->migration;
         char id[MR_KAFKA_ID_MAX];
@@ -165,7 +194,7 @@ int migration_settle(KafkaCluster *cluster, MrError *err) {
         }
         for (size_t i = 0; i < cluster->n_nodes; i++)
                 cluster->nodes[i].mode = mode_of(cluster, &cluster->nodes[i]);
-        return 0;
+        return check_default_version(cluster, err);
 }
 
 /* --- claims */

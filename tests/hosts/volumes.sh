@@ -69,7 +69,7 @@ check "the topics exist" ctl wait kafkatopic counted single --timeout 120s
 bootstrap=$(status 'listeners[0].bootstrapServers')
 check "a topic with one replica gets 40 MB" write_to_each 10000
 check "a group reads them" group_reads 40000
-check "the producer starts" producer start h1 "$bootstrap" counted 10
+KEYS=4 check "the producer starts" producer start h1 "$bootstrap" counted 10
 check "a preview of the new volumes shows the bytes" previews "$new" "the volume removal moves 38."
 note "$(grep 'removal moves' "$scratch/check")"
 
@@ -118,3 +118,4 @@ check "the topic with one replica has all records" same 40040 "$(h1 kcat -C -q -
 check "the producer ends" producer stop h1
 check "nothing was lost" producer report h1
 note "$(tail -n 1 "$scratch/check")"
+note "$(producer gaps h1 | xargs)"

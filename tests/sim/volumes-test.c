@@ -236,6 +236,83 @@ static void a_partition_that_is_created_during_a_removal_moves_too(void **state 
         assert_ends_with(sim, "0");
 }
 
+static bool has_claim(const Sim *sim, const char *name) {
+        return mr_tree_get(sim->claims, name) != NULL;
+}
+
+/* Runs until the broker's process is told to end. It then has a partition that no view showed. */
+static MrTree *create_at_stop(Sim *sim, const char *name, bool crashes) {
+        int id = sim_node(sim, name)->id;
+
+        for (int i = 0; sim_node(sim, name) && !sim_node(sim, name)->by_us; i++) {
+                assert_true(i < 300000);
+                sim_run(sim, SIM_MSEC);
+        }
+        sim_add_topic(sim, (SimTopic){"late", 1, 1, MIB});
+        MrTree *all = mr_tree_get(sim->replicas, "partitions"),
+               *on = mr_tree_set(mr_tree_element(all, "topic", "late"), "on", mr_tree_new_list());
+        mr_tree_append(on, mr_tree_new_int(id));
+        if (crashes)
+                sim_crash(sim);
+        run(sim, 90);
+        return on;
+}
+
+static void a_partition_created_just_before_the_restart_keeps_the_claim(void **state _unused_) {
+        for (int crashes = 0; crashes < 2; crashes++) {
+                _cleanup_(sim_freep) Sim *sim = begin("01");
+                set_volumes(sim, "0");
+                MrTree *on = create_at_stop(sim, "c-b-0", crashes);
+                assert_true(has_claim(sim, "data-1-c-b-0"));
+                assert_false(has_claim(sim, "data-1-c-b-1") || has_claim(sim, "data-1-c-b-2"));
+                assert_says(sim_status(sim, "Kafka", "c"),
+                            "claim data-1-c-b-0 is kept: it may hold");
+                /* A second replica copies only the new, empty log. */
+                mr_tree_append(on, mr_tree_new_int(1));
+                sim_crash(sim);
+                annotate(sim, "discard-claim: data-1-c-b-1");
+                run(sim, 30);
+                assert_true(has_claim(sim, "data-1-c-b-0"));
+                annotate(sim, "discard-claim: data-1-c-b-0");
+                assert_ends_with(sim, "0");
+        }
+}
+
+static void a_lost_status_does_not_release_a_kept_claim(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin("01");
+
+        set_volumes(sim, "0");
+        create_at_stop(sim, "c-b-0", false);
+        _cleanup_(mr_tree_freep) MrTree *status = sim_status(sim, "Kafka", "c");
+        mr_tree_remove(status, "droppedClaims");
+        assert_true(store_update_status(sim->store, "Kafka", "default", "c", status, 0, NULL) >= 0);
+        sim_crash(sim);
+        run(sim, 30);
+        assert_true(has_claim(sim, "data-1-c-b-0"));
+        assert_says(sim_plan(sim, "Kafka", "c"), "has not shown yet that it stayed empty");
+}
+
+static void a_partition_created_just_before_a_broker_leaves_keeps_its_claim(void **state _unused_) {
+        for (int crashes = 0; crashes < 2; crashes++) {
+                _cleanup_(sim_freep) Sim *sim = begin("0");
+                sim_patch(sim, "KafkaNodePool", "b", "spec: {replicas: 4}");
+                must_settle(sim, 300);
+                run(sim, 2);
+                sim_patch(sim, "KafkaNodePool", "b", "spec: {replicas: 3}");
+                create_at_stop(sim, "c-b-4", crashes);
+                assert_true(has_claim(sim, "data-0-c-b-4"));
+                assert_says(sim_status(sim, "Kafka", "c"),
+                            "is gone, but it hosts 1 partition of late");
+                sim_patch(sim, "KafkaNodePool", "b", "spec: {replicas: 4}");
+                must_settle(sim, 300);
+                assert_int_equal(sim->n_data_removed, 0);
+                sim_patch(sim, "KafkaNodePool", "b", "spec: {replicas: 3}");
+                assert_ends_with(sim, "0");
+                assert_int_equal(n_started(sim), 1);
+                assert_false(has_claim(sim, "data-0-c-b-4"));
+        }
+}
+
 static void random_volumes_crashes_and_failures_lose_no_replica(void **state _unused_) {
         static const char *const sets[] = {"0", "01", "1", "12", "2", "012"};
 
@@ -268,6 +345,9 @@ int main(void) {
                 cmocka_unit_test(a_removal_from_before_the_upgrade_waits_and_keeps_its_claims),
                 cmocka_unit_test(a_missing_volume_is_dropped_only_after_renew),
                 cmocka_unit_test(a_partition_that_is_created_during_a_removal_moves_too),
+                cmocka_unit_test(a_partition_created_just_before_the_restart_keeps_the_claim),
+                cmocka_unit_test(a_lost_status_does_not_release_a_kept_claim),
+                cmocka_unit_test(a_partition_created_just_before_a_broker_leaves_keeps_its_claim),
                 cmocka_unit_test(random_volumes_crashes_and_failures_lose_no_replica),
         };
 

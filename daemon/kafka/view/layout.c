@@ -38,6 +38,8 @@ static MrTree *pack_topic(const MrTree *topic) {
                 pack_number(&text, mr_tree_get_int(sorted[i], "leader_id", -1));
                 pack_list(&text, mr_tree_get(sorted[i], "replica_nodes"));
                 pack_list(&text, mr_tree_get(sorted[i], "isr_nodes"));
+                if (tree_count(sorted[i], "replica_nodes") == 1)
+                        tree_carry(packed, "topic_id", topic, "topic_id");
         }
         tree_carry(packed, "name", topic, "name");
         if (kafka_error_code(topic) != KAFKA_OK)

@@ -5,7 +5,8 @@
 
 #include "kafka/wire/codec.h"
 
-/* Reduces each topic of a Metadata response to {name, error_code if any, partitions: "packed"}. */
+/* Reduces each topic of a Metadata response to {name, error_code if any, partitions: "packed"}.
+ * A topic with a single-replica partition also keeps its topic_id. */
 extern const CodecFilter kafka_layout_filter;
 
 /* The partitions of one topic, packed or not: [{partition_index, leader_id, replica_nodes,

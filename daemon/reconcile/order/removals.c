@@ -86,20 +86,32 @@ void order_add_removal(Order *order, const Change *change, const char *waits, bo
                               });
 }
 
+/* An operand may judge a claim like a node, in an entry of its health with the claim's name. */
+static const MrNodeHealth *health_of_claim(const Order *order, const Change *change) {
+        return mr_facts_claim(order->input->facts, change->found->name)
+                       ? gates_health(order->input, change->found->name)
+                       : NULL;
+}
+
 static void plan_removal(Order *order, const Change *change, const char *first) {
+        const MrNodeHealth *claim = health_of_claim(order, change);
+        /* A claim outlasts its node, of which the operand then says nothing. */
         bool is_leftover = !order->input->is_deleted && change->node &&
-                           !mr_manifests_find_node(order->input->wanted, change->node);
+                           !mr_manifests_find_node(order->input->wanted, change->node) &&
+                           (!claim || gates_state(order->input, change->node) != MR_NODE_ABSENT);
         const char *waits = is_leftover ? leftover_waits(order, change->node) : NULL,
                    *who = who_needs(order, change);
 
         if (!waits && is_needed(order, change))
                 waits = mr_arena_strf(plan_arena(order->plan), "%s uses it until it restarts",
                                       change->node);
+        if (!waits && claim && !claim->may_lose_data)
+                waits = claim->only_here;
         if (!waits && who)
                 waits = mr_arena_strf(plan_arena(order->plan), "%s restarts first", who);
         if (!waits && first)
                 waits = mr_arena_strf(plan_arena(order->plan), "%s ends first", first);
-        order_add_removal(order, change, waits, is_leftover);
+        order_add_removal(order, change, waits, is_leftover || claim);
 }
 
 /* Removes in the reverse order of creation, because a stopping node may need earlier nodes. */

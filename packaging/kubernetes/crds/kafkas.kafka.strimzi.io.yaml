@@ -6058,6 +6058,10 @@ spec:
                       type: string
                   type: object
                 type: array
+              droppedClaims:
+                description: For the claim of each removed JBOD volume, whether it stayed empty until its broker restarted.
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
               internalTopics:
                 description: For each of Kafka's own topics, FACTOR/BROKERS as the spec last had them. If either rises, the topic gets the replicas that it lacks.
                 type: object
@@ -12235,6 +12239,10 @@ spec:
                       type: string
                   type: object
                 type: array
+              droppedClaims:
+                description: For the claim of each removed JBOD volume, whether it stayed empty until its broker restarted.
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
               internalTopics:
                 description: For each of Kafka's own topics, FACTOR/BROKERS as the spec last had them. If either rises, the topic gets the replicas that it lacks.
                 type: object

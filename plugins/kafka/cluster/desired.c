@@ -2,6 +2,7 @@
  * and process. */
 
 #include "certificates.h"
+#include "claims.h"
 #include "cluster.h"
 #include "dynamic.h"
 #include "objects.h"
@@ -325,8 +326,9 @@ int kafka_desire(const MrResource *resource, const KafkaSpec *spec, const MrFact
                 r = add_parts(&cluster, ret->parts, err);
         if (r < 0)
                 return r;
-        kafka_probes(&cluster, &ret->probes);
         kafka_health(&cluster, &ret->health);
+        claims_judge(&cluster, ret);
+        kafka_probes(&cluster, &ret->probes);
         ret->health.roll = kafka_pace(&cluster);
         dynamic_convert(&cluster, ret);
         kafka_serving(&cluster, ret);

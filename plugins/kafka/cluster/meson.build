@@ -1,5 +1,6 @@
 kafka_sources += files(
   'certificates.c',
+  'claims.c',
   'cluster.c',
   'desired.c',
   'dynamic.c',

@@ -264,6 +264,9 @@ static const MrField kafka_status_fields[] = {
         MR_MAP("specifiedVolumes", MrUnread, pairs,
                .doc = "JBOD volumes that millrace has seen in the spec, as POOL/ID, with Delete or "
                       "Retain for their claims. Only these are emptied."),
+        MR_MAP("droppedClaims", MrUnread, pairs,
+               .doc = "For the claim of each removed JBOD volume, whether it stayed empty until "
+                      "its broker restarted."),
         MR_STRING("kafkaVersion", MrUnread, text,
                   .doc = "Version of Kafka that runs: the former one until every node has the "
                          "new one."),

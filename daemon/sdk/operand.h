@@ -46,7 +46,8 @@ typedef struct MrProbes {
         size_t n;
 } MrProbes;
 
-/* A node's health, as its operand derives it from facts and views. */
+/* A node's health, as its operand derives it from facts and views. An entry with the name of a
+ * claim says whether that claim may be deleted. */
 typedef struct MrNodeHealth {
         const char *node;       /* NULL: the resource as a whole lacks something */
         bool is_ready;          /* does its work: registered, in sync, in quorum */

@@ -2,15 +2,14 @@
 
 /* The plugin ABI. A plugin is a shared object that exports exactly one symbol, the data object
  * `mr_plugin`. The loader checks owner and mode of the file, then magic, ABI and size, all before
- * any code of the plugin runs. Raise the major number with every change of a struct in this folder.
- */
+ * any code of the plugin runs. The manual's plugins.md says which change raises which number. */
 
 #include "operand.h"
 #include "platform.h"
 #include "protocol.h"
 
 #define MR_PLUGIN_MAGIC 0x4d494c4cU /* "MILL" */
-#define MR_PLUGIN_ABI_MAJOR 14
+#define MR_PLUGIN_ABI_MAJOR 15
 #define MR_PLUGIN_ABI_MINOR 0
 
 typedef struct MrPlugin {

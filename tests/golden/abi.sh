@@ -1,0 +1,56 @@
+#!/bin/bash
+# The SDK's types and functions are those recorded for its ABI version. After you raise the version in daemon/sdk/plugin.h,
+# MILLRACE_UPDATE_GOLDEN=1 records them.
+. "$(dirname "$0")/../lint/tap.sh"
+
+recorded=tests/golden/abi.text
+
+# The version, and then one line for each member, constant, type name and symbol.
+describe() { # FOLDER
+        local prefix
+        sed -n 's/^#define MR_PLUGIN_ABI_M.* //p' "$1/plugin.h" | paste -sd ' '
+        for prefix in Mr mr_; do
+                printf '#include "%s"\n' "$1"/*.h | grep -v curl-loop |
+                        clang -xc -D_GNU_SOURCE -fsyntax-only -Xclang -ast-dump=json -Xclang -ast-dump-filter=$prefix -
+        done | jq -r '
+                def type_name: .type.qualType | gsub("[^ (]*\\((anonymous|unnamed)[^)]*\\)"; "");
+                def value: first(.. | .value? // empty | " = \(.)") // "";
+                select(.name | test("^(Mr|mr_)")) | .name as $name |
+                if .kind == "RecordDecl" then
+                        [.. | select(.kind? == "FieldDecl")] | to_entries[] | "\($name) \(.key) \(.value | "\(.name // "-"): \(type_name)\(value)")"
+                elif .kind == "EnumDecl" then
+                        [.inner[] | select(.kind == "EnumConstantDecl")] | to_entries[] | "\($name) \(.key) \(.value | .name + value)"
+                else
+                        select(type_name | endswith(" " + $name) | not) | "\($name): \(type_name)"
+                end' | sort -uV
+}
+
+# Prints what the new version does not allow.
+violations() { # OLD NEW
+        awk 'FNR == 1 {major[++file] = $1; minor[file] = $2; next}
+                file == 1 {old[$0]; known[$1]; next}
+                $0 in old {delete old[$0]; next}
+                $1 in known && $1 !~ /^Mr(Operand|Platform)Ops$/ {old[$0]; next}
+                {added[$0]}
+                END {
+                        if (major[2] > major[1]) exit
+                        for (line in old) print "raise MR_PLUGIN_ABI_MAJOR for " line
+                        if (minor[2] <= minor[1]) for (line in added) print "raise MR_PLUGIN_ABI_MINOR for " line
+                }' "$1" "$2"
+}
+
+describe daemon/sdk >"$scratch/now"
+found=$(violations $recorded "$scratch/now")
+verdict "the SDK changes only with a new ABI version" "$found"
+[ -z "${MILLRACE_UPDATE_GOLDEN:-}" ] || [ -n "$found" ] || cp "$scratch/now" $recorded
+verdict "the ABI version is recorded" "$(diff $recorded "$scratch/now" | head -n 20)"
+
+needs() { # WHAT MAJOR|MINOR SED
+        cp -r daemon/sdk "$scratch/" && sed -i "$3" "$scratch"/sdk/*.h
+        verdict "$1 needs a new ${2,,} version" "$(violations "$scratch/now" <(describe "$scratch/sdk") |
+                cut -d' ' -f2 | sort -u | diff - <(echo "MR_PLUGIN_ABI_$2"))"
+}
+needs "a new member of a struct" MAJOR 's/^} MrProbe;/bool added; &/'
+needs "another type of a member" MAJOR 's/int64_t sweep_ms/int sweep_ms/'
+needs "another value of a constant" MAJOR 's/MR_REQUIRED = 1U << 0/MR_REQUIRED = 1U << 30/'
+needs "a new last operation" MINOR 's/^} MrOperandOps;/void (*added)(void); &/'

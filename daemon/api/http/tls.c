@@ -280,9 +280,9 @@ static void make_room(HttpTls *tls, const char *address) {
         LIST_EACH (Peer, guest, &tls->guests)
                 if (mr_streq(guest->address, address) && n++ == 0)
                         oldest = guest;
-        if (n >= GUESTS_PER_ADDRESS_MAX)
+        if (n > GUESTS_PER_ADDRESS_MAX)
                 peer_free(oldest);
-        else if (tls->guests.n >= GUESTS_MAX)
+        else if (tls->guests.n > GUESTS_MAX)
                 peer_free(LIST_ITEM(Peer, entry, tls->guests.first));
 }
 
@@ -315,7 +315,6 @@ static int on_accept(sd_event_source *source _unused_, int listener, uint32_t ev
                            NI_NUMERICHOST);
         const char *address = text + (mr_starts_with(text, "::ffff:") ? strlen("::ffff:") : 0);
         set_options(fd);
-        make_room(tls, address);
 
         Peer *peer = mr_new(Peer, 1);
         *peer = (Peer){.tls = tls,
@@ -332,6 +331,7 @@ static int on_accept(sd_event_source *source _unused_, int listener, uint32_t ev
         }
         BIO_set_callback_arg(SSL_get_rbio(peer->ssl), (char *) peer);
         BIO_set_callback_ex(SSL_get_rbio(peer->ssl), on_bio);
+        make_room(tls, address);
         return 0;
 }
 

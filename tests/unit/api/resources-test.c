@@ -166,8 +166,8 @@ static void bodies_that_are_no_such_object_are_refused(void **state) {
                 "{apiVersion: kafka.strimzi.io, kind: Kafka, metadata: {name: a}}",
                 "{apiVersion: kafka/v1, kind: Kafka, metadata: {name: a}}",
                 "{apiVersion: kafka.strimzi.io/v1, kind: KafkaUser, metadata: {name: a}}",
-                "{apiVersion: kafka.strimzi.io/v1, kind: Kafka, metadata: {name: a, namespace: "
-                "other}}",
+                ("{apiVersion: kafka.strimzi.io/v1, kind: Kafka, metadata: {name: a, namespace: "
+                 "other}}"),
         };
 
         for (size_t i = 0; i < MR_ELEMENTS(bodies); i++) {

@@ -12,6 +12,8 @@
 
 /* More partitions than this are counted, not named. */
 #define NAMED_MAX 10
+/* A replica of the metadata log fetches twice a second. */
+#define SILENT_MSEC 5000
 /* 52 bits fit a number in any reader of JSON. */
 #define CHECKSUM_DIGITS 13
 
@@ -281,6 +283,17 @@ static bool is_former(const MrTree *replicas, const MrTree *replica) {
         return false;
 }
 
+/* The leader reports the present as its own fetch time, so no other clock takes part. */
+static bool is_silent(const MrTree *voters, const MrTree *observer) {
+        TREE_EACH (voter, voters) {
+                int64_t now = mr_tree_get_int(voter, "last_fetch_timestamp", -1);
+                if (now > 0 &&
+                    now - SILENT_MSEC > mr_tree_get_int(observer, "last_fetch_timestamp", -1))
+                        return true;
+        }
+        return false;
+}
+
 void kafka_view_members(const MrTree *describe_quorum, MrTree *view) {
         const MrTree *partition = quorum_partition(describe_quorum),
                      *voters = mr_tree_get(partition, "current_voters"),
@@ -301,12 +314,16 @@ void kafka_view_members(const MrTree *describe_quorum, MrTree *view) {
                 const MrTree *observer = mr_tree_at(observers, i);
                 _cleanup_free_ char *id =
                         mr_strf("%lld", (long long) mr_tree_get_int(observer, "replica_id", -1));
-                int64_t offset = mr_tree_get_int(observer, "log_end_offset", -1);
+                int64_t offset = is_silent(voters, observer)
+                                         ? -1
+                                         : mr_tree_get_int(observer, "log_end_offset", -1);
                 if (!directory_of(observer) || is_former(voters, observer) ||
                     is_former(observers, observer))
                         continue;
                 MrTree *entry = mr_tree_need_map(following, id);
                 mr_tree_set_string(entry, "directory", directory_of(observer));
+                if (mr_tree_get_int(observer, "last_fetch_timestamp", -1) > 0)
+                        tree_carry(entry, "last_fetch_ms", observer, "last_fetch_timestamp");
                 mr_tree_set_int(entry, "lag", offset < 0 ? -1 : offset < end ? end - offset : 0);
         }
 }

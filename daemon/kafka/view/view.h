@@ -20,7 +20,7 @@
  *      read: {ID: {KEY: VALUE}}       those from the broker's file
  *      rates: {ID: {KEY: VALUE}}      replication throttles set on the broker, if any
  *      voters: {"": {"ID/DIRECTORY": "votes"}}  of a quorum whose voters have directory ids
- *      observers: {ID: {directory, lag}}        of such a quorum
+ *      observers: {ID: {directory, lag, last_fetch_ms}}  of such a quorum; lag -1: it is silent
  *      error                          instead of all other keys
  *
  * With the matching KafkaAsk:

@@ -23,6 +23,17 @@ static const char *listener_of(const KafkaCluster *cluster, const KafkaNode *nod
         return fact ? dynamic_listener(cluster, fact->settings) : NULL;
 }
 
+/* Kafka lists a removed node or disk as an observer for minutes, and would give it a vote that
+ * nobody can cast. So the entry must come from the process that runs now. */
+static bool is_of_this_process(const KafkaCluster *cluster, const KafkaNode *node,
+                               const MrTree *observer) {
+        const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
+
+        return fact && (fact->state == MR_NODE_RUNNING || fact->state == MR_NODE_STARTING) &&
+               (fact->since == 0 ||
+                mr_tree_get_int(observer, "last_fetch_ms", 0) / 1000 > fact->since);
+}
+
 /* Adds the next joining controller that has caught up. Returns false if all of them vote. */
 static bool add_vote(const KafkaCluster *cluster, MrParts *parts) {
         const MrTree *observers = mr_tree_get(kafka_view(cluster), "observers");
@@ -40,7 +51,8 @@ static bool add_vote(const KafkaCluster *cluster, MrParts *parts) {
                            *listener = listener_of(cluster, node);
                 int64_t lag = mr_tree_get_int(seen, "lag", -1);
                 waits = true;
-                if (!directory || !listener || lag < 0 || lag > CAUGHT_UP)
+                if (!directory || !listener || lag < 0 || lag > CAUGHT_UP ||
+                    !is_of_this_process(cluster, node, seen))
                         continue;
                 add_setting(cluster, "voter/",
                             mr_arena_strf(cluster->arena, "%" PRId64 "/%s", node->id, directory),

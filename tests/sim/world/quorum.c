@@ -178,6 +178,7 @@ static void see_observer(const Sim *sim, const SimNode *node, MrTree *view) {
         MrTree *observer = mr_tree_need_map(mr_tree_need_map(view, "observers"), id);
 
         mr_tree_set_string(observer, "directory", mr_tree_get_string(sim->directories, id));
+        mr_tree_set_int(observer, "last_fetch_ms", 1000 * now_realtime_sec());
         mr_tree_set_int(observer, "lag", node->has_caught_up ? 0 : 100000);
 }
 

@@ -200,6 +200,27 @@ static void who_follows_gets_a_vote(void **state _unused_) {
                      "1/d1=CONTROLPLANE-9090://h:3");
 }
 
+static void a_former_node_with_the_same_id_gets_no_vote(void **state _unused_) {
+        _cleanup_(mr_tree_freep) MrTree *nodes = mr_json_parse(THREE);
+        _cleanup_buf_ MrBuf text = {};
+
+        mr_tree_set_int(mr_tree_get(nodes, "c-a-1"), "since", 100);
+        mr_json_write(nodes, 0, &text);
+        for (int sec = 100; sec <= 101; sec++) {
+                _cleanup_(world_freep) World *world =
+                        world_of(KRAFT_CLUSTER("") POOL("a", "3", "broker, controller", ""));
+                _cleanup_free_ char *view =
+                        mr_strf("{\"quorum\": {\"leader\": 0, \"voters\": {\"0\": " VOTER "}}, "
+                                "\"voters\": {\"\": {\"0/d0\": \"votes\"}}, \"observers\": {\"1\": "
+                                "{\"directory\": \"d1\", \"lag\": 0, \"last_fetch_ms\": %d}}}",
+                                sec * 1000);
+                world_see_nodes(world, text.data);
+                world_see_view(world, "kafka", view);
+                assert_nodes(world, "c-a-0 c-a-1 c-a-2");
+                assert_members(world, "voter/", sec > 100 ? "1/d1=CONTROLPLANE-9090://h:3" : "");
+        }
+}
+
 static void who_leaves_loses_its_vote_first(void **state _unused_) {
         static const char yaml[] = KRAFT_CLUSTER("") POOL("a", "2", "broker, controller", "");
 
@@ -277,6 +298,7 @@ int main(void) {
                 cmocka_unit_test(who_joined_without_a_vote_has_no_directory_of_the_quorum),
                 cmocka_unit_test(a_joined_controller_without_a_vote_may_go),
                 cmocka_unit_test(who_follows_gets_a_vote),
+                cmocka_unit_test(a_former_node_with_the_same_id_gets_no_vote),
                 cmocka_unit_test(who_leaves_loses_its_vote_first),
                 cmocka_unit_test(of_two_controllers_one_may_leave),
                 cmocka_unit_test(a_broker_that_is_gone_is_not_registered),

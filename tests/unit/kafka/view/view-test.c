@@ -94,6 +94,21 @@ static void a_disk_that_is_gone_follows_nobody(void **state _unused_) {
         }
 }
 
+static void an_observer_that_no_longer_fetches_has_not_caught_up(void **state _unused_) {
+#define LEADER "{\"replica_id\": 1, \"last_fetch_timestamp\": 60000}"
+        _cleanup_(mr_tree_freep)
+                MrTree *silent = mr_json_parse(QUORUM(LEADER, REPLICA("d", "50000"))),
+                       *live = mr_json_parse(QUORUM(LEADER, REPLICA("d", "59500"))),
+                       *view = mr_tree_new_map();
+
+        kafka_view_members(silent, view);
+        const MrTree *seen = mr_tree_get(mr_tree_get(view, "observers"), "2");
+        assert_int_equal(mr_tree_get_int(seen, "lag", 0), -1);
+        kafka_view_members(live, view);
+        assert_int_equal(mr_tree_get_int(seen, "lag", -1), 0);
+        assert_int_equal(mr_tree_get_int(seen, "last_fetch_ms", 0), 59500);
+}
+
 static void a_cluster_with_zookeeper_has_no_quorum(void **state) {
         KafkaWorld *world = *state;
 
@@ -197,6 +212,7 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 TEST(a_cluster_with_kraft),
                 cmocka_unit_test(a_disk_that_is_gone_follows_nobody),
+                cmocka_unit_test(an_observer_that_no_longer_fetches_has_not_caught_up),
                 TEST(a_cluster_with_zookeeper_has_no_quorum),
                 TEST(half_a_look_is_no_look),
                 TEST(freed_while_it_looks),

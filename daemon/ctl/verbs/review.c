@@ -67,6 +67,9 @@ static void print_item(Ctl *ctl, const MrTree *item) {
 
         mr_buf_printf(&text, "# %s\n", mr_tree_get_string(item, "resource"));
         summary_print(mr_tree_get(item, "steps"), "", &text);
+        if (mr_tree_get(item, "procedure"))
+                mr_buf_printf(&text, "continue the procedure %s; see status.procedure\n",
+                              mr_tree_get_string(item, "procedure"));
         if (mr_tree_get(item, "unknown"))
                 mr_buf_printf(&text, "not fully compared: %s\n",
                               mr_tree_get_string(item, "unknown"));

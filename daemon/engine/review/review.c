@@ -21,7 +21,8 @@ struct Review {
         Observer *observer;
         int64_t created; /* of the backup */
         bool is_due;     /* the state is restored, and no resource is marked yet */
-        /* Remembered key → "", or for a plan that was made: {differs, unknown, deleted}. */
+        /* Remembered key → "", or for a plan that was made: {differs, unknown, procedure, deleted}.
+         */
         MrTree *marks;
         MrTree *unsaved; /* remembered key → its new value, or null */
 };
@@ -176,13 +177,15 @@ static const char *why_unknown(const Tracked *tracked, const Desire *desire, con
         return NULL;
 }
 
-static void note_comparison(Review *review, const Tracked *tracked, bool differs,
-                            const char *unknown) {
+static void note_comparison(Review *review, const Tracked *tracked, const Desire *desire,
+                            bool differs, const char *unknown) {
         _cleanup_free_ char *key = mr_strf(PLAN_PREFIX "%s", tracked->key);
         MrTree *mark = mr_tree_set(review->marks, key, mr_tree_new_map());
 
         mr_tree_set_bool(mark, "differs", differs);
         mr_tree_set_string(mark, "unknown", unknown);
+        if (desire->procedure.kind)
+                mr_tree_set_string(mark, "procedure", desire->procedure.kind->name);
         mr_tree_set_bool(mark, "deleted", is_leaving(tracked));
 }
 
@@ -206,9 +209,12 @@ void review_guard(Review *review, Tracked *tracked, const Desire *desire, const 
         }
         if (differs)
                 plan_hold(plan, WAITS);
+        MrTree *progress = mr_tree_find(desire->status, MR_PROCEDURE_KEY ".progress", false);
+        if (differs && mr_tree_get(progress, "message"))
+                mr_tree_set_string(progress, "message", WAITS);
         if (tracked->instead)
                 return;
-        note_comparison(review, tracked, differs, unknown);
+        note_comparison(review, tracked, desire, differs, unknown);
         if (differs)
                 mr_parts_warn(desire->parts, "RestoreDiffers",
                               "the restored state differs from what runs, so nothing is changed "
@@ -224,6 +230,7 @@ static void add_item(const Tracked *tracked, const MrTree *mark, MrTree *items) 
 
         mr_tree_set_string(item, "resource", tracked->key);
         mr_tree_set_string(item, "unknown", unknown || differs ? unknown : "it is being compared");
+        mr_tree_set_string(item, "procedure", mr_tree_get_string(mark, "procedure"));
         MrTree *steps = differs ? mr_tree_set(item, "steps", tracked_steps(tracked)) : NULL;
         for (size_t i = 0; i < mr_tree_size(steps); i++)
                 mr_tree_remove(mr_tree_at(steps, i), "waits");

@@ -298,6 +298,10 @@ static void a_restored_scale_down_waits_for_consent(void **state) {
         assert_true(store_mark_restored(sim->store, 1, NULL) >= 0);
         sim_start(sim);
         assert_stays(sim, "millctl review");
+        assert_has(progress(sim), "millctl review");
+        MrTree *review = NULL;
+        assert_int_equal(sim_review(sim, NULL, &review), 0);
+        assert_says(review, "\"procedure\":\"Moves\"");
 }
 
 static void the_brokers_of_a_deleted_pool_are_not_emptied(void **state _unused_) {
@@ -398,6 +402,7 @@ static void a_pause_ends_the_batch_and_a_cancel_undoes_it(void **state) {
         run_until_moving(sim);
         annotate(sim, PROCEDURE, "cancel");
         run(sim, 15);
+        assert_says(sim_plan(sim, "Kafka", "c"), "the scale-down is cancelled; to continue");
         assert_unthrottled(sim);
         assert_ends_with(sim, 5);
 }
@@ -444,6 +449,13 @@ static void the_rate_doubles_while_all_is_well_and_halves_when_a_broker_dies(voi
         assert_ends_with(sim, 3);
 }
 
+static void a_higher_limit_applies_at_once(void **state) {
+        begin_slowly(*state);
+        annotate(*state, RATE, "4Mi");
+        run(*state, 5);
+        assert_string_equal(rate_of_broker_0(*state), "4194304");
+}
+
 static void a_dead_broker_is_emptied_but_stays_for_its_only_copies(void **state) {
         Sim *sim = *state;
 
@@ -487,6 +499,10 @@ static void the_reassignment_and_throttle_of_an_administrator_stay(void **state)
         assert_has(progress(sim), "another reassignment of orders ends first");
         assert_int_equal(n_started(sim), 0);
         mr_tree_remove(partition, "to");
+        annotate(sim, RATE, "1Mi");
+        run_until_moving(sim);
+        run(sim, 5);
+        assert_has(progress(sim), "broker 0 keeps its own follower.replication.throttled.rate");
         settle(sim);
         assert_null(sim_node(sim, "c-kafka-4"));
         assert_string_equal(rate_of_broker_0(sim), "9000000");
@@ -547,6 +563,7 @@ int main(void) {
                 TEST_FIVE(a_pause_ends_the_batch_and_a_cancel_undoes_it),
                 TEST_FIVE(a_roll_waits_for_the_batch_and_goes_before_the_next),
                 TEST_FIVE(the_rate_doubles_while_all_is_well_and_halves_when_a_broker_dies),
+                TEST_FIVE(a_higher_limit_applies_at_once),
                 TEST_FIVE(a_dead_broker_is_emptied_but_stays_for_its_only_copies),
                 TEST_FIVE(a_topic_that_is_created_meanwhile_moves_too),
                 TEST_FIVE(a_broker_is_emptied_after_one_with_a_lower_id_has_gone),

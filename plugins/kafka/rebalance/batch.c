@@ -275,9 +275,10 @@ static void follow_moves(Mover *mover) {
                 return enter(mover, BATCH_CLEANING);
         throttle_adapt(mover);
         (void) throttle_set(mover);
-        if (mover->unready)
-                mover->procedure->activity = mr_arena_strf(
-                        mover->cluster->arena, "moving partitions, but %s", mover->unready);
+        const char *but = mover->unready ?: throttle_foreign(mover);
+        if (but)
+                mover->procedure->activity =
+                        mr_arena_strf(mover->cluster->arena, "moving partitions, but %s", but);
 }
 
 /* Cancelling deletes the new replicas, which may be the only ones with all records by now. */

@@ -216,7 +216,9 @@ static void advance(Mover *mover, Job *jobs) {
         MrProcedure *procedure = mover->procedure;
         bool is_kept = false;
 
-        if (!mover->layout.partitions) {
+        /* The view of an earlier preview may have the partitions, but not the volumes. */
+        if (!mover->layout.partitions || (mover->cluster->needs_log_dirs &&
+                                          !mr_tree_get(kafka_view(mover->cluster), "log_dirs"))) {
                 procedure->activity = "reading the sizes of partitions";
                 procedure->lacks_view = kafka_view(mover->cluster);
                 return;
@@ -280,8 +282,14 @@ void moves_desire(const KafkaCluster *cluster, MrDesired *out) {
                 jobs[i].has_batch = procedure->kind == &moves_kind &&
                                     procedure->phase != BATCH_PLANNING &&
                                     is_current(&mover, purposes[i]);
-                jobs[i].is_wanted =
-                        purposes[i]->wants(&jobs[i]) && procedure->request != MR_PROCEDURE_CANCEL;
+                jobs[i].is_wanted = purposes[i]->wants(&jobs[i]);
+                if (jobs[i].is_wanted && procedure->request == MR_PROCEDURE_CANCEL) {
+                        jobs[i].is_wanted = false;
+                        mr_parts_block(out->parts, "ProcedureWaits",
+                                       "the %s is cancelled; to continue, remove the annotation "
+                                       "millrace.io/procedure",
+                                       purposes[i]->name);
+                }
                 is_wanted |= jobs[i].is_wanted;
         }
         begin_or_end(&mover, is_wanted);

@@ -17,6 +17,14 @@ static const char *mode_of(const MrResource *resource) {
 }
 
 int scale_down_admit(const MrResource *resource, MrError *err) {
+        static const char *const keys[] = {SCALE_DOWN_ANNOTATION, "millrace.io/procedure"};
+
+        /* Data would move although the user has asked to hold it. */
+        for (size_t i = 0; resource->kind != &kafka_kind && i < MR_ELEMENTS(keys); i++)
+                if (mr_pairs_get(&resource->annotations, keys[i]))
+                        return mr_fail(err, MR_INVALID, "metadata.annotations",
+                                       "%s has no effect on a %s; set it on the Kafka", keys[i],
+                                       resource->kind->name);
         if (!mode_of(resource) || mr_matches(mode_of(resource), "manual|automatic"))
                 return mr_procedure_admit(resource, err);
         return mr_fail(err, MR_INVALID, "metadata.annotations",

@@ -181,7 +181,8 @@ static int64_t next_rate(const Mover *mover, int64_t first, int64_t rate) {
                                ? first
                                : first * RATE_RANGE;
 
-        if (rate < first / RATE_RANGE || rate > most)
+        if (rate < first / RATE_RANGE || rate > most ||
+            first != mr_tree_get_int(mover->procedure->data, "firstRate", first))
                 return first;
         if (mover->procedure->phase != BATCH_MOVING ||
             since > mr_facts_now(mover->cluster->facts) - ADAPT_SEC)
@@ -196,10 +197,12 @@ void throttle_adapt(const Mover *mover) {
         uint64_t asked = mover->rate > 0
                                  ? (uint64_t) mover->rate
                                  : policy_throttle(&(KafkaPolicy){}, mover->cluster->resource);
-        int64_t first = asked == 0 || asked > RATE_UNLIMITED ? RATE_UNLIMITED : (int64_t) asked,
-                last = mr_tree_get_int(data, "rate", 0),
-                rate = next_rate(mover, first > RATE_MIN ? first : RATE_MIN, last);
+        int64_t first = asked == 0 || asked > RATE_UNLIMITED ? RATE_UNLIMITED
+                        : asked < RATE_MIN                   ? RATE_MIN
+                                                             : (int64_t) asked,
+                last = mr_tree_get_int(data, "rate", 0), rate = next_rate(mover, first, last);
 
+        mr_tree_set_int(data, "firstRate", first);
         if (disk_batch(mover))
                 claim_disk_rates(mover);
         else if (mover->procedure->phase == BATCH_PLANNING)
@@ -212,6 +215,19 @@ void throttle_adapt(const Mover *mover) {
                 claim_rates(mover, batch_move(mover, i).from);
                 claim_rates(mover, batch_move(mover, i).to);
         }
+}
+
+const char *throttle_foreign(const Mover *mover) {
+        const MrTree *all =
+                mr_tree_get(kafka_view(mover->cluster), disk_batch(mover) ? "disk_rates" : "rates");
+
+        for (size_t i = 0; i < mr_tree_size(all); i++)
+                if (*mr_tree_key(all, i) && mr_tree_size(mr_tree_at(all, i)) > 0 &&
+                    !mr_tree_get(mr_tree_get(batch_of(mover), "rates"), mr_tree_key(all, i)))
+                        return mr_arena_strf(mover->cluster->arena, "broker %s keeps its own %s",
+                                             mr_tree_key(all, i),
+                                             mr_tree_key(mr_tree_at(all, i), 0));
+        return NULL;
 }
 
 /* Only a broker itself takes a change of its options, so one that is down is waited for. */

@@ -17,3 +17,5 @@ bool throttle_remove(const Mover *mover);
 /* A copy of a topic's entity without the options of a batch. `found` may be NULL. */
 const MrTree *throttle_hide(const MrFacts *facts, const char *topic, const MrTree *found,
                             MrParts *parts);
+/* Names a rate that the batch did not set, and that applies instead of its own. NULL: none. */
+const char *throttle_foreign(const Mover *mover);

@@ -29,7 +29,8 @@ static const char *advice_for(int errnum) {
         case EDQUOT:
                 return "; the quota is used up, raise it or free space";
         case EROFS:
-                return "; the file system is read-only, mount it writable";
+                return "; the file system is read-only, mount it writable; a new storage class "
+                       "also needs ReadWritePaths, see hostd.yaml(5)";
         case ELOOP:
         case EXDEV:
                 return "; the path contains a symbolic link, remove it";

@@ -107,7 +107,7 @@ static void advice_follows_the_error(void **state) {
         expect_error(host_path_fail(&err, ENOSPC, "write", "/d", "x"), &err, MR_TRANSIENT,
                      "cannot write /d/x: No space left on device; the disk is full");
         expect_error(host_path_fail(&err, EROFS, "write", "/d", "x"), &err, MR_TRANSIENT,
-                     "mount it writable");
+                     "mount it writable; a new storage class also needs ReadWritePaths");
         expect_error(host_path_fail(&err, EACCES, "write", "/d", NULL), &err, MR_DENIED,
                      "cannot write /d: Permission denied");
         expect_error(host_path_fail(&err, ELOOP, "open", "/d", "x"), &err, MR_INVALID,

@@ -29,6 +29,12 @@ typedef struct Claim {
         const char *state; /* its entry in the status, or NULL */
 } Claim;
 
+static bool has_node(const Claim *c) {
+        const MrNodeFact *fact = mr_facts_node(c->cluster->facts, c->node_name);
+
+        return c->node || (fact && fact->state != MR_NODE_ABSENT);
+}
+
 static const MrTree *seen(const Claim *c, const char *key) {
         return mr_tree_get(mr_tree_get(kafka_view(c->cluster), key),
                            kafka_id_text(c->cluster, c->node_id));
@@ -115,15 +121,17 @@ static const char *waits_of_volume(const Claim *c) {
 
 /* Metadata that lacks the broker has every partition that was created while the broker ran. */
 static const char *waits_of_broker(const Claim *c) {
-        const MrNodeFact *fact = mr_facts_node(c->cluster->facts, c->node_name);
         int64_t n = kafka_kept_by(c->cluster, c->node_id);
         MrArena *arena = c->cluster->arena;
 
-        if (!c->node && fact && fact->state != MR_NODE_ABSENT)
+        if (!c->node && has_node(c))
                 return mr_arena_strf(arena, "%s is removed first", c->node_name);
         for (size_t i = 0; i < c->cluster->n_nodes; i++)
                 if (c->cluster->nodes[i].id == c->node_id && &c->cluster->nodes[i] != c->node)
                         return advice(c, "another node has the id of its broker");
+        for (size_t i = 0; !c->node && i < c->cluster->voters.n; i++)
+                if (c->cluster->voters.items[i].id == c->node_id)
+                        return "it votes among the controllers";
         if (n < 0 || seen(c, "brokers"))
                 return mr_arena_strf(arena, "Kafka must show first that broker %" PRId64 " is gone",
                                      c->node_id);
@@ -140,9 +148,8 @@ static const char *waits_of_broker(const Claim *c) {
 
 /* Why the claim must stay, or NULL. */
 static const char *judge(Claim *c) {
-        const MrNodeFact *fact = mr_facts_node(c->cluster->facts, c->node_name);
         bool is_of_broker = c->node && c->node->is_broker;
-        bool is_idle = c->node ? !is_used(c) : !fact || fact->state == MR_NODE_ABSENT;
+        bool is_idle = c->node ? !is_used(c) : !has_node(c);
 
         if (is_of_broker)
                 follow_volume(c);
@@ -166,14 +173,16 @@ static bool is_specified(const Claim *c) {
         return false;
 }
 
-/* The controllers of a migration have no partitions, and a rollback needs their claims gone. */
-static bool may_have_partitions(const KafkaCluster *cluster, const MrTree *claim) {
+/* The controllers of a migration have no partitions, and a rollback needs their claims gone. An
+ * empty claim goes with its node. If the node went first, the claim still needs a verdict. */
+static bool needs_verdict(const Claim *c, const MrTree *claim) {
+        const KafkaCluster *cluster = c->cluster;
+        bool is_empty =
+                mr_tree_get_bool(claim, "lost", false) || mr_tree_get_bool(claim, "blank", false);
         const char *id = mr_tree_get_string(claim, "cluster_id");
 
         return id && (mr_streq(id, cluster->id) || mr_streq(id, cluster->zookeeper_id)) &&
-               mr_streq(mr_tree_get_string(claim, "role"), "kafka") &&
-               !mr_tree_get_bool(claim, "lost", false) &&
-               !mr_tree_get_bool(claim, "blank", false) &&
+               mr_streq(mr_tree_get_string(claim, "role"), "kafka") && !(is_empty && has_node(c)) &&
                (!cluster->migration.is_active ||
                 mr_streq(mr_tree_get_string(claim, "quorum"), "zookeeper"));
 }
@@ -197,7 +206,7 @@ void claims_judge(KafkaCluster *cluster, MrDesired *out) {
                 for (size_t k = 0; !c.node && k < cluster->n_nodes; k++)
                         if (mr_streq(cluster->nodes[k].name, c.node_name))
                                 c.node = &cluster->nodes[k];
-                if (is_specified(&c) || !may_have_partitions(cluster, claim))
+                if (is_specified(&c) || !needs_verdict(&c, claim))
                         continue;
                 stored = stored ?: mr_status_stored(cluster->facts, cluster->resource);
                 c.node_id = mr_tree_get_int(claim, "node_id", -1);

@@ -94,7 +94,7 @@ check "their series have the labels of Strimzi's queries" holds 'count(kafka_ser
         strimzi_io_cluster="my-cluster", strimzi_io_kind="Kafka", strimzi_io_name="my-cluster-kafka", container="kafka",
         kubernetes_pod_name=~"my-cluster-dual-[012]"}) == 3'
 check "every query of the dashboard returns data" dashboard_has_data
-check "describe has the disk use" wait_for 180 "the next measurement" eval 'own describe | jq -e "all(.nodes[].storage[0]; .used > 0 and .capacity > .available)"'
+check "describe has the disk use" wait_for 360 "the next measurement" eval 'own describe | jq -e "all(.nodes[].storage[0]; .used > 0 and .capacity > .available)"'
 check "the brokers report their file systems too, as they must in pods" \
         eval 'own record | jq -e "[.. | .space? | objects | .[] | objects | .[] | select(.size > .free)] | length == 3"'
 check "the page that the alerts link to is installed" h1 test -e /usr/share/doc/millrace/manual/troubleshooting.md

@@ -98,7 +98,8 @@ static int64_t claim_used(HostUsage *usage, const HostDir *claim) {
         uint64_t now = now_usec();
         Walk walk = {};
 
-        if (used->at_usec > 0 && now - used->at_usec < USED_MAX_AGE_USEC)
+        /* A new claim is about to fill, and costs nothing to measure. */
+        if (used->at_usec > 0 && used->bytes != 0 && now - used->at_usec < USED_MAX_AGE_USEC)
                 return used->bytes;
         int fd = host_open_beneath(claim->fd, "data", O_RDONLY | O_DIRECTORY);
         used->at_usec = now;

@@ -206,7 +206,7 @@ check "in the version that is stored" same "$(cat "$crds"/*.yaml | documents obj
 examples() {
         {
                 for file in "$MILLRACE_REPOSITORY"/{etc/examples/*,tests/golden/specs/mirror-aliases}.yaml; do documents objects <"$file"; done
-                sed '1,/^```yaml$/d; /^```$/,$d' "$packaging/doc/topics.md" | documents objects
+                for file in "$packaging"/doc/{topics,balancing}.md; do sed '1,/^```yaml$/d; /^```$/,$d' "$file" | documents objects; done
         } | jq -cS 'del(.apiVersion)'
 }
 are_examples() { # what stdin has, one a line

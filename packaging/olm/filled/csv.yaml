@@ -116,12 +116,12 @@ metadata:
           "apiVersion": "kafka.strimzi.io/v1",
           "kind": "KafkaRebalance",
           "metadata": {
-            "name": "my-rebalance",
+            "name": "spread",
             "labels": {
               "strimzi.io/cluster": "my-cluster"
             }
           },
-          "spec": {}
+          "spec": {"mode": "add-brokers", "brokers": [3, 4]}
         },
         {
           "apiVersion": "kafka.strimzi.io/v1",

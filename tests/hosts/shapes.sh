@@ -137,6 +137,7 @@ test_disks() {
         check "the new one is formatted for the node" same 1 "$(meta data-1-my-cluster-broker-1 node.id)"
         check "the controllers went on" same "$before" "$(pids "$(unit controller-2)" "$(unit controller-3)" "$(unit controller-4)")"
         check "a topic spreads over the disks" tool org.apache.kafka.tools.TopicCommand --bootstrap-server "$(bootstrap)" --create --topic wide --partitions 12 --replication-factor 2
+        check "the new disk has replicas" wait_for 60 "their folders" h1 sh -c 'ls -d /var/lib/millrace-data/data-1-my-cluster-broker-0/data/*/wide-*'
         before=$(pid broker-0)
         check "moves are left to the user" ctl annotate kafka my-cluster millrace.io/scale-down=manual
         check "the disk is given up" change 's/{id: 1, type: persistent-claim, size: 1Gi}, //'

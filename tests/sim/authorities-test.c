@@ -155,7 +155,6 @@ static void delete_all(Sim *sim) {
                 assert_int_equal(sim_discard(sim, node), 0);
                 sim_run(sim, 10 * SIM_SEC);
         }
-        sim->voters = mr_tree_free(sim->voters);
         sim->in_deletion = sim->may_delete_data = false;
 }
 

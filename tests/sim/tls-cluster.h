@@ -6,6 +6,7 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -122,8 +123,9 @@ static inline void settle(Sim *sim) {
                 _cleanup_(mr_tree_freep) MrTree *plan = sim_plan(sim, "Kafka", "c");
                 _cleanup_buf_ MrBuf text = {};
                 mr_json_write(plan, MR_JSON_PRETTY, &text);
-                fail_msg("%s\nit does not come to rest: %s\n%s", mr_buf_text(&sim->trace),
-                         mr_buf_text(&text), sim->violation ? sim->violation : "");
+                /* cmocka cuts a long message. */
+                fprintf(stderr, "%s\n%s\n", mr_buf_text(&sim->trace), mr_buf_text(&text));
+                fail_msg("the cluster does not settle: %s", sim->violation ?: "see its plan");
         }
         assert_well(sim);
 }

@@ -198,7 +198,7 @@ static void remove_claim(Sim *sim, const MrTree *step) {
         sim_disk_give_back(sim, text(step, "claim"));
         mr_tree_remove(sim->claims, text(step, "claim"));
         if (mr_tree_size(sim->claims) == 0)
-                sim->voters = mr_tree_free(sim->voters);
+                sim_quorum_forget(sim);
         sim_happened(sim, "remove", "Volume");
 }
 

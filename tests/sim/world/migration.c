@@ -104,11 +104,8 @@ bool sim_migration_spares_claim(const Sim *sim, const char *claim) {
 }
 
 void sim_migration_removed(Sim *sim) {
-        if (!is_back(sim) || count(sim, "controller", NULL) > 0)
-                return;
-        sim->voters = mr_tree_free(sim->voters);
-        while (mr_tree_size(sim->directories) > 0)
-                mr_tree_remove_at(sim->directories, 0);
+        if (is_back(sim) && count(sim, "controller", NULL) == 0)
+                sim_quorum_forget(sim);
 }
 
 static void see_controllers(const Sim *sim, MrTree *view) {

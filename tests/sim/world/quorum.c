@@ -120,6 +120,12 @@ static void check_survivors(Sim *sim, const SimNode *node) {
                              node->instance, survivor->instance);
 }
 
+void sim_quorum_forget(Sim *sim) {
+        sim->voters = mr_tree_free(sim->voters);
+        while (mr_tree_size(sim->directories) > 0)
+                mr_tree_remove_at(sim->directories, 0);
+}
+
 void sim_quorum_format(Sim *sim, const SimNode *node) {
         _cleanup_free_ char *id = id_text(node);
         bool had_disk = mr_tree_get(sim->directories, id);

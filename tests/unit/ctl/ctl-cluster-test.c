@@ -37,9 +37,8 @@ static void describe_draws_a_tree(void **state) {
                 "\nKept storage; 'millctl discard NODE' deletes it\n  NODE ",
                 "\n  c-kafka-2   data-c-kafka-2   1Gi    Kafka/default/c\n",
                 "\nWarnings\n  OneHost: no high availability\n",
-                "\nNext steps\n  restart  c-kafka-0: heap 1g -> 2g\n           waits: c-kafka-1 is "
-                "not in "
-                "sync\n",
+                "\nNext steps\n  restart  c-kafka-0: heap 1g -> 2g\n",
+                "2g\n           waits: c-kafka-1 is not in sync\n",
                 "\nEvents\n",
                 "(x3)",
         };

@@ -86,13 +86,15 @@ base_package() {
 
 # The same files under a higher version number are an upgrade.
 higher_package() {
-        local tree=$scratch/higher
+        local tree=$scratch/higher part
         mkdir "$tree"
-        (cd "$tree" && rpm2archive - <"$package" | tar -xz) || return
+        for part in "$package" "${package%/*}"/optional/*.rpm; do
+                rpm2archive - <"$part" | tar -C "$tree" -xz || return
+        done
         sed 's/@VERSION@/999/' "$MILLRACE_REPOSITORY/packaging/rpm/millrace.spec.in" >"$scratch/higher.spec"
         rpmbuild -bb --quiet --define "_topdir $scratch/rpmbuild" --define "_rpmdir $scratch" --define "millrace_tree $tree" \
-                --define "_rpmfilename higher.rpm" --define "__os_install_post %{nil}" --define "debug_package %{nil}" \
-                "$scratch/higher.spec"
+                --define "_rpmfilename higher-%%{NAME}.rpm" --define "__os_install_post %{nil}" --define "debug_package %{nil}" \
+                "$scratch/higher.spec" && mv "$scratch/higher-millrace.rpm" "$scratch/higher.rpm"
 }
 
 rpm_there() { h1 rpm --force-debian "$@"; }

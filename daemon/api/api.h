@@ -35,7 +35,7 @@ typedef struct ApiOps {
         int (*plan)(void *userdata, const char *kind, const char *ns, const char *name,
                     MrTree **ret, MrError *err);
         /* Plans as if these resources, from store_preview(), were stored. Returns a list of maps
-         * {resource, steps, error}. */
+         * {resource, steps, warnings, procedure, error}. */
         int (*preview)(void *userdata, const MrTree *resources, MrTree **ret, MrError *err);
         int (*describe)(void *userdata, const char *kind, const char *ns, const char *name,
                         MrTree **ret, MrError *err);

@@ -99,7 +99,8 @@ static void print_steps(Ctl *ctl, const MrTree *answer) {
         const MrTree *steps = mr_tree_get(answer, "steps"),
                      *warnings = mr_tree_get(answer, "warnings"),
                      *waits = mr_tree_get(answer, "waits");
-        const char *error = mr_tree_get_string(answer, "error");
+        const char *error = mr_tree_get_string(answer, "error"),
+                   *procedure = mr_tree_get_string(answer, "procedure");
         _cleanup_buf_ MrBuf text = {};
 
         if (mr_streq(ctl->options.output, "wide"))
@@ -114,6 +115,8 @@ static void print_steps(Ctl *ctl, const MrTree *answer) {
                 fprintf(ctl->out, "waits    %s\n", mr_tree_string(mr_tree_at(waits, i)));
         if (error)
                 fprintf(ctl->out, "error    %s\n", error);
+        else if (procedure)
+                fprintf(ctl->out, "More steps follow as the procedure '%s' runs.\n", procedure);
         else if (mr_tree_size(steps) == 0)
                 fputs(mr_tree_size(warnings) + mr_tree_size(waits) > 0 ? "Nothing to do now.\n"
                                                                        : "Nothing to do.\n",

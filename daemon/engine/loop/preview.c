@@ -98,8 +98,7 @@ static bool look_again(Engine *engine, Tracked *known, const MrProbes *questions
 
 /* `trial` is a temporary stand-in for the tracked resource. Returns 1, or 0 while newly referenced
  * data is loading. */
-static int plan_trial(Engine *engine, Tracked *trial, MrTree **ret, MrTree **ret_warnings,
-                      MrError *err) {
+static int plan_trial(Engine *engine, Tracked *trial, MrTree *preview, MrError *err) {
         _cleanup_(facts_freep) MrFacts *facts = planner_facts(&engine->planner, trial, err);
         _cleanup_(desire_freep) Desire *desire = NULL;
         _cleanup_(plan_freep) Plan *plan = NULL;
@@ -113,19 +112,12 @@ static int plan_trial(Engine *engine, Tracked *trial, MrTree **ret, MrTree **ret
         if (desire->procedure.lacks_view &&
             !look_again(engine, find_known(engine, &trial->document->resource), &desire->probes))
                 return 0;
-        *ret = plan_to_tree(plan);
-        *ret_warnings = warnings_of(engine, trial->document, desire);
+        mr_tree_set(preview, "steps", plan_to_tree(plan));
+        mr_tree_set(preview, "warnings", warnings_of(engine, trial->document, desire));
+        /* A procedure has steps only once its record is saved. */
+        if (desire->procedure.kind && !desire->procedure.is_blocked)
+                mr_tree_set_string(preview, "procedure", desire->procedure.kind->name);
         return 1;
-}
-
-static void add_preview(MrTree *answer, const char *key, MrTree *take_steps, MrTree *take_warnings,
-                        const char *error) {
-        MrTree *preview = mr_tree_append(answer, mr_tree_new_map());
-
-        mr_tree_set_string(preview, "resource", key);
-        mr_tree_set(preview, "steps", take_steps ? take_steps : mr_tree_new_list());
-        mr_tree_set(preview, "warnings", take_warnings ? take_warnings : mr_tree_new_list());
-        mr_tree_set_string(preview, "error", error);
 }
 
 /* A planning error is part of the answer. */
@@ -142,15 +134,18 @@ static int preview_one(Engine *engine, Document *document, const Documents *inst
                          .document = document,
                          .instead = instead,
                          .probing = known ? known->probing : NULL};
-        MrTree *steps = NULL, *warnings = NULL;
+        MrTree *preview = mr_tree_append(answer, mr_tree_new_map());
 
-        int r = plan_trial(engine, &trial, &steps, &warnings, &why);
+        mr_tree_set_string(preview, "resource", key);
+        mr_tree_set(preview, "steps", mr_tree_new_list());
+        mr_tree_set(preview, "warnings", mr_tree_new_list());
+        int r = plan_trial(engine, &trial, preview, &why);
         mr_tree_free(trial.secrets);
         mr_tree_free(trial.followed);
         if (r == 0)
                 return mr_fail(err, MR_TRANSIENT, NULL,
                                "the data that %s refers to is still being read; try again", key);
-        add_preview(answer, key, steps, warnings, r < 0 ? why.message : NULL);
+        mr_tree_set_string(preview, "error", r < 0 ? why.message : NULL);
         return 0;
 }
 

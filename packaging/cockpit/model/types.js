@@ -46,6 +46,7 @@
 /**
  * @typedef {object} Preview
  * @property {string} resource
+ * @property {string} [procedure]
  * @property {PlanLine[]} summary
  * @property {{ verb: string, subject: string }[]} steps
  * @property {{ message: string }[]} warnings

@@ -41,9 +41,11 @@ function confirm(cluster, edit, losses) {
 }
 
 /** @type {(preview: Preview) => Content} */
-const previewOf = ({ resource, summary, warnings, error }) => [
+const previewOf = ({ resource, summary, warnings, error, procedure }) => [
   h("h3", {}, resource),
-  error ? notice("bad", "This spec cannot be planned", error) : planLines(summary) || note("No step is needed now."),
+  error ? notice("bad", "This spec cannot be planned", error) : planLines(summary),
+  procedure && note(`More steps follow as the procedure '${procedure}' runs.`),
+  !error && !procedure && summary.length === 0 && note("No step is needed now."),
   warnings.map(warning => notice("warn", "Warning", warning.message)),
 ];
 

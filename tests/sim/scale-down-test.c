@@ -33,12 +33,18 @@ static void run(Sim *sim, uint64_t sec) {
         assert_safe(sim);
 }
 
-static Sim *five_brokers(Shape shape) {
+static Sim *five_empty_brokers(Shape shape) {
         void *sim;
 
         (void) set_up_empty(&sim);
         apply_spec(sim, &(Spec){shape, 5, shape == COMBINED ? 5 : 1});
         settle(sim);
+        return sim;
+}
+
+static Sim *five_brokers(Shape shape) {
+        Sim *sim = five_empty_brokers(shape);
+
         sim_add_topic(sim, (SimTopic){"orders", 5, 3, 100 * MIB});
         sim_add_topic(sim, (SimTopic){"single", 5, 1, MIB});
         run(sim, 61);
@@ -218,10 +224,12 @@ static void random_crashes_failures_and_changes_of_mind_leave_no_throttle(void *
 
 static void a_preview_shows_the_bytes_and_moves_nothing(void **state _unused_) {
         _cleanup_(sim_freep) Sim *sim = five_brokers(SEPARATE);
+        const char *three = "apiVersion: kafka.strimzi.io/v1\nkind: KafkaNodePool\n"
+                            "metadata: {name: b, labels: {strimzi.io/cluster: c}}\n"
+                            "spec: {replicas: 3, roles: [broker], " STORAGE "}\n";
 
-        assert_says(sim_preview(sim, "apiVersion: kafka.strimzi.io/v1\nkind: KafkaNodePool\n"
-                                     "metadata: {name: b, labels: {strimzi.io/cluster: c}}\n"
-                                     "spec: {replicas: 3, roles: [broker], " STORAGE "}\n"),
+        assert_says(sim_preview(sim, three), "\"procedure\":\"Moves\"");
+        assert_says(sim_preview(sim, three),
                     "the scale-down moves 602.0 MiB: 201.0 MiB in 3 replicas to c-b-1, ");
         assert_ends_with(sim, 5);
         assert_int_equal(n_started(sim), 0);
@@ -475,6 +483,19 @@ static void a_topic_that_is_created_meanwhile_moves_too(void **state) {
         assert_int_equal(n_started(*state), 7);
 }
 
+static void brokers_that_were_empty_at_the_last_probe_are_emptied(void **state _unused_) {
+        static const Shape shapes[] = {ZOOKEEPER, SEPARATE, COMBINED};
+
+        for (size_t i = 0; i < MR_ELEMENTS(shapes); i++) {
+                _cleanup_(sim_freep) Sim *sim = five_empty_brokers(shapes[i]);
+                sim_add_topic(sim, (SimTopic){"first", 1, 1, MIB});
+                run(sim, 75);
+                sim_add_topic(sim, (SimTopic){"late", 5, 3, MIB});
+                apply_spec(sim, &(Spec){shapes[i], 3, shapes[i] == COMBINED ? 3 : 1});
+                assert_ends_with(sim, 3);
+        }
+}
+
 static void a_broker_is_emptied_after_one_with_a_lower_id_has_gone(void **state) {
         Sim *sim = *state;
 
@@ -542,6 +563,7 @@ static void a_new_replication_factor_waits_for_the_batch(void **state) {
 
 int main(void) {
         const struct CMUnitTest tests[] = {
+                cmocka_unit_test(brokers_that_were_empty_at_the_last_probe_are_emptied),
                 cmocka_unit_test(five_brokers_become_three_in_every_shape),
                 TEST_FIVE(the_cluster_stays_ready_and_reconciling_through_many_batches),
                 TEST_FIVE(a_crash_around_every_phase_repeats_no_move),
@@ -572,5 +594,6 @@ int main(void) {
                 TEST_FIVE(a_new_replication_factor_waits_for_the_batch),
         };
 
+        cmocka_set_test_filter(getenv("MILLRACE_SIM_TEST"));
         return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -38,6 +38,18 @@ static const char *entry_of(const KafkaCluster *cluster, const KafkaNode *node) 
                           : kafka_id_text(cluster, node->id);
 }
 
+const char *scale_down_find_specified(const KafkaCluster *cluster, const MrTree *specified,
+                                      int64_t id) {
+        const char *end = mr_arena_strf(cluster->arena, "/%" PRId64, id);
+
+        for (size_t i = 0; i < mr_tree_size(specified); i++) {
+                const char *entry = mr_tree_string(mr_tree_at(specified, i));
+                if (entry && (mr_ends_with(entry, end) || mr_streq(entry, end + 1)))
+                        return entry;
+        }
+        return NULL;
+}
+
 /* Data moves only off a node that the status has known as a part of the spec, in the same pool.
  * Then a user has lowered `replicas`. That rules out an old backup, a lost pool, and a scale-down
  * that began under a version that did not move data. */
@@ -46,6 +58,16 @@ static bool is_specified(const Job *job, const KafkaNode *node) {
 
         return (!node->kept_because && !node->sheds_broker_role) ||
                mr_tree_has_string(s->specified, entry_of(job->cluster, node));
+}
+
+/* An empty broker stays specified until it is gone, because the next view may show a partition. */
+static void keep_specified(const Job *job, const KafkaLeftover *leftover) {
+        const ScaleDown *s = job->own;
+        const char *entry = scale_down_find_specified(job->cluster, s->specified, leftover->id);
+
+        if (entry && kafka_kept_by(job->cluster, leftover->id) == 0)
+                mr_tree_append(mr_tree_need_list(job->out->status, MR_SPECIFIED_KEY),
+                               mr_tree_new_string(entry));
 }
 
 /* A voter of a static quorum could not leave afterwards. */
@@ -71,6 +93,8 @@ static bool wants(Job *job) {
                     (mode ? mr_streq(mode, "automatic") : is_specified(job, node)))
                         s->leaving.ids[s->leaving.n++] = (int32_t) node->id;
         }
+        for (size_t i = 0; i < cluster->n_leftovers; i++)
+                keep_specified(job, &cluster->leftovers[i]);
         if (job->has_batch)
                 proposal_limit(job, auto_template(cluster, "remove-brokers"));
         return s->leaving.n > 0;

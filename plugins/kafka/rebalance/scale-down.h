@@ -12,3 +12,6 @@
 extern const Purpose scale_down_purpose, disk_removal_purpose;
 
 int scale_down_admit(const MrResource *resource, MrError *err);
+/* The entry of status.specifiedNodes with this id, in any pool, or NULL. */
+const char *scale_down_find_specified(const KafkaCluster *cluster, const MrTree *specified,
+                                      int64_t id);

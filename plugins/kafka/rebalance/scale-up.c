@@ -4,6 +4,7 @@
 
 #include "plugins/common/cron.h"
 #include "proposal.h"
+#include "scale-down.h"
 
 #define ADD "add-brokers"
 #define REMOVE "remove-brokers"
@@ -37,14 +38,8 @@ const RebalanceSpec *auto_template(const KafkaCluster *cluster, const char *mode
  * new. */
 static bool is_new(const ScaleUp *s, const KafkaCluster *cluster, int64_t id) {
         const MrTree *specified = mr_tree_get(s->old, MR_SPECIFIED_KEY);
-        const char *end = mr_arena_strf(cluster->arena, "/%" PRId64, id);
 
-        for (size_t i = 0; i < mr_tree_size(specified); i++) {
-                const char *entry = mr_tree_string(mr_tree_at(specified, i));
-                if (!entry || mr_ends_with(entry, end) || mr_streq(entry, end + 1))
-                        return false;
-        }
-        return mr_tree_size(specified) > 0;
+        return mr_tree_size(specified) > 0 && !scale_down_find_specified(cluster, specified, id);
 }
 
 static bool was_added(const ScaleUp *s, int64_t id) {

@@ -168,12 +168,14 @@ static int check_default_version(const KafkaCluster *cluster, MrError *err) {
             !cluster->migration.zookeeper_claim || !cluster->migration.kraft_claim)
                 return 0;
         const KafkaVersion *running = last_version(cluster);
-        if (!running || !running->protocol || cluster->version->protocol)
+        if ((running && !running->protocol) || cluster->version->protocol)
                 return 0;
         return mr_fail(err, MR_INVALID, "spec.kafka.version",
                        "without ZooKeeper the default is Kafka %s, and that upgrade cannot be "
                        "undone; set %s to stay, or %s to upgrade",
-                       cluster->version->name, running->name, cluster->version->name);
+                       cluster->version->name,
+                       running ? running->name : "the version that it last ran",
+                       cluster->version->name);
 }
 
 int migration_settle(KafkaCluster *cluster, MrError *err) {

@@ -216,8 +216,10 @@ static void an_old_spec_is_refused_even_after_a_deletion(void **state) {
         sim->in_deletion = false;
         sim_apply(sim, SPEC("512m"));
         assert_waits(sim, "has migrated to KRaft");
-        patch(sim, "spec: {zookeeper: null}");
+        patch(sim, "spec: {zookeeper: null, kafka: {version: null}}");
         sim_apply(sim, BROKERS "---\n" CONTROLLERS("1"));
+        assert_waits(sim, "set the version that it last ran to stay");
+        patch(sim, "spec: {kafka: {version: 3.9.1}}");
         assert_settled(sim, "KRaft");
 }
 
@@ -406,6 +408,19 @@ static void no_node_changes_until_the_api_server_has_the_phase(void **state) {
         assert_waits(sim, "must store status.procedure");
 }
 
+static void a_crash_while_the_controllers_go_does_not_block_the_next_try(void **state) {
+        Sim *sim = *state;
+
+        reach(sim, ASK("migration"), "KRaftPostMigration");
+        reach(sim, ASK("rollback"), "RevertingBrokers");
+        patch(sim, ASK("disabled"));
+        for (int i = 0; i < 100000 && sim_node(sim, "c-controller-2"); i++)
+                sim_run(sim, SIM_MSEC);
+        sim_crash(sim);
+        assert_settled(sim, "ZooKeeper");
+        reach(sim, ASK("migration"), "KRaftPostMigration");
+}
+
 static void live_a_day(uint64_t seed) {
         static const char *const wishes[] = {ASK("migration"), ASK("migration"), ASK("rollback"),
                                              ASK("disabled"), ASK("null")};
@@ -471,6 +486,7 @@ int main(void) {
                 WITH_POOLS(the_znodes_of_a_forgotten_migration_are_removed),
                 WITH_POOLS(no_broker_restarts_right_after_the_controllers_are_gone),
                 WITH_POOLS(a_claim_that_outlived_a_rollback_blocks_the_next_try),
+                WITH_POOLS(a_crash_while_the_controllers_go_does_not_block_the_next_try),
                 WITH_POOLS(other_changes_wait_during_a_migration),
                 WITH_POOLS(a_request_from_before_the_upgrade_starts_nothing),
                 WITH_POOLS(unfit_specs_start_no_migration),

@@ -105,11 +105,16 @@ static void forget(Applier *applier, MrRecordType type, const char *ns, const ch
         (void) store_record_set(applier->args->store, type, ns, name, NULL, NULL);
 }
 
+static bool removes_node(const Batch *batch, const Step *step) {
+        return step->verb == MR_VERB_REMOVE && step->node &&
+               !mr_manifests_find_node(batch->desire->wanted, step->node);
+}
+
 /* Drops the records of removed storage and nodes. Only storage is recorded under its manifest's
  * name. */
 static void forget_removed(const Batch *batch, const Step *step) {
         forget(batch->applier, MR_RECORD_CLAIM, step->ns, step->manifest->name);
-        if (step->node && !mr_manifests_find_node(batch->desire->wanted, step->node))
+        if (removes_node(batch, step))
                 records_forget_node(batch->applier->records, step->ns, step->node);
 }
 
@@ -166,14 +171,20 @@ void batch_applied(void *userdata, int r, const MrError *err, MrResults results)
  * records are deleted before the node starts. It then counts as a new node. A move becomes a
  * discard when it begins, so that the missing data is no surprise after a crash. */
 static int record_discards(Batch *batch, MrError *err) {
+        const Tracked *tracked = cache_get_key(batch->applier->cache, batch->key);
+        bool is_deletion = tracked && tracked->document && tracked->document->resource.is_deleted;
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
         MrPairs values = {};
         int r = 0;
 
         for (size_t i = 0; r >= 0 && i < batch->n; i++) {
                 const Step *step = batch->steps[i];
-                if (step->verb == MR_VERB_START || step->verb == MR_VERB_RESTART ||
-                    step->verb == MR_VERB_REMOVE)
+                /* A deletion finds its nodes by these records when it ends. */
+                if (removes_node(batch, step) && !is_deletion)
+                        r = records_add_removed(batch->applier->records, step->ns, step->node,
+                                                arena, &values, err);
+                else if (step->verb == MR_VERB_START || step->verb == MR_VERB_RESTART ||
+                         step->verb == MR_VERB_REMOVE)
                         r = records_add_dropped(batch->applier->records, step, batch->desire->parts,
                                                 arena, &values, err);
                 if (r < 0 || (!step->begins_anew && !step->is_move))

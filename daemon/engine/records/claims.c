@@ -110,21 +110,30 @@ static bool may_come_back(const NodeRecords *records, const char *ns, MrClaimRec
         return false;
 }
 
+int records_add_removed(NodeRecords *records, const char *ns, const char *node, MrArena *arena,
+                        MrPairs *out, MrError *err) {
+        _cleanup_records_ StoreRecords claims = {};
+
+        int r = claims_of(records, ns, node, &claims, err);
+        store_record_stage(arena, out, MR_RECORD_FILLED, ns, node, NULL);
+        RECORD_EACH (claim, claims)
+                if (!may_come_back(records, ns, mr_claim_record_read(arena, claim->value)))
+                        store_record_stage(arena, out, MR_RECORD_CLAIM, ns, claim->name, NULL);
+        return r;
+}
+
 void records_forget_node(NodeRecords *records, const char *ns, const char *node) {
         /* A request to lose data must not outlast its node, which may return to its storage. */
         static const MrRecordType types[] = {MR_RECORD_DISCARD, MR_RECORD_RENEW,  MR_RECORD_MOVE,
-                                             MR_RECORD_RUN,     MR_RECORD_COUNTS, MR_RECORD_FILLED,
-                                             MR_RECORD_HOME,    MR_RECORD_TRAITS};
-        _cleanup_records_ StoreRecords claims = {};
+                                             MR_RECORD_RUN,     MR_RECORD_COUNTS, MR_RECORD_HOME,
+                                             MR_RECORD_TRAITS};
+        _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
         MrPairs forgotten = {};
 
-        if (claims_of(records, ns, node, &claims, NULL) < 0)
+        if (records_add_removed(records, ns, node, arena, &forgotten, NULL) < 0)
                 return;
         for (size_t i = 0; i < MR_ELEMENTS(types); i++)
-                store_record_stage(claims.arena, &forgotten, types[i], ns, node, NULL);
-        RECORD_EACH (claim, claims)
-                if (!may_come_back(records, ns, mr_claim_record_read(claims.arena, claim->value)))
-                        mr_pairs_set(claims.arena, &forgotten, claim->key, NULL);
+                store_record_stage(arena, &forgotten, types[i], ns, node, NULL);
         (void) store_remember_all(records->args->store, &forgotten, NULL);
         (void) records_forget_certificate(records, ns, node, NULL);
 }

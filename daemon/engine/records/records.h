@@ -31,6 +31,9 @@ int records_add_storage(NodeRecords *records, const char *ns, const char *node, 
 /* Does the same for the claims that a node no longer wants. They must not count as lost later. */
 int records_add_dropped(NodeRecords *records, const Step *step, const MrParts *wanted,
                         MrArena *arena, MrPairs *out, MrError *err);
+/* Does the same for a node that is about to be removed. Its successor must not count as emptied. */
+int records_add_removed(NodeRecords *records, const char *ns, const char *node, MrArena *arena,
+                        MrPairs *out, MrError *err);
 /* Deletes the records of a removed node and its storage. Retained storage carries its own
  * identity. */
 void records_forget_node(NodeRecords *records, const char *ns, const char *node);

@@ -126,6 +126,27 @@ static void no_vote_is_taken_while_others_are_needed(void **state _unused_) {
                 fail_with(sim, "with one that is down");
 }
 
+static void the_claim_of_a_missing_controller_stays_while_it_votes(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin();
+
+        sim_apply(sim, SPEC("3"));
+        sim_patch(sim, "KafkaNodePool", "b", "spec: {storage: {deleteClaim: true}}");
+        settle(sim, "three controllers");
+        sim_node_remove(sim, "c-b-4");
+        mr_tree_remove(sim->instances, "c-b-4");
+        sim_patch(sim, "KafkaNodePool", "b", "spec: {replicas: 2}");
+        sim_crash(sim);
+        for (int i = 0; i < 60000 && sim->n_data_removed == 0 && !sim->violation; i++) {
+                sim->may_delete_data = !mr_tree_get(sim->voters, "4");
+                sim_run(sim, SIM_MSEC);
+        }
+        settle(sim, "two controllers");
+        EXPECT_VOTERS(sim, "2", "3");
+        if (sim->violation)
+                fail_with(sim, "with a missing controller");
+        assert_int_equal(sim->n_data_removed, 1);
+}
+
 /* One that never came up has no vote, and the cluster does not wait for it to get one. */
 static void one_that_does_not_come_up_gets_no_vote(void **state _unused_) {
         _cleanup_(sim_freep) Sim *sim = begin();
@@ -300,6 +321,7 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(controllers_come_and_go),
                 cmocka_unit_test(no_vote_is_taken_while_others_are_needed),
+                cmocka_unit_test(the_claim_of_a_missing_controller_stays_while_it_votes),
                 cmocka_unit_test(one_that_does_not_come_up_gets_no_vote),
                 cmocka_unit_test(the_daemon_may_end_after_each_step),
                 cmocka_unit_test(three_become_five_and_three_without_a_restart),

@@ -107,6 +107,25 @@ static bool is_member(const KafkaCluster *cluster, const char *id) {
         return false;
 }
 
+/* A controller can vanish before it has left the quorum. Its claim shows that it was ours. */
+static bool take_vanished_vote(const KafkaCluster *cluster, MrParts *parts) {
+        MrPairs claims =
+                storage_claims(cluster->arena, cluster->facts,
+                               mr_arena_strf(cluster->arena, "%s-", cluster->resource->name));
+
+        for (size_t i = 0; i < claims.n; i++) {
+                const MrTree *claim = mr_facts_claim(cluster->facts, claims.items[i].key);
+                KafkaNode node = {.name = claims.items[i].value,
+                                  .id = mr_tree_get_int(claim, "node_id", -1)};
+                if (kafka_vote_of(cluster, node.id) &&
+                    mr_streq(mr_tree_get_string(claim, "cluster_id"), cluster->id) &&
+                    mr_streq(mr_tree_get_string(claim, "role"), "kafka") &&
+                    !is_member(cluster, kafka_id_text(cluster, node.id)))
+                        return take_vote_of(cluster, &node, parts);
+        }
+        return false;
+}
+
 /* A broker that left the spec, has no unit, hosts nothing and does not answer. */
 static bool is_gone(const KafkaCluster *cluster, const char *id) {
         int64_t number;
@@ -180,7 +199,8 @@ void kafka_add_members(const KafkaCluster *cluster, MrParts *parts) {
         if (!cluster->is_kraft || cluster->migration.is_active || cluster->resource->is_deleted ||
             !kafka_view(cluster))
                 return;
-        if (cluster->is_dynamic && !take_lost_vote(cluster, parts) && !add_vote(cluster, parts))
+        if (cluster->is_dynamic && !take_lost_vote(cluster, parts) &&
+            !take_vanished_vote(cluster, parts) && !add_vote(cluster, parts))
                 take_vote(cluster, parts);
         unregister(cluster, parts);
         unregister_controllers(cluster, parts);

@@ -313,6 +313,19 @@ static void a_partition_created_just_before_a_broker_leaves_keeps_its_claim(void
         }
 }
 
+/* Kafka never saw a volume that was dropped before the restart, so its claim waits for the user. */
+static void discard_unused_claims(Sim *sim) {
+        run(sim, 120);
+        _cleanup_(mr_tree_freep) MrTree *claims = mr_tree_copy(sim->claims);
+        for (size_t i = 0; i < mr_tree_size(claims); i++) {
+                if (mr_tree_get_bool(mr_tree_at(claims, i), "prepared", false))
+                        continue;
+                _cleanup_free_ char *pair = mr_strf("discard-claim: %s", mr_tree_key(claims, i));
+                annotate(sim, pair);
+                run(sim, 10);
+        }
+}
+
 static void random_volumes_crashes_and_failures_lose_no_replica(void **state _unused_) {
         static const char *const sets[] = {"0", "01", "1", "12", "2", "012"};
 
@@ -331,6 +344,7 @@ static void random_volumes_crashes_and_failures_lose_no_replica(void **state _un
                 }
                 sim->apply_fails = sim->look_fails = 0;
                 set_volumes(sim, "3");
+                discard_unused_claims(sim);
                 assert_ends_with(sim, "3");
         }
 }
@@ -351,5 +365,6 @@ int main(void) {
                 cmocka_unit_test(random_volumes_crashes_and_failures_lose_no_replica),
         };
 
+        cmocka_set_test_filter(getenv("MILLRACE_SIM_TEST"));
         return cmocka_run_group_tests(tests, NULL, NULL);
 }

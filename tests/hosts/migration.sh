@@ -31,7 +31,7 @@ bootstrap=$(status 'listeners[0].bootstrapServers')
 id=$(status clusterId)
 must "it grows to five brokers" scale 5
 must "a topic spreads over them" ctl kafka topics create counted -p 5 -r 3
-DELIVERY_TIMEOUT=900000 must "the producer starts" producer start h1 "$bootstrap" counted 20
+KEYS=16 DELIVERY_TIMEOUT=900000 must "the producer starts" producer start h1 "$bootstrap" counted 20
 from=$(seconds)
 stage "five brokers"
 must "it shrinks to three" scale 3
@@ -75,5 +75,6 @@ stage "Kafka 4"
 check "the producer ends" producer stop h1
 check "nothing was lost" producer report h1
 note "$(tail -n 1 "$scratch/check")"
+note "$(producer gaps h1 | xargs)"
 check "the group reads the rest" consume -e
 check "it has read each record once" same "$(h1 kcat -C -q -e -b "$bootstrap" -t counted -f '%p %o\n' | sort | cksum)" "$(sort "$scratch/read" | cksum)"

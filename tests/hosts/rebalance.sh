@@ -43,7 +43,7 @@ check "the topics exist" ctl wait kafkatopic counted filled --timeout 120s
 bootstrap=$(ctl get kafka my-cluster -o json | jq -r '.status.listeners[0].bootstrapServers')
 check "a topic gets 30 MB" write_to_each 5000
 check "a group reads them" group_reads 30000
-check "the producer starts" producer start h1 "$bootstrap" counted 50
+KEYS=16 check "the producer starts" producer start h1 "$bootstrap" counted 50
 
 check "a third broker is added" ctl scale kafkanodepool kafka --replicas 2
 check "the status announces its rebalance" wait_for 60 "the status" auto_is RebalanceOnScaleUp
@@ -80,3 +80,4 @@ check "the group goes on where it was" group_reads 60
 check "the producer ends" producer stop h1
 check "nothing was lost" producer report h1
 note "$(tail -n 1 "$scratch/check")"
+note "$(producer gaps h1 | xargs)"

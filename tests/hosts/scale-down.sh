@@ -51,10 +51,11 @@ check "the topics exist" ctl wait kafkatopic counted single --timeout 120s
 bootstrap=$(status 'listeners[0].bootstrapServers' | cut -d, -f1-3)
 check "a topic with one replica gets 50 MB" write_to_each 10000
 check "a group reads them" group_reads 50000
-check "the producer starts" producer start h1 "$bootstrap" counted 50
+KEYS=16 check "the producer starts" producer start h1 "$bootstrap" counted 50
 check "a preview of two brokers names the topics" previews 2 "too few brokers would remain for the replicas of __consumer_offsets, counted"
 check "a preview of three shows the bytes" previews 3 "the scale-down moves 19."
 note "$(grep moves "$scratch/check")"
+check "the preview announces the procedure" previews 3 "More steps follow as the procedure 'Moves' runs"
 before=$(pids "$(kafka 0)" "$(kafka 1)" "$(kafka 2)")
 
 check "the rate is limited" annotate millrace.io/replication-throttle=20Ki
@@ -89,3 +90,4 @@ check "the topic with one replica has all records" same 50050 "$(h1 kcat -C -q -
 check "the producer ends" producer stop h1
 check "nothing was lost" producer report h1
 note "$(tail -n 1 "$scratch/check")"
+note "$(producer gaps h1 | xargs)"

@@ -1,5 +1,7 @@
 /* Builds a resource's status from a pass: Strimzi's conditions and the operands' fields. */
 
+#include <string.h>
+
 #include "base/clock.h"
 #include "engine/entities/entities.h"
 #include "engine/monitor/monitor.h"
@@ -98,13 +100,15 @@ static char *what_waits(const Plan *plan) {
 
 /* In words, what keeps the resource from being ready, or NULL. */
 static char *what_is_missing(const Desire *desire, const Plan *plan, const MrFacts *facts) {
-        char *why = what_waits(plan);
+        _cleanup_free_ char *waits = what_waits(plan),
+                            *broken = what_nodes_miss(desire, facts, true);
 
-        if (why)
-                return why;
-        why = what_nodes_miss(desire, facts, true);
-        if (!why)
-                why = what_nodes_miss(desire, facts, false);
+        /* A step names the node that it waits for, but seldom why that node is down. */
+        if (waits && broken && !strstr(waits, strchr(broken, ' ') + 1))
+                return mr_strf("%s; %s", waits, broken);
+        char *why = waits    ? TAKE(waits)
+                    : broken ? TAKE(broken)
+                             : what_nodes_miss(desire, facts, false);
         if (why)
                 return why;
         for (size_t i = 0; i < plan_size(plan); i++)

@@ -275,7 +275,8 @@ test_deleted() {
         check "no unit is left" same "" "$(units)"
         check "nor a file of a node" same "" "$(h1 find /etc/millrace/nodes -mindepth 1)"
         check "nor a drop-in" same "" "$(h1 find /etc/systemd/system -name '*my-cluster*')"
-        check "nor a secret" same "" "$(ctl secret list | grep my-)"
+        check "only the CAs' secrets stay, for the kept claims" same "$(echo my-cluster-{clients,cluster}-ca{,-cert})" \
+                "$(ctl secret list | grep -o '^my-[^ ]*' | xargs)"
         check "the claims are kept" eval 'same 6 $claims && same 6 "$(h1 ls /var/lib/millrace-data | wc -l)"'
         check "with the data" h1 test -e /var/lib/millrace-data/data-my-cluster-kafka-0/data/kafka-log0/meta.properties
 }

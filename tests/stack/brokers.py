@@ -113,7 +113,8 @@ class Brokers:
             settings["listeners"] += f",QUORUM://127.0.0.1:{self.quorum}"
         return {**settings, "node.id": node, "process.roles": "broker" if node else "broker,controller",
                 "controller.listener.names": "QUORUM", "controller.quorum.voters": f"0@127.0.0.1:{self.quorum}",
-                "broker.session.timeout.ms": 60000}
+                # A restarted broker cannot register until its old session has ended.
+                "broker.session.timeout.ms": 60000, "initial.broker.registration.timeout.ms": 240000}
 
     def write(self, name, settings):
         (self.folder / name).write_text("".join(f"{key}={value}\n" for key, value in settings.items()))

@@ -89,12 +89,22 @@ int sd_journal_sendv(const struct iovec *iov, int n) {
         return r;
 }
 
+/* On Kubernetes, a new daemon discards a user's credentials that have no Secret yet. So making and
+ * publishing them count as one step. */
+static bool makes_credentials(const void *data, size_t size) {
+        static const char user[] = "\"KafkaUser/", step[] = ": create secret ";
+
+        return memmem(data, size, user, sizeof(user) - 1) &&
+               memmem(data, size, step, sizeof(step) - 1);
+}
+
 /* The same where there is no journal: then each entry is a line on standard error. */
 ssize_t write(int fd, const void *data, size_t size) {
         static const char mark[] = "\"MILLRACE_ACTION\": ";
         ssize_t n = syscall(SYS_write, fd, data, size);
 
-        if (fd == STDERR_FILENO && memmem(data, size, mark, sizeof(mark) - 1))
+        if (fd == STDERR_FILENO && memmem(data, size, mark, sizeof(mark) - 1) &&
+            !makes_credentials(data, size))
                 count_step();
         return n;
 }

@@ -269,7 +269,7 @@ test_peers() {
         check "none has peers" change '/networkPolicyPeers/d'
         calm "no peers: done"
         check "everybody may connect again" lets_in
-        check "and no rule is left" fails h1 nft list table inet millrace
+        check "and no rule is left" wait_for 5 "the reload" fails h1 nft list table inet millrace
         check "nor a process for them" wait_for 5 "its end" is_state millrace-peers inactive
         check "nothing was restarted" same "$before" "$(pid)"
 }
@@ -279,7 +279,7 @@ test_deletion() {
         calm "peers again: done"
         check "there are rules" h1 nft list table inet millrace
         check "the cluster is deleted" ctl delete --timeout 90s -f - <"$spec"
-        check "no rule outlives it" fails h1 nft list table inet millrace
+        check "no rule outlives it" wait_for 5 "the reload" fails h1 nft list table inet millrace
 }
 
 host_with_package h1

@@ -97,7 +97,7 @@ pod_starts() { kubectl delete pod "$set_of-0" --force --grace-period=0 --ignore-
 check "a pod that starts for long" wait_for 20 "the pod" pod_starts
 check "is to be restarted" heap 300m
 check "the roll says that it waits" wait_for 60 "the event" is_told Kafka my-cluster Waiting "it is still starting"
-check "so does the pod" is_told Pod "$set_of-0" Waiting "restart $set_of"
+check "the pod has an event about the wait" wait_for 20 "the event" is_told Pod "$set_of-0" Waiting "restart $set_of"
 
 # --- what is told of a pod that goes is told of its set, too
 

@@ -42,8 +42,7 @@ version() { api http://localhost/apis/kafka.strimzi.io/v1/namespaces/default/kaf
 begin() { # ENTITY-OPERATOR
         cluster "$1" | place many.yaml >/dev/null
         until_true 30 millctl get kafka many >/dev/null 2>&1 && millctl wait kafka/many --timeout=5m >/dev/null || die "the cluster does not come up"
-        # A pool does not count as settled.
-        until_true 60 has_settled $(($(metric millrace_resources) - 1)) || die "the cluster does not settle"
+        until_true 60 has_settled "$(metric millrace_resources)" || die "the cluster does not settle"
         plain=$(millctl get kafka many -o json | jq -r '.status.listeners[] | select(.name == "plain").bootstrapServers')
 }
 

@@ -1,7 +1,7 @@
 #!/bin/bash
 # Two real brokers become three, and autoRebalance fills the new one. `millctl rebalance` then empties a broker and balances all
 # again, and the daemon is killed meanwhile. A counting acks=all producer and a consumer group lose nothing, the approved moves are
-# the ones that ran, the preferred leaders lead, and no throttle remains.
+# the ones that ran, the preferred leaders lead, and no throttle remains. A reassignment with Kafka's own tool leaves the cluster ready.
 . "$(dirname "$0")/../stack/lib.sh"
 . "$(dirname "$0")/../stack/cluster.sh"
 
@@ -34,6 +34,15 @@ write_to_each() { # LINES: of a kilobyte
         h1 sh -ec "for p in 0 1 2 3 4 5; do seq -f %01000g $1 | kcat -P -b $bootstrap -t filled -p \$p -X acks=all -X batch.size=50000; done"
 }
 options() { java_tool kafka.admin.ConfigCommand --bootstrap-server "$bootstrap" --describe --entity-type "$1"; } # TYPE
+layout_has() { same true "$(layout "$1")"; } # FILTER
+reassign() { # ARGUMENT...
+        echo '{"version": 1, "partitions": [{"topic": "filled", "partition": 0, "replicas": [0, 1, 2]}]}' >"$(root_of h1)/var/tmp/move.json"
+        java_tool org.apache.kafka.tools.reassign.ReassignPartitionsCommand --bootstrap-server "$bootstrap" \
+                --reassignment-json-file /var/tmp/move.json "$@"
+}
+under_replicated_is() { # NUMBER
+        same "$1" "$(h1 curl -s --unix-socket /run/millrace/api.sock http://localhost/metrics | awk '/^millrace_partitions_under_replicated/ {print $NF}')"
+}
 group_reads() { same "$1" "$(h1 timeout 120 kcat -q -e -b "$bootstrap" -X auto.offset.reset=earliest -G readers filled | wc -l)"; }
 
 host_with_package h1
@@ -75,6 +84,14 @@ check "its ConfigMap has the progress" same 100 "$(ctl get configmap my-cluster-
 
 check "no broker has a throttle" lacks throttled -- options brokers
 check "no topic has one" lacks throttled -- options topics
+
+check "an administrator adds a replica with Kafka's tool" reassign --execute --throttle 10000
+check "the copy begins" wait_for 60 "the move" is_moving
+check "the cluster stays ready during the copy" ctl wait kafka my-cluster --timeout 30s
+check "no partition counts as under-replicated" wait_for 70 "the metric" under_replicated_is 0
+check "the copy is still running" layout_has 'any((.isrs | length) < (.replicas | length))'
+check "the administrator cancels the copy" reassign --cancel
+
 check "more records are written" write_to_each 10
 check "the group goes on where it was" group_reads 60
 check "the producer ends" producer stop h1

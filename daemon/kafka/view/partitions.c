@@ -154,7 +154,9 @@ static void add_partition(MrTree *partitions, const char *topic, const MrTree *t
                     mr_tree_get_int(mr_tree_get(partitions, "factors"), topic, INT64_MAX))
                 mr_tree_set_int(mr_tree_need_map(partitions, "factors"), topic,
                                 (int64_t) partition.n_replicas);
-        if (partition.n_in_sync < partition.n_replicas)
+        /* As in Kafka's own metric, replicas that are being added are not missing. */
+        if (partition.n_in_sync + tree_count(partition.move, "adding_replicas") <
+            partition.n_replicas)
                 count(partitions, "under_replicated");
         if (partition.n_in_sync < partition.n_replicas && (int64_t) partition.n_in_sync < minimum)
                 count(partitions, "below_minimum");

@@ -1,4 +1,5 @@
-/* Reads a view: Metadata first, then all subjects side by side, then each topic's minimum. */
+/* Reads a view: Metadata first, then all subjects side by side, then each topic's minimum.
+ * Reassignments follow if a replica is out of sync. */
 
 #include "kafka/client/job.h"
 #include "kafka/configs.h"
@@ -26,11 +27,7 @@ static void finish(KafkaJob *job) {
 
         if (view->error)
                 mr_tree_set_string(tree, "error", view->error);
-        else if (view->metadata)
-                mr_tree_set(tree, "partitions",
-                            kafka_view_partitions(view->metadata, view->minimums,
-                                                  mr_tree_get(tree, "reassignments")));
-        if (!view->error && view->also & KAFKA_ASK_REPLICAS)
+        else if (view->also & KAFKA_ASK_REPLICAS)
                 kafka_view_replicas(view->metadata, view->minimums, tree);
         view->seen(view->userdata, tree);
 }
@@ -46,6 +43,37 @@ static bool has_failed(KafkaView *view, const MrError *err) {
 static void on_aborted(KafkaJob *job, const MrError *err) {
         (void) has_failed(job->owner, err);
         finish(job);
+}
+
+static const MrTree *set_partitions(KafkaView *view, const MrTree *reassignments) {
+        MrTree *partitions = kafka_view_partitions(view->metadata, view->minimums, reassignments);
+
+        mr_tree_set(view->tree, "partitions", partitions);
+        return partitions;
+}
+
+/* Without an answer, a new replica counts as out of sync. */
+static void on_reassignments(KafkaJob *job, const KafkaAnswer *answer) {
+        _cleanup_(mr_tree_freep) MrTree *seen = mr_tree_new_map();
+
+        kafka_view_reassignments(answer->response, "", seen);
+        if (tree_count(seen, "reassignments") > 0)
+                set_partitions(job->owner, mr_tree_get(seen, "reassignments"));
+}
+
+/* In Metadata, a replica that an administrator is adding looks like one that fell behind. */
+static void count_partitions(KafkaJob *job) {
+        KafkaView *view = job->owner;
+        const MrTree *known = mr_tree_get(view->tree, "reassignments"),
+                     *behind = mr_tree_get(set_partitions(view, known), "not_in_sync");
+
+        for (size_t i = 0; !known && i < mr_tree_size(behind); i++)
+                if (mr_tree_get(mr_tree_get(view->tree, "brokers"), mr_tree_key(behind, i)))
+                        return kafka_job_ask(job,
+                                             (KafkaRequest){KAFKA_LIST_PARTITION_REASSIGNMENTS,
+                                                            KAFKA_CONTROLLER,
+                                                            .timeout_usec = BROKER_TIMEOUT_USEC},
+                                             on_reassignments);
 }
 
 /* Without a topic's minimum any broker would seem free to stop, so an error fails the whole view.
@@ -199,7 +227,8 @@ static void ask_metadata(KafkaJob *job) {
 }
 
 KafkaView *kafka_view_new(KafkaClient *client, unsigned also, KafkaSeen seen, void *userdata) {
-        static const KafkaStage of_brokers[] = {{ask_metadata}, {ask_subjects}, {ask_minimums}, {}};
+        static const KafkaStage of_brokers[] = {
+                {ask_metadata}, {ask_subjects}, {ask_minimums}, {count_partitions}, {}};
         static const KafkaStage of_controllers[] = {{ask_controllers}, {}};
         KafkaView *view = mr_new(KafkaView, 1);
 

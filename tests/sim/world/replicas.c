@@ -324,9 +324,10 @@ void sim_see_replicas(Sim *sim, const MrProbe *probe, MrTree *view) {
                 tree_carry(mr_tree_need_map(view, "topic_options"), name,
                            sim_entity(sim, "Topic", name), "config");
         }
+        kafka_view_reassignments(moves, "", moves);
         if (is_asked) {
                 kafka_view_replicas(packed, minimums, view);
-                kafka_view_reassignments(moves, "", view);
+                tree_carry(view, "reassignments", moves, "reassignments");
                 TREE_EACH_IN (broker, view, "brokers") {
                         const char *id = mr_tree_key(mr_tree_get(view, "brokers"), broker_at);
                         tree_carry(broker, "rack", mr_tree_get(sim->replicas, "racks"), id);
@@ -338,5 +339,5 @@ void sim_see_replicas(Sim *sim, const MrProbe *probe, MrTree *view) {
         if (sim->replicas)
                 mr_tree_set(view, "partitions",
                             kafka_view_partitions(metadata, minimums,
-                                                  mr_tree_get(view, "reassignments")));
+                                                  mr_tree_get(moves, "reassignments")));
 }

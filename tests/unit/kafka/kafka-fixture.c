@@ -176,6 +176,8 @@ static MrTree *handle(FakeBroker *broker, KafkaApi api, const MrTree *request, v
         case KAFKA_ADD_RAFT_VOTER:
         case KAFKA_REMOVE_RAFT_VOTER:
                 return answer_alone(world, request);
+        case KAFKA_LIST_PARTITION_REASSIGNMENTS:
+                return flow(world->reassignments ?: "{}");
         case KAFKA_LIST_GROUPS:
                 return mr_tree_new_map();
         case KAFKA_DESCRIBE_LOG_DIRS:

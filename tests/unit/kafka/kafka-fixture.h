@@ -14,6 +14,7 @@ typedef struct KafkaWorld {
         const char *refuses; /* only changes with this text in them fail; NULL: all do */
         const char *message; /* the reason; NULL: "no" */
         bool is_empty, is_silent;
+        const char *reassignments; /* the answer as YAML; NULL: there are none */
         MrTree *view;
         MrTree *last; /* the last request of a kind that changes something */
         bool is_done;

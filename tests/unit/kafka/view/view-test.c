@@ -119,6 +119,26 @@ static void a_cluster_with_zookeeper_has_no_quorum(void **state) {
         assert_int_equal(mr_tree_size(mr_tree_get(world->view, "brokers")), 3);
 }
 
+static void a_replica_that_is_being_added_is_not_missing(void **state) {
+        KafkaWorld *world = *state;
+
+        world->reassignments =
+                "topics: [{name: t, partitions: [{partition_index: 0, adding_replicas: [2]}]}]";
+        look(world);
+        expect_text(mr_tree_find(world->view, "partitions.not_in_sync", false), "{}");
+        expect_text(mr_tree_find(world->view, "partitions.under_replicated", false), "0");
+        expect_flow(mr_tree_find(world->view, "partitions.blocked_counts", false),
+                    "{'0': 1, '1': 1}");
+}
+
+static void a_replica_stays_missing_if_reassignments_cannot_be_listed(void **state) {
+        KafkaWorld *world = *state;
+
+        world->reassignments = "error_code: 31";
+        look(world);
+        expect_flow(mr_tree_find(world->view, "partitions.not_in_sync", false), "'2': 1");
+}
+
 static void expect_error(KafkaWorld *world, const char *text) {
         look(world);
         const char *error = mr_tree_get_string(world->view, "error");
@@ -214,6 +234,8 @@ int main(void) {
                 cmocka_unit_test(a_disk_that_is_gone_follows_nobody),
                 cmocka_unit_test(an_observer_that_no_longer_fetches_has_not_caught_up),
                 TEST(a_cluster_with_zookeeper_has_no_quorum),
+                TEST(a_replica_that_is_being_added_is_not_missing),
+                TEST(a_replica_stays_missing_if_reassignments_cannot_be_listed),
                 TEST(half_a_look_is_no_look),
                 TEST(freed_while_it_looks),
                 TEST(the_client_freed_first_ends_the_look),

@@ -105,6 +105,21 @@ static void warn_of_policies(const Workers *workers, const Mirror *mirror, size_
                              i);
 }
 
+/* Finds a shell's wildcard in a list of regular expressions. Java refuses "*", and "orders-*"
+ * silently matches no "orders-eu". Only the workers can check the rest of Java's syntax. */
+static void warn_of_wildcards(const Workers *workers, const MrTree *mirror, size_t i) {
+        for (size_t k = 0; k < mr_tree_size(mirror); k++) {
+                const char *field = mr_tree_key(mirror, k),
+                           *text = mr_tree_string(mr_tree_at(mirror, k));
+                if (text && mr_ends_with(field, "Pattern") &&
+                    mr_matches(text, "^([^[\\]*[-_,|(])? *\\*.*"))
+                        workers_warn(workers, "InvalidOption",
+                                     "spec.mirrors[%zu].%s: this is a regular expression, where * "
+                                     "only repeats the character before it; write .* for any text",
+                                     i, field);
+        }
+}
+
 static void check_factors(const Workers *workers, const MirrorSpec *spec, size_t i, size_t role) {
         const Mirror *mirror = (const Mirror *) spec->mirrors.items + i;
         const Client *source = &mirror_source(spec, mirror)->home.client,
@@ -138,6 +153,7 @@ static int add_mirror(Workers *workers, const MirrorSpec *spec, size_t i, Mirror
                 r = add_cluster(workers, spec, target, "target.cluster.", &shared, err);
         set_rack(workers, &shared);
         warn_of_policies(workers, mirror, i);
+        warn_of_wildcards(workers, tree, i);
         for (size_t role = 0; r >= 0 && role < _MIRROR_ROLE_MAX; role++) {
                 if (!mirror->connectors[role])
                         continue;

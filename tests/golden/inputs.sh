@@ -36,9 +36,9 @@ rule() {
 topic() { member KafkaTopic t "$1" && kafka "" "${2:-}"; } # SPEC [FIELDS OF spec.kafka]
 connect() { resource KafkaConnect "k, annotations: {strimzi.io/use-connector-resources: '${2:-true}'}" "replicas: 1, bootstrapServers: 'k-kafka-bootstrap:9093', ${1:-}"; }
 connector() { member KafkaConnector one "class: a.B, config: {$1}"; }
-mirror() { # FIELDS OF THE SOURCE
+mirror() { # FIELDS OF THE SOURCE [FIELDS OF THE MIRROR]
         resource KafkaMirrorMaker2 m "replicas: 1, target: {alias: t, bootstrapServers: 'k-kafka-bootstrap:9093'},
-  mirrors: [{source: {alias: s, bootstrapServers: 's:1', $1}, sourceConnector: {}}]"
+  mirrors: [{source: {alias: s, bootstrapServers: 's:1', $1}, sourceConnector: {}, ${2:-}}]"
 }
 artifact() { connect "build: {output: {type: docker, image: a}, plugins: [{name: db, artifacts: [{type: jar, $1}]}]}"; }
 
@@ -103,6 +103,10 @@ plans "two ports of a machine may be two clusters" '!warning' < <(pair a.example
 plans "the topics of Connect need enough brokers" "offset.storage.replication.factor is 3 (Kafka's default)" '!config.storage' \
         < <(kafka && connect "config: {config.storage.replication.factor: -1}")
 plans "the topics of a mirror need enough brokers" "sourceConnector.config: replication.factor is 2" '!offset-syncs' < <(kafka && mirror "")
+plans "a shell's wildcard in a mirror's pattern is a warning" "topicsPattern: this is a regular" "groupsPattern: this" "topicsExcludePattern: this" \
+        < <(mirror "" "topicsPattern: '*', groupsPattern: 'orders-*', topicsExcludePattern: 'a, *.internal'")
+plans "regular expressions in a mirror's patterns have no warning" '!warning' \
+        < <(mirror "" "topicsPattern: 'orders-.*,(?!a)[a-z_-]*', groupsPattern: '.*', groupsExcludePattern: 'a[-*]'")
 plans "a short checksum is a warning" "has 4 digits, but a SHA-512 has 128" < <(artifact "url: 'https://h/a', sha512sum: abab")
 refuses "a line break after a URL is named" "a line break at its end" '!sesame' < <(artifact 'url: "https://h/sesame\n"')
 refuses "a space in a URL is named" "a space" < <(artifact 'url: "https://h/a b"')
@@ -158,6 +162,8 @@ plans "each wrong value of a topic has a warning with its line" "spec.replicas: 
         ':3:17: warning: spec.config["retention.ms"]: must be an integer' "use retention.ms" '"compacted" is not one' "use segment.bytes" \
         < <(topic "replicas: 3, config: {
   retention.ms: 7d, log.retention.hours: 4, cleanup.policy: compacted, segment.byte: 1}")
+plans "a topic's minimum above its replicas is a warning" "2 is more than spec.replicas" < <(topic "replicas: 1, config: {min.insync.replicas: 2}")
+plans "a single replica with a minimum of 1 has no warning" '!warning' < <(topic "replicas: 1, config: {min.insync.replicas: 1}")
 prints "an option that Kafka 4 removed is not sent" "no longer has this option" '!enable: ' < <(topic "config: {message.downconversion.enable: true}")
 prints "Kafka 3 still gets that option" '!warning' "message.downconversion.enable: " < <(topic "config: {message.downconversion.enable: true}" "version: 3.9.1")
 plans "an option beside config is moved, not removed" 'spec["retention.ms"]: unknown field, ignored; move it below spec.config' < <(topic "retention.ms: 1")

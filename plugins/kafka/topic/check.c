@@ -118,6 +118,19 @@ static void check_name(const MrResource *resource, const MrFacts *facts, MrParts
                                              name, topic_name_in_spec(others[i]));
 }
 
+static void check_minimum(const MrTree *spec, int64_t replicas, MrParts *parts) {
+        MrPairs fields = topic_fields(spec, mr_parts_arena(parts));
+        const char *text = mr_pairs_get(&fields, "min.insync.replicas");
+        int64_t minimum;
+
+        if (replicas > 0 && text && mr_parse_int(text, &minimum) == 0 && minimum > replicas)
+                mr_parts_warn(parts, "Replication",
+                              "spec.config[\"min.insync.replicas\"]: %" PRId64
+                              " is more than spec.replicas, so that many copies never exist; "
+                              "lower it, or set spec.replicas above it",
+                              minimum);
+}
+
 void topic_check(const MrResource *resource, const KafkaPolicy *policy, const MrFacts *facts,
                  const MrTree *found, MrParts *parts) {
         const MrTree *spec = mr_tree_get(resource->tree, "spec");
@@ -134,6 +147,7 @@ void topic_check(const MrResource *resource, const KafkaPolicy *policy, const Mr
                               " is more than the Kafka %s has brokers; set it to %" PRId64
                               ", or add brokers",
                               replicas, policy->cluster, brokers);
+        check_minimum(spec, replicas, parts);
         check_options(spec, policy, found, parts);
         if (!found)
                 check_name(resource, facts, parts);

@@ -126,14 +126,18 @@ static void no_vote_is_taken_while_others_are_needed(void **state _unused_) {
                 fail_with(sim, "with one that is down");
 }
 
+static void vanish(Sim *sim, const char *node) {
+        sim_node_remove(sim, node);
+        mr_tree_remove(sim->instances, node);
+}
+
 static void the_claim_of_a_missing_controller_stays_while_it_votes(void **state _unused_) {
         _cleanup_(sim_freep) Sim *sim = begin();
 
         sim_apply(sim, SPEC("3"));
         sim_patch(sim, "KafkaNodePool", "b", "spec: {storage: {deleteClaim: true}}");
         settle(sim, "three controllers");
-        sim_node_remove(sim, "c-b-4");
-        mr_tree_remove(sim->instances, "c-b-4");
+        vanish(sim, "c-b-4");
         sim_patch(sim, "KafkaNodePool", "b", "spec: {replicas: 2}");
         sim_crash(sim);
         for (int i = 0; i < 60000 && sim->n_data_removed == 0 && !sim->violation; i++) {
@@ -145,6 +149,31 @@ static void the_claim_of_a_missing_controller_stays_while_it_votes(void **state 
         if (sim->violation)
                 fail_with(sim, "with a missing controller");
         assert_int_equal(sim->n_data_removed, 1);
+}
+
+static void controllers_that_a_restore_left_out_vote_again_when_they_return(void **state _unused_) {
+        static const char pool[] = "apiVersion: kafka.strimzi.io/v1\nkind: KafkaNodePool\n"
+                                   "metadata: {name: d, labels: {strimzi.io/cluster: c}}\n"
+                                   "spec: {replicas: 2, roles: [controller],\n"
+                                   "  storage: {type: persistent-claim, size: 1Gi}}\n";
+        _cleanup_(sim_freep) Sim *sim = begin();
+
+        grow(sim);
+        sim_apply(sim, pool);
+        settle(sim, "five controllers");
+        sim_stop(sim);
+        sim_delete(sim, "KafkaNodePool", "d");
+        vanish(sim, "c-d-5");
+        vanish(sim, "c-d-6");
+        sim_start(sim);
+        sim_run(sim, 120000 * SIM_MSEC);
+        EXPECT_VOTERS(sim, "2", "3", "4");
+        sim_apply(sim, pool);
+        settle(sim, "five controllers again");
+        EXPECT_VOTERS(sim, "2", "3", "4", "5", "6");
+        if (sim->violation)
+                fail_with(sim, "after a partial restore");
+        assert_int_equal(sim->n_data_removed, 0);
 }
 
 /* One that never came up has no vote, and the cluster does not wait for it to get one. */
@@ -322,6 +351,7 @@ int main(void) {
                 cmocka_unit_test(controllers_come_and_go),
                 cmocka_unit_test(no_vote_is_taken_while_others_are_needed),
                 cmocka_unit_test(the_claim_of_a_missing_controller_stays_while_it_votes),
+                cmocka_unit_test(controllers_that_a_restore_left_out_vote_again_when_they_return),
                 cmocka_unit_test(one_that_does_not_come_up_gets_no_vote),
                 cmocka_unit_test(the_daemon_may_end_after_each_step),
                 cmocka_unit_test(three_become_five_and_three_without_a_restart),

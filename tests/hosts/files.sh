@@ -87,7 +87,11 @@ check "the errors go with their causes" wait_for 30 "the files" fails prints ref
 
 move_out users
 check "millctl delete ends a grace time" eval 'unready kafkauser/ann "deleted after" && ctl delete kafkauser ann --timeout=60s && goes secret/ann'
-echo "file_grace_seconds: 5" >>"$etc/millraced.yaml"
+echo "file_grace_seconds: soon" >>"$etc/millraced.yaml"
+daemon=$(h1 systemctl show -P MainPID millraced)
+check "the reload of a wrong setting fails" fails h1 systemctl reload millraced
+check "the daemon keeps running after a failed reload" same "$daemon" "$(h1 systemctl show -P MainPID millraced)"
+sed -i 's/: soon$/: 5/' "$etc/millraced.yaml"
 check "the daemon reloads a short grace time" h1 systemctl reload millraced
 move_out topic
 check "the topic is deleted after that time" eval 'goes kafkatopic/orders && gets_shape orders ""'

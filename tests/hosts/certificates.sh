@@ -321,6 +321,11 @@ caught_up() { # all three members follow at once
         quorum --replication | tee "$scratch/quorum" | awk 'NR > 1 && $NF ~ /Leader|Follower/ && $4 <= 2 {n++} END {exit n != 3}' || { cat "$scratch/quorum"; return 1; }
 }
 nodes() { units | sed 's/.*@\(.*\)\.service/\1/'; }
+all_run() { # the lag of a node that has just stopped is still low
+        local unit
+        for unit in $(units); do is_state "$unit" active || return; done
+        same 2 "$(broker_count "$(servers plain)")"
+}
 certificates_keep() { # NAME: what the nodes show now
         local node
         mkdir "$scratch/$1"
@@ -372,6 +377,7 @@ test_short_lives() {
 test_dead_controller() {
         local before now unit pid from
         check "restarts pause" ctl pause kafka my-cluster
+        check "a restart that had begun has ended" wait_for 120 "all nodes" all_run
         check "every controller follows" wait_for 60 "the quorum" caught_up
         now=$(leader_epoch) before=$(leader)
         unit=kafka@$(nodes | grep -- "-$before$").service

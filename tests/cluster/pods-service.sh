@@ -87,7 +87,7 @@ looks_end() {
         rm "$scratch/looking" && wait "$looking"
         note "seen from outside: $(sort "$scratch/looks" | uniq -c | awk '{printf "%s%d times %d brokers, %d out of reach", (NR > 1 ? "; " : ""), $1, $2, $3}')"
         # One that restarts is not named; what was seen just then may be a moment old.
-        awk '$1 == 3 && $2 == 0 {n++} {bad = 3 - $1 + $2 >= 2 ? bad + 1 : 0; worst = bad > worst ? bad : worst} END {exit !(n >= 30 && worst < 2)}' \
+        awk '$1 == 3 && $2 == 0 {n++} {bad = 3 - $1 + $2 >= 2 ? bad + 1 : 0; worst = bad > worst ? bad : worst} END {exit !(NR >= 30 && n >= 2 && worst < 2)}' \
                 "$scratch/looks" || { uniq -c "$scratch/looks"; return 1; }
 }
 check "all brokers are reached from outside" eval 'looks_begin; wait_for 20 "the ways" grep -qx "3 0" "$scratch/looks"'

@@ -9,6 +9,7 @@
 #include <cmocka.h>
 
 #include "fleet-cases.h"
+#include "sim/world/migration.h"
 
 static const Spec three = {COMBINED, .voters = 3};
 
@@ -187,6 +188,21 @@ static void hosts_inhibit_shutdown_while_another_is_down(void **state _unused_) 
         assert_false(control->is_inhibited || other->is_inhibited);
 }
 
+static void zookeeper_does_not_count_for_the_majority_of_controllers(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = sim_new(1);
+
+        sim_migration_init(sim);
+        start_hosts(sim, 3, false);
+        apply_spec(sim, &(Spec){ZOOKEEPER, 3, 3});
+        settle(sim);
+        apply_pool(sim, "kafka", "broker", 3, 0);
+        apply_pool(sim, "a", "controller", 1, 0);
+        sim->has_cause_to_restart = true;
+        sim_patch(sim, "Kafka", "c", "metadata: {annotations: {strimzi.io/kraft: migration}}");
+        settle(sim);
+        assert_has(sim_user_ok_to_stop(sim, sim->machines[0]), "the quorum needs 1 of 1 voters");
+}
+
 static void a_host_with_a_majority_is_never_ok_but_does_not_inhibit(void **state _unused_) {
         for (size_t n_hosts = 1; n_hosts <= 2; n_hosts++) {
                 _cleanup_(sim_freep) Sim *sim = cluster_on(n_hosts, &three);
@@ -257,6 +273,7 @@ int main(void) {
                 cmocka_unit_test(controllers_that_join_do_not_count_as_a_lost_quorum),
                 cmocka_unit_test(maintenance_moves_nothing_and_takes_one_host_at_a_time),
                 cmocka_unit_test(hosts_inhibit_shutdown_while_another_is_down),
+                cmocka_unit_test(zookeeper_does_not_count_for_the_majority_of_controllers),
                 cmocka_unit_test(a_host_with_a_majority_is_never_ok_but_does_not_inhibit),
                 cmocka_unit_test(no_host_is_ok_to_stop_while_others_have_yet_to_restart),
         };

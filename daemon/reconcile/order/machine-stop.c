@@ -67,12 +67,16 @@ static void judge_own(const Judge *judge, const Node *node) {
                 add(judge->breaks, mr_strf("without %s, %s", node->name, health->interrupts));
 }
 
-static void judge_quorum(const Judge *judge) {
+/* The voters of one role form a quorum, which is judged once, for the first of them. */
+static void judge_quorum(const Judge *judge, const Node *voter) {
         size_t total = 0, stopped = 0, elsewhere = 0, ready = 0;
 
         for (const Node *node = judge->nodes; node < judge->end; node++) {
-                if (!node->workload->votes)
+                if (!node->workload->votes ||
+                    !mr_streq(node->workload->role, voter->workload->role))
                         continue;
+                if (node < voter)
+                        return;
                 total++;
                 stopped += goes_down(judge, node);
                 elsewhere += !is_here(judge, node);
@@ -138,7 +142,9 @@ static bool judge_machine(const Judge *judge, const Plan *plan) {
         for (const Node *node = judge->nodes; node < judge->end; node++)
                 if (!is_here(judge, node))
                         judge_other(judge, node);
-        judge_quorum(judge);
+        for (const Node *node = judge->nodes; node < judge->end; node++)
+                if (node->workload->votes)
+                        judge_quorum(judge, node);
         for (const Node *node = judge->nodes; node < judge->end; node++) {
                 if (!goes_down(judge, node))
                         continue;

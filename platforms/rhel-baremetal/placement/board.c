@@ -50,11 +50,16 @@ static void read_duties(Board *board, Piece *piece) {
 
         if (node->is_other)
                 return;
-        board->n_voters += node->votes;
         if (node->duties.n == 0)
                 piece->duties = duty_bit(board, node->role ? node->role : "");
         for (size_t i = 0; i < node->duties.n; i++)
                 piece->duties |= duty_bit(board, node->duties.items[i]);
+}
+
+/* A resource has two quorums while one replaces the other, and each needs its own majority. */
+bool pieces_share_quorum(const Piece *a, const Piece *b) {
+        return a->node->votes && b->node->votes && !a->node->is_other && !b->node->is_other &&
+               mr_streq(a->node->role, b->node->role);
 }
 
 Board *board_new(MrArena *arena, const PlaceMachine *machines, size_t n_machines,

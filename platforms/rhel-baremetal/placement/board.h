@@ -71,7 +71,6 @@ typedef struct Board {
         Piece **residents; /* per machine: its first node */
         const char *duties[64];
         size_t n_duties;
-        int64_t n_voters; /* placed or not */
         Topology *topologies;
         Template *templates;
 } Board;
@@ -82,6 +81,7 @@ Board *board_new(MrArena *arena, const PlaceMachine *machines, size_t n_machines
                  const PlaceNode *nodes, size_t n_nodes);
 void board_put(Board *board, Piece *piece, size_t machine);
 void board_lift(Board *board, Piece *piece);
+bool pieces_share_quorum(const Piece *a, const Piece *b);
 const Topology *board_topology(Board *board, const char *key);
 /* Sums per-machine counts by domain. */
 int64_t *board_sum(const Board *board, MrArena *arena, const Topology *topology,

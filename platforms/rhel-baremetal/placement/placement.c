@@ -45,6 +45,7 @@ typedef struct Search {
         const Topology *zones, *racks;
         int64_t *load, *voters, *peers; /* per machine; peers share a duty with the node */
         int64_t *zone_voters, *zone_peers, *rack_peers;
+        int64_t n_voters; /* of the node's quorum, placed or not */
 } Search;
 
 static void search_done(Search *search) {
@@ -64,12 +65,15 @@ static Search search_begin(Board *board, const Piece *piece) {
                     .voters = mr_arena_new_array(arena, int64_t, board->n_machines + 1),
                     .peers = mr_arena_new_array(arena, int64_t, board->n_machines + 1)};
 
-        for (const Piece *other = board->pieces; other < board->pieces + board->n_pieces; other++)
+        for (const Piece *other = board->pieces; other < board->pieces + board->n_pieces; other++) {
+                const bool is_voter = pieces_share_quorum(piece, other);
+                s.n_voters += is_voter;
                 if (other->at != NOWHERE) {
                         s.load[other->at]++;
-                        s.voters[other->at] += other->node->votes && !other->node->is_other;
+                        s.voters[other->at] += is_voter;
                         s.peers[other->at] += (other->duties & piece->duties) != 0;
                 }
+        }
         s.bounds = bounds_new(board, arena, piece, s.fits);
         s.zone_voters = board_sum(board, arena, s.zones, s.voters);
         s.zone_peers = board_sum(board, arena, s.zones, s.peers);
@@ -91,7 +95,7 @@ static bool search_allows(const Search *s, size_t machine, MrBuf *why) {
 
 /* By how many voters a place would exceed what the quorum can lose, if this node went there. */
 static int64_t quorum_excess(const Search *s, int64_t voters) {
-        int64_t excess = voters + 1 - (s->board->n_voters - 1) / 2;
+        int64_t excess = voters + 1 - (s->n_voters - 1) / 2;
 
         return s->piece->node->votes && excess > 0 ? excess : 0;
 }

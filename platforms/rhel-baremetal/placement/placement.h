@@ -34,7 +34,7 @@ typedef struct PlaceNode {
         /* What it does in its resource, such as "data" and "quorum". Nodes that share a duty are
          * spread. Without duties, the role is the duty. */
         MrStrings duties;
-        bool votes;           /* member of the resource's quorum */
+        bool votes;           /* the voters of one role form a quorum */
         MrPairs labels;       /* as a pod would have them */
         const MrTree *pod;    /* template.pod; may be NULL */
         const char *rack_key; /* a label that its machine must have, and to spread over; or NULL */

@@ -10,7 +10,7 @@
 
 /* The nodes of the resource in one domain. */
 typedef struct Loss {
-        int64_t voters;
+        int64_t voters, n_voters; /* of a quorum that would lose its majority; else 0 */
         uint64_t duties;
         const Piece *data[2]; /* the first two that may hold copies of the same data */
 } Loss;
@@ -42,8 +42,23 @@ static bool has_enough_racks(const Board *board) {
         return seen.n == RACKS_ENOUGH;
 }
 
+static void loss_add_vote(const Board *board, const Topology *topology, Loss *loss,
+                          const Piece *voter) {
+        int64_t lost = 0, all = 0;
+
+        for (const Piece *other = board->pieces; other < board->pieces + board->n_pieces; other++)
+                if (pieces_share_quorum(voter, other)) {
+                        all++;
+                        lost += is_placed(other) &&
+                                topology->domain[other->at] == topology->domain[voter->at];
+                }
+        if (2 * lost >= all) {
+                loss->voters = lost;
+                loss->n_voters = all;
+        }
+}
+
 static void loss_add(const Board *board, Loss *loss, const Piece *piece, bool racks_protect) {
-        loss->voters += piece->node->votes;
         loss->duties |= piece->duties;
         if (!has_data(piece) || loss->data[1])
                 return;
@@ -56,11 +71,11 @@ static void loss_add(const Board *board, Loss *loss, const Piece *piece, bool ra
 
 /* Gives the gravest effect. `elsewhere` has the duties that other domains have, too. */
 static void loss_explain(const Board *board, const Loss *loss, uint64_t elsewhere, MrBuf *why) {
-        if (loss->voters == 1 && board->n_voters == 1)
+        if (loss->n_voters == 1)
                 obstacle_add(why, "has the only voter");
-        else if (loss->voters > 0 && 2 * loss->voters >= board->n_voters)
+        else if (loss->voters > 0)
                 obstacle_add(why, "has %" PRId64 " of %" PRId64 " voters", loss->voters,
-                             board->n_voters);
+                             loss->n_voters);
         for (size_t i = 0; i < board->n_duties && why->size == 0; i++)
                 if (loss->duties & ~elsewhere & UINT64_C(1) << i)
                         obstacle_add(why, "has every %s node", board->duties[i]);
@@ -77,8 +92,12 @@ static const char *risk_text(MrArena *arena, const Board *board, const Topology 
         uint64_t once = 0, twice = 0;
 
         for (const Piece *piece = board->pieces; piece < board->pieces + board->n_pieces; piece++)
-                if (is_placed(piece))
-                        loss_add(board, &losses[topology->domain[piece->at]], piece, racks_protect);
+                if (is_placed(piece)) {
+                        Loss *loss = &losses[topology->domain[piece->at]];
+                        loss_add(board, loss, piece, racks_protect);
+                        if (piece->node->votes)
+                                loss_add_vote(board, topology, loss, piece);
+                }
         for (size_t i = 0; i < n; i++) {
                 twice |= once & losses[i].duties;
                 once |= losses[i].duties;

@@ -115,6 +115,19 @@ static void test_quorum_shares_a_host_to_survive_a_zone(void **state _unused_) {
         assert_null(place_zone_risk(ALL_OF(s)));
 }
 
+static void test_each_of_two_quorums_needs_its_own_majority(void **state _unused_) {
+        SITE("---");
+        PlaceNode *old = add(s, "old", 3, NULL);
+
+        for (size_t i = 0; i < 3; i++) {
+                old[i].votes = true;
+                old[i].machine = i < 2 ? "h1" : "h2";
+        }
+        add(s, "vote", 3, NULL);
+        assert_string_equal(placed(s), "h1 h1 h2 h3 h2 h1");
+        assert_string_equal(place_machine_risk(ALL_OF(s)), "h1 has 2 of 3 voters");
+}
+
 static void test_risks(void **state _unused_) {
         SITE("aa-");
 
@@ -312,6 +325,7 @@ int main(void) {
                 cmocka_unit_test(test_one_of_a_role_per_host_and_zones_even),
                 cmocka_unit_test(test_defaults_yield),
                 cmocka_unit_test(test_quorum_shares_a_host_to_survive_a_zone),
+                cmocka_unit_test(test_each_of_two_quorums_needs_its_own_majority),
                 cmocka_unit_test(test_risks),
                 cmocka_unit_test(test_refusal_names_every_host),
                 cmocka_unit_test(test_node_affinity),

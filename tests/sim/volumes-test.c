@@ -156,6 +156,22 @@ static void a_volume_is_replaced_broker_by_broker_despite_crashes(void **state _
         assert_int_equal(n_started(sim), 18);
 }
 
+static void a_copy_that_hangs_is_reported_and_a_slow_one_is_not(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin_slow_removal();
+        const char *message = "status.conditions[Reconciling].message";
+
+        mr_tree_set_int(sim->replicas, "stalled_pid", sim_node(sim, "c-b-0")->pid);
+        annotate(sim, "replication-throttle: 100Ki");
+        run(sim, 130);
+        assert_has(stored(sim, "Kafka", "c", message), "moving partitions; ");
+        annotate(sim, "replication-throttle: 50Mi");
+        run(sim, 30);
+        assert_has(stored(sim, "Kafka", "c", message), "c-b-0 has not switched to a complete copy");
+        annotate(sim, "procedure: cancel");
+        run(sim, 30);
+        assert_idle(sim);
+}
+
 static void a_volume_that_returns_cancels_the_copies_despite_crashes(void **state _unused_) {
         _cleanup_(sim_freep) Sim *sim = begin_slow_removal();
         _cleanup_buf_ MrBuf phases = {};
@@ -353,6 +369,7 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(dropped_volumes_are_emptied_and_their_claims_follow_the_spec),
                 cmocka_unit_test(a_volume_is_replaced_broker_by_broker_despite_crashes),
+                cmocka_unit_test(a_copy_that_hangs_is_reported_and_a_slow_one_is_not),
                 cmocka_unit_test(a_volume_that_returns_cancels_the_copies_despite_crashes),
                 cmocka_unit_test(copies_end_before_their_target_is_full),
                 cmocka_unit_test(a_preview_of_a_replaced_volume_shows_the_bytes),

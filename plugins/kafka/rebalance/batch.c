@@ -275,7 +275,8 @@ static void follow_moves(Mover *mover) {
                 return enter(mover, BATCH_CLEANING);
         throttle_adapt(mover);
         (void) throttle_set(mover);
-        const char *but = mover->unready ?: throttle_foreign(mover);
+        const char *but = mover->unready ?: disk_batch_stall(mover);
+        but = but ?: throttle_foreign(mover);
         if (but)
                 mover->procedure->activity =
                         mr_arena_strf(mover->cluster->arena, "moving partitions, but %s", but);

@@ -5,6 +5,9 @@
 /* A restart waits for the end of a batch, and Kafka copies to a disk one replica at a time. */
 #define MOVES_MAX 100
 #define BROKER_BYTES_MAX (INT64_C(4) << 30)
+#define STALL_SEC 120
+/* A complete copy can be this far behind its producers. */
+#define LAG_BYTES (INT64_C(1) << 20)
 
 typedef struct DiskMove {
         const KafkaNode *node; /* NULL: it was removed */
@@ -173,6 +176,29 @@ size_t disk_batch_follow(const Mover *mover, bool cancels) {
         for (size_t i = 0; i < mr_tree_size(disk_batch(mover)); i++)
                 n += follow(mover, move_at(mover, i), cancels);
         return n;
+}
+
+/* A race in Kafka can keep a broker from switching to complete copies until it restarts. Its other
+ * copies then never begin. */
+const char *disk_batch_stall(const Mover *mover) {
+        const KafkaNode *node = NULL;
+
+        if (mr_facts_now(mover->cluster->facts) - mover->procedure->since < STALL_SEC)
+                return NULL;
+        for (size_t i = 0; i < mr_tree_size(disk_batch(mover)); i++) {
+                DiskMove move = move_at(mover, i);
+                if (!is_unfinished(move) || move.replica->future != move.to)
+                        continue;
+                if (move.replica->bytes - move.replica->copied <= LAG_BYTES)
+                        node = move.node;
+                else if (move.replica->copied > 0)
+                        return NULL;
+        }
+        return node ? mr_arena_strf(mover->cluster->arena,
+                                    "%s has not switched to a complete copy; if that lasts, see 'A "
+                                    "copy that does not end' in disks.md",
+                                    node->name)
+                    : NULL;
 }
 
 int64_t disk_batch_count(const Mover *mover) {

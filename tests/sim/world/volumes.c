@@ -86,6 +86,11 @@ static void copy(Sim *sim, const SimNode *node, MrTree *replica, int64_t bytes) 
         tree_increase(replica, "copied", atoll(rate));
         if (mr_tree_get_int(replica, "copied", 0) < bytes)
                 return;
+        /* That process never switches to a complete copy. */
+        if (mr_tree_get_int(sim->replicas, "stalled_pid", -1) == node->pid) {
+                mr_tree_set_int(replica, "copied", bytes);
+                return;
+        }
         tree_carry(replica, "path", replica, "future");
         mr_tree_remove(replica, "future");
 }

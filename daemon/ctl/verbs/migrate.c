@@ -181,7 +181,9 @@ static const char *news_of(const MrTree *kafka) {
         const MrTree *conditions = mr_tree_find(kafka, "status.conditions", false),
                      *ready = mr_tree_element(conditions, "type", "Ready");
         const char *text =
-                mr_tree_get_string(mr_tree_element(conditions, "reason", "Migration"), "message");
+                mr_tree_get_string(mr_tree_element(conditions, "reason", "Migration")
+                                           ?: mr_tree_element(conditions, "reason", "NoHostFits"),
+                                   "message");
 
         if (mr_matches(mr_tree_get_string(ready, "reason") ?: "", "Error|Invalid.*"))
                 return mr_tree_get_string(ready, "message");

@@ -11,15 +11,18 @@
 
 static int find_path(const Name *name, const MrTree *object, const char **ret, MrError *err) {
         const MrTree *pools = mr_tree_find(object, "status.kafkaNodePools", false);
-        const char *pool = mr_tree_get_string(mr_tree_at(pools, 0), "name");
+        _cleanup_buf_ MrBuf names = {};
 
         *ret = name->kind->scale.wanted ? name->kind->scale.wanted : BROKERS_PATH;
-        if (!pool && mr_tree_find(object, *ret, false))
+        if (mr_tree_size(pools) == 0 && mr_tree_find(object, *ret, false))
                 return 0;
+        for (size_t i = 0; i < mr_tree_size(pools); i++)
+                mr_buf_printf(&names, "%s%s", i > 0 ? ", " : "; its pools: ",
+                              mr_tree_get_string(mr_tree_at(pools, i), "name") ?: "?");
         return mr_fail(err, MR_INVALID, NULL,
                        "the %s %s has no replicas of its own; scale a node pool: millctl scale "
-                       "kafkanodepool %s --replicas N",
-                       name->kind->name, name->name, pool ? pool : "NAME");
+                       "kafkanodepool NAME --replicas N%s",
+                       name->kind->name, name->name, mr_buf_text(&names));
 }
 
 static MrTree *patch_of(const char *path, int64_t replicas) {

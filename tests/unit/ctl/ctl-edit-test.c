@@ -1,4 +1,4 @@
-/* millctl edit and scale against the local API. A shell script is the editor. */
+/* millctl edit, scale and migrate against the local API. A shell script is the editor. */
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -113,6 +113,32 @@ static void scale_sets_replicas_and_names_obstacles(void **state) {
         assert_says(fixture->out, "replicas: 2");
 }
 
+static void add_cramped_cluster(CtlFixture *fixture) {
+        put(fixture, "cramped.yaml",
+            "apiVersion: kafka.strimzi.io/v1beta2\nkind: Kafka\nmetadata: {name: cramped}\n"
+            "spec:\n  kafka: {version: 3.9.1, replicas: 3, storage: {type: ephemeral}, listeners: "
+            "[{name: plain, port: 9092, type: internal, tls: false}]}\n"
+            "  zookeeper: {replicas: 1, storage: {type: ephemeral}}\n");
+        assert_int_equal(type(fixture, "apply -f @/cramped.yaml"), CTL_OK);
+        assert_int_equal(type(fixture, "describe kafka cramped"), CTL_OK);
+}
+
+static void scale_of_a_cluster_with_pools_names_all_of_them(void **state) {
+        CtlFixture *fixture = *state;
+
+        add_cramped_cluster(fixture);
+        assert_int_equal(type(fixture, "scale kafka cramped --replicas 1"), CTL_FAILED);
+        assert_says(fixture->errors, "NAME --replicas N; its pools: controller, kafka");
+}
+
+static void migrate_says_why_a_controller_has_no_host(void **state) {
+        CtlFixture *fixture = *state;
+
+        add_cramped_cluster(fixture);
+        assert_int_equal(type(fixture, "migrate kafka cramped --timeout 3s"), CTL_TIMEOUT);
+        assert_says(fixture->errors, "h1 lacks 5 GiB");
+}
+
 static void scale_refuses_bad_input(void **state) {
         CtlFixture *fixture = *state;
 
@@ -134,6 +160,8 @@ int main(void) {
                 TEST(a_failed_edit_is_kept_and_changes_nothing),
                 TEST(edit_does_not_overwrite_a_concurrent_change),
                 TEST(scale_sets_replicas_and_names_obstacles),
+                TEST(scale_of_a_cluster_with_pools_names_all_of_them),
+                TEST(migrate_says_why_a_controller_has_no_host),
                 TEST(scale_refuses_bad_input),
         };
 

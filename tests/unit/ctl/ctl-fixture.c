@@ -81,6 +81,14 @@ static int describe(void *userdata, const char *kind _unused_, const char *ns _u
         if (mr_yaml_read(described, strlen(described), NULL, &list, NULL, NULL) < 0)
                 return -EINVAL;
         *ret = mr_tree_copy(mr_tree_at(list, 0));
+        if (mr_streq(name, "cramped")) {
+                _cleanup_(mr_tree_freep) MrTree *status = mr_json_parse(
+                        "{\"kafkaMetadataState\": \"KRaftMigration\", \"kafkaNodePools\": "
+                        "[{\"name\": \"controller\"}, {\"name\": \"kafka\"}], \"conditions\": "
+                        "[{\"reason\": \"NoHostFits\", \"message\": \"h1 lacks 5 GiB\"}]}");
+                return store_update_status(server->store, "Kafka", "default", name, status, 0,
+                                           NULL);
+        }
         /* A resource called soon becomes ready while it is looked at, and is changed once more. */
         if (mr_streq(name, "soon") && ++server->n_describes % 2 == 0) {
                 static const char changing[] =

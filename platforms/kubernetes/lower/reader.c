@@ -128,13 +128,14 @@ static bool has_claim_with(const Lowering *lowering, const char *node, const cha
         return false;
 }
 
-/* A majority of empty voters would elect one of themselves, and discard the log of the others. */
-static const char *missing_voters(Lowering *lowering) {
+/* A majority of empty voters would elect one of themselves, and discard the log of the others.
+ * The voters of one role form a quorum. */
+static const char *missing_voters(Lowering *lowering, const char *role) {
         const char *empty = NULL;
         size_t n = 0, n_empty = 0;
 
         PART_EACH (part, lowering->parts, MR_PART_WORKLOAD) {
-                if (!part->workload.votes)
+                if (!part->workload.votes || !mr_streq(part->workload.role, role))
                         continue;
                 n++;
                 if (has_claim_with(lowering, part->workload.node, "quorum"))
@@ -164,8 +165,10 @@ void lower_readers(Lowering *lowering) {
         /* Once a node uses a claim, the identity of the cluster is settled. */
         if (has_claim_with(lowering, NULL, "node"))
                 return;
-        const char *unread = first_unread(lowering, NULL);
-        lowering->identity_waits = unread ? unread : missing_voters(lowering);
+        lowering->identity_waits = first_unread(lowering, NULL);
+        PART_EACH (part, lowering->parts, MR_PART_WORKLOAD)
+                if (!lowering->identity_waits && part->workload.votes)
+                        lowering->identity_waits = missing_voters(lowering, part->workload.role);
 }
 
 const char *reader_awaited(const Lowering *lowering, const char *node) {

@@ -13,6 +13,7 @@
 #include "fixture.h"
 
 #include "kubernetes/lower/lower.h"
+#include "kubernetes/observe/reader.h"
 #include "model/facts.h"
 #include "str.h"
 #include "unit/platforms/platform-world.h"
@@ -241,6 +242,38 @@ static void the_advice_for_a_lost_disk_is_an_annotation(void **state _unused_) {
         assert_null(mr_manifests_find(w.out, "PersistentVolumeClaim", "ns", "data-n")->pending);
 }
 
+static void each_quorum_needs_the_volumes_of_its_own_majority(void **state _unused_) {
+        static const char *const nodes[] = {"a", "b", "c"};
+        _cleanup_world_ w = kube_world("kubernetes");
+        _cleanup_(mr_tree_freep) MrTree *claims =
+                kube_json("{\"ns/a\": {\"prepared\": true, \"quorum\": \"q\"},"
+                          " \"ns/b\": {\"prepared\": true, \"quorum\": \"q\"}}");
+        const char *reason, *message;
+        size_t last = 0;
+
+        for (size_t i = 0; i < MR_ELEMENTS(nodes); i++) {
+                const MrVolume volume = {.node = nodes[i],
+                                         .name = "data",
+                                         .claim = nodes[i],
+                                         .size = 1,
+                                         .marker = "m"};
+                last = mr_parts_size(w.parts);
+                kube_add_node(&w, nodes[i]);
+                mr_parts_edit(w.parts, last)->workload.votes = true;
+                mr_parts_add(w.parts, (MrPart){.kind = MR_PART_VOLUME, .volume = volume});
+        }
+        kube_see_host(&w, "{\"" READERS_FACT "\": {\"ns/a\": {\"state\": \"done\"}}}");
+        facts_set_claims(w.facts, "ns", claims);
+        kube_must_lower(&w);
+        assert_int_equal(mr_manifests_warnings(w.out), 0);
+
+        mr_parts_edit(w.parts, last)->workload.role = "other";
+        kube_must_lower(&w);
+        assert_int_equal(mr_manifests_warnings(w.out), 1);
+        mr_manifests_warning_at(w.out, 0, &reason, &message);
+        assert_non_null(strstr(message, "only 0 of 1 voters have their data"));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(volumes_differ_from_node_to_node),
@@ -250,6 +283,7 @@ int main(void) {
                 cmocka_unit_test(a_claim_keeps_the_class_nobody_names_any_more),
                 cmocka_unit_test(a_claim_that_never_had_a_disk_is_told_and_follows_the_spec),
                 cmocka_unit_test(a_claim_with_a_disk_gets_other_attributes),
+                cmocka_unit_test(each_quorum_needs_the_volumes_of_its_own_majority),
                 cmocka_unit_test(storage_of_the_machine_is_passed_on),
                 cmocka_unit_test(the_advice_for_a_lost_disk_is_an_annotation),
         };

@@ -65,6 +65,7 @@ check "Kafka's own tool shows the throttles" is_throttled
 check "the scale-down is cancelled" annotate millrace.io/procedure=cancel
 check "the procedure ends" wait_for 120 "its end" in_phase null
 check "no partition moves" most_replicas 1
+check "millctl wait names a broker that stays" eval 'ctl wait kafka my-cluster --timeout 60s 2>&1 >/dev/null | grep "^warning: .*kafka-4 stays"'
 check "the annotation is removed" annotate millrace.io/procedure-
 check "partitions move again" wait_for 120 "a move" most_replicas 2
 check "the topic with one replica takes writes with acks=all" write_to_each 10

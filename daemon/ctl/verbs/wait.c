@@ -94,15 +94,32 @@ static char *node_text(const MrTree *node, const MrTree *steps) {
         return strstr(why, state) ? mr_strdup(why) : mr_strf("%s, %s", state, why);
 }
 
-static void show_nodes(Wait *wait) {
-        const Name *name = wait->name;
-        _cleanup_free_ char *target = api_own_target(api_namespace(wait->ctl), name->kind->plural,
-                                                     name->name, "describe");
+/* NULL: the request failed. */
+static MrTree *get_route(const Wait *wait, const char *route) {
+        _cleanup_free_ char *target = api_own_target(
+                api_namespace(wait->ctl), wait->name->kind->plural, wait->name->name, route);
         _cleanup_(mr_tree_freep) MrTree *answer = NULL;
 
-        if (api_get(wait->ctl, target, &answer, NULL) < 0)
+        return api_get(wait->ctl, target, &answer, NULL) < 0 ? NULL : TAKE(answer);
+}
+
+/* A cluster is ready while a change is held back, such as a scale-down without room. */
+static void warn_of_waits(const Wait *wait, const MrTree *object) {
+        if (!mr_tree_find(object, "status.conditions[Warning]", false))
                 return;
+        _cleanup_(mr_tree_freep) MrTree *plan = get_route(wait, "plan");
+        const MrTree *waits = mr_tree_get(plan, "waits");
+
+        for (size_t i = 0; i < mr_tree_size(waits); i++)
+                fprintf(wait->ctl->errors, "warning: %s: %s\n", wait->name->name,
+                        mr_tree_string(mr_tree_at(waits, i)) ?: "?");
+}
+
+static void show_nodes(Wait *wait) {
+        const Name *name = wait->name;
+        _cleanup_(mr_tree_freep) MrTree *answer = get_route(wait, "describe");
         const MrTree *nodes = mr_tree_get(answer, "nodes");
+
         for (size_t i = 0; i < mr_tree_size(nodes); i++) {
                 const MrTree *node = mr_tree_at(nodes, i);
                 _cleanup_free_ char *text = node_text(node, mr_tree_get(answer, "steps"));
@@ -202,8 +219,10 @@ static int look(Wait *wait) {
                 return ctl_fail(wait->ctl, &err);
         if (wait->wanted->is_delete)
                 set_missing(wait, "it is still there");
-        else if (is_met_now(wait, object))
+        else if (is_met_now(wait, object)) {
+                warn_of_waits(wait, object);
                 return CTL_OK;
+        }
         show_nodes(wait);
         return CTL_TIMEOUT;
 }

@@ -19,8 +19,7 @@ const char *disk_batch_record(const Mover *mover);
 bool disk_batch_keeps(const Mover *mover, bool is_wanted);
 /* Adds the steps that start or cancel moves. Returns the number of moves to wait for. */
 size_t disk_batch_follow(const Mover *mover, bool cancels);
-/* Names a broker whose copies seem to hang, or returns NULL. It is a guess, so only for messages.
- */
+/* Names a broker whose copies seem to hang, or returns NULL. Use it only for messages. */
 const char *disk_batch_stall(const Mover *mover);
 /* Returns the bytes copied, and takes those of unfinished moves from `bytes_left`. */
 int64_t disk_batch_count(const Mover *mover);

@@ -188,6 +188,38 @@ static void hosts_inhibit_shutdown_while_another_is_down(void **state _unused_) 
         assert_false(control->is_inhibited || other->is_inhibited);
 }
 
+static Sim *applied_while_a_host_is_off(void) {
+        Sim *sim = sim_new(1);
+
+        sim->resync_sec = 300;
+        start_hosts(sim, 3, false);
+        sim_machine_power(sim, sim->machines[2], false);
+        assert_false(is_true(sim, "Host", sim->machines[2]->name, "Ready"));
+        apply_spec(sim, &three);
+        sim_run(sim, SIM_SEC);
+        assert_has(sim_plan(sim, "Kafka", "c"), "to return before new nodes are placed");
+        return sim;
+}
+
+static void a_host_that_is_offline_for_seconds_still_gets_its_node(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = applied_while_a_host_is_off();
+
+        sim_machine_power(sim, sim->machines[2], true);
+        settle(sim);
+        for (size_t i = 0; i < 3; i++)
+                assert_int_equal(sim_machine_count(sim, sim->machines[i]), 1);
+}
+
+static void new_nodes_are_placed_without_a_host_that_stays_offline(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = applied_while_a_host_is_off();
+
+        /* No event comes in this time, so a timer must cause the pass. */
+        sim_run(sim, 32 * SIM_SEC);
+        assert_int_equal(sim_machine_count(sim, sim->machines[0]) +
+                                 sim_machine_count(sim, sim->machines[1]),
+                         3);
+}
+
 static void zookeeper_does_not_count_for_the_majority_of_controllers(void **state _unused_) {
         _cleanup_(sim_freep) Sim *sim = sim_new(1);
 
@@ -273,6 +305,8 @@ int main(void) {
                 cmocka_unit_test(controllers_that_join_do_not_count_as_a_lost_quorum),
                 cmocka_unit_test(maintenance_moves_nothing_and_takes_one_host_at_a_time),
                 cmocka_unit_test(hosts_inhibit_shutdown_while_another_is_down),
+                cmocka_unit_test(a_host_that_is_offline_for_seconds_still_gets_its_node),
+                cmocka_unit_test(new_nodes_are_placed_without_a_host_that_stays_offline),
                 cmocka_unit_test(zookeeper_does_not_count_for_the_majority_of_controllers),
                 cmocka_unit_test(a_host_with_a_majority_is_never_ok_but_does_not_inhibit),
                 cmocka_unit_test(no_host_is_ok_to_stop_while_others_have_yet_to_restart),

@@ -58,6 +58,13 @@ static uint64_t look_interval(const Tracked *tracked, const Desire *desire, cons
                                                             : LOOK_UNSETTLED_USEC;
 }
 
+static bool has_pending_node(const Desire *desire) {
+        for (size_t i = 0; i < mr_manifests_nodes(desire->wanted); i++)
+                if (mr_manifests_node_at(desire->wanted, i)->pending)
+                        return true;
+        return false;
+}
+
 void monitor_probe(Tracked *tracked, const Desire *desire, const Plan *plan, const MrFacts *facts) {
         uint64_t since = views_since(tracked->probing->views),
                  age = since ? now_usec() - since : UINT64_MAX;
@@ -69,6 +76,9 @@ void monitor_probe(Tracked *tracked, const Desire *desire, const Plan *plan, con
                 if (!views_are_empty(tracked->probing->views) && plan_ready(plan) > 0)
                         workqueue_add(tracked, 0, "its last node has stopped");
                 views_clear(tracked->probing->views);
+                /* Placement can wait for time alone, and no probe causes the next pass. */
+                if (interval != LOOK_SETTLED_USEC && has_pending_node(desire))
+                        workqueue_add_after(tracked, LOOK_STUCK_USEC);
                 return;
         }
         const bool is_asked = since < tracked->probing->asked_usec;

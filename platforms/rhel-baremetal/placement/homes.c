@@ -8,6 +8,8 @@
 #include "records.h"
 #include "str.h"
 
+#define RETURN_SEC 30
+
 static int by_node(const void *a, const void *b) {
         return strcmp(((const Home *) a)->workload->node, ((const Home *) b)->workload->node);
 }
@@ -168,17 +170,53 @@ static bool is_any_new(const Homes *homes) {
         return false;
 }
 
+static MrStrings hints_on(const Housing *housing, const PlaceInput *board) {
+        return place_hints(housing->arena, board->machines, board->n_machines, board->nodes,
+                           board->n_nodes);
+}
+
+static bool is_just_offline(const Housing *housing, const MrTree *machine) {
+        int64_t age = mr_facts_now(housing->facts) - mr_tree_get_int(machine, "offline_since", 0);
+
+        return mr_tree_get(machine, "offline") && age >= 0 && age < RETURN_SEC &&
+               !homes_why_left(housing->arena, machine) && !homes_is_maintained(machine);
+}
+
+/* A node stays where it is placed, so a restart of hostd must not decide that. Returns a machine
+ * that has just gone offline and would improve the spread, or NULL. */
+static const char *awaited_machine(const Housing *housing, PlaceInput *board) {
+        for (size_t i = 0; i < board->n_machines; i++) {
+                if (!is_just_offline(housing, mr_tree_at(housing->machines, i)))
+                        continue;
+                const char *why = TAKE(board->machines[i].unavailable);
+                bool is_better = hints_on(housing, board).n > 0;
+                board->machines[i].unavailable = why;
+                if (is_better)
+                        return board->machines[i].name;
+        }
+        return NULL;
+}
+
 static void place_new(const Housing *housing, PlaceInput *board, MrManifests *out) {
         if (!is_any_new(&housing->homes))
                 return;
         traits_read(housing, board);
         place_nodes(housing->arena, board->machines, board->n_machines, board->nodes,
                     board->n_nodes);
+        const char *awaited = awaited_machine(housing, board);
         for (size_t i = 0; i < housing->homes.n; i++) {
                 Home *home = &housing->homes.items[i];
-                const PlaceNode *node = &board->nodes[i];
+                PlaceNode *node = &board->nodes[i];
                 if (home->machine)
                         continue;
+                if (awaited) {
+                        node->machine = NULL;
+                        home->waits = mr_arena_strf(housing->arena,
+                                                    "host %s is offline, and has %d s to return "
+                                                    "before new nodes are placed",
+                                                    awaited, RETURN_SEC);
+                        continue;
+                }
                 home->machine = node->machine;
                 if (node->machine)
                         home->placed = mr_arena_strf(housing->arena, "it goes to %s: %s",
@@ -298,11 +336,6 @@ static void remember(const Housing *housing, Home *home, const PlaceNode *node, 
                       traits_text(housing->arena, node));
         if (move && (mr_streq(move, home->machine) || !machine_named(housing, move)))
                 mr_record_set(out, MR_RECORD_MOVE, housing->ns, home->workload->node, NULL);
-}
-
-static MrStrings hints_on(const Housing *housing, const PlaceInput *board) {
-        return place_hints(housing->arena, board->machines, board->n_machines, board->nodes,
-                           board->n_nodes);
 }
 
 /* Traits can only exclude a move, unless a node of ours has rules. */

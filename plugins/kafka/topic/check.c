@@ -74,10 +74,8 @@ static const char *option_problem(const KafkaPolicy *policy, const MrPair *pair,
                              meant ? "use " : "remove it", meant ? meant : "");
 }
 
-static void check_options(const MrTree *spec, const KafkaPolicy *policy, const MrTree *found,
-                          MrParts *parts) {
-        MrPairs fields = topic_fields(spec, mr_parts_arena(parts));
-
+static void check_options(const MrTree *spec, MrPairs fields, const KafkaPolicy *policy,
+                          const MrTree *found, MrParts *parts) {
         for (size_t i = 0; i < fields.n && mr_parts_warnings(parts) < MR_ERRORS_MAX; i++) {
                 const MrPair *pair = &fields.items[i];
                 _cleanup_buf_ MrBuf path = {};
@@ -118,8 +116,7 @@ static void check_name(const MrResource *resource, const MrFacts *facts, MrParts
                                              name, topic_name_in_spec(others[i]));
 }
 
-static void check_minimum(const MrTree *spec, int64_t replicas, MrParts *parts) {
-        MrPairs fields = topic_fields(spec, mr_parts_arena(parts));
+static void check_minimum(MrPairs fields, int64_t replicas, MrParts *parts) {
         const char *text = mr_pairs_get(&fields, "min.insync.replicas");
         int64_t minimum;
 
@@ -147,8 +144,9 @@ void topic_check(const MrResource *resource, const KafkaPolicy *policy, const Mr
                               " is more than the Kafka %s has brokers; set it to %" PRId64
                               ", or add brokers",
                               replicas, policy->cluster, brokers);
-        check_minimum(spec, replicas, parts);
-        check_options(spec, policy, found, parts);
+        MrPairs fields = topic_fields(spec, mr_parts_arena(parts));
+        check_minimum(fields, replicas, parts);
+        check_options(spec, fields, policy, found, parts);
         if (!found)
                 check_name(resource, facts, parts);
 }

@@ -41,7 +41,7 @@ reassign() { # ARGUMENT...
                 --reassignment-json-file /var/tmp/move.json "$@"
 }
 under_replicated_is() { # NUMBER
-        same "$1" "$(h1 curl -s --unix-socket /run/millrace/api.sock http://localhost/metrics | awk '/^millrace_partitions_under_replicated/ {print $NF}')"
+        same "$1" "$(api /metrics | awk '/^millrace_partitions_under_replicated/ {print $NF}')"
 }
 group_reads() { same "$1" "$(h1 timeout 120 kcat -q -e -b "$bootstrap" -X auto.offset.reset=earliest -G readers filled | wc -l)"; }
 

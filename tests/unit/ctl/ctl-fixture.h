@@ -2,7 +2,7 @@
 
 /* millctl against the local API, for tests that say what a user types: a child process serves it
  * with an empty store. Some names have a fate: "refused" is not admitted, "odd" with a warning,
- * "soon" becomes ready while somebody looks, and "stuck" is never gone. Describing a Kafka
+ * "soon" becomes ready after four describes, and "stuck" is never gone. Describing a Kafka
  * "cramped" gives it the status of a migration without room. `state` is cmocka's. */
 
 #include <sys/types.h>

@@ -98,6 +98,16 @@ same() { # EXPECTED ACTUAL
         [ "$1" = "$2" ] || { echo "expected: $1"; echo "found:    $2"; return 1; }
 }
 
+# CMD succeeds with an empty output.
+prints_nothing() { # CMD...
+        local output
+        output=$("$@") || { echo "the query ended with status $?: $*"; echo "$output"; return 1; }
+        [ -z "$output" ] || { echo "expected nothing, found: $output"; return 1; }
+}
+
+# grep as a filter: no match is not a failure.
+matching() { grep "$@" || [ $? = 1 ]; } # GREP-ARGUMENT...
+
 contains() { # TEXT, in what stdin says
         local all
         all=$(cat)

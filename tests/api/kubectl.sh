@@ -5,7 +5,7 @@
 program=$("$MILLRACE_REPOSITORY/tests/stack/programs")/kubectl || bail "there is no kubectl"
 k() { "$program" --kubeconfig "$scratch/${user:-edit}.kubeconfig" --cache-dir "$scratch/cache" --request-timeout 60s "$@"; }
 viewer() { user=view k "$@"; }
-has() { same "$3" "$(k get "$1" -o "jsonpath={$2}")"; }                             # OBJECT PATH VALUE
+has() { prints "$3" k get "$1" -o "jsonpath={$2}"; }                                # OBJECT PATH VALUE
 gives() { "${@:4}" && has "${@:1:3}"; }                                             # OBJECT PATH VALUE CMD...
 map() { printf -- '---\n{apiVersion: v1, kind: %s, metadata: {name: %s}, %s}\n' "$@"; } # KIND NAME FIELDS
 pool() {                                                                            # FIELDS [NAME]

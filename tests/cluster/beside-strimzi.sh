@@ -65,7 +65,7 @@ reads_again() { kubectl delete pod "data-0-my-cluster-dual-$1-reader" && reads "
 data() { echo "{\"prepared\": true, \"cluster_id\": \"${2:-$cluster_id}\", \"quorum\": \"kraft-$1\"}"; } # QUORUM [CLUSTER-ID]
 status_says() { wait_for 30 "the status" eval "kubectl get kafka my-cluster -o 'jsonpath={.status.conditions}' | contains '$1'"; }
 identities() { kubectl get pvc -o json | jq -r '.items[].metadata.annotations["millrace.io/identity"] // empty | fromjson | "\(.cluster_id) \(.quorum)"' | uniq -c | xargs; }
-nothing_starts() { status_says "$1" && same "" "$(identities)$(kubectl get sts -o name)"; }
+nothing_starts() { status_says "$1" && prints_nothing identities && prints_nothing kubectl get sts -o name; }
 
 check "the stopped Kafka is taken over on request" eval 'request kafka/my-cluster =stopped && gets_event my-cluster TakenOver Strimzi'
 check "one volume has data, one is empty, one has other files" eval 'reads 0 0 "$(data static)" && reads 2 0 "{\"prepared\": false}" && reads 5 65 "it has pgdata"'
@@ -76,7 +76,7 @@ check "the nodes are created with their ids" wait_for 30 "the nodes" kubectl get
 check "the claims record the id of the data, and one dynamic volume decides the quorum" same "3 $cluster_id kraft-dynamic" "$(identities)"
 check "a node with data will not start without it" eval 'kubectl get cm my-cluster-dual-0 -o "jsonpath={.data.known}" | contains kafka-log0/meta.properties'
 check "the empty node will not start on another cluster's data" eval 'kubectl get cm my-cluster-dual-2 -o "jsonpath={.data.launch}" | grep "^expect-line .* cluster.id=$cluster_id"'
-check "the reading pods are removed" wait_for 30 "their end" eval 'same "" "$(kubectl get pods -o name)"'
+check "the reading pods are removed" wait_for 30 "their end" prints_nothing kubectl get pods -o name
 check "status.clusterId stays while Kafka does not answer" same "$cluster_id" "$(kubectl get kafka my-cluster -o 'jsonpath={.status.clusterId}')"
 check "CAs and credentials are unchanged" eval 'credentials | diff "$scratch/credentials" -'
 check "the pool owns no object any more" same Kafka "$(kubectl get cm my-cluster-dual-0 -o 'jsonpath={.metadata.ownerReferences[*].kind}')"
@@ -111,7 +111,7 @@ begin_procedure() {
 
 check "a procedure and a hold are saved in a ConfigMap" eval 'begin_procedure && ctl hold $node && map_has .procedure.phase Moving &&
         map_has ".requests[0].action" hold'
-check "the status has neither" same "" "$(kubectl get "${own[@]}" -o 'jsonpath={.status.procedure}{.status.requests}')"
+check "the status has neither" prints_nothing kubectl get "${own[@]}" -o 'jsonpath={.status.procedure}{.status.requests}'
 check "a daemon without state has both" eval 'restart_without_state && daemon_has .procedure.phase Moving && daemon_has ".requests[0].action" hold'
 check "no healthy topic or user has a ConfigMap" lacks "^configmap/\(ann\|my-user\|new\)-status-" -- kubectl get configmaps -o name
 own_map get -o json | jq '{data}' >"$scratch/old-data"
@@ -130,7 +130,7 @@ check "its resource owns it" same "$(kubectl get "${own[@]}" -o 'jsonpath={.meta
 moves_into_status() { begin_procedure && ctl release $node && ctl hold $node && kubectl get "${own[@]}" -o 'jsonpath={.status.requests}' | contains hold; }
 check "with our CRDs the fields move into the status" eval 'our_crds && restart_without_state && daemon_has ".requests[0].action" hold &&
         wait_for 30 "the status" moves_into_status'
-check "the ConfigMap and the condition then go" wait_for 30 "their end" eval '! own_map get && same "" "$(saved_condition "${own[@]}")"'
+check "the ConfigMap and the condition then go" wait_for 30 "their end" eval '! own_map get && prints_nothing saved_condition "${own[@]}"'
 
 # --- the way back
 

@@ -36,7 +36,7 @@ says() { has kafkaconnect/c "any(.status.conditions[]?; .message // \"\" | conta
 runs() { k get "$run_kind" -l app.kubernetes.io/name=kafka-connect-build -o name; }
 # Sets $run to the only build, which is not the former one.
 next_run() { found=$(runs) && [ "$(wc -w <<<"$found")" = 1 ] && [ "$(uid_of "-n millrace $found")" != "${run_uid:-}" ] && run=$found && run_uid=$(uid_of "-n millrace $run"); }
-no_run() { same "" "$(runs)"; }
+no_run() { prints_nothing runs; }
 set_status() { k patch "$1" --subresource=status --type=merge -p "{\"status\": $2}"; } # OBJECT STATUS
 worker=pod/c-connect-0-0
 worker_has() { has $worker ".spec.containers[0].image == \"$1\""; } # IMAGE
@@ -46,7 +46,7 @@ state() { k get $worker statefulset/c-connect-0 configmap/c-connect-0 -o json | 
 # A change of the spec that is in the status shows that a pass has run.
 is_planned() { has kafkaconnect/c '.status.observedGeneration == .metadata.generation'; }
 restart() { daemon_down && k patch kafkaconnect c --subresource=status --type=merge -p '{"status": {"observedGeneration": 0}}' && daemon_up && soon is_planned; }
-all_gone() { same "" "$(k get "$1,secrets,serviceaccounts" -l app.kubernetes.io/instance=c -o name)"; } # KINDS
+all_gone() { prints_nothing k get "$1,secrets,serviceaccounts" -l app.kubernetes.io/instance=c -o name; } # KINDS
 
 # --- Kubernetes
 
@@ -70,7 +70,7 @@ check "with the templates, resources and options" has "$run" '.metadata.labels.a
         (.spec.containers[0] | .env[1].name == "A" and .resources.limits.memory == "1Gi" and (.args[2] | test("build .*--retry=2.*\n.*push .*--tls-verify=false")))'
 check "under its own account" has serviceaccount/c-connect-build '.metadata.annotations.role == "pusher"'
 check "the status names the pod" soon says "which pod ${run#*/} builds"
-check "there is no worker yet" same "" "$(k get statefulsets -o name)"
+check "there is no worker yet" prints_nothing k get statefulsets -o name
 check "a new daemon keeps that build" eval 'restart && same "$run_uid" "$(uid_of "-n millrace $run")" && same "$run" "$(runs)"'
 pod_ends 0 "$image@$(digest 1)" >/dev/null
 check "the worker gets the image by its digest, and the pod goes" rolls_to "$image@$(digest 1)"
@@ -109,7 +109,7 @@ output="type: imagestream, image: 'connect:1'" connect "$(jar one)" >/dev/null
 check "an image stream is refused" soon says "Kubernetes has no image streams"
 k patch kafkaconnect c --type=json -p '[{"op": "remove", "path": "/spec/build"}]' >/dev/null
 check "without spec.build the worker gets Kafka's image" soon has $worker '.spec.containers[0].image | startswith("docker.io/apache/kafka")'
-check "and the objects of the build go" soon eval 'same "" "$(k get configmaps,serviceaccounts -l app.kubernetes.io/name=kafka-connect-build -o name)"'
+check "the objects of the build are removed" soon prints_nothing k get configmaps,serviceaccounts -l app.kubernetes.io/name=kafka-connect-build -o name
 connect "$(jar one me:s3cret)" >/dev/null
 check "a deletion during a build leaves nothing" eval 'soon next_run && k delete kafkaconnect c && soon all_gone pods,configmaps,statefulsets'
 daemon_down

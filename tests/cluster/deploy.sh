@@ -26,7 +26,7 @@ edit_settings() { in_millrace get configmap millrace-settings -o json | jq '.dat
 check "a URL is refused as a registry" refuses "is not a registry" "http://$registry"
 check "a directory without Kafka is refused" refuses "is not an unpacked Kafka release" --kafka "$scratch" "$registry"
 check "plain HTTP needs --insecure" refuses "add --insecure" "$registry"
-check "a failed push applies nothing" same "" "$(kubectl get namespace/millrace crd/kafkas.kafka.strimzi.io --ignore-not-found 2>&1)"
+check "a failed push applies nothing" prints_nothing kubectl get namespace/millrace crd/kafkas.kafka.strimzi.io --ignore-not-found
 check "one command installs millrace" deploy_all || bail "there is no daemon"
 check "the commands that it suggests give a ready cluster" sh -ec "$(grep '^  kubectl' "$scratch/said")" || bail "there is no cluster"
 check "the broker's images were pulled from the registry" same "$registry/team/millraced $registry/team/millrace-kafka" \

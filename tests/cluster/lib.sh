@@ -44,7 +44,7 @@ many() { "$MILLRACE_REPOSITORY/tests/cluster/many.py" "$1" "$server" "/run/millr
 check_many() { # WHAT FILE...
         local name why n=0
         while IFS=$'\t' read -r name why; do
-                check "$name" same "" "$why"
+                check "$name" test -z "$why"
                 n=$((n + 1))
         done < <(many "$@" || printf '%s\tit ended early\n' "$1")
         [ "$n" -ge $(($# - 1)) ] || not_ok "$1: a test for each file"

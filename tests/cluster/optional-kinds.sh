@@ -26,7 +26,7 @@ build_ends() {
         kubectl patch "$(kubectl get builds -o name)" --subresource=status --type=merge -p "{\"status\": {\"phase\": \"Complete\",
                 \"outputDockerImageReference\": \"example.com/connect:1\", \"output\": {\"to\": {\"imageDigest\": \"sha256:$(printf %064d 1)\"}}}}"
 }
-no_build() { same "" "$(kubectl get builds -o name)"; }
+no_build() { prints_nothing kubectl get builds -o name; }
 state() {
         broker_state && first_contact && kubectl get statefulset/k-connect-0 buildconfig/k-connect-build route/c-c-out-0 -o json |
                 jq -c '.items[] | [.metadata.uid, .spec]' | sha256sum

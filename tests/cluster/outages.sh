@@ -84,7 +84,7 @@ changes main "$start" | grep -v " events/" >"$scratch/changes"
 note "$(told main "Cannot observe") times told; $(wc -l <"$scratch/changes") writes"
 check "no more was written than there was to write" eval '[ "$(wc -l <"$scratch/changes")" -le 10 ]'
 check "and not told with each cut" eval '[ "$(told main "Cannot observe")" -le 4 ]'
-check "nothing was listed again: watches go on from where they were" same "" "$(requests main "$start" | grep " list ")"
+check "nothing was listed again: watches go on from where they were" prints_nothing eval 'requests main "$start" | matching " list "'
 
 # --- somebody else wants a file otherwise, and takes it by force, five times a second
 
@@ -190,7 +190,7 @@ check "and the file is right" wait_for 40 "the file" file_is_right two
 
 names() { ours one | jq -r '.items[] | "\(.kind)/\(.metadata.name)"' | sort; }
 before=$(names)
-check "the daemon ends" eval 'down main; true'
+check "the daemon ends with status 0" down main
 check "objects are deleted meanwhile" kubectl delete -n one svc,cm,pdb,networkpolicy,sts -l app.kubernetes.io/managed-by=millrace --wait=false
 check "it is back" up main
 is_whole() { same "$before" "$(names)"; }
@@ -219,7 +219,7 @@ check "it really is" eval 'tail -n 1 "$scratch/b/log" | jq -r .TIME | contains "
 check "a cluster" eval 'apply pair && wait_for 20 "the set" is_there pair'
 sleep 12
 check "the first one still leads" same "$before" "$(holder)"
-check "the other has written nothing" same "" "$(changes b)"
+check "the other has written nothing" prints_nothing changes b
 mode b gone
 missed() { millctl b get kafka -A >/dev/null && health b readyz | contains "cannot be reached"; }
 check "one that waits and does not reach the server says so" wait_for 10 "readyz" missed
@@ -247,7 +247,7 @@ kill -CONT "${pid[a]}"
 check "it knows when it goes on" wait_for 5 "the log" grep -q "lease default/millrace is lost" "$scratch/a/log"
 check "and stands by" wait_for 5 "readyz" eval 'same ok "$(health a readyz)"'
 check "in the same process" kill -0 "${pid[a]}"
-check "and has written nothing since" same "" "$(changes a "$taken")"
+check "the former leader has written nothing since" prints_nothing changes a "$taken"
 
 # --- the API server goes away for a minute: two after the start, kinds that are not there are asked for again
 
@@ -286,7 +286,7 @@ for what in "" etcd; do
         check "all of it" wait_for 20 "the plan" is_settled main one
         check "told at most once" eval '[ "$(told main "Cannot observe")" -le 1 ]'
         changes main "$start" | grep " 200" >"$scratch/changes"
-        check "and nothing twice" same "" "$(cut -d' ' -f2-4 "$scratch/changes" | sort | uniq -d)"
+        check "no object is written twice" prints_nothing eval 'cut -d" " -f2-4 "$scratch/changes" | sort | uniq -d'
 done
 
 # --- no rights across the cluster, as where it is installed for one namespace

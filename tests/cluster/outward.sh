@@ -112,8 +112,7 @@ check "which its broker tells" eval 'pod_fails $set_of-0 && wait_for 60 "the con
 
 only() { cluster | sed '/name: in$/,$d' | kubectl apply -f -; }
 none() {
-        local left
-        left=$(kubectl get ingresses,tlsroutes -o name) && same "" "$left"
+        prints_nothing kubectl get ingresses,tlsroutes -o name
 }
 check "one listener remains" only
 check "ingresses and routes go when nobody tells them any more" eval 'pod_fails $set_of-0 && pod_fails my-cluster-both-1-0 && wait_for 60 "their end" none'

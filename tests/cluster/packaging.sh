@@ -86,7 +86,7 @@ overlay() {
 }
 is_at_home() { # what gives rights, who gets them, and what is cared for
         same "kafka kafka" "$(kubectl -n kafka get rolebinding millrace -o 'jsonpath={.metadata.namespace} {.subjects[*].namespace}')" &&
-                same metadata.namespace "$(variable STRIMZI_NAMESPACE .valueFrom.fieldRef.fieldPath)" && same "" "$(kubectl -n millrace get rolebindings -o name)"
+                same metadata.namespace "$(variable STRIMZI_NAMESPACE .valueFrom.fieldRef.fieldPath)" && prints_nothing kubectl -n millrace get rolebindings -o name
 }
 variable() { kubectl -n kafka get deployment millrace -o json | jq -r ".spec.template.spec.containers[0].env[] | select(.name == \"$1\") | $2"; } # NAME EXPRESSION
 check "an overlay names another namespace" overlay
@@ -277,7 +277,7 @@ monitoring_equals() {
                 <(kustomized kubernetes/monitoring | jq -cS . | sort)
 }
 check "the chart has the same" monitoring_equals
-check "but where they are not defined" same "" "$(rendered --set monitoring=true | documents objects | jq -r 'select(.apiVersion | startswith("monitoring")) | .kind')"
+check "the chart has no monitors without their CRDs" lacks ^monitoring -- eval 'rendered --set monitoring=true | documents objects | jq -r .apiVersion'
 # Every name of a metric in the rules is one the daemon shows.
 shown() {
         local name

@@ -58,7 +58,7 @@ has_agent() { # VERSION
 # The JRE and the shell with what they are linked with, the jars, the scripts, and who runs them.
 nothing_else() {
         [ -d "$scratch/root/opt/kafka/libs" ] || return
-        same "" "$(cd "$scratch/root" && find . -type f | grep -vE '^\./(opt/java/openjdk|opt/kafka/(libs|bin)|opt/prometheus|usr/bin|lib|lib64)/|^\./etc/(passwd|group)$')"
+        lacks -vE '^\./(opt/java/openjdk|opt/kafka/(libs|bin)|opt/prometheus|usr/bin|lib|lib64)/|^\./etc/(passwd|group)$' -- env -C "$scratch/root" find . -type f
 }
 has_zookeeper() { within /opt/java/openjdk/bin/java -Xmx128m -cp '/opt/kafka/libs/*' org.apache.zookeeper.Version | grep '^3\.'; }
 

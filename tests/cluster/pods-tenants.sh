@@ -26,7 +26,7 @@ try_lag() {
         check "millctl kafka sets offsets from the daemon's pod" eval 'commit readers 40 && commit test-1 40'
         check "the exporter is turned on" exporter '{"groupRegex": "^[a-z]+$"}'
         check "a pod scrapes the lag" lag_is 60
-        check "the filter applies" same "" "$(scrape | grep test-1)"
+        check "the filter applies" lacks test-1 -- scrape
         check "the metrics follow a commit" eval 'commit readers 90 && lag_is 10'
         check "the exporter is turned off" exporter null
         check "its metrics go" wait_for 30 "their end" eval 'scrape >"$scratch/metrics" && ! grep -e ^kafka_ -e ^millrace_exporter "$scratch/metrics"'

@@ -36,7 +36,7 @@ version_of() { sed -n "s/^  version: '\(.*\)',/\1/p" "$1/meson.build" | head -n 
 are_managed_by() { # SOURCES
         kubectl get kafka -o json | jq -e --arg version "$(version_of "$1")" '[.items[].status |
                 .operatorLastSuccessfulVersion == $version and any(.conditions[]; .type == "Ready" and .status == "True")] == [true, true]' &&
-                same "" "$(millctl plan 2>&1 | sed '/^#/d; /^$/d; /^Nothing to do\.$/d')"
+                lacks -vxE '#.*|Nothing to do\.|' -- eval 'millctl plan 2>&1'
 }
 ours() { kubectl get "$1" -l app.kubernetes.io/managed-by=millrace -o json | jq -r ".items[] | $2"; } # KINDS EXPRESSION
 processes() { ours pods '"\(.metadata.name) \(.metadata.uid) \(.metadata.deletionTimestamp) \(.status.containerStatuses[].containerID)"'; }

@@ -42,7 +42,7 @@ check "the pool is scaled down" kubectl scale kafkanodepool data --replicas=1
 check "its claims go without an approval" wait_for 300 "that" lacks my-cluster-data-2 -- kubectl get pvc,pods -o name
 check "the volume with the records is dropped" set_volumes "{id: 1, $claim}"
 check "the status names what the reader found" wait_for 300 "the approval" eval 'status "approvals[0].loss" | contains "lost-0.0123-stray/0.log"'
-check "the claim stays" same "" "$(kubectl get pvc/data-2-my-cluster-data-0 -o 'jsonpath={.metadata.deletionTimestamp}' 2>&1)"
+check "the claim stays" prints_nothing kubectl get pvc/data-2-my-cluster-data-0 -o 'jsonpath={.metadata.deletionTimestamp}'
 check "its deletion is approved" kubectl annotate kafka my-cluster "millrace.io/approve=$(status 'approvals[0].token')"
 check "it goes with its reader" wait_for 120 "that" lacks data-2-my-cluster -- kubectl get pvc,pods -o name
 check "the cluster is ready" settled 300

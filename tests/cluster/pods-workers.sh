@@ -21,7 +21,7 @@ flows() { in_clients "echo $1 | kcat -P -b $plain -t lines" && wait_for 60 "line
 uids() { kubectl get pods -l strimzi.io/name=c-connect -o 'jsonpath={range .items[*]}{.metadata.uid}{"\n"}{end}'; }
 are_new() { [ "$(uids | grep -cvF "$1")" = 2 ]; } # UIDS
 connect() { file_connect 4.3.1 2 "$1" | kubectl apply -f - && kubectl annotate --overwrite kafkaconnect c strimzi.io/use-connector-resources=true; }
-nothing_planned() { same "" "$(millctl plan | sed '/^#/d; /^waits  /d; /^Nothing to do\( now\)\?\.$/d; /^$/d')"; }
+nothing_planned() { lacks -vxE '#.*|waits  .*|Nothing to do( now)?\.|' -- millctl plan; }
 
 check "the settings of the daemon" daemon_config
 check "the daemon starts" daemon_up

@@ -65,7 +65,7 @@ check "owners are named in the version that the garbage collector watches" same 
         "$(kubectl get "sts/$set_of" secret/ann -o json | jq -r '.items[].metadata.ownerReferences[].apiVersion' | sort -u)"
 check "an apply without validation still refuses an unknown field" contains "not declared in schema" < <(
         kubectl apply --server-side --validate=ignore -f - <<<"{apiVersion: v1, kind: ConfigMap, metadata: {name: typo}, dta: {}}" 2>&1)
-check "the claim by nobody" eval 'same "" "$(owners "pvc/data-0-$set_of")"'
+check "the claim has no owner" prints_nothing owners "pvc/data-0-$set_of"
 check "the local API shows it" is_stored kafka my-cluster
 check_fails "and does not change it" eval 'millctl delete kafka my-cluster >"$scratch/refused" 2>&1'
 check "but says where to" eval 'contains kubectl <"$scratch/refused"'

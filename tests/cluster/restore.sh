@@ -40,7 +40,7 @@ is_complete() {
 is_restored() { soon is_complete && same "$saved" "$(credentials)"; }
 lose_all_but_claims() {
         remove_users --all && k delete -f "$example" &&
-                soon eval 'same "" "$(k get secrets,sts -o name)"' &&
+                soon eval 'prints_nothing k get secrets,sts -o name' &&
                 soon fails millctl --socket "$scratch/api.sock" get kafka my-cluster -n "$ns"
 }
 bind_claim() {
@@ -78,7 +78,7 @@ check "users, claim and cluster are restored first" restore KafkaUser Persistent
 check "the cluster names its claim and the missing CA" soon says kafka/my-cluster \
         "data-0-$node has data of this cluster, but the Secret my-cluster-cluster-ca is missing"
 check "a restored user names its missing Secret" soon says kafkauser/ann "the Secret ann is missing"
-check "nothing is created meanwhile" same "" "$(k get secrets,sts,svc -o name)"
+check "nothing is created meanwhile" prints_nothing k get secrets,sts,svc -o name
 check "a CA key without its certificate is not enough" eval 'restore "Secret/.*-ca" &&
         soon says kafka/my-cluster "the Secret my-cluster-cluster-ca-cert is missing"'
 check "the cluster goes on when its CAs are whole" eval 'restore "Secret/.*-ca-cert" && soon k get sts "$node"'

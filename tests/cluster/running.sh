@@ -48,7 +48,7 @@ check "each kind is there" eval 'same "1 1 2 1 7 1 1 1" "$(for kind in ${kinds//
 check "the key of an authority is kept there, too" eval 'ours | contains "\"ca.key\""'
 check "a claim says whose it is" eval 'field "pvc/data-0-$set_of" "{.metadata.annotations.millrace\.io/identity}" |
         jq -e ".cluster == \"default/my-cluster\" and (.cluster_id | length) == 22 and .node == \"$set_of\""'
-check "the collector leaves alone what no object owns" eval 'same "" "$(ours | jq -r ".items[].metadata.ownerReferences // empty")"'
+check "the collector leaves alone what no object owns" prints_nothing eval 'ours | jq -r ".items[].metadata.ownerReferences // empty"'
 
 # --- nothing is done twice
 

@@ -11,7 +11,7 @@ listeners="listeners: [{name: plain, port: 9092, type: internal, tls: false}]"
 soon() { wait_for 60 "$*" "$@"; }
 says() { kubectl get kafka "$1" -o 'jsonpath={.status.conditions[*].message}' | contains "$2"; } # CLUSTER TEXT
 names() { kubectl get "$1" -l "strimzi.io/cluster=$2" -o 'jsonpath={.items[*].metadata.name}'; } # KIND CLUSTER
-are() { same "$3" "$(names "$1" "$2")"; }                                                        # KIND CLUSTER NAMES
+are() { prints "$3" names "$1" "$2"; }                                                           # KIND CLUSTER NAMES
 are_bound() { same "$2" "$(kubectl get pvc -l "strimzi.io/cluster=$1" --no-headers | grep -c Bound)"; } # CLUSTER COUNT
 storage() {
         kubectl get pvc,sts -l strimzi.io/cluster=old -o json |

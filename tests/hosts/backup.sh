@@ -78,7 +78,7 @@ h1 sh -c "head -c 2000 /root/backup >/root/cut"
 phrase "correct horse battery"
 check "a cut file is refused" refused "the file was changed" ctl restore /root/cut --passphrase-file /root/phrase
 check "a file of something else is refused" refused "not a backup that this version" ctl restore /etc/hostname --passphrase-file /root/phrase
-check "nothing was made by all that" same "" "$(h1 ls -A $state)"
+check "nothing was made by all that" prints_nothing h1 ls -A $state
 check "the state is restored" eval 'ctl restore /root/backup --passphrase-file /root/phrase | tee "$scratch/restored" | contains "state.db: restored"'
 check "a file that is there stays" eval 'contains "my-cluster.yaml: is the same" <"$scratch/restored"'
 check "it belongs to the daemon" same "600 millrace millrace" "$(h1 stat -c '%a %U %G' $state/state.db)"

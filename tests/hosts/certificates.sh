@@ -16,7 +16,7 @@ ask() { # SECRET ANNOTATION: a Secret without values asks for something
 nothing_asked() {
         local name
         for name in my-user my-cluster-{cluster-ca,cluster-ca-cert}; do ctl delete secret $name || return; done
-        same "" "$(ctl get secret -o json | jq -r '.items[].metadata.name')"
+        prints_nothing eval 'ctl get secret -o json | jq -r ".items[].metadata.name"'
 }
 
 # --- what there is
@@ -74,16 +74,16 @@ consumed_all() { tail -n 3 "$root/var/lib/consumer"; same 0 "$(comm -23 "$root/v
 served_all() {
         ! grep -B 5 '^failed' "$root/var/lib/came" || return
         h1 sh -c "kcat -C -q -e -o beginning -b $bootstrap -t comers $(tls_options kept)" | sort >"$scratch/found"
-        same "" "$(comm -23 <(sed -n 's/^acked/comer/p' "$root/var/lib/came" | sort) "$scratch/found")" && [ "$(came)" -gt 20 ]
+        sed -n 's/^acked/comer/p' "$root/var/lib/came" | sort | prints_nothing comm -23 - "$scratch/found" && [ "$(came)" -gt 20 ]
 }
 
 # --- whoever refuses a certificate says so, at one end or the other
 
 refused='Failed authentication with|failed authentication due to|SSLHandshakeException|PKIX path|certificate_(unknown|expired)|bad_certificate|unknown_ca|verify failed'
 refusals() {
-        h1 journalctl --no-pager -o cat --since "@$mark" | grep -E "$refused" | sed -E 's/^[-0-9]+ [0-9:,]+ //; s/[0-9]{3,}/N/g' | cut -c1-230
+        h1 journalctl --no-pager -o cat --since "@$mark" | matching -E "$refused" | sed -E 's/^[-0-9]+ [0-9:,]+ //; s/[0-9]{3,}/N/g' | cut -c1-230
 }
-nobody_refused() { same "" "$(refusals | sort | uniq -c | sort -rn | head -n 8)" || { around_refusal; return 1; }; }
+nobody_refused() { prints_nothing eval 'refusals | sort | uniq -c | sort -rn | head -n 8' || { around_refusal; return 1; }; }
 # Who it was is seen by what else happened in the second before the first one.
 around_refusal() {
         local at

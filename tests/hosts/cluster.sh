@@ -115,7 +115,7 @@ no_answer() { # CMD...: it may end as it likes, but says nothing of ZooKeeper's
         "$@" >"$scratch/answer" 2>&1
         ! grep -aE 'Mode:|Zookeeper version|imok' "$scratch/answer"
 }
-plain_text() { h1 timeout 10 bash -c "exec 3<>/dev/tcp/h1/$1; printf ${2:-ruok} >&3; timeout 5 cat <&3 | tr -d '\0'"; } # PORT
+plain_text() { h1 timeout 10 bash -c "exec 3<>/dev/tcp/h1/$1 || exit; printf ${2:-ruok} >&3; timeout 5 cat <&3 | tr -d '\0'"; } # PORT
 # TLS 1.3 tells only after the handshake that a certificate was missing, so it is asked for more.
 refuses_tls() { # PORT OPTIONS...
         local port=$1
@@ -140,7 +140,7 @@ test_zookeeper() {
                 [ "$port" = 3888 ] || port=$(leader_port)
                 check "port $port of the quorum is closed without a certificate" refuses_tls "$port"
                 check "and with a user's" refuses_tls "$port" "-cert /root/my-user/user.crt -key /root/my-user/user.key"
-                check "and to plain text" eval 'same "" "$(plain_text '"$port"')"'
+                check "port $port of the quorum does not answer plain text" prints_nothing plain_text "$port"
                 check "but open to a node of the quorum" fails refuses_tls "$port" "$(as_node zookeeper 0)"
         done
         check "user nobody cannot read the keys" fails h1 setpriv --reuid=65534 --clear-groups cat "$(directory zookeeper 0)/my-cluster-zookeeper-0.pem"
@@ -239,7 +239,7 @@ test_second_cluster() {
         check "a second cluster with five ZooKeeper nodes is applied" eval 'other_spec | ctl apply -f -'
         check "it becomes ready" settles 900 other
         others=$(ports other)
-        check "no port is used twice" same "" "$({ numbers my-cluster; numbers other; } | sort | uniq -d)"
+        check "no port is used twice" prints_nothing eval '{ numbers my-cluster && numbers other; } | sort | uniq -d'
         check "the first cluster kept its ports" same "$standard" "$(ports my-cluster)"
         check "and its processes" same "$first" "$(pids $(kafka 0) $(kafka 1) $(kafka 2) $(zookeeper 0) $(zookeeper 1) $(zookeeper 2))"
         h1 sh -c "umask 077; millctl secret get other-cluster-operator-certs -o /root/operator && millctl secret get other-cluster-ca-cert -o /root/operator"
@@ -255,7 +255,7 @@ test_second_cluster() {
 
 # --- claims
 
-claims() { h1 ls /var/lib/millrace-data | grep "$1-" | xargs; } # CLUSTER
+claims() { h1 ls /var/lib/millrace-data | matching "$1-" | xargs; } # CLUSTER
 cluster_id() { h1 sed -n 's/^cluster.id=//p' "/var/lib/millrace-data/data-$1-kafka-0/data/kafka-log0/meta.properties"; }
 gone() { ! ctl get kafka "$1"; }
 messages() { same "$1" "$(h1 sh -c "kcat -C -q -e -o beginning -b h1:9094 -t demo $(tls_options my-user)" | wc -l)"; }
@@ -271,7 +271,7 @@ test_claims() {
         check "the second cluster runs on" same "$before" "$(pids kafka@other-kafka-0)"
         check "and keeps its ports" same "$others" "$(ports other)"
         check "the second cluster is deleted" eval 'ctl delete kafka other && gone other'
-        check "its claims go, because its spec says so" same "" "$(claims other)"
+        check "its claims go, because its spec says so" prints_nothing claims other
         check "the first cluster is applied once more" eval 'spec | ctl apply -f -'
         check "it becomes ready" settles
         secret_files my-user
@@ -279,9 +279,10 @@ test_claims() {
         check "and the messages ($count)" messages "$count"
         check "with deleteClaim" eval 'spec true | ctl apply -f - && settles'
         check "it is deleted" eval 'spec true | ctl delete -f - && gone my-cluster'
-        check "with its claims" same "" "$(claims my-cluster)"
+        check "the deleted cluster has no claims" prints_nothing claims my-cluster
         check "its data is set aside" eval 'ctl undelete | contains data-my-cluster-kafka-0'
-        check "nothing else of it is left" same "" "$(units)$(h1 find /etc/millrace/nodes /var/lib/millrace-data -mindepth 1 -name '.aside-*' -prune -o -print)"
+        check "the deleted cluster has no units" no_units
+        check "the deleted cluster has no files" prints_nothing h1 find /etc/millrace/nodes /var/lib/millrace-data -mindepth 1 -name '.aside-*' -prune -o -print
 }
 
 host_with_package h1

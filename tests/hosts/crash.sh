@@ -57,7 +57,7 @@ is_made() {
         ctl plan -o json | jq -e '[.. | objects | select(.verb?)] | length == 2 and all(.[]; .verb == "start" and (.waits | startswith("it is held")))'
 }
 made() { wait_for 240 "everything to be made" is_made; }
-is_gone() { ctl get kafka,kafkauser -o json | jq -e '.items == []' && same "" "$(things)"; }
+is_gone() { ctl get kafka,kafkauser -o json | jq -e '.items == []' && prints_nothing things; }
 gone() { wait_for 240 "everything to be gone" is_gone || { things; return 1; }; }
 # Names, owners and modes of all there is; digests change with each certificate.
 things() {

@@ -7,7 +7,7 @@ export MILLRACE_VERSIONS=4.3.1 MILLRACE_CLASSES=no
 h1() { on h1 "$@"; }
 h2() { on h2 "$@"; }
 h3() { on h3 "$@"; }
-hosts_are() { same "$*" "$(h1 millctl get hosts -o json | jq -r '[.items[].metadata.name] | join(" ")')"; }
+hosts_are() { h1 millctl get hosts -o json | prints "$*" jq -r '[.items[].metadata.name] | join(" ")'; }
 brain_of() { jq -r .name "$(root_of "$1")/var/lib/millrace-host/brain.json"; }
 follows() { same "$2" "$(brain_of "$1")"; } # HOST BRAIN
 hostd=(org.millrace.Host1 /org/millrace/Host1 org.millrace.Host1)

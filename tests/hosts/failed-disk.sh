@@ -22,7 +22,7 @@ is_in_state() { ctl get kafkarebalance "$1" -o json | jq -e --arg state "$2" '.s
 folders() { h1 find "$data" "$small" -mindepth 4 -maxdepth 4 -type d; }
 is_copying() { folders | grep 'old-.*-future'; }
 first_segments() { h1 find "$data" -path '*/old-?/00000000000000000000.log'; }
-retention_ran() { same "" "$(first_segments)"; }
+retention_ran() { prints_nothing first_segments; }
 is_gone() { lacks "$(kafka "$1")" -- units; }
 
 host_with_package h1

@@ -62,7 +62,7 @@ refuses() { # VERSION TEXT: fails, says why, leaves nothing
         state "$1" | contains "failed: " || return 1
         state "$1" | contains "$2" || return 1
         h1 journalctl -u "millrace-fetch@kafka-$1" --no-pager -o cat | contains "$2" || return 1
-        [ -z "$(h1 find "$base" -mindepth 1 -name "*$1*" ! -name '*.state.json')" ] || { h1 ls -lA "$base"; return 1; }
+        prints_nothing h1 find "$base" -mindepth 1 -name "*$1*" ! -name '*.state.json'
 }
 
 is_mapped() { # LIBS ARCHIVE CLASS: the class comes from the archive
@@ -113,7 +113,7 @@ check "it is ready" same "ready: " "$(state 4.3.1)"
 check "its jars are there" h1 test -e "$base/kafka-4.3.1/libs/kafka_2.13-4.3.1.jar"
 check "it belongs to the fetcher" same millrace-fetch "$(h1 stat -c %U "$base/kafka-4.3.1/libs")"
 check "a node cannot change it" cannot_be_changed_by kafka
-check "nothing is left behind" same "" "$(h1 find "$base" -maxdepth 1 -name '.*' ! -path "$base")"
+check "nothing is left behind" prints_nothing h1 find "$base" -maxdepth 1 -name '.*' ! -path "$base"
 check "java takes classes from the archive" is_mapped "$base/kafka-4.3.1/libs" "$base/archives/kafka-4.3.1.jsa" kafka.Kafka
 h1 systemctl stop www www-tls
 made() { h1 stat -c '%i %y' "$base/archives/kafka-4.3.1.jsa" "$base/kafka-4.3.1/libs"; }

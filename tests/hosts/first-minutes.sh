@@ -59,7 +59,7 @@ check "a file that is no archive is refused" refuses "was not installed" install
 check "plain HTTP needs a sum" refuses "needs --sha512" install kafka 4.1.0 --from http://127.0.0.1/k.tgz
 check "a login in a URL is refused" refuses "could read the login" install kafka 4.1.0 --from https://a:b@127.0.0.1/k.tgz
 check "refusals leave hostd.yaml unchanged" cmp "$scratch/shipped" "$settings"
-check "refusals leave no files" same "" "$(h1 find /var/cache/millrace /var/lib/millrace-dist -name '*kafka*' 2>&1)"
+check "refusals leave no files" prints_nothing h1 find /var/cache/millrace /var/lib/millrace-dist -name '*kafka*'
 
 check "a release is downloaded and checked" says "the SHA-512 is right" install kafka 4.3.1 || bail "there is no Kafka"
 sed 's/^/# /' "$scratch/said"

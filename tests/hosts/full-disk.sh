@@ -48,7 +48,7 @@ check "the partition has its messages" test "$(count logs -p "$(on_small)")" -gt
 check "it takes new ones" write logs "$(on_small)" 10
 check "the cluster is deleted" eval 'cluster "{id: 0, $claim}" | ctl delete --timeout 300s -f -'
 check "its data is purged" ctl discard "$node"
-check "the disk is empty" wait_for 60 "the purge" eval '[ -z "$(on_small)" ]'
+check "the disk is empty" wait_for 60 "the purge" prints_nothing on_small
 
 check "a broker with one volume starts" starts "{id: 0, class: small, $claim}" || exit
 check "its disk has a reserve" wait_for 30 "the reserve" has_reserve

@@ -359,7 +359,7 @@ test_planted() {
         check "removing a claim with links in it" apply "{\"op\":\"claim.remove\",\"claim\":\"data-a-7\",\"cluster_id\":\"$id\"}"
         check "sets it aside" observes '.host.aside[0].claim' data-a-7
         check "it is purged" apply "$(call millrace Observe | jq -c '.data[0] | fromjson | .host.aside[0] | {op: "claim.purge", storage_class, aside: .name}')"
-        check "which removes it" eval '! h1 test -e '"$data"'/data-a-7 && same "" "$(h1 find '"$data"' -maxdepth 1 -name ".*" ! -name . ! -name .millrace-reserve)"'
+        check "the removed claim leaves no directory" prints_nothing h1 find "$data" -maxdepth 1 \( -name data-a-7 -o -name ".*" \) ! -name .millrace-reserve
         check "and nothing else" same precious "$(h1 cat /root/precious/file)"
         as kafka sh -c "rm -f /run/kafka/a-0/manifest.json && ln -s /etc/shadow /run/kafka/a-0/manifest.json"
         check "a link in place of the runtime copy is not read" observes '.instances["a-0"].running' null

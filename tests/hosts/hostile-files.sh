@@ -18,7 +18,7 @@ kinds() { ctl get kafka -o json | jq -c '[.items[] | .metadata.name + .metadata.
 
 ignored() { # FILE: nothing is said, and nothing done
         sleep 1
-        same "" "$(said)" && nothing_harmed && gone "$1"
+        prints_nothing said && nothing_harmed && gone "$1"
 }
 
 bomb() {
@@ -34,14 +34,14 @@ retained() { example kafka-single | sed "s/min.insync/log.retention.ms: $1\n    
 file_has() { h1 grep -q "$1" /etc/millrace/nodes/my-cluster-kafka-0/server.properties; }
 has_process() { [ "$(property "$1" MainPID)" -gt 0 ]; }
 nothing_of() { # CLUSTER
-        same "" "$(ctl get kafka -A -o json | jq -r '.items[].metadata.name' | grep -x "$1")" &&
-                same "" "$(h1 find /etc/millrace/nodes /var/lib/millrace-data /etc/systemd/system -name "*$1-*")"
+        ctl get kafka -A -o json | jq -r '.items[].metadata.name' | prints_nothing matching -x "$1" &&
+                prints_nothing h1 find /etc/millrace/nodes /var/lib/millrace-data /etc/systemd/system -name "*$1-*"
 }
 
 source_is() { ctl describe kafka my-cluster | contains "$(printf 'source      /etc/millrace/resources.d/%s' "$1")"; }
 memory() { h1 awk '/^RssAnon/ {print $2}' "/proc/$(h1 systemctl show -P MainPID millraced)/status"; }
 small_memory() { [ "$(memory)" -lt 35000 ] || { echo "millraced has $(memory) KiB"; return 1; }; }
-kept() { sleep 1; nothing_harmed && is_ready my-cluster && same "" "$(said | grep 'taken down')"; }
+kept() { sleep 1; nothing_harmed && is_ready my-cluster && prints_nothing eval 'said | matching "taken down"'; }
 
 host_with_package h1
 root=$(root_of h1)
@@ -183,7 +183,7 @@ mark
 { retained 3600000 | head -n 12; sleep 2; retained 3600000 | tail -n +13; } \
         >"$(resources)/cluster.yaml" &
 sleep 1
-check "half a file is not read while it is being written" same "" "$(said)"
+check "half a file is not read while it is being written" prints_nothing said
 wait $!
 check "once it is complete it is taken" wait_for 20 "the file" file_has log.retention.ms=3600000
 example kafka-single >"$(resources)/cluster.yaml"

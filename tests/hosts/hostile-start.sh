@@ -36,7 +36,7 @@ squat() {
 s = socket.socket(); s.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1); s.bind(("0.0.0.0", 9092)); s.listen(); time.sleep(900)'
 }
 
-nothing_runs() { same "" "$(h1 systemctl list-units --plain --no-legend 'kafka@*' 'zookeeper@*')"; }
+nothing_runs() { prints_nothing h1 systemctl list-units --plain --no-legend 'kafka@*' 'zookeeper@*'; }
 is_alive() { same active "$(property millraced ActiveState)" && same 0 "$(property millraced NRestarts)"; }
 is_told_once() { same 1 "$(said | grep -c "$1")"; } # TEXT: though it was tried again
 

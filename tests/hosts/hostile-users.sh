@@ -15,8 +15,10 @@ private="/etc/millrace/nodes /etc/millrace/resources.d /var/lib/millrace /run/ka
 ours="/etc/millrace /var/lib/millrace /var/lib/millrace-dist /var/lib/millrace-data /run/millrace /run/kafka /run/zookeeper
 /usr/lib/millrace /usr/libexec/millrace /usr/bin/millraced /usr/bin/millctl /etc/systemd/system"
 
-readable() { as "$1" find $private /var/lib/millrace-data/*/data -type f -readable 2>/dev/null; } # USER
-writable() { as "$1" find $ours ! -type l -writable 2>/dev/null; }
+# Status 1 is how find, cat and journalctl report a denied access.
+try_as() { as "$1" sh -c '"$@" 2>/dev/null; [ $? -le 1 ]' - "${@:2}"; } # USER CMD...
+readable() { try_as "$1" find $private /var/lib/millrace-data/*/data -type f -readable; } # USER
+writable() { try_as "$1" find $ours ! -type l -writable; }
 reads_all() { [ "$(readable root | wc -l)" -ge 15 ]; }
 
 keys() { # a line of each private key that there is
@@ -35,7 +37,7 @@ told_by_processes() { # FILE of /proc, as root sees it
 }
 environments() { # that USER can read
         local pid
-        for pid in $(processes); do as "$1" cat "/proc/$pid/environ" 2>/dev/null | tr '\0' '\n'; done
+        for pid in $(processes); do try_as "$1" cat "/proc/$pid/environ" | tr '\0' '\n' || return; done
 }
 
 api() { # USER[:GROUP] PATH
@@ -108,17 +110,17 @@ check "and finds keys in them" [ "$(h1 sh -c 'cat /etc/millrace/nodes/*/*.pem' |
 
 # --- files and processes
 
-check "nobody reads none of them" same "" "$(readable nobody)"
-check "nobody writes nothing" same "" "$(writable nobody)"
-check "kafka reads only its node's" same "" "$(readable kafka | grep -E 'zookeeper|/var/lib/millrace/|resources')"
-check "and writes only its volume and its run-time directory" same "" \
-        "$(writable kafka | grep -vE '^(/var/lib/millrace-data/data-my-cluster-kafka-0/data|/run/kafka/my-cluster-kafka-0)(/|$)')"
+check "another user reads no file of the cluster" prints_nothing readable nobody
+check "another user writes no file of millrace" prints_nothing writable nobody
+check "kafka reads only its node's" prints_nothing eval 'readable kafka | matching -E "zookeeper|/var/lib/millrace/|resources"'
+check "user kafka writes only its volume and its run-time directory" \
+        lacks -vE '^(/var/lib/millrace-data/data-my-cluster-kafka-0/data|/run/kafka/my-cluster-kafka-0)(/|$)' -- writable kafka
 check "no key is in a command line" quiet told_by_processes cmdline
 check "nor in an environment" quiet told_by_processes environ
-check "nobody reads no environment" same "" "$(environments nobody)"
+check "another user reads no environment" prints_nothing environments nobody
 check "nor does kafka read the daemon's" fails as kafka cat "/proc/$(property millraced MainPID)/environ"
 check "no key is in the journal" quiet h1 journalctl -q --no-pager -o cat
-check "nobody reads no journal" same "" "$(as nobody journalctl -q --no-pager -u millraced 2>/dev/null)"
+check "another user reads no journal" prints_nothing try_as nobody journalctl -q --no-pager -u millraced
 check "no core is written" same 0 "$(property millraced LimitCORE)"
 
 # --- the local API and the bus

@@ -21,7 +21,7 @@ pool() { # NAME REPLICAS [CLUSTER]
                 labels: {strimzi.io/cluster: ${3:-my-cluster}}}, spec: {replicas: $2, roles: [broker], storage: $storage}}"
 }
 soon() { wait_for 180 "$*" "$@"; }
-brokers_are() { same "$*" "$(h1 ls /etc/millrace/nodes | sed -n '/zookeeper/d; s/^my-cluster-//p' | xargs)"; }
+brokers_are() { h1 ls /etc/millrace/nodes | sed -n '/zookeeper/d; s/^my-cluster-//p' | prints "$*" xargs; }
 ready() { ctl wait kafka my-cluster --timeout 4m; }
 send() { seq "$2" "$3" | ctl kafka produce "$1"; }                                     # TOPIC FIRST LAST
 has_messages() { same "$(seq "$2")" "$(ctl kafka consume "$1" | sort -n)"; }           # TOPIC COUNT

@@ -61,7 +61,7 @@ test_lag() {
         check "an account without access to the socket gets nothing" fails h1 runuser -u daemon -- millctl kafka topics
         check "the exporter is turned on" change "/^  kafka:/i\  kafkaExporter: {topicExcludeRegex: ^__, groupRegex: '^[a-z]+\$'}"
         check "the metrics have the lag" lag_is 60
-        check "the filters apply" same "" "$(api /metrics | grep -e __consumer_offsets -e test-1)"
+        check "the filters apply" lacks -e __consumer_offsets -e test-1 -- api /metrics
         check "the metrics follow a commit" eval 'ctl kafka groups reset readers --to +50 --yes && lag_is 10'
         mark
         check "a bad filter is logged" eval 'change "s/: ^__,/: (,/" && wait_for 30 "the warning" journal_says "topicExcludeRegex: .* is missing"'
@@ -70,7 +70,7 @@ test_lag() {
                 --add-config leader.replication.throttled.rate=999999
         check "the exporter is turned off" change /kafkaExporter/d
         calm "the exporter: done"
-        check "its metrics are gone" same "" "$(api /metrics | grep -e ^kafka_ -e ^millrace_exporter)"
+        check "its metrics are gone" lacks -e ^kafka_ -e ^millrace_exporter -- api /metrics
         check "nothing was restarted" same "$before" "$(pid)"
 }
 
@@ -124,7 +124,8 @@ test_reboot() {
 
 test_claim() {
         check "the cluster is deleted" ctl delete -f - <"$spec"
-        check "its unit and files are gone" same "" "$(units)$(h1 find /etc/millrace/nodes -mindepth 1)"
+        check "the deleted cluster has no unit" no_units
+        check "the deleted cluster has no files" prints_nothing h1 find /etc/millrace/nodes -mindepth 1
         check "its claim stays" same "$identity" "$(meta)"
         check "it is applied once more" ctl apply -f - <"$spec"
         calm "applied once more: ready"
@@ -132,7 +133,7 @@ test_claim() {
         check "and the messages" same 100 "$(read_all)"
         check "with deleteClaim" eval 'change "s/deleteClaim: false/deleteClaim: true/" && settles'
         check "it is deleted" ctl delete -f - <"$spec"
-        check "with its claim" same "" "$(h1 ls /var/lib/millrace-data)"
+        check "the deleted cluster has no claim" prints_nothing h1 ls /var/lib/millrace-data
 }
 
 host_with_package h1

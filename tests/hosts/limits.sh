@@ -131,7 +131,7 @@ test_administrator() {
         check "his stays in force, and what he does not set is ours" eval 'same "1258291200 1.00" "$(memory_limit "$unit") $(processors "$unit")"'
         h1 sh -c "rm $dropins/override.conf; systemctl daemon-reload"
         check "without it, ours is" same 1153433600 "$(memory_limit "$unit")"
-        check "nothing is kept elsewhere" eval 'same "" "$(h1 sh -c "ls -d /etc/systemd/system.control/$unit.d /run/systemd/system.control/$unit.d 2>/dev/null")"'
+        check "nothing is kept elsewhere" h1 test ! -e "/etc/systemd/system.control/$unit.d" -a ! -e "/run/systemd/system.control/$unit.d"
         check "all that with the same process" same "$before" "$(pids "$unit")"
 }
 

@@ -70,7 +70,8 @@ counts_partitions() {
                         millrace_partitions_under_replicated == 6 + $n and millrace_partitions_under_min_isr == 2 + $n"
 }
 # Strimzi's name for the expiry ends in an abbreviated unit.
-format_problems() { api /metrics | "$programs/promtool" check metrics 2>&1 | grep -v '^strimzi_certificate.*abbreviated units'; }
+# promtool's status 3 means that it has findings.
+format_problems() { api /metrics | { "$programs/promtool" check metrics 2>&1 || [ $? = 3 ]; } | matching -v '^strimzi_certificate.*abbreviated units'; }
 
 programs=$("$MILLRACE_REPOSITORY/tests/stack/prometheus") || bail "there is no Prometheus"
 set_up "the agent" extras_fetch
@@ -88,7 +89,7 @@ check "Prometheus starts" prometheus_start
 check "the topics exist" ctl wait kafkatopic strict spare single --timeout 120s
 check "a backup is made" h1 sh -c 'echo a-long-passphrase-for-tests >/root/pass && chmod 600 /root/pass &&
         millctl backup /root/backup --passphrase-file /root/pass'
-check "promtool accepts the daemon's metrics" same "" "$(format_problems)"
+check "promtool accepts the daemon's metrics" prints_nothing format_problems
 check "one job scrapes a node on each host" holds 'count(count by (node_name) (up{job="millrace-nodes"} == 1)) == 3' || bail "nothing is scraped"
 check "their series have the labels of Strimzi's queries" holds 'count(kafka_server_replicamanager_leadercount{namespace="default",
         strimzi_io_cluster="my-cluster", strimzi_io_kind="Kafka", strimzi_io_name="my-cluster-kafka", container="kafka",

@@ -96,5 +96,5 @@ check "wait does not report Ready with a frozen broker" exits 3 "timed out" ctl 
 check "plan names the frozen broker" wait_for 60 "the plan" exits 0 "waits    $(nodes_on h3) is not ready" ctl plan
 host crash h2 h3
 check "plan names a lost quorum" wait_for 60 "the plan" exits 0 "waits    the quorum needs 2 of 3 voters" ctl plan
-check "a cluster without a quorum is not merely Degraded" same "" "$(condition my-cluster Degraded)"
+check "a cluster without a quorum is not merely Degraded" prints_nothing condition my-cluster Degraded
 host crash h1

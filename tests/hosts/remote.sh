@@ -43,9 +43,9 @@ whole() { diff <(h2 millctl logs "$node" "$@") <(h1 millctl logs "$node" "$@"); 
 check "the log is that of its host" wait_for 10 "equal logs" whole
 check "it has Kafka's lines" host_says "Kafka Server started" h1 millctl logs "$node"
 check "--lines takes the end" wait_for 10 "equal ends" whole --lines 3
-check "--since takes a time" same "" "$(h1 millctl logs "$node" --since tomorrow 2>&1)"
+check "--since takes a time" prints_nothing eval 'h1 millctl logs "$node" --since tomorrow 2>&1'
 check "a time that is none is refused" host_refuses "--since takes" h1 millctl logs "$node" --since soon
-check "other units are not served" same "" "$(h1 millctl logs ssh --host h2 2>&1)"
+check "other units are not served" prints_nothing eval 'h1 millctl logs ssh --host h2 2>&1'
 h1 timeout 600 millctl logs "$node" -f --lines 0 >"$scratch/followed" 2>&1 &
 follower=$!
 write_more() { h1 millctl kafka topics create "t$((++made))" --replicas 1 && grep -q "Created log for partition t" "$scratch/followed"; }

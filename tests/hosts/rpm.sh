@@ -168,7 +168,7 @@ check "dependencies that are not there are named" refused_without_base
 check "nothing was installed" gone /usr/bin/millraced
 check "what is missing to build and run it is found out, and named" lacks_packages
 check "what the host has" rpm_there -i --nodeps /var/tmp/base.rpm
-check "with it nothing is missing" same "" "$(repository dependencies build run 2>&1)"
+check "with it nothing is missing" prints_nothing eval 'repository dependencies build run 2>&1'
 check "all dependencies are resolved" rpm_there -i /var/tmp/millrace.rpm
 check "its files are as they were packed" rpm_there -V millrace
 h1 rm /etc/debian_version

@@ -23,7 +23,7 @@ create_topics() {
 }
 topics_remain() {
         [ -s "$scratch/created" ] && h1 kcat -L -J -b "$bootstrap" | jq -r '.topics[].topic' >"$scratch/topics" &&
-                same "" "$(grep -vxFf "$scratch/topics" "$scratch/created")"
+                prints_nothing matching -vxFf "$scratch/topics" "$scratch/created"
 }
 grow_and_kill() {
         apply cluster 5 && wait_for 300 "the roll" h1 grep -qs '^server\.4' "$(directory zookeeper 0)/zoo.cfg" &&

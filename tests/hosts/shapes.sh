@@ -338,7 +338,7 @@ test_device() {
         h1 mv "/etc/systemd/system/$mount" /root/
         h1 systemctl daemon-reload
         check "without its disk it does not start" fails h1 systemctl start "$(unit one-0)"
-        check "and nothing is written in its place" same "" "$(h1 ls -A "$where")"
+        check "and nothing is written in its place" prints_nothing h1 ls -A "$where"
         h1 mv "/root/$mount" /etc/systemd/system/
         h1 systemctl daemon-reload
         h1 systemctl start "$(unit one-0)"

@@ -272,9 +272,9 @@ test_deleted() {
         claims=$(h1 ls /var/lib/millrace-data | wc -l)
         check "the cluster is deleted" ctl delete -f - <"$spec"
         check "its resources are gone" wait_for 120 "the end" eval 'ctl get kafka,kafkauser -o json | jq -e ".items == []"'
-        check "no unit is left" same "" "$(units)"
-        check "nor a file of a node" same "" "$(h1 find /etc/millrace/nodes -mindepth 1)"
-        check "nor a drop-in" same "" "$(h1 find /etc/systemd/system -name '*my-cluster*')"
+        check "no unit is left" prints_nothing units
+        check "no file of a node is left" prints_nothing h1 find /etc/millrace/nodes -mindepth 1
+        check "no drop-in is left" prints_nothing h1 find /etc/systemd/system -name '*my-cluster*'
         check "only the CAs' secrets stay, for the kept claims" same "$(echo my-cluster-{clients,cluster}-ca{,-cert})" \
                 "$(ctl secret list | grep -o '^my-[^ ]*' | xargs)"
         check "the claims are kept" eval 'same 6 $claims && same 6 "$(h1 ls /var/lib/millrace-data | wc -l)"'

@@ -52,7 +52,7 @@ delete() { # WHAT
         mark
         check "$1: the cluster is deleted" ctl delete --timeout 700s -f - <"$spec"
         note "$1: gone after $(since "$from") s; $(logged 'still listens after') of the nodes were killed"
-        check "$1: no node is left" same "" "$(pids_on h1 h2)"
+        check "$1: no node is left" prints_nothing eval 'units_on h1 && units_on h2'
         check "$1: no node ran into its stop timeout" same 0 "$(logged "stop-sigterm' timed out\|Timed out waiting for the controller")"
 }
 

@@ -7,7 +7,7 @@ export MILLRACE_VERSIONS=3.9.2
 shipped=$MILLRACE_REPOSITORY/tests/golden/parity/zk-kafka-persistent.yaml
 
 # What it says of the test's host aside: there is but one, and its disk is small.
-without_effect() { condition my-cluster Warning | grep -v -E '^True (SharedHost|DiskTooSmall): '; }
+without_effect() { condition my-cluster Warning | matching -v -E '^True (SharedHost|DiskTooSmall): '; }
 
 host_with_package h1
 root=$(root_of h1)
@@ -15,7 +15,7 @@ cp "$shipped" "$root/etc/millrace/resources.d/kafka-persistent.yaml"
 check "it becomes ready" settles 600
 check "it has the three brokers and three ZooKeeper nodes it asks for" same 6 "$(units | wc -l)"
 check "they are of the version it asks for" eval 'command_line "$(kafka 0)" | contains kafka-3.9.2/libs'
-check "all of it has an effect" same "" "$(without_effect)"
+check "all of it has an effect" prints_nothing without_effect
 check "messages go through its plain listener" passes h1:9092 demo -X allow.auto.create.topics=true
 h1 sh -c "umask 077 && millctl secret get my-cluster-cluster-ca-cert -o /root/ca" >/dev/null
 check "and through the one with TLS" passes h1:9093 demo -X security.protocol=ssl -X ssl.ca.location=/root/ca/ca.crt

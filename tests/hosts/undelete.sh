@@ -20,7 +20,7 @@ authority() { ctl get secret my-cluster-cluster-ca-cert -o json | jq -er '.data[
 ids() { ctl undelete | awk '/my-cluster/ {print $1}' | uniq; }
 lists() { same "$1" "$(ctl undelete | grep -c my-cluster)"; } # NUMBER
 refuses() { { ! ctl undelete "$1" 2>&1; } >"$scratch/said" && contains "$2" <"$scratch/said"; } # NAME TEXT
-is_bare() { same "" "$(h1 ls -A "$1")"; } # DIRECTORY
+is_bare() { prints_nothing h1 ls -A "$1"; } # DIRECTORY
 hostd_setting() { printf '%s\n' "$@" >>"$(root_of h1)/etc/millrace/hostd.yaml"; }
 
 test_directories() {

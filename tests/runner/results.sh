@@ -49,6 +49,12 @@ system_script 'at_exit "touch build-clean"' 'check a true' 'kill "$RUNNER"; whil
 check "an interrupted run fails" red "the run stopped early" sh -c 'RUNNER=$$ exec tests/run cluster/case'
 check "an interrupted script cleans up" rm "$copy/build-clean"
 
+check "a query without output prints nothing" prints_nothing true
+check_fails "a failed query does not count as empty" prints_nothing false
+check_fails "a failed query does not count as empty after a filter" prints_nothing eval 'false | matching a'
+check_fails "a query with output does not count as empty" prints_nothing echo a
+check_fails "two failed queries are not the same" same "$(false)" "$(false)"
+
 check "a search for a secret passes without it" lacks secret -- echo text
 check_fails "a search for a secret fails with it" lacks secret -- echo a secret
 check_fails "a search for a secret fails when its source does" lacks secret -- sh -c 'echo text; false'

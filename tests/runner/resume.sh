@@ -24,5 +24,5 @@ check "an uncommitted change makes all jobs pending" same "cluster/a cluster/b" 
 commit
 check "one job passes on the next commit" green "1 passed" tests/run cluster/b
 check "the other job is pending since that commit" same cluster/a "$(pending HEAD)"
-check "no job is pending since the first commit" same "" "$(pending "$first")"
+check "no job is pending since the first commit" prints_nothing pending "$first"
 check "an unknown commit is refused" ends_with 2 "is not a commit" tests/run pending typo

@@ -56,7 +56,7 @@ step_logged() { # LINE: * stands for anything
 # --- settled: the resource as it is now is Ready, and a plan is empty
 
 plans() { ctl plan | sed '/^#/d; /^waits  /d; /^Nothing to do\( now\)\?\.$/d'; }
-unplanned() { same "" "$(plans)"; }
+unplanned() { prints_nothing plans; }
 is_changing() { [[ $(condition "$1" Reconciling) == True* ]]; }
 is_ready() { condition "${1:-my-cluster}" Ready | contains "True " && is_observed "${1:-my-cluster}" && ! is_changing "${1:-my-cluster}"; }
 is_observed() { ctl get kafka "$1" -o json | jq -e '.status.observedGeneration == .metadata.generation'; }
@@ -89,7 +89,7 @@ pids() { # UNIT...
 }
 all_pids() { pids $(units); }
 units() { h1 systemctl list-units --plain --no-legend 'kafka@*' 'zookeeper@*' | cut -d' ' -f1 | sort; }
-no_units() { same "" "$(units)"; }
+no_units() { prints_nothing units; }
 kept_running() { same "$1" "$(all_pids)"; } # PIDS
 started_anew() { [ "$(property "$1" MainPID)" != "$2" ] && [ "$(property "$1" ActiveState)" = active ]; } # UNIT PID
 state_of() { property "$1" ActiveState; }

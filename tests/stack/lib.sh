@@ -94,16 +94,20 @@ check_fails() { # NAME CMD...
 
 fails() { ! "$@"; }
 
+# A failed query gives an empty string, so that is never a match. Use "prints" if the expected text may be empty.
 same() { # EXPECTED ACTUAL
+        [ -n "$1" ] || { echo "the expected text is empty; found: $2"; return 1; }
         [ "$1" = "$2" ] || { echo "expected: $1"; echo "found:    $2"; return 1; }
 }
 
-# CMD succeeds with an empty output.
-prints_nothing() { # CMD...
-        local output
-        output=$("$@") || { echo "the query ended with status $?: $*"; echo "$output"; return 1; }
-        [ -z "$output" ] || { echo "expected nothing, found: $output"; return 1; }
+# CMD succeeds with exactly this output.
+prints() { # EXPECTED CMD...
+        local printed
+        printed=$("${@:2}") || { echo "the query ended with status $?: ${*:2}"; echo "$printed"; return 1; }
+        same "'$1'" "'$printed'"
 }
+
+prints_nothing() { prints "" "$@"; } # CMD...
 
 # grep as a filter: no match is not a failure.
 matching() { grep "$@" || [ $? = 1 ]; } # GREP-ARGUMENT...

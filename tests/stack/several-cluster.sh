@@ -186,7 +186,7 @@ scenario_drain_to() { # HOST NEW
         check "$1 is drained" ctl host drain "$1"
         check "its nodes move to $2" wait_for 400 "the move" eval "same '$nodes' \"\$(nodes_on $2)\""
         check "all nodes know the new address" settles 400
-        check "no data is left on $1" same "" "$(ls "$(root_of "$1")/var/lib/millrace-data")"
+        check "no data is left on $1" prints_nothing ls "$(root_of "$1")/var/lib/millrace-data"
         note_gap "the move from $1 to $2"
         check "$1 is removed" ctl host remove "$1"
 }
@@ -217,7 +217,7 @@ scenario_replace() { # LOST NEW OTHER
 
 scenario_lost_host_returns() { # LOST
         check "$1 comes back after all" host boot "$1"
-        check "its old nodes are stopped" wait_for 120 "the units to go" eval "same '' \"\$(units_on $1)\""
+        check "its old nodes are stopped" wait_for 120 "the units to go" prints_nothing units_on "$1"
         check "their data stays" eval "ls $(root_of "$1")/var/lib/millrace-data/*/data/* >/dev/null"
         calm "the cluster is as before"
         check "$1 is removed" ctl host remove "$1"

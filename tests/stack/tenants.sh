@@ -22,7 +22,7 @@ may() { echo "authorization: {type: simple, acls: [{resource: {type: topic, name
 
 # "PARTITIONS REPLICAS", or nothing.
 shape() { client "kcat -L -J -m 20 -b $plain" | jq -r --arg name "$1" '.topics[] | select(.topic == $name) | "\(.partitions | length) \([.partitions[].isrs | length] | min)"'; }
-has_shape() { same "$2" "$(shape "$1")"; }
+has_shape() { prints "$2" shape "$1"; }
 gets_shape() { wait_for 30 "the topic $1" has_shape "$@"; }
 configs() { tool kafka.admin.ConfigCommand --bootstrap-server "$plain" "$@"; }
 topics() { tool org.apache.kafka.tools.TopicCommand --bootstrap-server "$plain" "$@"; }

@@ -77,15 +77,27 @@ static void texts_arrive(void **state _unused_) {
         assert_string_equal(text, "STATUS=port 9091");
 }
 
-static void without_a_manager_nothing_happens(void **state _unused_) {
-        Launch launch = {};
+/* The watcher is double-forked, so its start leaves a SIGCHLD. */
+static bool starts_watcher(void) {
+        sigset_t child, before;
 
+        sigemptyset(&child);
+        sigaddset(&child, SIGCHLD);
+        assert_int_equal(sigprocmask(SIG_BLOCK, &child, &before), 0);
+        watcher_start("/nonexistent", &(Launch){});
+
+        bool has_forked = sigtimedwait(&child, NULL, &(struct timespec){}) == SIGCHLD;
+
+        assert_int_equal(sigprocmask(SIG_SETMASK, &before, NULL), 0);
+        return has_forked;
+}
+
+static void the_watcher_starts_only_with_a_valid_socket_address(void **state _unused_) {
+        assert_true(starts_watcher());
         unsetenv("NOTIFY_SOCKET");
-        notify_send("STATUS=lost");
-        watcher_start("/nonexistent", &launch);
+        assert_false(starts_watcher());
         setenv("NOTIFY_SOCKET", "relative", 1);
-        notify_send("STATUS=lost");
-        watcher_start("/nonexistent", &launch);
+        assert_false(starts_watcher());
 }
 
 /* A child plays the main process: it starts the watcher, and later binds the port. */
@@ -159,7 +171,7 @@ static void an_early_end_is_told(void **state _unused_) {
 int main(void) {
         const struct CMUnitTest tests[] = {
                 T(texts_arrive),
-                T(without_a_manager_nothing_happens),
+                T(the_watcher_starts_only_with_a_valid_socket_address),
                 T(ready_follows_the_port),
                 T(an_early_end_is_told),
         };

@@ -35,7 +35,7 @@ sim_libraries += static_library('sim-fleet', files(
   '../platforms/rhel-baremetal/fleet/fleet.c',
   '../platforms/rhel-baremetal/fleet/machines.c',
 ), c_args: ['-include', root / 'tests/sim/world/fleet.h'], kwargs: test_build)
-sim_build = test_build + {'link_with': test_libraries + sim_libraries}
+sim_build = test_build + {'link_with': sim_libraries + test_libraries}
 test_build += {'link_with': test_libraries}
 
 foreach suite, paths : {'unit': unit_tests, 'golden': golden_tests, 'sim': sim_tests}

@@ -223,7 +223,7 @@ static int resolve(const char *what, const char *argument, MrBuf *out, void *use
 int lower_text(Lowering *lowering, const char *node, const char *text, const char **ret,
                bool *ret_is_secret, const char **ret_pending, MrError *err) {
         Scope scope = {.lowering = lowering, .node = node};
-        _cleanup_buf_ MrBuf out = {};
+        _cleanup_(mr_buf_wipe) MrBuf out = {};
 
         int r = strchr(text, '@') ? mr_expand(text, resolve, &scope, &out, err) : 0;
         if (r < 0)

@@ -7,6 +7,7 @@ library_sources += files(
   'log.c',
   'pattern.c',
   'pkcs8.c',
+  'quantity.c',
   'str.c',
 )
 

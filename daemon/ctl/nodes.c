@@ -7,6 +7,7 @@
 #include "ctl/ctl-api.h"
 #include "ctl/table.h"
 #include "sdk/alloc.h"
+#include "sdk/quantity.h"
 #include "sdk/str.h"
 
 static int nodes_of(Ctl *ctl, const MrKind *kind, const char *name, NodeSeen seen, void *userdata) {
@@ -71,7 +72,8 @@ void nodes_print_kept(Ctl *ctl, const MrTree *kept, const char *indent) {
         add_row(&table, indent, (const char *const[]){"NODE", "CLAIM", "SIZE", "CLUSTER"});
         for (size_t i = 0; i < mr_tree_size(kept); i++) {
                 const MrTree *entry = mr_tree_at(kept, i);
-                _cleanup_free_ char *size = size_text(mr_tree_get_int(entry, "size", 0));
+                const char *size = MR_FORMAT_SIZE((uint64_t) mr_tree_get_int(entry, "size", 0),
+                                                  MR_SIZE_QUANTITY);
                 add_row(&table, indent,
                         (const char *const[]){mr_tree_get_string(entry, "node"),
                                               mr_tree_get_string(entry, "claim"), size,

@@ -49,12 +49,3 @@ void table_done(Table *table) {
         free(table->widths);
         *table = (Table){};
 }
-
-char *size_text(int64_t bytes) {
-        static const char *const units[] = {"", "Ki", "Mi", "Gi", "Ti"};
-        size_t i = 0;
-
-        for (; i + 1 < MR_ELEMENTS(units) && bytes > 0 && bytes % 1024 == 0; i++)
-                bytes /= 1024;
-        return mr_strf("%lld%s", (long long) bytes, units[i]);
-}

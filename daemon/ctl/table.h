@@ -23,6 +23,3 @@ void table_add(Table *table, const char *cell);
 void table_print(Table *table, FILE *out);
 void table_done(Table *table);
 #define _cleanup_table_ _cleanup_(table_done)
-
-/* Formats bytes in the largest unit that divides them: "100Gi". The caller frees it. */
-char *size_text(int64_t bytes);

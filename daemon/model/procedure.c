@@ -4,6 +4,7 @@
 
 #include <inttypes.h>
 
+#include "quantity.h"
 #include "str.h"
 
 MrTree *mr_procedure_stored(const MrFacts *facts) {
@@ -67,15 +68,8 @@ void mr_procedure_enter(MrProcedure *procedure, size_t phase, const MrFacts *fac
 }
 
 const char *mr_size_text(MrArena *arena, int64_t bytes) {
-        static const char *const units[] = {"KiB", "MiB", "GiB", "TiB", "PiB"};
-        double size = (double) bytes / 1024;
-        size_t unit = 0;
-
-        if (bytes < 1024)
-                return mr_arena_strf(arena, "%" PRId64 " bytes", bytes);
-        for (; size >= 1024 && unit + 1 < MR_ELEMENTS(units); unit++)
-                size /= 1024;
-        return mr_arena_strf(arena, "%.1f %s", size, units[unit]);
+        return mr_arena_strdup(arena,
+                               MR_FORMAT_SIZE(bytes > 0 ? (uint64_t) bytes : 0, MR_SIZE_PROSE));
 }
 
 static void add_progress(const MrProcedure *procedure, MrTree *progress) {

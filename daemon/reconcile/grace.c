@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "crypto/certificate.h"
+#include "quantity.h"
 
 #define DAYS 7
 #define NUMBER_MAX 100000 /* of any unit; far more than a certificate lives */
@@ -28,27 +29,14 @@ const char *grace_remember(MrArena *arena, const Signing *signing) {
                              : signing->key;
 }
 
-static int64_t unit_sec(char unit, int64_t day_sec) {
-        return unit == 's'   ? 1
-               : unit == 'm' ? 60
-               : unit == 'h' ? 3600
-                             : certificate_days_sec(1, day_sec);
-}
-
 int grace_parse(const char *text, int64_t day_sec, int64_t *ret) {
-        int64_t number;
-
         if (mr_streq(text, "0") || mr_streq(text, "wait")) {
                 *ret = mr_streq(text, "0") ? 0 : NO_END;
                 return 0;
         }
-        if (!text || !mr_matches(text, "[0-9]+[smhd]"))
+        if (!text || !mr_matches(text, "[0-9]+[smhd]") || strtoll(text, NULL, 10) > NUMBER_MAX)
                 return -EINVAL;
-        _cleanup_free_ char *digits = mr_strndup(text, strlen(text) - 1);
-        if (mr_parse_int(digits, &number) < 0 || number > NUMBER_MAX)
-                return -EINVAL;
-        *ret = number * unit_sec(text[strlen(text) - 1], day_sec);
-        return 0;
+        return mr_parse_duration(text, certificate_days_sec(1, day_sec), ret);
 }
 
 int64_t grace_default(int64_t day_sec) {

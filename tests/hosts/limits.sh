@@ -140,7 +140,7 @@ test_administrator() {
 grow() { h1 dd if=/dev/zero of="$claim/ballast" bs=1M count=80 status=none; }
 exceeds() {
         h1 systemctl reload millraced
-        condition my-cluster Warning | grep -E "^True SizeLimitExceeded: data-$node holds (8[0-9]|9[0-9]) MiB, more than its sizeLimit of 64 MiB;"
+        condition my-cluster Warning | grep -E "^True SizeLimitExceeded: data-$node holds (8[0-9]|9[0-9])\.[0-9] MiB, more than its sizeLimit of 64\.0 MiB;"
 }
 test_outgrown() {
         local before=$1

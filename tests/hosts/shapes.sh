@@ -357,7 +357,7 @@ test_growth() { # CLAIM DIRECTORY
         local before
         before=$(pid one-0)
         check "more is asked for than the disk has" change 's/size: 300Mi/size: 500Mi/'
-        check "that is told" wait_for 60 "the warning" warning "$1 asks for 500 MiB, but its disk has 3"
+        check "that is told" wait_for 60 "the warning" warning "$1 asks for 500.0 MiB, but its disk has 3"
         calm "more is asked for"
         mark
         truncate -s 700M "$scratch/blank" && losetup --set-capacity "${loops[1]}"

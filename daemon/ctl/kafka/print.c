@@ -5,6 +5,7 @@
 
 #include "ctl/kafka/kafka.h"
 #include "ctl/table.h"
+#include "sdk/quantity.h"
 
 MrTree *admin_row(Admin *admin, const char *key, const char *value) {
         MrTree *row = mr_tree_append(admin->rows, mr_tree_new_map());
@@ -49,20 +50,12 @@ void admin_note_missing(Admin *admin, const MrTree *found) {
                         admin_problem(admin, mr_tree_string(word), "not found");
 }
 
-static void put_size(double bytes, MrBuf *out) {
-        static const char *const units[] = {"", "Ki", "Mi", "Gi", "Ti", "Pi"};
-        size_t unit = 0;
-
-        for (; bytes >= 1024 && unit + 1 < MR_ELEMENTS(units); unit++)
-                bytes /= 1024;
-        mr_buf_printf(out, "%.*f%s", unit > 0, bytes, units[unit]);
-}
-
 static void add_cell(Table *table, const char *key, const MrTree *value) {
         _cleanup_buf_ MrBuf text = {};
 
         if (value && mr_ends_with(key, "Bytes"))
-                put_size(mr_tree_real(value, 0), &text);
+                mr_buf_puts(&text,
+                            MR_FORMAT_SIZE((uint64_t) mr_tree_int(value, 0), MR_SIZE_COLUMN));
         else
                 (void) mr_tree_text(value, &text);
         TREE_EACH (item, value) {

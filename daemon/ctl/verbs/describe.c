@@ -17,6 +17,7 @@
 #include "model/conditions.h"
 #include "reconcile/report/summary.h"
 #include "sdk/alloc.h"
+#include "sdk/quantity.h"
 #include "sdk/str.h"
 
 #define EVENTS_SHOWN 20U
@@ -78,7 +79,7 @@ static void print_storage(Ctl *ctl, const char *indent, const MrTree *node) {
         for (size_t i = 0; i < mr_tree_size(storage); i++) {
                 const MrTree *entry = mr_tree_at(storage, i);
                 int64_t size = mr_tree_get_int(entry, "size", 0);
-                _cleanup_free_ char *text = size_text(size);
+                const char *text = MR_FORMAT_SIZE((uint64_t) size, MR_SIZE_QUANTITY);
                 fprintf(ctl->out, "%s storage      %s%s%s%s\n", indent,
                         mr_tree_get_string(entry, "claim"), size > 0 ? ", " : "",
                         size > 0 ? text : "",

@@ -4,13 +4,11 @@
 #include "ctl/ctl-api.h"
 #include "ctl/table.h"
 #include "sdk/alloc.h"
-
-#define KIB INT64_C(1024)
+#include "sdk/quantity.h"
 
 static void add_row(Table *table, const MrTree *entry) {
-        int64_t used = mr_tree_get_int(entry, "used", -1),
-                unit = used < 10 * KIB * KIB ? KIB : KIB * KIB;
-        _cleanup_free_ char *size = used < 0 ? NULL : size_text((used + unit - 1) / unit * unit);
+        int64_t used = mr_tree_get_int(entry, "used", -1);
+        const char *size = used < 0 ? NULL : MR_FORMAT_SIZE((uint64_t) used, MR_SIZE_COLUMN);
         const char *host = mr_tree_get_string(entry, "host"),
                    *where =
                            mr_tree_get_string(entry, "device") ?: mr_tree_get_string(entry, "path");

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "inline.h"
+#include "quantity.h"
 #include "str.h"
 
 /* More differences than this are counted, not listed. */
@@ -51,20 +52,13 @@ static bool is_size(const char *label) {
 
 /* As people write them: 2147483648 is 2Gi, 1500 thousandths of a processor are 1500m. */
 static void add_number(MrBuf *text, const char *label, int64_t number) {
-        static const char *const units[] = {"Ti", "Gi", "Mi", "Ki"};
-        int64_t unit = INT64_C(1) << 40;
-
-        if (strstr(label, "cpu") && number > 0) {
+        if (strstr(label, "cpu") && number > 0)
                 mr_buf_printf(text, number % 1000 ? "%" PRId64 "m" : "%" PRId64,
                               number % 1000 ? number : number / 1000);
-                return;
-        }
-        for (size_t i = 0; is_size(label) && i < MR_ELEMENTS(units); i++, unit >>= 10)
-                if (number >= unit && number % unit == 0) {
-                        mr_buf_printf(text, "%" PRId64 "%s", number / unit, units[i]);
-                        return;
-                }
-        mr_buf_printf(text, "%" PRId64, number);
+        else if (is_size(label) && number > 0)
+                mr_buf_puts(text, MR_FORMAT_SIZE((uint64_t) number, MR_SIZE_QUANTITY));
+        else
+                mr_buf_printf(text, "%" PRId64, number);
 }
 
 static bool is_within_character(char c) {

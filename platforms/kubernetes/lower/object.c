@@ -4,6 +4,7 @@
 
 #include "lower.h"
 #include "owner.h"
+#include "quantity.h"
 #include "tracking.h"
 
 #define LABEL_PREFIX "app.kubernetes.io/"
@@ -148,25 +149,8 @@ void object_set_field(MrTree *container, const char *variable, const char *field
         mr_tree_set_string(reference, "fieldPath", field);
 }
 
-/* Uses the unit that gives the smallest whole number. */
 const char *bytes_text(MrArena *arena, uint64_t bytes) {
-        static const struct {
-                const char *suffix;
-                uint64_t size;
-        } units[] = {{"Ti", UINT64_C(1) << 40},      {"Gi", UINT64_C(1) << 30},
-                     {"Mi", UINT64_C(1) << 20},      {"Ki", UINT64_C(1) << 10},
-                     {"T", UINT64_C(1000000000000)}, {"G", UINT64_C(1000000000)},
-                     {"M", UINT64_C(1000000)}};
-
-        const char *suffix = "";
-        uint64_t least = bytes;
-
-        for (size_t i = 0; i < MR_ELEMENTS(units); i++)
-                if (bytes % units[i].size == 0 && bytes / units[i].size < least) {
-                        least = bytes / units[i].size;
-                        suffix = units[i].suffix;
-                }
-        return mr_arena_strf(arena, "%" PRIu64 "%s", least, suffix);
+        return mr_arena_strdup(arena, MR_FORMAT_SIZE(bytes, MR_SIZE_QUANTITY));
 }
 
 const char *milli_text(MrArena *arena, uint64_t milli) {

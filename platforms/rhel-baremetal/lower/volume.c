@@ -8,6 +8,7 @@
 #include "claim.h"
 #include "lower.h"
 #include "owner.h"
+#include "quantity.h"
 #include "rhel-baremetal/names.h"
 #include "space.h"
 #include "str.h"
@@ -107,12 +108,6 @@ void lower_volume(Lowering *lowering, const MrVolume *volume) {
 
 /* --- disks that are too small */
 
-static const char *size_text(MrArena *arena, uint64_t bytes) {
-        if (bytes < UINT64_C(1) << 30)
-                return mr_arena_strf(arena, "%" PRIu64 " MiB", bytes >> 20);
-        return mr_arena_strf(arena, "%.1f GiB", (double) bytes / (1024.0 * 1024 * 1024));
-}
-
 /* A node that dies of a full disk says so only in its own log. */
 static bool is_nearly_full(uint64_t size, uint64_t free) {
         return size > 0 && free < size / 50;
@@ -146,8 +141,8 @@ static void warn_of_claim(Lowering *lowering, const MrVolume *volume, const MrTr
         mr_manifests_warn(
                 lowering->out, "DiskTooSmall",
                 "%s asks for %s, but its disk has %s; use a larger disk, or lower storage.size",
-                volume->claim, size_text(lowering->arena, volume->size),
-                size_text(lowering->arena, capacity));
+                volume->claim, MR_FORMAT_SIZE(volume->size, MR_SIZE_PROSE),
+                MR_FORMAT_SIZE(capacity, MR_SIZE_PROSE));
 }
 
 /* Placement finds this itself where there are several hosts. An offline plan knows no host. */
@@ -181,8 +176,8 @@ static void warn_of_class(Lowering *lowering, const MrVolume *volume, uint64_t a
                 mr_manifests_warn(lowering->out, "DiskTooSmall",
                                   "volumes ask for %s, but the disk of storage class %s has "
                                   "%s; use a larger disk, or lower storage.size",
-                                  size_text(lowering->arena, asked), class,
-                                  size_text(lowering->arena, size));
+                                  MR_FORMAT_SIZE(asked, MR_SIZE_PROSE), class,
+                                  MR_FORMAT_SIZE(size, MR_SIZE_PROSE));
 }
 
 /* sizeLimit is reported, not enforced. Evicting the node, as Kubernetes does, would lose its
@@ -197,13 +192,13 @@ static void warn_of_limit(Lowering *lowering, const MrVolume *volume, const MrTr
                 mr_manifests_warn(lowering->out, "SizeLimitUnknown",
                                   "%s has too many files to measure, so there is no warning when "
                                   "it exceeds its sizeLimit of %s; monitor its size yourself",
-                                  volume->claim, size_text(lowering->arena, volume->size));
+                                  volume->claim, MR_FORMAT_SIZE(volume->size, MR_SIZE_PROSE));
         if (used > volume->size)
                 mr_manifests_warn(lowering->out, "SizeLimitExceeded",
                                   "%s holds %s, more than its sizeLimit of %s; hosts do not "
                                   "enforce the limit: lower the retention, or raise the limit",
-                                  volume->claim, size_text(lowering->arena, used),
-                                  size_text(lowering->arena, volume->size));
+                                  volume->claim, MR_FORMAT_SIZE(used, MR_SIZE_PROSE),
+                                  MR_FORMAT_SIZE(volume->size, MR_SIZE_PROSE));
 }
 
 const char *lower_class_text(const Lowering *lowering, const MrVolume *volume) {

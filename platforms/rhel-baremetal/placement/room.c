@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "board.h"
+#include "quantity.h"
 #include "str.h"
 
 static uint64_t minus(uint64_t a, uint64_t b) {
@@ -16,10 +17,7 @@ static uint64_t plus(uint64_t a, uint64_t b) {
 
 /* The message gives only the need. What is left varies, and each change would rewrite a status. */
 static bool lacks(MrBuf *why, uint64_t bytes, const char *what, const char *name) {
-        const uint64_t mib = bytes / (1 << 20) + (bytes % (1 << 20) > 0);
-
-        return obstacle_add(why, "lacks %" PRIu64 " %s %s%s", mib % 1024 ? mib : mib / 1024,
-                            mib % 1024 ? "MiB" : "GiB", what, name);
+        return obstacle_add(why, "lacks %s %s%s", MR_FORMAT_SIZE(bytes, MR_SIZE_PROSE), what, name);
 }
 
 static bool memory_suffices(const PlaceMachine *machine, const Piece *residents,

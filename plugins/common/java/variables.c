@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "expand.h"
+#include "quantity.h"
 #include "str.h"
 
 #define HEAP "KAFKA_HEAP_OPTS"
@@ -78,12 +79,6 @@ static void apply(MrParts *parts, const JavaOptions *options, const char *name,
 
 #define MEBIBYTE (UINT64_C(1) << 20)
 
-static const char *size_text(MrArena *arena, uint64_t bytes) {
-        return bytes % (1024 * MEBIBYTE) == 0
-                       ? mr_arena_strf(arena, "%" PRIu64 "Gi", bytes / MEBIBYTE / 1024)
-                       : mr_arena_strf(arena, "%" PRIu64 "Mi", bytes / MEBIBYTE);
-}
-
 static bool is_told(const MrParts *parts, const char *message) {
         for (size_t i = 0; i < mr_parts_warnings(parts); i++) {
                 const char *reason, *other;
@@ -105,13 +100,14 @@ static void warn_of_heap(MrParts *parts, const MrWorkload *workload) {
 
         if (limit == 0 || heap <= largest_heap(limit))
                 return;
-        const char *message = mr_arena_strf(
-                arena,
-                "%s: a heap of %s %s the memory limit of %s, so nodes %s killed "
-                "when it fills; lower -Xmx to %" PRIu64 "m or raise the limit",
-                workload->group, size_text(arena, heap),
-                heap < limit ? "is too close to" : "does not fit into", size_text(arena, limit),
-                heap < limit ? "may be" : "are", largest_heap(limit) / MEBIBYTE);
+        const char *message =
+                mr_arena_strf(arena,
+                              "%s: a heap of %s %s the memory limit of %s, so nodes %s killed "
+                              "when it fills; lower -Xmx to %" PRIu64 "m or raise the limit",
+                              workload->group, MR_FORMAT_SIZE(heap, MR_SIZE_QUANTITY),
+                              heap < limit ? "is too close to" : "does not fit into",
+                              MR_FORMAT_SIZE(limit, MR_SIZE_QUANTITY),
+                              heap < limit ? "may be" : "are", largest_heap(limit) / MEBIBYTE);
         if (!is_told(parts, message))
                 mr_parts_warn(parts, "HeapTooLarge", "%s", message);
 }

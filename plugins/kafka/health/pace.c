@@ -5,6 +5,7 @@
 
 #include "cron.h"
 #include "look.h"
+#include "quantity.h"
 
 #define PREFIX "millrace.io/roll-"
 #define WINDOWS_MAX 32
@@ -140,13 +141,12 @@ static MrPace read_pace(const KafkaCluster *cluster, MrRollCause cause) {
                    *pause = find_annotation(cluster, "pause", cause).value;
         MrPair windows = find_annotation(cluster, "windows", cause);
         MrPace pace = {};
+        int64_t pause_sec;
 
         if (batch)
                 pace.batch = mr_streq(batch, "rack") ? INT64_MAX : strtoll(batch, NULL, 10);
-        if (pause)
-                pace.pause_sec = strtoll(pause, NULL, 10) * (mr_ends_with(pause, "h")   ? HOUR_SEC
-                                                             : mr_ends_with(pause, "m") ? MINUTE_SEC
-                                                                                        : 1);
+        if (pause && mr_parse_duration(pause, MR_DAY_SEC, &pause_sec) >= 0)
+                pace.pause_sec = pause_sec;
         if (windows.value && !mr_streq(windows.value, "always")) {
                 pace.closed_sec =
                         closed_sec(windows_of(cluster->resource, windows.value, cluster->arena),

@@ -6,5 +6,6 @@ unit_tests += [
   'base/format',
   'base/log',
   'base/pattern',
+  'base/quantity',
   'base/str',
 ]

@@ -274,11 +274,12 @@ static void test_room(void **state _unused_) {
         s->machines[2].storage = site_yaml(s, "slow: {}");
         s->machines[3].taken_ports = site_yaml(s, "'9094': true");
         assert_string_equal(placed(s), "-");
-        assert_string_equal(node->reason,
-                            "h1 lacks 3 GiB of memory and lacks 60 GiB in the storage class fast "
-                            "and has db-0 on port 9094; h2 lacks 60 GiB in the storage class fast; "
-                            "h3 lacks the storage class fast; h4 has port 9094 in use; h5 lacks "
-                            "the rack label rack");
+        assert_string_equal(
+                node->reason,
+                "h1 lacks 3.0 GiB of memory and lacks 60.0 GiB in the storage class fast "
+                "and has db-0 on port 9094; h2 lacks 60.0 GiB in the storage class fast; "
+                "h3 lacks the storage class fast; h4 has port 9094 in use; h5 lacks "
+                "the rack label rack");
         s->machines[2].storage = site_yaml(s, "fast: {size: 64424509440, free: 64424509440}");
         assert_string_equal(placed(s), "h3");
 

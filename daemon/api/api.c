@@ -4,46 +4,10 @@
 #include <string.h>
 
 #include "api/access/access.h"
-#include "api/discovery/discovery.h"
+#include "api/objects/objects.h"
+#include "api/routes.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
-
-const MrKind *api_kind(const Api *api, const char *group, const char *plural) {
-        for (size_t i = 0; api->kinds[i]; i++)
-                if ((!group || mr_streq(api->kinds[i]->group, group)) &&
-                    mr_streq(api->kinds[i]->plural, plural))
-                        return api->kinds[i];
-        return NULL;
-}
-
-const MrKind *api_kind_named(const MrKind *const *kinds, const char *name) {
-        while (*kinds && !mr_streq((*kinds)->name, name))
-                kinds++;
-        return *kinds;
-}
-
-MrTree *api_object_new(const char *api_version, const char *kind) {
-        MrTree *object = mr_tree_new_map();
-
-        mr_tree_set_string(object, "apiVersion", api_version);
-        mr_tree_set_string(object, "kind", kind);
-        return object;
-}
-
-const char *api_metadata(const MrTree *object, const char *key) {
-        return mr_tree_get_string(mr_tree_get(object, "metadata"), key);
-}
-
-bool api_kind_serves(const MrKind *kind, const char *version) {
-        for (size_t i = 0; kind->versions[i]; i++)
-                if (mr_streq(kind->versions[i], version))
-                        return true;
-        return false;
-}
-
-char *api_version_text(const char *group, const char *version) {
-        return mr_strf("%s%s%s", group, *group ? "/" : "", version);
-}
 
 static void authorize_anonymous(Call *call) {
         if (call->request->certificate)
@@ -106,6 +70,10 @@ void api_screen(void *userdata, const HttpRequest *request, HttpResponse *respon
                           "without the role edit, a body needs a Content-Length of at most 16 KiB");
 }
 
+int api_listen(Api *api, const ApiListener *listener, MrError *err) {
+        return remote_open(api, listener, api_handle, api_screen, err);
+}
+
 static void on_change(void *userdata, const StoreEvent *event) {
         if (mr_streq(event->kind, "Secret"))
                 ((Api *) userdata)->secrets_version = event->version;
@@ -122,6 +90,7 @@ int api_new(Store *store, const MrKind *const *kinds, const char *version, const
         *api = (Api){.store = store,
                      .kinds = kinds,
                      .version = version,
+                     .routes = api_routes,
                      .ops = ops,
                      .userdata = userdata,
                      .subscription = store_subscribe(store, on_change, api),

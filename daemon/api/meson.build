@@ -1,13 +1,13 @@
 core_sources += files(
   'api.c',
-  'call.c',
-  'match.c',
   'routes.c',
 )
 
-subdir('access')
-subdir('discovery')
+# From the bottom up.
 subdir('formats')
 subdir('http')
+subdir('call')
+subdir('access')
 subdir('objects')
+subdir('discovery')
 subdir('operations')

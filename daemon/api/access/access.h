@@ -2,21 +2,13 @@
 
 /* Who calls, what they may do and see, and the log of it. */
 
-#include "api/access/grants.h"
 #include "api/access/redactor.h"
-#include "api/http/tls.h"
-#include "api/private.h"
+#include "api/call/call.h"
 
-/* The TLS listener, and what only it needs. */
-struct Remote {
-        Grants *grants;
-        Redactor *redactor;
-        HttpTls *tls;
-        char *url;
-        uint64_t refusals_minute;
-        unsigned n_refusals; /* in that minute */
-};
-
+/* Sets `api->remote`, also if it fails. */
+int remote_open(Api *api, const ApiListener *listener, HttpHandler handler, HttpHandler screen,
+                MrError *err);
+Redactor *remote_redactor(const Remote *remote);
 void remote_free(Remote *remote);
 
 /* Sets the caller from the connection. */
@@ -30,8 +22,5 @@ void call_run(Call *call);
 
 /* Logs a finished call if it is a write. */
 void audit_call(const Call *call);
-void audit_refusal(Remote *remote, const char *address, const char *reason);
 
 void api_handle_kubeconfigs(Call *call); /* {name, role, namespaces, seconds} */
-void api_handle_access_review(Call *call);
-void api_handle_subject_review(Call *call);

@@ -1,6 +1,6 @@
 /* The log of writes and refusals. It never has a request's body, which may hold secrets. */
 
-#include "api/access/access.h"
+#include "api/access/private.h"
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/message-ids.h"

@@ -1,4 +1,4 @@
-#include "api/access/access.h"
+#include "api/access/private.h"
 #include "sdk/str.h"
 
 void call_identify(Call *call) {

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "api/access/access.h"
+#include "api/access/private.h"
 #include "base/clock.h"
 #include "sdk/str.h"
 

@@ -5,5 +5,4 @@ core_sources += files(
   'kubeconfigs.c',
   'redactor.c',
   'remote.c',
-  'reviews.c',
 )

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "api/private.h"
+#include "api/call/call.h"
 #include "model/secret-text.h"
 #include "model/view-mask.h"
 #include "reconcile/report/mask.h"

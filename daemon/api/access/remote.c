@@ -4,7 +4,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "api/access/access.h"
+#include "api/access/private.h"
 #include "sdk/str.h"
 
 void remote_free(Remote *remote) {
@@ -49,7 +49,8 @@ static int issue_server(Remote *remote, const ApiListener *listener, Credentials
         return grants_issue_server(remote->grants, (MrStrings){names, n}, ret, err);
 }
 
-int api_listen(Api *api, const ApiListener *listener, MrError *err) {
+int remote_open(Api *api, const ApiListener *listener, HttpHandler handler, HttpHandler screen,
+                MrError *err) {
         _cleanup_free_ char *address = mr_strf("%s:%u", listener->address, listener->port);
         _cleanup_(credentials_done) Credentials server = {};
         Remote *remote = api->remote = mr_new(Remote, 1);
@@ -68,8 +69,12 @@ int api_listen(Api *api, const ApiListener *listener, MrError *err) {
                                   .authority = grants_authority(remote->grants),
                                   .accepted_until = accepted_until,
                                   .refused = refused,
-                                  .handler = api_handle,
-                                  .screen = api_screen,
+                                  .handler = handler,
+                                  .screen = screen,
                                   .userdata = api};
         return http_tls_new(&args, fd, &remote->tls, err);
+}
+
+Redactor *remote_redactor(const Remote *remote) {
+        return remote->redactor;
 }

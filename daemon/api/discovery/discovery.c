@@ -5,6 +5,7 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "api/objects/objects.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 

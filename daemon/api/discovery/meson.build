@@ -1,5 +1,4 @@
 core_sources += files(
-  'builtins.c',
   'discovery.c',
   'schemas.c',
   'swagger.c',

@@ -6,7 +6,7 @@
 #include "api/objects/objects.h"
 #include "sdk/str.h"
 
-const MrKind api_definition_kind = {
+static const MrKind definition_kind = {
         .name = "CustomResourceDefinition", .is_data = true, .is_global = true};
 
 static MrTree *definition_new(const Api *api, const MrKind *kind) {
@@ -30,7 +30,7 @@ void api_handle_definitions(Call *call) {
                 return call_fail(
                         call, 405,
                         "the definitions are built into millrace; leave them out of your files");
-        call->kind = &api_definition_kind;
+        call->kind = &definition_kind;
         for (const MrKind *const *kind = call->api->kinds; *kind; kind++) {
                 _cleanup_free_ char *name = mr_strf("%s.%s", (*kind)->plural, (*kind)->group);
                 if ((*kind)->is_data)

@@ -2,7 +2,7 @@
 
 /* What the handlers of objects share: selecting, presenting, patching and watching. */
 
-#include "api/private.h"
+#include "api/call/call.h"
 
 /* Which objects a list or a watch has. NULL members select all. */
 typedef struct Selector {
@@ -36,15 +36,12 @@ void call_answer_object(Call *call, unsigned status, MrTree *take_object);
 /* Answers with the selected values of a list or map. */
 void call_answer_list(Call *call, MrTree *take_objects, int64_t version);
 
-/* The next four send the response if they fail, and return a negative errno. */
-int call_get_stored(Call *call, StoreResource *ret);
+/* The next three send the response if they fail, and return a negative errno. */
 /* Applies the request's JSON patch or merge patch. */
 int call_patch(Call *call, MrTree **object);
 int call_patch_secret(Call *call, MrTree **secret);
 /* The object's kind, namespace and name must match the path. */
 int call_check_object(Call *call, MrTree *object);
-/* Clients cannot read CA keys. So a Secret that is written without any gets the stored ones. */
-void call_keep_hidden(const Call *call, MrTree *object);
 /* These validate and store an object, and send the response. */
 void call_create(Call *call, const MrTree *object);
 void call_update(Call *call, const MrTree *object);
@@ -56,7 +53,27 @@ int api_read_secrets(const Api *api, const char *ns, const char *name, MrTree **
 MrTree *api_read_events(const Api *api, bool is_limited, int64_t *version);
 
 /* Kinds that are computed, and not stored. */
-extern const MrKind api_event_kind, api_namespace_kind, api_definition_kind;
+extern const MrKind api_event_kind, api_namespace_kind;
 
 void api_handle_events(Call *call);
 void api_handle_namespaces(Call *call);
+void api_handle_resource(Call *call);
+void api_handle_secrets(Call *call);
+void api_start_watch(Call *call);
+void api_end_watches(Api *api);
+
+/* Validates the object and adds its warnings to the response. If the object is refused, sends the
+ * response and returns a negative errno. */
+int call_admit(Call *call, const MrTree *object);
+/* Reads the options from the query string. If they are invalid, sends the response and returns a
+ * negative errno. */
+int call_read_options(Call *call);
+/* Reads the options of a DELETE and checks its preconditions against the stored object. */
+int call_read_deletion(Call *call, const MrTree *stored);
+/* Checks that uid and resourceVersion, if given, match the stored object. */
+int call_check_same(Call *call, const MrTree *conditions, const MrTree *stored);
+
+/* Count `i` up from 0 until the result is NULL. */
+const Builtin *api_builtin(const Api *api, size_t i);
+/* Answers a request for a kind or a path that is not served. */
+void call_refuse_unknown(Call *call);

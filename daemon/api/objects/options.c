@@ -4,7 +4,7 @@
 #include <errno.h>
 #include <string.h>
 
-#include "api/private.h"
+#include "api/objects/objects.h"
 #include "sdk/str.h"
 
 #define MANAGER_LENGTH_MAX 128U

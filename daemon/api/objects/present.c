@@ -37,9 +37,10 @@ static MrTree *prepare(const Presenter *presenter, MrTree *take_object) {
 
         mr_tree_set_string(object, "apiVersion", presenter->api_version);
         api_hide_values(object);
-        MrTree *shown = presenter->is_masked
-                                ? redactor_copy(presenter->api->remote->redactor, NULL, object)
-                                : TAKE(object);
+        MrTree *shown =
+                presenter->is_masked
+                        ? redactor_copy(remote_redactor(presenter->api->remote), NULL, object)
+                        : TAKE(object);
         if (presenter->kind->is_global)
                 mr_tree_remove(mr_tree_get(shown, "metadata"), "namespace");
         return shown;

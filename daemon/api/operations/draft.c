@@ -1,6 +1,7 @@
 /* For an editor without a YAML library: the spec of a resource as text, and the plan for an edited
  * text or its saving. Unlike an apply, a draft replaces the whole spec. */
 
+#include "api/objects/objects.h"
 #include "api/operations/operations.h"
 #include "reconcile/report/inline.h"
 #include "reconcile/report/summary.h"

@@ -1,4 +1,5 @@
 core_sources += files(
+  'access-reviews.c',
   'approvals.c',
   'draft.c',
   'fresh.c',

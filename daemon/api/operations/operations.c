@@ -3,6 +3,7 @@
 #include <errno.h>
 
 #include "api/access/access.h"
+#include "api/objects/objects.h"
 #include "api/operations/operations.h"
 #include "base/clock.h"
 #include "base/log.h"

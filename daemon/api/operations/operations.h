@@ -1,8 +1,8 @@
 #pragma once
 
-/* The handlers of routes that Kubernetes does not have. Braces show the body of a request. */
+/* The handlers of routes that serve no objects. Braces show the body of a request. */
 
-#include "api/private.h"
+#include "api/call/call.h"
 
 void api_handle_health(Call *call);
 /* Prometheus' HTTP service discovery. */
@@ -38,3 +38,6 @@ void api_add_summaries(MrTree *plans);
 void api_handle_draft(Call *call);
 void api_handle_view(Call *call); /* plan, describe, events, record, traffic */
 void api_handle_fresh(Call *call);
+
+void api_handle_access_review(Call *call);
+void api_handle_subject_review(Call *call);

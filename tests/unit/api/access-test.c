@@ -9,6 +9,7 @@
 #include <cmocka.h>
 
 #include "api/access/access.h"
+#include "api/routes.h"
 #include "base/file.h"
 #include "fixture.h"
 #include "sdk/str.h"

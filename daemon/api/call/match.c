@@ -3,7 +3,7 @@
 #include <errno.h>
 #include <string.h>
 
-#include "api/private.h"
+#include "api/call/call.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 
@@ -93,7 +93,7 @@ static void read_parts(Call *call) {
 }
 
 int route_find(Call *call, const char *method, const char *path) {
-        const Route *first = api_routes;
+        const Route *first = call->api->routes;
 
         if (split_path(call, path) < 0)
                 return -ENOENT;

@@ -3,7 +3,7 @@
 /* Internals of the local API: a parsed request, and the helpers that answer it. */
 
 #include "api/api.h"
-#include "api/routes.h"
+#include "api/call/match.h"
 #include "sdk/list.h"
 
 #define APPLY_PATCH "application/apply-patch+yaml"
@@ -19,6 +19,7 @@ struct Api {
         Store *store;
         const MrKind *const *kinds;
         const char *version;
+        const Route *routes;
         const ApiOps *ops;
         void *userdata;
         List watches;
@@ -76,29 +77,11 @@ void call_fail_error(Call *call, int r, const MrError *err);
 void call_refuse_method(Call *call);
 /* Parses the body as a map. On failure, sends the response and returns a negative errno. */
 int call_body(Call *call, MrTree **ret);
-
-/* Validates the object and adds its warnings to the response. If the object is refused, sends the
- * response and returns a negative errno. */
-int call_admit(Call *call, const MrTree *object);
-
-/* Reads the options from the query string. If they are invalid, sends the response and returns a
- * negative errno. */
-int call_read_options(Call *call);
-/* Reads the options of a DELETE and checks its preconditions against the stored object. */
-int call_read_deletion(Call *call, const MrTree *stored);
-/* Checks that uid and resourceVersion, if given, match the stored object. */
-int call_check_same(Call *call, const MrTree *conditions, const MrTree *stored);
+/* Reads the object that the path names, and fails in the same way. */
+int call_get_stored(Call *call, StoreResource *ret);
 
 /* "GROUP/VERSION", or "VERSION" for the core group, whose name is empty. The caller frees it. */
 char *api_version_text(const char *group, const char *version);
-/* Removes CA keys from a Secret and encodes its values as base64, as Kubernetes does. Leaves other
- * kinds unchanged. */
-void api_hide_values(MrTree *object);
-
-/* Route handlers. Each sends a complete response. */
-void api_handle_discovery(Call *call);
-void api_handle_resource(Call *call);
-void api_handle_secrets(Call *call);
 
 const MrKind *api_kind(const Api *api, const char *group, const char *plural);
 bool api_kind_serves(const MrKind *kind, const char *version);
@@ -107,5 +90,13 @@ const MrKind *api_kind_named(const MrKind *const *kinds, const char *name);
 MrTree *api_object_new(const char *api_version, const char *kind);
 const char *api_metadata(const MrTree *object, const char *key);
 
-void api_start_watch(Call *call);
-void api_end_watches(Api *api);
+/* Whether the Secret holds the key of a CA, and whether this entry is such a key. */
+bool api_is_authority(const char *name);
+bool api_is_hidden(const char *name, const char *key);
+
+/* Removes CA keys from a Secret and encodes its values as base64, as Kubernetes does. Leaves other
+ * kinds unchanged. */
+void api_hide_values(MrTree *object);
+
+/* Clients cannot read CA keys. So a Secret that is written without any gets the stored ones. */
+void call_keep_hidden(const Call *call, MrTree *object);

@@ -2,7 +2,6 @@
 
 #include <string.h>
 
-#include "api/discovery/discovery.h"
 #include "api/objects/objects.h"
 #include "sdk/str.h"
 

@@ -1,6 +1,8 @@
 /* Answers `kubectl auth can-i` from the table of routes, and `kubectl auth whoami`. */
 
 #include "api/access/access.h"
+#include "api/objects/objects.h"
+#include "api/operations/operations.h"
 #include "sdk/str.h"
 
 static const struct {

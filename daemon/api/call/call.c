@@ -1,10 +1,10 @@
-/* Reads the body of a request, and answers with errors. */
+/* Reads the body and the stored object of a request, and answers with errors. */
 
 #include <errno.h>
 #include <string.h>
 
+#include "api/call/call.h"
 #include "api/formats/formats.h"
-#include "api/private.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 
@@ -138,4 +138,13 @@ int call_body(Call *call, MrTree **ret) {
                 call->subject = mr_strdup(subject_of(call, tree));
         *ret = TAKE(tree);
         return 0;
+}
+
+int call_get_stored(Call *call, StoreResource *ret) {
+        _cleanup_error_ MrError err = MR_ERROR_INIT;
+
+        int r = store_get(call->api->store, call->kind->name, call->ns, call->name, ret, &err);
+        if (r < 0)
+                call_fail_error(call, r, &err);
+        return r;
 }

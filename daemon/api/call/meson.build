@@ -1,0 +1,6 @@
+core_sources += files(
+  'call.c',
+  'hidden.c',
+  'kinds.c',
+  'match.c',
+)

@@ -36,126 +36,14 @@ static int admit(void *userdata, const MrTree *resource, MrTree *warnings, MrErr
         return r;
 }
 
-static int api_plan(void *userdata, const char *kind, const char *ns, const char *name,
-                    MrTree **ret, MrError *err) {
-        return engine_plan(((Site *) userdata)->engine, kind, ns, name, ret, err);
-}
-
-static int api_preview(void *userdata, const MrTree *resources, MrTree **ret, MrError *err) {
-        return engine_preview(((Site *) userdata)->engine, resources, ret, err);
-}
-
 static MrTree *api_file_errors(void *userdata) {
         const Site *site = userdata;
 
         return site->source ? source_list_errors(site->source) : mr_tree_new_list();
 }
 
-static int api_describe(void *userdata, const char *kind, const char *ns, const char *name,
-                        MrTree **ret, MrError *err) {
-        return engine_describe(((Site *) userdata)->engine, kind, ns, name, ret, err);
-}
-
-static int api_verdicts(void *userdata, const char *kind, const char *ns, const char *name,
-                        MrTree **ret, MrError *err) {
-        return engine_verdicts(((Site *) userdata)->engine, kind, ns, name, ret, err);
-}
-
-static int api_traffic(void *userdata, const char *kind, const char *ns, const char *name,
-                       MrTree **ret, MrError *err) {
-        return engine_traffic(((Site *) userdata)->engine, kind, ns, name, ret, err);
-}
-
-static int api_record(void *userdata, const char *kind, const char *ns, const char *name,
-                      MrTree **ret, MrError *err) {
-        return engine_record(((Site *) userdata)->engine, kind, ns, name, ret, err);
-}
-
-static int api_events(void *userdata, const char *kind, const char *ns, const char *name,
-                      MrTree **ret, MrError *err) {
-        return engine_events(((Site *) userdata)->engine, kind, ns, name, ret, err);
-}
-
-static MrTree *api_events_after(void *userdata, int64_t version) {
-        return engine_events_after(((Site *) userdata)->engine, version);
-}
-
 static MrKind api_whole_kind(void *userdata, const MrKind *kind, MrArena *arena) {
         return registry_whole(((Site *) userdata)->args.registry, kind, arena);
-}
-
-static int api_fresh(void *userdata, const char *kind, const char *ns, const char *name,
-                     uint64_t since, MrTree **ret, MrError *err) {
-        return engine_fresh(((Site *) userdata)->engine, kind, ns, name, since, ret, err);
-}
-
-static int api_ok_to_stop(void *userdata, const char *kind, const char *ns, const char *name,
-                          uint64_t since, MrTree **ret, MrError *err) {
-        return engine_ok_to_stop(((Site *) userdata)->engine, kind, ns, name, since, ret, err);
-}
-
-static int api_restart(void *userdata, const char *ns, const char *cluster, const char *node,
-                       const char *reason, MrError *err) {
-        return engine_restart(((Site *) userdata)->engine, ns, cluster, node, reason, err);
-}
-
-static int api_renew(void *userdata, const char *ns, const char *node, const char *reason,
-                     MrError *err) {
-        return engine_renew(((Site *) userdata)->engine, ns, node, reason, err);
-}
-
-static int api_discard(void *userdata, const char *ns, const char *node, const char *reason,
-                       MrError *err) {
-        Engine *engine = ((Site *) userdata)->engine;
-        bool is_removed = engine_is_removed(engine, ns, node);
-
-        int r = engine_discard(engine, ns, node, reason, err);
-        return r < 0 ? r : is_removed;
-}
-
-static int api_distributions(void *userdata, MrTree **ret, MrError *err) {
-        return engine_list_distributions(((Site *) userdata)->engine, ret, err);
-}
-
-static int api_aside(void *userdata, const char *ns, MrTree **ret, MrError *err) {
-        return engine_list_aside(((Site *) userdata)->engine, ns, ret, err);
-}
-
-static int api_undelete(void *userdata, const char *ns, const char *name, MrAnswered done,
-                        void *done_userdata, MrError *err) {
-        return engine_undelete(((Site *) userdata)->engine, ns, name, done, done_userdata, err);
-}
-
-static int api_free_reserve(void *userdata, const char *ns, const char *node, MrAnswered done,
-                            void *done_userdata, MrError *err) {
-        return engine_free_reserve(((Site *) userdata)->engine, ns, node, done, done_userdata, err);
-}
-
-static int api_move(void *userdata, const char *ns, const char *node, const char *host,
-                    MrError *err) {
-        return engine_move(((Site *) userdata)->engine, ns, node, host, err);
-}
-
-static int api_leftovers(void *userdata, const char *ns, MrTree **ret, MrError *err) {
-        return engine_list_kept(((Site *) userdata)->engine, ns, ret, err);
-}
-
-static int api_approve(void *userdata, const char *kind, const char *ns, const char *name,
-                       const char *token, MrError *err) {
-        return engine_approve(((Site *) userdata)->engine, kind, ns, name, token, err);
-}
-
-static int api_withdraw(void *userdata, const char *ns, const MrTree *what, MrTree **ret,
-                        MrError *err) {
-        return engine_withdraw(((Site *) userdata)->engine, ns, what, ret, err);
-}
-
-static int api_review(void *userdata, const MrTree *accepted, MrTree **ret, MrError *err) {
-        return engine_review(((Site *) userdata)->engine, accepted, ret, err);
-}
-
-static void api_backups_changed(void *userdata) {
-        engine_backups_changed(((Site *) userdata)->engine);
 }
 
 static int api_logs(void *userdata, const MrTree *request, MrAnswered done, void *done_userdata,
@@ -167,18 +55,6 @@ static int api_logs(void *userdata, const MrTree *request, MrAnswered done, void
                 return mr_fail(err, MR_INVALID, NULL, "the platform %s serves no logs or files",
                                site->platform->name);
         return ops->logs(engine_platform(site->engine), request, done, done_userdata, err);
-}
-
-static int api_health(void *userdata, bool ready, MrError *err) {
-        return engine_health(((Site *) userdata)->engine, ready, err);
-}
-
-static MrTree *api_targets(void *userdata) {
-        return engine_targets(((Site *) userdata)->engine);
-}
-
-static void api_traffic_metrics(void *userdata, MrBuf *out) {
-        engine_traffic_metrics(((Site *) userdata)->engine, out);
 }
 
 static void api_metrics(void *userdata, MrBuf *out) {
@@ -207,36 +83,37 @@ static void api_metrics(void *userdata, MrBuf *out) {
 static const ApiOps api_ops = {
         .absent_kinds = absent_kinds,
         .admit = admit,
-        .plan = api_plan,
-        .preview = api_preview,
-        .describe = api_describe,
-        .verdicts = api_verdicts,
-        .traffic = api_traffic,
-        .events = api_events,
-        .events_after = api_events_after,
+        .plan = engine_plan,
+        .preview = engine_preview,
+        .describe = engine_describe,
+        .verdicts = engine_verdicts,
+        .traffic = engine_traffic,
+        .events = engine_events,
+        .events_after = engine_events_after,
         .whole_kind = api_whole_kind,
-        .record = api_record,
-        .fresh = api_fresh,
-        .ok_to_stop = api_ok_to_stop,
-        .restart = api_restart,
-        .renew = api_renew,
-        .discard = api_discard,
-        .move = api_move,
-        .leftovers = api_leftovers,
-        .distributions = api_distributions,
-        .aside = api_aside,
-        .undelete = api_undelete,
-        .free_reserve = api_free_reserve,
+        .record = engine_record,
+        .fresh = engine_fresh,
+        .ok_to_stop = engine_ok_to_stop,
+        .restart = engine_restart,
+        .renew = engine_renew,
+        .discard = engine_discard,
+        .is_removed = engine_is_removed,
+        .move = engine_move,
+        .leftovers = engine_list_kept,
+        .distributions = engine_list_distributions,
+        .aside = engine_list_aside,
+        .undelete = engine_undelete,
+        .free_reserve = engine_free_reserve,
         .file_errors = api_file_errors,
-        .approve = api_approve,
-        .withdraw = api_withdraw,
-        .review = api_review,
-        .backups_changed = api_backups_changed,
+        .approve = engine_approve,
+        .withdraw = engine_withdraw,
+        .review = engine_review,
+        .backups_changed = engine_backups_changed,
         .logs = api_logs,
-        .health = api_health,
+        .health = engine_health,
         .metrics = api_metrics,
-        .traffic_metrics = api_traffic_metrics,
-        .targets = api_targets,
+        .traffic_metrics = engine_traffic_metrics,
+        .targets = engine_targets,
 };
 
 static void store_failed(void *userdata, const MrError *err) {
@@ -346,7 +223,7 @@ static int open_servers(Site *site, MrError *err) {
         const ConfigSite *config = site->args.site;
         sd_event *event = site->args.event;
         int r = api_new(site->store, registry_kinds(site->args.registry), MILLRACE_VERSION,
-                        &api_ops, site, &site->api, err);
+                        &api_ops, site->engine, site, &site->api, err);
 
         if (r < 0)
                 return r;

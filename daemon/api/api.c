@@ -84,7 +84,7 @@ void api_attach_event(Api *api, sd_event *event) {
 }
 
 int api_new(Store *store, const MrKind *const *kinds, const char *version, const ApiOps *ops,
-            void *userdata, Api **ret, MrError *err _unused_) {
+            Engine *engine, void *userdata, Api **ret, MrError *err _unused_) {
         Api *api = mr_new(Api, 1);
 
         *api = (Api){.store = store,
@@ -92,6 +92,7 @@ int api_new(Store *store, const MrKind *const *kinds, const char *version, const
                      .version = version,
                      .routes = api_routes,
                      .ops = ops,
+                     .engine = engine,
                      .userdata = userdata,
                      .subscription = store_subscribe(store, on_change, api),
                      .secrets_version = store_version(store)};

@@ -10,7 +10,11 @@
 #include "sdk/platform.h"
 #include "store/store.h"
 
-typedef int (*ApiFresh)(void *userdata, const char *kind, const char *ns, const char *name,
+typedef struct Engine Engine;
+
+typedef int (*ApiView)(Engine *engine, const char *kind, const char *ns, const char *name,
+                       MrTree **ret, MrError *err);
+typedef int (*ApiFresh)(Engine *engine, const char *kind, const char *ns, const char *name,
                         uint64_t since, MrTree **ret, MrError *err);
 
 /* A kind of Kubernetes that the store does not have. */
@@ -23,10 +27,10 @@ typedef struct Builtin {
 } Builtin;
 
 /* A command that a host answers. */
-typedef int (*ApiCommand)(void *userdata, const char *ns, const char *name, MrAnswered done,
+typedef int (*ApiCommand)(Engine *engine, const char *ns, const char *name, MrAnswered done,
                           void *done_userdata, MrError *err);
 
-/* Each callback gets the Api's userdata, runs on the event loop and must not block. The caller owns
+/* Each callback runs on the event loop and must not block. The caller owns
  * the returned trees. A NULL callback answers 501, except that a NULL `admit` accepts everything
  * and a NULL `health` reports healthy. */
 typedef struct ApiOps {
@@ -36,75 +40,66 @@ typedef struct ApiOps {
         int (*admit)(void *userdata, const MrTree *resource, MrTree *warnings, MrError *err);
         /* `plan` returns the steps of the next pass, `describe` the state of the resource. -ENOENT
          * becomes 404. */
-        int (*plan)(void *userdata, const char *kind, const char *ns, const char *name,
-                    MrTree **ret, MrError *err);
+        ApiView plan, describe, verdicts, record, traffic, events;
         /* Plans as if these resources, from store_preview(), were stored. Returns a list of maps
          * {resource, steps, warnings, procedure, error}. */
-        int (*preview)(void *userdata, const MrTree *resources, MrTree **ret, MrError *err);
-        int (*describe)(void *userdata, const char *kind, const char *ns, const char *name,
-                        MrTree **ret, MrError *err);
-        int (*verdicts)(void *userdata, const char *kind, const char *ns, const char *name,
-                        MrTree **ret, MrError *err);
-        int (*record)(void *userdata, const char *kind, const char *ns, const char *name,
-                      MrTree **ret, MrError *err);
-        int (*traffic)(void *userdata, const char *kind, const char *ns, const char *name,
-                       MrTree **ret, MrError *err);
-        int (*events)(void *userdata, const char *kind, const char *ns, const char *name,
-                      MrTree **ret, MrError *err);
+        int (*preview)(Engine *engine, const MrTree *resources, MrTree **ret, MrError *err);
         /* As events_after() of the engine's ring. NULL: there are no events. */
-        MrTree *(*events_after)(void *userdata, int64_t version);
+        MrTree *(*events_after)(Engine *engine, int64_t version);
         /* As registry_whole(). NULL: the kinds are whole. */
         MrKind (*whole_kind)(void *userdata, const MrKind *kind, MrArena *arena);
         ApiFresh fresh, ok_to_stop; /* see engine_fresh() */
         /* Requests a restart of a node or a cluster under the usual restart rules. Either `cluster`
          * or `node` is NULL. */
-        int (*restart)(void *userdata, const char *ns, const char *cluster, const char *node,
+        int (*restart)(Engine *engine, const char *ns, const char *cluster, const char *node,
                        const char *reason, MrError *err);
         /* Lets a node that lost its data start empty. Fails if no data is lost. */
-        int (*renew)(void *userdata, const char *ns, const char *node, const char *reason,
+        int (*renew)(Engine *engine, const char *ns, const char *node, const char *reason,
                      MrError *err);
-        /* Deletes a node's data and starts it empty, once the cluster can spare that copy. Returns
-         * 1 if the node is gone, so that its storage is deleted at once. */
-        int (*discard)(void *userdata, const char *ns, const char *node, const char *reason,
+        /* Deletes a node's data and starts it empty, once the cluster can spare that copy. */
+        int (*discard)(Engine *engine, const char *ns, const char *node, const char *reason,
                        MrError *err);
         /* Does the same, and starts the node on another host. */
-        int (*move)(void *userdata, const char *ns, const char *node, const char *host,
+        int (*move)(Engine *engine, const char *ns, const char *node, const char *host,
                     MrError *err);
+        /* As engine_is_removed(). NULL: no node is. */
+        bool (*is_removed)(Engine *engine, const char *ns, const char *node);
         /* Returns a list of maps {node, claim, cluster, size}. */
-        int (*leftovers)(void *userdata, const char *ns, MrTree **ret, MrError *err);
+        int (*leftovers)(Engine *engine, const char *ns, MrTree **ret, MrError *err);
         /* As engine_list_distributions(). */
-        int (*distributions)(void *userdata, MrTree **ret, MrError *err);
+        int (*distributions)(Engine *engine, MrTree **ret, MrError *err);
         /* As engine_list_aside() and engine_undelete(). */
-        int (*aside)(void *userdata, const char *ns, MrTree **ret, MrError *err);
+        int (*aside)(Engine *engine, const char *ns, MrTree **ret, MrError *err);
         ApiCommand undelete;
         ApiCommand free_reserve; /* as engine_free_reserve() */
         /* As engine_approve() and engine_withdraw(). */
-        int (*approve)(void *userdata, const char *kind, const char *ns, const char *name,
+        int (*approve)(Engine *engine, const char *kind, const char *ns, const char *name,
                        const char *token, MrError *err);
-        int (*withdraw)(void *userdata, const char *ns, const MrTree *what, MrTree **ret,
+        int (*withdraw)(Engine *engine, const char *ns, const MrTree *what, MrTree **ret,
                         MrError *err);
         /* Returns a list of maps {path, message}. */
         MrTree *(*file_errors)(void *userdata);
         /* As engine_review() and engine_backups_changed(). */
-        int (*review)(void *userdata, const MrTree *accepted, MrTree **ret, MrError *err);
-        void (*backups_changed)(void *userdata);
+        int (*review)(Engine *engine, const MrTree *accepted, MrTree **ret, MrError *err);
+        void (*backups_changed)(Engine *engine);
         /* As `logs` of the platform. */
         int (*logs)(void *userdata, const MrTree *request, MrAnswered done, void *done_userdata,
                     MrError *err);
         /* Returns 0 if the daemon is alive, or an error with the reason. With `ready`, every
          * resource must also have had its first pass. */
-        int (*health)(void *userdata, bool ready, MrError *err);
+        int (*health)(Engine *engine, bool ready, MrError *err);
         void (*metrics)(void *userdata, MrBuf *out);         /* Prometheus text format */
-        void (*traffic_metrics)(void *userdata, MrBuf *out); /* those that start readings */
-        MrTree *(*targets)(void *userdata);                  /* as engine_targets() */
+        void (*traffic_metrics)(Engine *engine, MrBuf *out); /* those that start readings */
+        MrTree *(*targets)(Engine *engine);                  /* as engine_targets() */
         const Builtin *absent_kinds;                         /* may be NULL */
 } ApiOps;
 
 typedef struct Api Api;
 
-/* Borrows everything. `kinds` ends with NULL. `version` is the program's. */
+/* Borrows everything. `kinds` ends with NULL. `version` is the program's. `engine` and `userdata`
+ * are only passed to the callbacks. */
 int api_new(Store *store, const MrKind *const *kinds, const char *version, const ApiOps *ops,
-            void *userdata, Api **ret, MrError *err);
+            Engine *engine, void *userdata, Api **ret, MrError *err);
 Api *api_free(Api *api); /* ends all watches; returns NULL; takes NULL */
 DEFINE_CLEANUP(Api *, api_free);
 

@@ -84,7 +84,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
         if (store_secrets_put(store, "default",
                               &(StoreSecretPut){.name = "c-cluster-ca", .values = &key, .n = 1}, 1,
                               NULL) < 0 ||
-            api_new(store, kinds, "0", &ops, NULL, &api, NULL) < 0)
+            api_new(store, kinds, "0", &ops, NULL, NULL, &api, NULL) < 0)
                 abort();
         _cleanup_free_ char *text = mr_strndup((const char *) data, size);
         for (char *rest = text; *rest;)

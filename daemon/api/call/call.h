@@ -21,6 +21,7 @@ struct Api {
         const char *version;
         const Route *routes;
         const ApiOps *ops;
+        Engine *engine;
         void *userdata;
         List watches;
         sd_event *event; /* may be NULL */

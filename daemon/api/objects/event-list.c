@@ -74,7 +74,7 @@ static MrTree *event_new(const MrTree *entry, const char *ns, const MrTree *refe
 
 MrTree *api_read_events(const Api *api, bool is_limited, int64_t *version) {
         _cleanup_(mr_tree_freep) MrTree *entries =
-                api->ops->events_after ? api->ops->events_after(api->userdata, *version) : NULL;
+                api->ops->events_after ? api->ops->events_after(api->engine, *version) : NULL;
         _cleanup_(mr_tree_freep) MrTree *references = mr_tree_new_map();
         MrTree *events = mr_tree_new_list();
 

@@ -24,7 +24,7 @@ void api_handle_approvals(Call *call) {
                 return call_fail(call, 400, "give the kind and name of a resource, and a token");
         if (!call->api->ops->approve)
                 return call_fail(call, 501, "nothing can be approved here");
-        int r = call->api->ops->approve(call->api->userdata, kind, call->ns, name, token, &err);
+        int r = call->api->ops->approve(call->api->engine, kind, call->ns, name, token, &err);
         if (r < 0)
                 return call_fail_error(call, r, &err);
         MrTree *items = mr_tree_new_list();
@@ -45,7 +45,7 @@ void api_handle_withdrawals(Call *call) {
                                  "give either a node, or the kind and name of a resource");
         if (!call->api->ops->withdraw)
                 return call_fail(call, 501, "nothing can be withdrawn here");
-        int r = call->api->ops->withdraw(call->api->userdata, call->ns, body, &items, &err);
+        int r = call->api->ops->withdraw(call->api->engine, call->ns, body, &items, &err);
         if (r < 0)
                 return call_fail_error(call, r, &err);
         answer(call, 200, "WithdrawalList", items);

@@ -44,7 +44,7 @@ static void answer_plans(Call *call, const MrTree *resource) {
         if (!call->api->ops->preview)
                 return call_fail(call, 501, "previews are not available here");
         mr_tree_append(list, mr_tree_copy(resource));
-        int r = call->api->ops->preview(call->api->userdata, list, &plans, &err);
+        int r = call->api->ops->preview(call->api->engine, list, &plans, &err);
         if (r < 0)
                 return call_fail_error(call, r, &err);
         api_add_summaries(plans);

@@ -20,7 +20,7 @@ void api_handle_fresh(Call *call) {
                 return call_fail(call, 400, "since must be 0 or the value of an earlier answer");
         if (!ask)
                 return call_fail(call, 501, "%s is not available here", call->sub);
-        int r = ask(api->userdata, call->kind->name, call->kind->is_global ? "default" : call->ns,
+        int r = ask(api->engine, call->kind->name, call->kind->is_global ? "default" : call->ns,
                     call->name, (uint64_t) since, &tree, &err);
         if (r < 0)
                 return call_fail_error(call, r, &err);

@@ -73,7 +73,7 @@ static void run_command(Call *call, ApiCommand command, const char *missing) {
                 return call_fail(call, 400, "%s", missing);
         if (!command)
                 return call_fail(call, 501, "this command does not exist here");
-        int r = command(call->api->userdata, call->ns, name, page_write, stream, &err);
+        int r = command(call->api->engine, call->ns, name, page_write, stream, &err);
         if (r < 0)
                 return call_fail_error(call, r, &err);
         answer_later(call, TAKE(stream));

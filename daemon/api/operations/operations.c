@@ -111,7 +111,7 @@ void api_handle_restarts(Call *call) {
                 return call_fail(call, 400, "name either a node or a cluster to restart");
         if (!api->ops->restart)
                 return call_fail(call, 501, "restarts cannot be requested here");
-        int r = api->ops->restart(api->userdata, call->ns, cluster, node,
+        int r = api->ops->restart(api->engine, call->ns, cluster, node,
                                   mr_tree_get_string(body, "reason"), &err);
         if (r < 0)
                 return call_fail_error(call, r, &err);
@@ -126,7 +126,7 @@ static void answer_deleting(Call *call) {
         http_response_json(call->response, 202, tree);
 }
 
-typedef int (*Asking)(void *userdata, const char *ns, const char *node, const char *reason,
+typedef int (*Asking)(Engine *engine, const char *ns, const char *node, const char *reason,
                       MrError *err);
 
 static void begin_anew(Call *call, Asking ask, bool may_lose, const char *answer) {
@@ -145,10 +145,13 @@ static void begin_anew(Call *call, Asking ask, bool may_lose, const char *answer
                 may_lose && mr_tree_get_bool(body, "loseData", false)
                         ? mr_strf(MR_RENEW_LOSING "%s", reason ?: "no reason was given")
                         : NULL;
-        int r = ask(call->api->userdata, call->ns, node, losing ?: reason, &err);
+        const ApiOps *ops = call->api->ops;
+        bool is_deleted_now = ask == ops->discard && ops->is_removed &&
+                              ops->is_removed(call->api->engine, call->ns, node);
+        int r = ask(call->api->engine, call->ns, node, losing ?: reason, &err);
         if (r < 0)
                 return call_fail_error(call, r, &err);
-        if (r > 0 && ask == call->api->ops->discard)
+        if (is_deleted_now)
                 return answer_deleting(call);
         answer_success(call, 202, answer);
 }
@@ -174,7 +177,7 @@ void api_handle_moves(Call *call) {
                 return call_fail(call, 400, "name the node and the host that it should move to");
         if (!call->api->ops->move)
                 return call_fail(call, 501, "nodes cannot be moved here");
-        int r = call->api->ops->move(call->api->userdata, call->ns, node, host, &err);
+        int r = call->api->ops->move(call->api->engine, call->ns, node, host, &err);
         if (r < 0)
                 return call_fail_error(call, r, &err);
         answer_success(call, 202, "the node moves as soon as other nodes have all its data");
@@ -186,7 +189,7 @@ void api_handle_leftovers(Call *call) {
 
         if (!call->api->ops->leftovers)
                 return call_fail(call, 501, "kept storage cannot be listed here");
-        int r = call->api->ops->leftovers(call->api->userdata, call->ns, &items, &err);
+        int r = call->api->ops->leftovers(call->api->engine, call->ns, &items, &err);
         if (r < 0)
                 return call_fail_error(call, r, &err);
         answer_list(call, "LeftoverList", items);
@@ -198,7 +201,7 @@ void api_handle_aside(Call *call) {
 
         if (!call->api->ops->aside)
                 return call_fail(call, 501, "no data is set aside here");
-        int r = call->api->ops->aside(call->api->userdata, call->ns, &items, &err);
+        int r = call->api->ops->aside(call->api->engine, call->ns, &items, &err);
         if (r < 0)
                 return call_fail_error(call, r, &err);
         answer_list(call, "SetAsideList", items);
@@ -210,7 +213,7 @@ void api_handle_distributions(Call *call) {
 
         if (!call->api->ops->distributions)
                 return call_fail(call, 501, "distributions cannot be listed here");
-        int r = call->api->ops->distributions(call->api->userdata, &items, &err);
+        int r = call->api->ops->distributions(call->api->engine, &items, &err);
         if (r < 0)
                 return call_fail_error(call, r, &err);
         answer_list(call, "DistributionList", items);
@@ -237,7 +240,7 @@ void api_handle_backups(Call *call) {
         if (r >= 0)
                 r = store_backup_all(api->store, &err);
         if (api->ops->backups_changed)
-                api->ops->backups_changed(api->userdata);
+                api->ops->backups_changed(api->engine);
         if (r < 0)
                 return call_fail_error(call, r, &err);
         answer_success(call, 200, "the second copy of the state has all changes");
@@ -251,17 +254,14 @@ void api_handle_reviews(Call *call) {
                 return;
         if (!call->api->ops->review)
                 return call_fail(call, 501, "restores cannot be reviewed here");
-        int r = call->api->ops->review(call->api->userdata, mr_tree_get(body, "accept"), &review,
+        int r = call->api->ops->review(call->api->engine, mr_tree_get(body, "accept"), &review,
                                        &err);
         if (r < 0)
                 return call_fail_error(call, r, &err);
         http_response_json(call->response, 200, review);
 }
 
-typedef int (*View)(void *userdata, const char *kind, const char *ns, const char *name,
-                    MrTree **ret, MrError *err);
-
-static View view_named(const ApiOps *ops, const char *name) {
+static ApiView view_named(const ApiOps *ops, const char *name) {
         if (mr_streq(name, "plan"))
                 return ops->plan;
         if (mr_streq(name, "verdicts"))
@@ -278,7 +278,7 @@ void api_handle_view(Call *call) {
         _cleanup_resource_ StoreResource resource = {};
         _cleanup_error_ MrError err = MR_ERROR_INIT;
         const Api *api = call->api;
-        View view = view_named(api->ops, call->sub);
+        ApiView view = view_named(api->ops, call->sub);
 
         if (!call->kind)
                 return call_fail(call, 404, "there is no resource kind %s", call->plural);
@@ -286,7 +286,7 @@ void api_handle_view(Call *call) {
                 return call_fail(call, 501, "%s is not available here", call->sub);
         int r = store_get(api->store, call->kind->name, call->ns, call->name, &resource, &err);
         if (r == 0)
-                r = view(api->userdata, call->kind->name, call->ns, call->name, &tree, &err);
+                r = view(api->engine, call->kind->name, call->ns, call->name, &tree, &err);
         if (r < 0)
                 return call_fail_error(call, r, &err);
         http_response_json(call->response, 200, tree);
@@ -333,7 +333,7 @@ void api_handle_previews(Call *call) {
         if (call_body(call, &body) < 0 ||
             preview_resources(call, mr_tree_get(body, "items"), resources) < 0)
                 return;
-        int r = call->api->ops->preview(call->api->userdata, resources, &items, &err);
+        int r = call->api->ops->preview(call->api->engine, resources, &items, &err);
         if (r < 0)
                 return call_fail_error(call, r, &err);
         api_add_summaries(items);
@@ -344,7 +344,7 @@ static void answer_health(Call *call, bool ready) {
         _cleanup_error_ MrError err = MR_ERROR_INIT;
         const Api *api = call->api;
 
-        int r = api->ops->health ? api->ops->health(api->userdata, ready, &err) : 0;
+        int r = api->ops->health ? api->ops->health(api->engine, ready, &err) : 0;
         call->response->status = r < 0 ? 503 : 200;
         call->response->content_type = "text/plain; charset=utf-8";
         mr_buf_printf(&call->response->body, "%s\n",
@@ -355,7 +355,7 @@ static void answer_health(Call *call, bool ready) {
 void api_handle_targets(Call *call) {
         if (!call->api->ops->targets)
                 return call_fail(call, 501, "scrape targets cannot be listed here");
-        _cleanup_(mr_tree_freep) MrTree *targets = call->api->ops->targets(call->api->userdata);
+        _cleanup_(mr_tree_freep) MrTree *targets = call->api->ops->targets(call->api->engine);
         if (!targets)
                 return call_fail(call, 503, "the first pass over all resources is not done yet");
         call->response->status = 200;
@@ -372,5 +372,5 @@ void api_handle_health(Call *call) {
                 call->api->ops->metrics(call->api->userdata, &call->response->body);
         if (call->api->ops->traffic_metrics &&
             !mr_streq(http_request_parameter(call->request, "traffic"), "false"))
-                call->api->ops->traffic_metrics(call->api->userdata, &call->response->body);
+                call->api->ops->traffic_metrics(call->api->engine, &call->response->body);
 }

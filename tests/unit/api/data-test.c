@@ -60,8 +60,8 @@ static void secrets_are_shown_but_never_the_key_of_an_authority(void **state) {
 /* The same store, with the kinds of data. */
 static void serve_data(ApiFixture *fixture) {
         api_free(fixture->api);
-        assert_int_equal(api_new(fixture->store, core_kinds, "0.2.0", &api_fixture_ops, fixture,
-                                 &fixture->api, NULL),
+        assert_int_equal(api_new(fixture->store, core_kinds, "0.2.0", &api_fixture_ops,
+                                 (Engine *) fixture, fixture, &fixture->api, NULL),
                          0);
 }
 

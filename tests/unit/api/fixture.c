@@ -48,7 +48,7 @@ static int admit(void *userdata _unused_, const MrTree *resource, MrTree *warnin
         return 0;
 }
 
-static int plan(void *userdata _unused_, const char *kind, const char *ns, const char *name,
+static int plan(Engine *engine _unused_, const char *kind, const char *ns, const char *name,
                 MrTree **ret, MrError *err _unused_) {
         *ret = mr_tree_new_map();
         _cleanup_free_ char *text = mr_strf("%s/%s/%s", kind, ns, name);
@@ -56,15 +56,15 @@ static int plan(void *userdata _unused_, const char *kind, const char *ns, const
         return 0;
 }
 
-static int preview(void *userdata _unused_, const MrTree *resources, MrTree **ret,
+static int preview(Engine *engine _unused_, const MrTree *resources, MrTree **ret,
                    MrError *err _unused_) {
         *ret = mr_tree_copy(resources);
         return 0;
 }
 
-static int restart(void *userdata, const char *ns _unused_, const char *cluster, const char *node,
+static int restart(Engine *engine, const char *ns _unused_, const char *cluster, const char *node,
                    const char *reason _unused_, MrError *err) {
-        ApiFixture *fixture = userdata;
+        ApiFixture *fixture = (void *) engine;
 
         if (mr_streq(node, "nobody"))
                 return mr_fail(err, MR_INVALID, NULL, "there is no node nobody");
@@ -72,9 +72,9 @@ static int restart(void *userdata, const char *ns _unused_, const char *cluster,
         return 0;
 }
 
-static int renew(void *userdata, const char *ns _unused_, const char *node,
+static int renew(Engine *engine, const char *ns _unused_, const char *node,
                  const char *reason _unused_, MrError *err) {
-        ApiFixture *fixture = userdata;
+        ApiFixture *fixture = (void *) engine;
 
         if (mr_streq(node, "nobody"))
                 return mr_fail(err, MR_INVALID, NULL, "there is nothing to renew");
@@ -82,9 +82,9 @@ static int renew(void *userdata, const char *ns _unused_, const char *node,
         return 0;
 }
 
-static int discard(void *userdata, const char *ns _unused_, const char *node,
+static int discard(Engine *engine, const char *ns _unused_, const char *node,
                    const char *reason _unused_, MrError *err) {
-        ApiFixture *fixture = userdata;
+        ApiFixture *fixture = (void *) engine;
 
         if (mr_streq(node, "nobody"))
                 return mr_fail(err, MR_INVALID, NULL, "there is nothing to give up");
@@ -92,8 +92,8 @@ static int discard(void *userdata, const char *ns _unused_, const char *node,
         return 0;
 }
 
-static int health(void *userdata, bool ready, MrError *err) {
-        ApiFixture *fixture = userdata;
+static int health(Engine *engine, bool ready, MrError *err) {
+        ApiFixture *fixture = (void *) engine;
 
         return fixture->is_sick && ready
                        ? mr_fail(err, MR_TRANSIENT, NULL, "the first pass is not done")
@@ -119,8 +119,8 @@ int api_fixture_begin(void **state) {
         *state = fixture;
         int r = store_open(":memory:", &fixture->store, NULL);
         return r < 0 ? r
-                     : api_new(fixture->store, kinds, "0.1.0", &api_fixture_ops, fixture,
-                               &fixture->api, NULL);
+                     : api_new(fixture->store, kinds, "0.1.0", &api_fixture_ops, (Engine *) fixture,
+                               fixture, &fixture->api, NULL);
 }
 
 int api_fixture_end(void **state) {

@@ -74,9 +74,9 @@ static const char described[] =
         " events: [{time: 1, type: Normal, reason: Started, node: c-kafka-0, message: started, "
         "count: 3}]}";
 
-static int describe(void *userdata, const char *kind _unused_, const char *ns _unused_,
+static int describe(Engine *engine, const char *kind _unused_, const char *ns _unused_,
                     const char *name, MrTree **ret, MrError *err _unused_) {
-        Server *server = userdata;
+        Server *server = (void *) engine;
         _cleanup_(mr_tree_freep) MrTree *list = NULL;
 
         if (mr_yaml_read(described, strlen(described), NULL, &list, NULL, NULL) < 0)
@@ -120,22 +120,22 @@ static int describe(void *userdata, const char *kind _unused_, const char *ns _u
         return 0;
 }
 
-static int verdicts(void *userdata _unused_, const char *kind _unused_, const char *ns _unused_,
+static int verdicts(Engine *engine _unused_, const char *kind _unused_, const char *ns _unused_,
                     const char *name _unused_, MrTree **ret, MrError *err _unused_) {
         *ret = mr_json_parse("{\"entities\": {\"Gone\": \"Offline\"}, \"others\": \"Healthy\"}");
         return 0;
 }
 
-static int plan(void *userdata _unused_, const char *kind _unused_, const char *ns _unused_,
+static int plan(Engine *engine _unused_, const char *kind _unused_, const char *ns _unused_,
                 const char *name _unused_, MrTree **ret, MrError *err) {
-        return describe(&(Server){}, NULL, NULL, NULL, ret, err);
+        return describe((Engine *) &(Server){}, NULL, NULL, NULL, ret, err);
 }
 
-static int preview(void *userdata _unused_, const MrTree *resources _unused_, MrTree **ret,
+static int preview(Engine *engine _unused_, const MrTree *resources _unused_, MrTree **ret,
                    MrError *err) {
         MrTree *cluster = NULL;
 
-        int r = describe(&(Server){}, NULL, NULL, NULL, &cluster, err);
+        int r = describe((Engine *) &(Server){}, NULL, NULL, NULL, &cluster, err);
         if (r < 0)
                 return r;
         mr_tree_set_string(cluster, "resource", "Kafka/default/c");
@@ -147,7 +147,7 @@ static int preview(void *userdata _unused_, const MrTree *resources _unused_, Mr
         return 0;
 }
 
-static int restart(void *userdata _unused_, const char *ns _unused_, const char *cluster,
+static int restart(Engine *engine _unused_, const char *ns _unused_, const char *cluster,
                    const char *node, const char *reason, MrError *err) {
         if (mr_streq(node, "nobody") || (cluster && !mr_streq(cluster, "Kafka/c")) ||
             mr_is_empty(reason)) {
@@ -168,21 +168,22 @@ static void end_deletion(void *userdata, const StoreEvent *event) {
 }
 
 /* Only the namespace default has kept storage. */
-static int leftovers(void *userdata, const char *ns, MrTree **ret, MrError *err) {
+static int leftovers(Engine *engine, const char *ns, MrTree **ret, MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *cluster = NULL;
-        int r = mr_streq(ns, "default") ? describe(&(Server){}, NULL, NULL, NULL, &cluster, err)
-                                        : 0;
+        int r = mr_streq(ns, "default")
+                        ? describe((Engine *) &(Server){}, NULL, NULL, NULL, &cluster, err)
+                        : 0;
 
-        (void) userdata;
+        (void) engine;
         *ret = cluster ? mr_tree_copy(mr_tree_get(cluster, "kept")) : mr_tree_new_list();
         return r;
 }
 
 /* The second question gets a fresh answer. */
-static int fresh(void *userdata, const char *kind, const char *ns, const char *name, uint64_t since,
+static int fresh(Engine *engine, const char *kind, const char *ns, const char *name, uint64_t since,
                  MrTree **ret, MrError *err) {
         _cleanup_resource_ StoreResource stored = {};
-        const Server *server = userdata;
+        const Server *server = (void *) engine;
 
         int r = store_get(server->store, kind, ns, name, &stored, err);
         if (r < 0)
@@ -193,7 +194,7 @@ static int fresh(void *userdata, const char *kind, const char *ns, const char *n
 }
 
 /* Its verdict before the new observation is a yes. */
-static int ok_to_stop(void *userdata _unused_, const char *kind _unused_, const char *ns _unused_,
+static int ok_to_stop(Engine *engine _unused_, const char *kind _unused_, const char *ns _unused_,
                       const char *name, uint64_t since, MrTree **ret, MrError *err _unused_) {
         *ret = mr_json_parse(since ? "{\"since\": 1}" : "{\"since\": 1, \"pending\": \"not yet\"}");
         /* A host called waits or breaks gets a reason of that kind. */
@@ -203,7 +204,7 @@ static int ok_to_stop(void *userdata _unused_, const char *kind _unused_, const 
 }
 
 /* The first answer has no rates yet. No broker of a cluster called down runs. */
-static int traffic(void *userdata, const char *kind _unused_, const char *ns _unused_,
+static int traffic(Engine *engine, const char *kind _unused_, const char *ns _unused_,
                    const char *name, MrTree **ret, MrError *err _unused_) {
         static const char report[] =
                 "{\"time\": 2, \"total\": {\"topics\": 3}, \"brokers\": [{\"id\": 0, \"leaders\": "
@@ -212,7 +213,7 @@ static int traffic(void *userdata, const char *kind _unused_, const char *ns _un
                 "300}],"
                 "\"topics\": [{\"name\": \"orders\", \"messagesPerSecond\": 120.2}], \"groups\": "
                 "[{\"name\": \"a\\u001b[2J\", \"lag\": 70, \"lagPerSecond\": -2.5}]}";
-        Server *server = userdata;
+        Server *server = (void *) engine;
 
         *ret = mr_json_parse(mr_streq(name, "down")      ? "{\"problem\": \"no broker runs\"}"
                              : server->n_readings++ == 0 ? "{\"pending\": \"not yet\"}"
@@ -242,8 +243,8 @@ static void serve(CtlFixture *fixture, int ready_fd) {
         int fd = http_listen_unix(fixture->socket, NULL, NULL);
         if (fd < 0 || ctl_registry(&kinds, &server.registry, NULL) < 0 ||
             store_open(":memory:", &server.store, NULL) < 0 || sd_event_new(&event) < 0 ||
-            api_new(server.store, registry_kinds(server.registry), "0.2.0", &ops, &server, &api,
-                    NULL) < 0 ||
+            api_new(server.store, registry_kinds(server.registry), "0.2.0", &ops,
+                    (Engine *) &server, &server, &api, NULL) < 0 ||
             http_server_new(event, fd, api_handle, api, &http, NULL) < 0 ||
             store_secret_put(server.store, "default", "my-user", values, 2, NULL, NULL) < 0)
                 _exit(1);

@@ -4,7 +4,6 @@
 
 #include <ctype.h>
 #include <errno.h>
-#include <getopt.h>
 #include <stdarg.h>
 #include <string.h>
 
@@ -14,54 +13,60 @@
 #include "sdk/str.h"
 
 const Verb ctl_verbs[] = {
-        {"apply", "fn", "-f FILE|DIR|-…", "create or update resources from files", NULL,
-         verb_apply},
-        {"edit", "n", "KIND NAME", "change a resource in your editor",
+        {"apply", "filename namespace", "-f FILE|DIR|-…", "create or update resources from files",
+         NULL, verb_apply},
+        {"edit", "namespace", "KIND NAME", "change a resource in your editor",
          "The editor is $VISUAL, $EDITOR or vi. An empty or unchanged file cancels the edit.\n",
          verb_edit},
-        {"scale", "n#", "KIND NAME --replicas N", "set the number of nodes of a pool or cluster",
+        {"scale", "namespace replicas", "KIND NAME --replicas N",
+         "set the number of nodes of a pool or cluster",
          "A broker is removed only after its partitions were moved to other brokers.\n",
          verb_scale},
-        {"rebalance", "nt", "CLUSTER [MODE [ID…] | approve | stop]",
+        {"rebalance", "namespace timeout", "CLUSTER [MODE [ID…] | approve | stop]",
          "propose moves of partitions, and run them",
          "Modes: full (the default), disks, leaders, add-brokers ID…, remove-brokers ID….\n"
          "Nothing moves until you approve the proposal.\n",
          verb_rebalance},
-        {"delete", "fnWt", "-f FILE|DIR|-… | KIND NAME…",
+        {"delete", "filename namespace no-wait timeout", "-f FILE|DIR|-… | KIND NAME…",
          "delete resources; storage stays unless the spec says otherwise", NULL, verb_delete},
-        {"get", "nAowl", "KIND[,KIND…] [NAME…]", "show resources",
+        {"get", "namespace all-namespaces output watch selector", "KIND[,KIND…] [NAME…]",
+         "show resources",
          "Formats: wide, yaml, json, name. KIND is a kind, its plural or short name, or secrets or "
          "all.\n",
          verb_get},
-        {"describe", "no", "KIND NAME | node NAME [FILE]",
+        {"describe", "namespace output", "KIND NAME | node NAME [FILE]",
          "show a resource with its nodes, what they wait for, and recent events",
          "Formats: json, yaml.\n"
          "With node, it lists the files of a node on any host, or prints one with passwords "
          "masked.\n",
          verb_describe},
-        {"top", "now", "[brokers|topics|groups] [CLUSTER]", "show writes, lag and disk use, live",
+        {"top", "namespace output watch", "[brokers|topics|groups] [CLUSTER]",
+         "show writes, lag and disk use, live",
          "In a terminal it runs until you press Ctrl-C. Otherwise it prints once, or with -w "
          "after\n"
          "each reading. Formats: json.\n",
          verb_top},
-        {"plan", "fnpo", "[KIND NAME] | [--platform NAME] -f FILE|DIR…",
-         "show what would be done next, and why",
+        {"plan", "filename namespace platform output",
+         "[KIND NAME] | [--platform NAME] -f FILE|DIR…", "show what would be done next, and why",
          "Formats: text, wide (every object), json, and with --platform also manifests.\n"
          "-f shows what applying the files would do. --platform needs no daemon, network or "
          "root.\n",
          verb_plan},
-        {"explain", "Ro", "KIND[.FIELD…]", "show what a field means, its bounds and default",
+        {"explain", "recursive output", "KIND[.FIELD…]",
+         "show what a field means, its bounds and default",
          "'annotations' lists the annotations, and the key of one explains it.\n", verb_explain},
         {"crd", "", "[KIND…]",
          "print CustomResourceDefinitions, for kubectl apply --server-side -f -", NULL, verb_crd},
-        {"wait", "nct", "KIND/NAME…", "wait until resources are ready, and show what they wait for",
+        {"wait", "namespace for timeout", "KIND/NAME…",
+         "wait until resources are ready, and show what they wait for",
          "The exit code is 3 after a timeout.\n", verb_wait},
-        {"install", "<5", "kafka VERSION",
+        {"install", "from sha512", "kafka VERSION",
          "download and check a release, and offer it on this host",
          "It needs root, and adds the release to /etc/millrace/hostd.yaml.\n", verb_install},
-        {"check", "m", "", "check whether this host can run Kafka, and say what to change", NULL,
+        {"check", "heap", "", "check whether this host can run Kafka, and say what to change", NULL,
          verb_check},
-        {"host", "TzkuYLt", "COMMAND", "add, drain, replace, remove and upgrade hosts",
+        {"host", "wait zones package user standby lose-data timeout", "COMMAND",
+         "add, drain, replace, remove and upgrade hosts",
          "add [NAME=]USER@HOST…   install millrace there with your own ssh login, and manage it\n"
          "invite                  print a line to run on a host where you have no such login\n"
          "join KEY-TYPE KEY       that line: authorize the key, and print this host as a resource\n"
@@ -81,70 +86,79 @@ const Verb ctl_verbs[] = {
          "takeover [FILE]         on a standby: become the control host\n"
          "upgrade [NAME…]         install this host's package on the others, one by one\n",
          verb_host},
-        {"hold", "nr", "NODE", "stop managing a node during maintenance", NULL, verb_hold},
-        {"release", "n", "NODE", "end a hold", NULL, verb_release},
-        {"pause", "n", "KIND NAME…", "leave resources and their nodes as they are", NULL,
+        {"hold", "namespace reason", "NODE", "stop managing a node during maintenance", NULL,
+         verb_hold},
+        {"release", "namespace", "NODE", "end a hold", NULL, verb_release},
+        {"pause", "namespace", "KIND NAME…", "leave resources and their nodes as they are", NULL,
          verb_pause},
-        {"resume", "n", "KIND NAME…", "end a pause", NULL, verb_resume},
-        {"annotate", "n", "KIND NAME… KEY=VALUE", "set an annotation, or remove it with KEY-", NULL,
-         verb_annotate},
-        {"approve", "n", "[KIND NAME [TOKEN…]]", "list what waits for your approval, or approve it",
+        {"resume", "namespace", "KIND NAME…", "end a pause", NULL, verb_resume},
+        {"annotate", "namespace", "KIND NAME… KEY=VALUE",
+         "set an annotation, or remove it with KEY-", NULL, verb_annotate},
+        {"approve", "namespace", "[KIND NAME [TOKEN…]]",
+         "list what waits for your approval, or approve it",
          "A token approves exactly the loss that is listed with it, once.\n", verb_approve},
-        {"withdraw", "n", "NODE | KIND NAME [TOKEN…]", "take back requests and unused approvals",
+        {"withdraw", "namespace", "NODE | KIND NAME [TOKEN…]",
+         "take back requests and unused approvals",
          "With a node, it withdraws its restart, discard, renewal or move. With a resource, it\n"
          "withdraws those of all its nodes, and its approvals. With tokens, it withdraws only "
          "those.\n",
          verb_withdraw},
-        {"restart", "nr", "NODE | KIND NAME",
+        {"restart", "namespace reason", "NODE | KIND NAME",
          "restart a node, or all nodes of a cluster one by one", NULL, verb_restart},
-        {"renew", "nrL", "NODE", "start a node empty after its disk has lost its data",
+        {"renew", "namespace reason lose-data", "NODE",
+         "start a node empty after its disk has lost its data",
          "Partitions with no other replica are lost. A node that still has its data is refused.\n"
          "A broker waits until other brokers lead its other partitions. With --lose-data, their\n"
          "best replicas are elected first, and the messages that those lack are lost.\n"
          "If half or more of the controllers are lost, they wait for 'millctl recover'.\n",
          verb_renew},
-        {"migrate", "n=!^t", "kafka NAME", "move a cluster from ZooKeeper to KRaft",
+        {"migrate", "namespace dry-run finalize rollback timeout", "kafka NAME",
+         "move a cluster from ZooKeeper to KRaft",
          "It adds a pool of controllers, switches the brokers to KRaft, and prints the resources "
          "to\n"
          "keep. It stops before the last step. Run it again with --finalize or --rollback.\n",
          verb_migrate},
-        {"recover", "nLut", "CLUSTER",
+        {"recover", "namespace lose-data user timeout", "CLUSTER",
          "restore a lost majority of controllers from the best survivor",
          "It shows what it would do and what may be lost. With --lose-data, it does that.\n",
          verb_recover},
-        {"discard", "nr", "[NODE]", "delete a node's data and start it empty",
+        {"discard", "namespace reason", "[NODE]", "delete a node's data and start it empty",
          "The node stops when all that it has is in sync on other nodes. Its data goes only if "
          "other\n"
          "brokers then lead all its partitions; otherwise it starts again, and the request waits.\n"
          "For a removed node, it deletes the kept storage at once, or else what is set aside.\n"
          "Without a node, it lists the kept storage of removed nodes.\n",
          verb_discard},
-        {"undelete", "n", "[CLUSTER | NODE | ID]", "bring back data that a host has set aside",
+        {"undelete", "namespace", "[CLUSTER | NODE | ID]",
+         "bring back data that a host has set aside",
          "Hosts keep the data of a removed claim for 24 hours. It never replaces other data.\n"
          "Without an argument, it lists that data.\n",
          verb_undelete},
-        {"free-reserve", "n", "NODE", "give a node on a full disk the space that is held back",
+        {"free-reserve", "namespace", "NODE",
+         "give a node on a full disk the space that is held back",
          "The node can then start and delete old data, so lower the retention of topics first.\n"
          "The reserve returns when the disk has room again.\n",
          verb_free_reserve},
-        {"move", "n", "NODE HOST", "move a node to another host",
+        {"move", "namespace", "NODE HOST", "move a node to another host",
          "It waits until everything the node has is in sync on other nodes. It then deletes the\n"
          "node's data and starts it empty on HOST. Naming its present host cancels a move.\n",
          verb_move},
-        {"secret", "no@", "list | get NAME", "show secrets, or write them to files",
+        {"secret", "namespace output owner", "list | get NAME",
+         "show secrets, or write them to files",
          "-o yaml prints all of it, -o DIR writes one file (mode 0600) for each key.\n",
          verb_secret},
-        {"kubeconfig", "no123", "[NAME --role ROLE]",
+        {"kubeconfig", "namespace output role expires revoke", "[NAME --role ROLE]",
          "give kubectl, Ansible or millctl access from another host",
          "It writes NAME.kubeconfig, or the file of -o, or with -o - to standard output.\n"
          "-n A,B limits it to these namespaces; without -n it has all of them.\n"
          "Without arguments, it lists the valid kubeconfigs.\n",
          verb_kubeconfig},
-        {"backup", "PK", "FILE", "save resources, CAs and identities to an encrypted file",
+        {"backup", "passphrase-file host-key", "FILE",
+         "save resources, CAs and identities to an encrypted file",
          "A restore needs the passphrase, or with --host-key the same host.\n", verb_backup},
-        {"restore", "P", "FILE", "restore a backup, while the daemon is stopped",
+        {"restore", "passphrase-file", "FILE", "restore a backup, while the daemon is stopped",
          "Existing files are left unchanged.\n", verb_restore},
-        {"review", "nt", "[accept KIND/NAME… | accept CODE]",
+        {"review", "namespace timeout", "[accept KIND/NAME… | accept CODE]",
          "show or accept what a restore would change",
          "A restored resource that differs from what runs does nothing until you accept its "
          "plan.\n",
@@ -153,13 +167,14 @@ const Verb ctl_verbs[] = {
          "Secret values are masked. FILE is a tar.gz archive with names, addresses and settings.\n"
          "Review it before you share it.\n",
          verb_bundle},
-        {"logs", "nFNsH", "NODE", "show what a node has logged", NULL, verb_logs},
+        {"logs", "namespace follow lines since host", "NODE", "show what a node has logged", NULL,
+         verb_logs},
         {"kafka", "", "COMMAND",
          "work with topics, messages, consumer groups, ACLs, users and quotas",
          "millctl kafka --help lists the commands and their options.\n", verb_kafka, true},
         {"version", "", "", "show the versions of this program and of the daemon", NULL,
          verb_version},
-        {"completion", "n", "WHAT",
+        {"completion", "namespace", "WHAT",
          "words for shell completion: verbs, options VERB, kinds, names KIND, nodes, platforms, "
          "fields PATH",
          NULL, verb_completion},
@@ -296,36 +311,31 @@ void ctl_done(Ctl *ctl) {
 /* Options before the verb. `ret_verb` is set by those that are verbs themselves. Returns the index
  * of the verb. */
 static int read_globals(Ctl *ctl, int argc, char *argv[], const char **ret_verb, MrError *err) {
-        static const struct option rows[] = {
-                {"socket", required_argument, NULL, 's'},
-                {"context", required_argument, NULL, 's'},
-                {"kubeconfig", required_argument, NULL, 'k'},
-                {"help", no_argument, NULL, 'h'},
-                {"version", no_argument, NULL, 'V'},
-                {},
+        static const Option table[] = {
+                {"socket", "PATH"},      {"context", "PATH"},        {"kubeconfig", "FILE"},
+                {"help", .letter = 'h'}, {"version", .letter = 'V'}, {},
         };
-
+        const Syntax syntax = {"millctl", table, .stops_at_command = true};
+        _cleanup_(command_line_done) CommandLine line = {};
         const char *usual_socket = ctl->socket;
-        optind = 0;
-        for (int c; (c = getopt_long(argc, argv, "+:hV", rows, NULL)) >= 0;) {
-                if (c == 's')
-                        ctl->socket = optarg;
-                else if (c == 'k')
-                        ctl->kubeconfig = optarg;
-                else if (c == 'h')
-                        *ret_verb = "help";
-                else if (c == 'V')
-                        *ret_verb = "version";
+
+        int r = command_line_parse(&syntax, argv + 1, argc > 0 ? (size_t) argc - 1 : 0, &line, err);
+        if (r < 0)
+                return r;
+        for (size_t i = 0; i < line.n_options; i++) {
+                const GivenOption *given = &line.options[i];
+                if (!given->option->value)
+                        *ret_verb = given->option->name;
+                else if (mr_streq(given->option->name, "kubeconfig"))
+                        ctl->kubeconfig = given->value;
                 else
-                        return mr_fail(err, MR_INVALID, NULL, "%s %s",
-                                       c == ':' ? "a value is missing for" : "there is no option",
-                                       argv[optind - 1]);
+                        ctl->socket = given->value;
         }
         if (ctl->kubeconfig && ctl->socket != usual_socket)
                 return mr_fail(err, MR_INVALID, NULL,
                                "--kubeconfig uses the current context of its file; leave out "
                                "--socket and --context");
-        return optind;
+        return argc - (int) line.n_arguments;
 }
 
 /* These would mix the files, keys and packages of this machine with the state of another. */

@@ -60,7 +60,7 @@ void ctl_print(Ctl *ctl, const MrBuf *text);
 
 typedef struct Verb {
         const char *name;
-        const char *options;   /* ids of the options it takes, see options.c */
+        const char *options;   /* names from ctl_options, separated by spaces */
         const char *arguments; /* for the usage line */
         const char *doc;       /* one line */
         const char *more;      /* further lines of its help; may be NULL */

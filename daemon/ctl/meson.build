@@ -10,6 +10,7 @@ ctl_sources += files(
   'node-files.c',
   'nodes.c',
   'options.c',
+  'parser.c',
   'reference.c',
   'remote.c',
   'table.c',

@@ -6,6 +6,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "ctl/parser.h"
 #include "sdk/buf.h"
 #include "sdk/error.h"
 
@@ -41,21 +42,14 @@ typedef struct Options {
         bool help;
         char **arguments; /* positional arguments, borrowed */
         size_t n_arguments;
+        CommandLine line;
 } Options;
 
-/* One row of the table. */
-typedef struct Option {
-        char id;           /* how verbs name it */
-        char letter;       /* "-f"; 0: none */
-        const char *name;  /* "filename" */
-        const char *value; /* "FILE"; NULL: a flag */
-        const char *doc;
-} Option;
+extern const Option ctl_options[];
 
-extern const Option ctl_options[]; /* id 0 at the end */
-
-/* Reads the options named by `allowed`; argv[0] is the verb. -EINVAL with a message for people. */
-int options_read(const char *allowed, int argc, char *argv[], Options *ret,
+/* Reads the options with these names; argv[0] is the verb. `ret` must be freed after a failure too.
+ */
+int options_read(const char *names, int argc, char *argv[], Options *ret,
                  MrError *err) _must_check_;
 void options_done(Options *options);
 /* "5m", "1h30m", "90", "2s" → seconds. */

@@ -37,7 +37,7 @@ def test_millctl_refuses_wrong_lines_before_it_connects(kafka):
     for line, text in [("topics make", "use list, describe"), ("topics create", "takes TOPIC"), ("topics --yes", "no option --yes"),
                        ("topics delete t", "add --yes"), ("topics -o xml", "no format"), ("topics -o", "needs a value"),
                        ("topics --user u", "needs --password-file"), ("groups reset g", "--to is missing"),
-                       ("topics -c one", "not both"), ("topics delete t --yes=no", "takes no value"), ("-", "no option")]:
+                       ("topics -c one", "not both"), ("topics delete t --yes=no", "takes no value"), ("-", "no command")]:
         refused(kafka, line, text, 2)
     for line, text in [("topics -b 127.0.0.1", "HOST:PORT"), ("groups reset g --to soon", "--to takes"),
                        ("quotas alter user= --set a=1", "write user=NAME"), ("quotas alter user=a --set a=nan", "above 0"),

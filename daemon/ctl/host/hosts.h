@@ -10,7 +10,7 @@ typedef struct HostCommand {
         const char *name;
         const char *arguments; /* for the usage line */
         size_t min, max;       /* number of arguments */
-        const char *options;   /* ids, see options.c */
+        const char *options;   /* as for a verb */
         /* A positive result is an exit code, whose cause is printed already. */
         int (*run)(Ctl *ctl, char **words, size_t n, MrError *err);
 } HostCommand;

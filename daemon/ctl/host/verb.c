@@ -103,28 +103,28 @@ static int remove_host(Ctl *ctl, char **words, size_t n _unused_, MrError *err) 
 }
 
 const HostCommand host_commands[] = {
-        {"add", " [NAME=]USER@HOST…", 1, SIZE_MAX, "zkt", add},
+        {"add", " [NAME=]USER@HOST…", 1, SIZE_MAX, "zones package timeout", add},
         {"invite", "", 0, 0, "", invite},
         {"join", " KEY-TYPE KEY", 2, 2, "", join},
-        {"drain", " NAME", 1, 1, "Tt", host_drain},
-        {"maintain", " NAME", 1, 1, "Tt", host_maintain},
+        {"drain", " NAME", 1, 1, "wait timeout", host_drain},
+        {"maintain", " NAME", 1, 1, "wait timeout", host_maintain},
         {"undrain", " NAME", 1, 1, "", host_undrain},
-        {"ok-to-stop", " NAME", 1, 1, "Tt", host_ok_to_stop},
-        {"replace", " OLD USER@NEW", 2, 2, "zktL", host_replace},
+        {"ok-to-stop", " NAME", 1, 1, "wait timeout", host_ok_to_stop},
+        {"replace", " OLD USER@NEW", 2, 2, "zones package timeout lose-data", host_replace},
         {"remove", " NAME", 1, 1, "", remove_host},
         {"leave", "", 0, 0, "", leave},
-        {"standby", " [NAME…]", 0, SIZE_MAX, "ut", host_standby},
-        {"unstandby", " NAME", 1, 1, "u", host_unstandby},
-        {"takeover", " [FILE]", 0, 1, "t", host_takeover},
-        {"upgrade", " [NAME…]", 0, SIZE_MAX, "kut", host_upgrade},
+        {"standby", " [NAME…]", 0, SIZE_MAX, "user timeout", host_standby},
+        {"unstandby", " NAME", 1, 1, "user", host_unstandby},
+        {"takeover", " [FILE]", 0, 1, "timeout", host_takeover},
+        {"upgrade", " [NAME…]", 0, SIZE_MAX, "package user timeout", host_upgrade},
         {},
 };
 
 /* With --standby, these take the place of the commands of the same name. */
 static const HostCommand standby_commands[] = {
-        {"invite", " --standby NAME", 1, 1, "Y", host_standby_invite},
-        {"join", " --standby", 0, 0, "Yt", host_standby_join},
-        {"leave", " --standby", 0, 0, "Y", host_standby_leave},
+        {"invite", " --standby NAME", 1, 1, "standby", host_standby_invite},
+        {"join", " --standby", 0, 0, "standby timeout", host_standby_join},
+        {"leave", " --standby", 0, 0, "standby", host_standby_leave},
         {},
 };
 
@@ -136,18 +136,9 @@ static const HostCommand *command_find(const HostCommand *table, const Options *
 }
 
 static const char *option_unfit(const Options *options, const HostCommand *command) {
-        const char given[] = {options->zones ? 'z' : ' ',
-                              options->package ? 'k' : ' ',
-                              options->user ? 'u' : ' ',
-                              options->wait ? 'T' : ' ',
-                              options->lose_data ? 'L' : ' ',
-                              options->standby ? 'Y' : ' ',
-                              options->timeout_sec >= 0 ? 't' : ' ',
-                              '\0'};
-
-        for (const Option *option = ctl_options; option->id; option++)
-                if (strchr(given, option->id) && !strchr(command->options, option->id))
-                        return option->name;
+        for (size_t i = 0; i < options->line.n_options; i++)
+                if (!option_is_taken(command->options, options->line.options[i].option->name))
+                        return options->line.options[i].option->name;
         return NULL;
 }
 

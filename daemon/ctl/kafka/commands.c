@@ -58,7 +58,7 @@ const AdminCommand admin_commands[] = {
         {},
 };
 
-const AdminOption admin_options[] = {
+const Option admin_options[] = {
         {"partitions", "N", "the number of partitions", 'p'},
         {"replicas", "N", "the replication factor", 'r'},
         {"throttle", "SIZE", "bytes per second for copying replicas, such as 50Mi"},

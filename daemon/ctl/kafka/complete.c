@@ -39,7 +39,7 @@ static void add_names(Admin *admin, const char *usage, MrTree *candidates) {
                                             NULL);
 }
 
-static void add_values(Admin *admin, const AdminOption *option, MrTree *candidates) {
+static void add_values(Admin *admin, const Option *option, MrTree *candidates) {
         if (mr_streq(option->name, "output"))
                 add_words(candidates, "wide json yaml");
         else if (mr_streq(option->name, "to") || mr_streq(option->name, "from"))
@@ -55,9 +55,10 @@ static void add_values(Admin *admin, const AdminOption *option, MrTree *candidat
 
 static void add_options(Admin *admin, MrTree *candidates) {
         (void) !admin_choose(admin, NULL);
-        for (const AdminOption *option = admin_options; option->name; option++) {
+        _cleanup_free_ char *names = admin_option_names(admin->command);
+        for (const Option *option = admin_options; option->name; option++) {
                 _cleanup_free_ char *word = mr_strf("--%s", option->name);
-                if (admin_takes(admin->command, option->name))
+                if (option_is_listed(names, option->name))
                         mr_tree_set(candidates, word, NULL);
         }
 }
@@ -73,9 +74,8 @@ void admin_complete(Admin *admin, char **words, size_t n) {
         const char *typed = words[n - 1];
 
         if (admin_parse(admin, words, n - 1, NULL) < 0) {
-                const AdminOption *option = admin_find_option(words[n - 2]);
-                if (option && option->value)
-                        add_values(admin, option, candidates);
+                if (admin->unfinished)
+                        add_values(admin, admin->unfinished, candidates);
         } else if (*typed == '-')
                 add_options(admin, candidates);
         else if (!admin_word(admin, 1) && !admin_is_one_word(admin))

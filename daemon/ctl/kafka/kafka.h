@@ -20,20 +20,14 @@ typedef struct AdminCommand {
         const char *options; /* beside the common ones */
 } AdminCommand;
 
-typedef struct AdminOption {
-        const char *name;
-        const char *value; /* NULL: a flag */
-        const char *doc;
-        char letter;
-} AdminOption;
-
 enum { ADMIN_CERTIFICATE, ADMIN_KEY, ADMIN_TRUST, _ADMIN_PEM_MAX };
 
 struct Admin {
         Ctl *ctl;
         const AdminCommand *command;
-        MrTree *options; /* {NAME: [value, …]} */
-        MrTree *words;   /* what is no option; once the command is known, its arguments */
+        MrTree *options;          /* {NAME: [value, …]} */
+        MrTree *words;            /* what is no option; once the command is known, its arguments */
+        const Option *unfinished; /* see CommandLine */
         sd_event *event;
         KafkaClient *client;
         MrBuf pem[_ADMIN_PEM_MAX], password; /* of the client; empty if unused */
@@ -45,7 +39,7 @@ void admin_done(Admin *admin);
 
 /* commands.c; both tables end with an empty row */
 extern const AdminCommand admin_commands[];
-extern const AdminOption admin_options[];
+extern const Option admin_options[];
 
 /* options.c */
 int admin_parse(Admin *admin, char **words, size_t n, MrError *err) _must_check_;
@@ -54,7 +48,8 @@ int admin_choose(Admin *admin, MrError *err) _must_check_;
 /* Whether the first word is a whole command. */
 bool admin_is_one_word(const Admin *admin);
 int admin_check(const Admin *admin, MrError *err) _must_check_;
-const AdminOption *admin_find_option(const char *word);
+/* The names of the options of a command, or with NULL the common ones. The caller frees them. */
+char *admin_option_names(const AdminCommand *command);
 /* `command` NULL: whether all commands take it. */
 bool admin_takes(const AdminCommand *command, const char *option);
 /* The last value; "" for a flag; NULL if it was not given. */

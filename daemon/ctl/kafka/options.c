@@ -5,51 +5,21 @@
 #include "ctl/kafka/kafka.h"
 
 #define COMMON                                                                                     \
-        "output cluster namespace bootstrap-server ca-file cert-file key-file user password-file " \
-        "help"
-
-const AdminOption *admin_find_option(const char *word) {
-        _cleanup_free_ char *name = mr_strndup(word, strcspn(word, "="));
-
-        for (const AdminOption *option = admin_options; *name == '-' && name[1] && option->name;
-             option++)
-                if (name[1] == '-' ? mr_streq(name + 2, option->name) : name[1] == option->letter)
-                        return option;
-        return NULL;
-}
-
-/* The value in "--name=value" or "-ovalue". */
-static const char *attached_value(const char *word) {
-        if (word[1] != '-')
-                return word[2] ? word + 2 + (word[2] == '=') : NULL;
-        return strchr(word, '=') ? strchr(word, '=') + 1 : NULL;
-}
+        "output cluster namespace bootstrap-server ca-file cert-file key-file user password-file"
 
 int admin_parse(Admin *admin, char **words, size_t n, MrError *err) {
-        bool has_options = true;
+        const Syntax syntax = {"kafka", admin_options};
+        _cleanup_(command_line_done) CommandLine line = {};
 
-        for (size_t i = 0; i < n; i++) {
-                if (!has_options || *words[i] != '-') {
-                        mr_tree_append(admin->words, mr_tree_new_string(words[i]));
-                        continue;
-                }
-                has_options = !mr_streq(words[i], "--");
-                if (!has_options)
-                        continue;
-                const AdminOption *option = admin_find_option(words[i]);
-                if (!option)
-                        return mr_fail(err, MR_INVALID, NULL, "kafka has no option %s", words[i]);
-                const char *value = attached_value(words[i]);
-                if (option->value && !value && i + 1 < n)
-                        value = words[++i];
-                if (!option->value != !value)
-                        return mr_fail(err, MR_INVALID, NULL, "option --%s %s value", option->name,
-                                       value ? "takes no" : "needs a");
-                mr_tree_append(mr_tree_need_list(admin->options, option->name),
-                               mr_tree_new_string(value ? value : ""));
-        }
+        int r = command_line_parse(&syntax, words, n, &line, err);
+        for (size_t i = 0; i < line.n_options; i++)
+                mr_tree_append(mr_tree_need_list(admin->options, line.options[i].option->name),
+                               mr_tree_new_string(line.options[i].value));
+        for (size_t i = 0; i < line.n_arguments; i++)
+                mr_tree_append(admin->words, mr_tree_new_string(line.arguments[i]));
+        admin->unfinished = line.unfinished;
         admin->ctl->options.ns = admin_option(admin, "namespace");
-        return 0;
+        return r;
 }
 
 /* "topic" is as good as "topics". */
@@ -88,11 +58,14 @@ bool admin_is_one_word(const Admin *admin) {
         return false;
 }
 
-bool admin_takes(const AdminCommand *command, const char *option) {
-        _cleanup_free_ char *all = mr_strf(" " COMMON " %s ", command ? command->options : "");
-        _cleanup_free_ char *word = mr_strf(" %s ", option);
+char *admin_option_names(const AdminCommand *command) {
+        return mr_strf(COMMON " %s", command ? command->options : "");
+}
 
-        return strstr(all, word);
+bool admin_takes(const AdminCommand *command, const char *option) {
+        _cleanup_free_ char *names = admin_option_names(command);
+
+        return option_is_taken(names, option);
 }
 
 static int check_pairs(const Admin *admin, MrError *err) {

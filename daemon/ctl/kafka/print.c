@@ -144,13 +144,6 @@ void admin_print_help(const Admin *admin) {
                              : "\nA noun alone means list. Add --help to a command to see its "
                                "options.\n\n",
               out);
-        for (const AdminOption *option = admin_options; option->name; option++) {
-                char letter[] = {'-', option->letter, ',', '\0'};
-                if (admin_takes(admin->command, option->name))
-                        add_help(&table,
-                                 mr_strf("  %3s --%s %s", option->letter ? letter : "",
-                                         option->name, option->value ? option->value : ""),
-                                 option->doc);
-        }
-        table_print(&table, out);
+        _cleanup_free_ char *names = admin_option_names(admin->command);
+        options_print_help(admin_options, names, out);
 }

@@ -10,8 +10,8 @@
 #include "sdk/str.h"
 
 static void print_options(Ctl *ctl, const Verb *verb) {
-        for (const Option *option = ctl_options; verb && option->id; option++)
-                if (option->id == 'h' || strchr(verb->options, option->id))
+        for (const Option *option = ctl_options; verb && option->name; option++)
+                if (option_is_listed(verb->options, option->name))
                         fprintf(ctl->out, "--%s\n", option->name);
 }
 

@@ -5,24 +5,13 @@
 #include "ctl/ctl.h"
 #include "sdk/alloc.h"
 
-static void print_option(Ctl *ctl, const Option *option) {
-        char letter[] = {'-', option->letter, ',', ' ', '\0'};
-        _cleanup_free_ char *left =
-                mr_strf("%s--%s%s%s", option->letter ? letter : "    ", option->name,
-                        option->value ? " " : "", option->value ? option->value : "");
-
-        fprintf(ctl->out, "  %-26s %s\n", left, option->doc);
-}
-
 void verb_print_help(Ctl *ctl, const Verb *verb) {
         fprintf(ctl->out, "millctl %s%s %s\n\n%s.\n", verb->name,
                 *verb->options ? " [OPTION…]" : "", verb->arguments, verb->doc);
         if (verb->more)
                 fprintf(ctl->out, "%s", verb->more);
         fputs("\n", ctl->out);
-        for (const Option *option = ctl_options; option->id; option++)
-                if (option->id == 'h' || strchr(verb->options, option->id))
-                        print_option(ctl, option);
+        options_print_help(ctl_options, verb->options, ctl->out);
 }
 
 int verb_help(Ctl *ctl) {

@@ -31,8 +31,9 @@ static void options_and_arguments_may_be_mixed(void **state _unused_) {
         char memory[256], *argv[ARGUMENTS_MAX];
         Options options;
 
-        assert_int_equal(read_line("fnAow", "get kafka -n team -w a --output=wide -f x -f y",
-                                   memory, argv, &options, NULL),
+        assert_int_equal(read_line("filename namespace all-namespaces output watch",
+                                   "get kafka -n team -w a --output=wide -f x -f y", memory, argv,
+                                   &options, NULL),
                          0);
         assert_string_equal(options.ns, "team");
         assert_string_equal(options.output, "wide");
@@ -50,7 +51,8 @@ static void a_letter_means_what_the_verb_says(void **state _unused_) {
         char memory[256], *argv[ARGUMENTS_MAX];
         Options options;
 
-        assert_int_equal(read_line("nFNs", "logs -f node --lines 5", memory, argv, &options, NULL),
+        assert_int_equal(read_line("namespace follow lines since", "logs -f node --lines 5", memory,
+                                   argv, &options, NULL),
                          0);
         assert_true(options.follow);
         assert_int_equal(options.n_files, 0);
@@ -63,6 +65,8 @@ static void what_a_verb_does_not_take_is_refused(void **state _unused_) {
         static const char *const lines[][2] = {
                 {"get -x", "get has no option -x"},
                 {"get --reason y", "get has no option --reason"},
+                {"get --watch=no", "option --watch takes no value"},
+                {"get --socket x", "write --socket before the verb get"},
                 {"get -n", "option -n needs a value"},
                 {"get --namespace", "option --namespace needs a value"},
                 {"get --timeout", "get has no option --timeout"},
@@ -72,7 +76,8 @@ static void what_a_verb_does_not_take_is_refused(void **state _unused_) {
                 char memory[256], *argv[ARGUMENTS_MAX];
                 Options options;
                 _cleanup_error_ MrError err = MR_ERROR_INIT;
-                assert_int_equal(read_line("nAow", lines[i][0], memory, argv, &options, &err),
+                assert_int_equal(read_line("namespace all-namespaces output watch", lines[i][0],
+                                           memory, argv, &options, &err),
                                  -EINVAL);
                 assert_string_equal(err.message, lines[i][1]);
                 options_done(&options);
@@ -85,8 +90,11 @@ static void help_is_taken_by_every_verb(void **state _unused_) {
 
         assert_int_equal(read_line("", "version --help", memory, argv, &options, NULL), 0);
         assert_true(options.help);
-        assert_int_equal(read_line("fn", "apply -h", memory, argv, &options, NULL), 0);
+        options_done(&options);
+        assert_int_equal(read_line("filename namespace", "apply -h", memory, argv, &options, NULL),
+                         0);
         assert_true(options.help);
+        options_done(&options);
 }
 
 static void durations_are_read(void **state _unused_) {
@@ -105,10 +113,22 @@ static void durations_are_read(void **state _unused_) {
                 assert_int_equal(options_duration(bad[i], &seconds), -EINVAL);
 }
 
-static void every_option_has_its_own_id(void **state _unused_) {
-        for (const Option *a = ctl_options; a->id; a++)
-                for (const Option *b = a + 1; b->id; b++)
-                        assert_int_not_equal(a->id, b->id);
+static void options_may_be_joined_and_abbreviated(void **state _unused_) {
+        char memory[256], *argv[ARGUMENTS_MAX];
+        Options options;
+
+        assert_int_equal(read_line("namespace output watch selector",
+                                   "get -wo=json --names==a -l =b - -- -n", memory, argv, &options,
+                                   NULL),
+                         0);
+        assert_true(options.watch);
+        assert_string_equal(options.output, "json");
+        assert_string_equal(options.ns, "=a");
+        assert_string_equal(options.selector, "=b");
+        assert_int_equal(options.n_arguments, 2);
+        assert_string_equal(options.arguments[0], "-");
+        assert_string_equal(options.arguments[1], "-n");
+        options_done(&options);
 }
 
 int main(void) {
@@ -118,7 +138,7 @@ int main(void) {
                 cmocka_unit_test(what_a_verb_does_not_take_is_refused),
                 cmocka_unit_test(help_is_taken_by_every_verb),
                 cmocka_unit_test(durations_are_read),
-                cmocka_unit_test(every_option_has_its_own_id),
+                cmocka_unit_test(options_may_be_joined_and_abbreviated),
         };
         return cmocka_run_group_tests(tests, NULL, NULL);
 }

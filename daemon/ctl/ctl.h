@@ -58,6 +58,11 @@ int ctl_misused(Ctl *ctl, const char *format, ...) _printf_(2, 3);
 void ctl_print_warnings(Ctl *ctl, const char *source, const MrTree *warnings);
 void ctl_print(Ctl *ctl, const MrBuf *text);
 
+/* Whether a command that needs --yes may act. If not, it prints a preview instead. */
+bool ctl_is_confirmed(const Ctl *ctl);
+/* Ends each preview, and returns the exit code: a failure, unless --dry-run asked for it. */
+int ctl_end_preview(Ctl *ctl);
+
 typedef struct Verb {
         const char *name;
         const char *options;   /* names from ctl_options, separated by spaces */
@@ -68,7 +73,13 @@ typedef struct Verb {
         bool has_own_options; /* it gets its command line unparsed, as arguments */
 } Verb;
 
-extern const Verb ctl_verbs[]; /* NULL name at the end */
+typedef struct VerbGroup {
+        const char *title;
+        const Verb *verbs; /* NULL name at the end */
+} VerbGroup;
+
+extern const VerbGroup verb_groups[]; /* NULL title at the end */
+/* Also finds former names. */
 const Verb *verb_find(const char *name);
 void verb_print_help(Ctl *ctl, const Verb *verb);
 
@@ -101,7 +112,10 @@ int verb_annotate(Ctl *ctl);
 int verb_pause(Ctl *ctl);
 int verb_resume(Ctl *ctl);
 int verb_rebalance(Ctl *ctl);
-int verb_recover(Ctl *ctl);
+int verb_list(Ctl *ctl);
+int verb_recover_quorum(Ctl *ctl);
+int verb_start_empty(Ctl *ctl);
+int verb_delete_data(Ctl *ctl);
 int verb_renew(Ctl *ctl);
 int verb_discard(Ctl *ctl);
 int verb_undelete(Ctl *ctl);

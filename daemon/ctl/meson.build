@@ -8,12 +8,15 @@ ctl_sources += files(
   'losses.c',
   'names.c',
   'node-files.c',
+  'node-preview.c',
   'nodes.c',
+  'only-copies.c',
   'options.c',
   'parser.c',
   'reference.c',
   'remote.c',
   'table.c',
+  'verbs.c',
   'verdicts.c',
 )
 

@@ -10,39 +10,57 @@
 #include "sdk/quantity.h"
 #include "sdk/str.h"
 
-static int nodes_of(Ctl *ctl, const MrKind *kind, const char *name, NodeSeen seen, void *userdata) {
+static int nodes_of(Ctl *ctl, const MrKind *kind, const char *name, NodeSeen seen, void *userdata,
+                    MrError *err) {
         _cleanup_free_ char *target =
                 api_own_target(api_namespace(ctl), kind->plural, name, "describe");
         _cleanup_(mr_tree_freep) MrTree *answer = NULL;
 
-        int r = api_get(ctl, target, &answer, NULL);
+        int r = api_get(ctl, target, &answer, err);
         if (r < 0)
                 return r;
         const MrTree *nodes = mr_tree_get(answer, "nodes");
         for (size_t i = 0; i < mr_tree_size(nodes); i++)
-                seen(mr_tree_get_string(mr_tree_at(nodes, i), "name"), userdata);
+                seen(answer, mr_tree_at(nodes, i), userdata);
         return 0;
 }
 
-int nodes_each(Ctl *ctl, NodeSeen seen, void *userdata) {
+int nodes_each(Ctl *ctl, NodeSeen seen, void *userdata, MrError *err) {
         const Registry *registry;
 
-        int r = ctl_registry(ctl, &registry, NULL);
+        int r = ctl_registry(ctl, &registry, err);
         for (size_t i = 0; r >= 0 && registry_kinds(registry)[i]; i++) {
                 const MrKind *kind = registry_kinds(registry)[i];
                 _cleanup_free_ char *target = api_target(kind, api_namespace(ctl), NULL);
                 _cleanup_(mr_tree_freep) MrTree *list = NULL;
                 if (!mr_kind_is_planned(kind))
                         continue;
-                r = api_get(ctl, target, &list, NULL);
+                r = api_get(ctl, target, &list, err);
                 const MrTree *items = mr_tree_get(list, "items");
                 for (size_t k = 0; r >= 0 && k < mr_tree_size(items); k++) {
                         const MrTree *metadata = mr_tree_get(mr_tree_at(items, k), "metadata");
                         r = nodes_of(ctl, kind, mr_tree_get_string(metadata, "name"), seen,
-                                     userdata);
+                                     userdata, err);
                 }
         }
         return r;
+}
+
+typedef struct Search {
+        const char *node;
+        MrTree **found;
+} Search;
+
+static void compare(const MrTree *described, const MrTree *node, void *userdata) {
+        const Search *search = userdata;
+
+        if (!*search->found && mr_streq(mr_tree_get_string(node, "name"), search->node))
+                *search->found = mr_tree_copy(described);
+}
+
+int nodes_find_cluster(Ctl *ctl, const char *node, MrTree **ret, MrError *err) {
+        *ret = NULL;
+        return nodes_each(ctl, compare, &(Search){node, ret}, err);
 }
 
 const char *node_waits(const MrTree *node, const MrTree *steps) {

@@ -35,7 +35,7 @@ typedef struct Options {
         const char *zones, *package, *user; /* of `host` */
         bool standby;
         bool lose_data;
-        bool dry_run, finalize, rollback;
+        bool dry_run, yes, finalize, rollback;
         const char *host;                    /* of `logs` */
         const char *from, *sha512;           /* of `install` */
         const char *role, *expires, *revoke; /* of `kubeconfig` */

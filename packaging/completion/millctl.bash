@@ -98,7 +98,9 @@ _millctl() {
 
         case $verb in
         help) _millctl_words verbs ;;
-        hold | release | logs | renew | discard) _millctl_words nodes ;;
+        list) ((${#words[@]} > 0)) || _millctl_words lists ;;
+        recover-quorum | recover | rebalance) ((${#words[@]} > 0)) || _millctl_words names kafkas ;;
+        hold | release | logs | start-empty | delete-data | free-reserve | renew | discard) _millctl_words nodes ;;
         move) if ((${#words[@]} > 0)); then _millctl_words names hosts; else _millctl_words nodes; fi ;;
         backup | restore | bundle) mapfile -t COMPREPLY < <(compgen -f -- "$cur") ;;
         install) ((${#words[@]} > 0)) || mapfile -t COMPREPLY < <(compgen -W kafka -- "$cur") ;;

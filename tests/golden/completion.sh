@@ -29,8 +29,10 @@ only() { # NAME WANTED WORD...: and nothing else
         verdict "$name" "$(diff <(tr ' ' '\n' <<<"$wanted") <(offered "$@"))"
 }
 
-offers "verbs" "apply get describe plan wait hold pause discard bundle" ""
-offers "verbs that begin so" "release restart resume renew restore" re
+offers "verbs" "apply get describe plan wait hold pause delete-data bundle" ""
+offers "verbs that begin so" "release restart resume restore" re
+only "a former name is not offered" "recover-quorum" reco
+only "the names of lists are offered" "set-aside" list s
 offers "global options" "--socket --version" --
 offers "options of a verb" "--watch --namespace" get --
 offers "kinds" "kafkas kafka kafkanodepools" get ""

@@ -280,7 +280,7 @@ test_claims() {
         check "with deleteClaim" eval 'spec true | ctl apply -f - && settles'
         check "it is deleted" eval 'spec true | ctl delete -f - && gone my-cluster'
         check "the deleted cluster has no claims" prints_nothing claims my-cluster
-        check "its data is set aside" eval 'ctl undelete | contains data-my-cluster-kafka-0'
+        check "its data is set aside" eval 'ctl list set-aside | contains data-my-cluster-kafka-0'
         check "the deleted cluster has no units" no_units
         check "the deleted cluster has no files" prints_nothing h1 find /etc/millrace/nodes /var/lib/millrace-data -mindepth 1 -name '.aside-*' -prune -o -print
 }

@@ -17,8 +17,8 @@ apply() {
 delete() { ctl delete --timeout 120s -f - <"$spec"; }
 fill() { ctl kafka topics create orders -p 3 -r 1 && orders_write; }
 authority() { ctl get secret my-cluster-cluster-ca-cert -o json | jq -er '.data["ca.crt"]' | sha256sum; }
-ids() { ctl undelete | awk '/my-cluster/ {print $1}' | uniq; }
-lists() { same "$1" "$(ctl undelete | grep -c my-cluster)"; } # NUMBER
+ids() { ctl list set-aside | awk '/my-cluster/ {print $1}' | uniq; }
+lists() { same "$1" "$(ctl list set-aside | grep -c my-cluster)"; } # NUMBER
 refuses() { { ! ctl undelete "$1" 2>&1; } >"$scratch/said" && contains "$2" <"$scratch/said"; } # NAME TEXT
 is_bare() { prints_nothing h1 ls -A "$1"; } # DIRECTORY
 hostd_setting() { printf '%s\n' "$@" >>"$(root_of h1)/etc/millrace/hostd.yaml"; }
@@ -63,13 +63,13 @@ test_disk() {
         check "a topic gets messages" fill
         check "the cluster is deleted" delete
         check "its disk is unmounted" fails h1 mountpoint -q "$where"
-        check "the disk is brought back" ctl undelete "$(ctl undelete | awk -v disk="$loop" '$NF == disk {print $1}')"
+        check "the disk is brought back" ctl undelete "$(ctl list set-aside | awk -v disk="$loop" '$NF == disk {print $1}')"
         check "it is mounted at boot" h1 systemctl is-enabled "$(systemd-escape --path --suffix=mount "$where")"
         check "the cluster becomes ready" apply
         check "every message is there" orders_are 300
         check "it is deleted again" delete
         check "the disk can be wiped" wipefs --all "$loop"
-        check "a wiped disk is not brought back" refuses "$(ctl undelete | awk -v disk="$loop" '$NF == disk {print $1}')" wiped
+        check "a wiped disk is not brought back" refuses "$(ctl list set-aside | awk -v disk="$loop" '$NF == disk {print $1}')" wiped
         check "and has no mount unit" lacks disks -- h1 ls /etc/systemd/system
 }
 
@@ -78,7 +78,7 @@ test_setting() {
         hostd_setting "set_aside_hours: 0"
         check "a setting of 0 purges the rest, without the daemon" wait_for 30 "the purge" is_bare "$data"
         h1 systemctl start millraced
-        check "nothing is listed" wait_for 30 "the list" eval 'ctl undelete | contains "No data is set aside"'
+        check "nothing is listed" wait_for 30 "the list" eval 'ctl list set-aside | contains "No data is set aside"'
 }
 
 truncate -s 400M "$scratch/disk" && loop=$(losetup -f --show "$scratch/disk") || bail "there are no loop devices"

@@ -61,17 +61,21 @@ def test_millctl_manages_topics(kafka):
     assert "  name: orders\n" in millctl(kafka, "topics --output=yaml").stdout
     refused(kafka, "topics alter orders -p 1", "cannot reduce")
     refused(kafka, "topics delete orders typo --yes", "typo: not found")
+    same(rows(kafka, "topics delete orders --dry-run --yes", "result"), [["would be deleted"]])
     same(rows(kafka, "topics delete orders --yes", "result"), [["deleted"]])
 
 
 def test_millctl_elects_preferred_leaders(kafka):
     rows(kafka, f"topics create led -p 1 -r {kafka.count}")
     kafka.produce("led", "x\n")
+    same(rows(kafka, "topics elect led --dry-run"), [])
     same(rows(kafka, "topics elect led"), [])
     if kafka.count == 1 or kafka.zookeeper:
         return
     turned = rows(kafka, "topics describe led", "replicas")[0][0][::-1]
     kafka.probe("--request=AlterPartitionReassignments", {"topics": [{"name": "led", "partitions": [{"replicas": turned}]}]})
+    same(rows(kafka, "topics elect led --unclean --dry-run"), [])
+    kafka.wait("the preview", lambda: rows(kafka, "topics elect led --dry-run", "partition result") == [[0, "would be elected"]])
     same(rows(kafka, "topics elect led", "partition result"), [[0, "elected"]])
 
 
@@ -84,6 +88,8 @@ def test_millctl_resets_offsets(kafka):
         rows(kafka, f"groups reset readers --yes --to {arguments}")
         same(offsets(), wanted)
     same(rows(kafka, "groups reset readers --to 3", "from to result"), [[0, 3, "needs --yes"], [4, 3, "needs --yes"]])
+    same(rows(kafka, "groups reset readers --to 3 --yes --dry-run", "result"), [["would be reset"]] * 2)
+    same(rows(kafka, "groups delete readers --dry-run", "result"), [["would be deleted"]])
     refused(kafka, "groups reset readers --to 3 --topic log:0 --topic log:9 --yes", "log:9: no such")
     same(offsets(), [0, 4])
     same(rows(kafka, "groups list readers", "state members lag topics"), [["Empty", 0, 10, ["log"]]])

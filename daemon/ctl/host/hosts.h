@@ -127,7 +127,7 @@ int host_replace(Ctl *ctl, char **words, size_t n, MrError *err);
 int host_upgrade(Ctl *ctl, char **words, size_t n, MrError *err);
 int host_standby(Ctl *ctl, char **words, size_t n, MrError *err);
 int host_unstandby(Ctl *ctl, char **words, size_t n, MrError *err);
-int host_takeover(Ctl *ctl, char **words, size_t n, MrError *err);
+int host_promote(Ctl *ctl, char **words, size_t n, MrError *err);
 int host_standby_invite(Ctl *ctl, char **words, size_t n, MrError *err);
 int host_standby_join(Ctl *ctl, char **words, size_t n, MrError *err);
 int host_standby_leave(Ctl *ctl, char **words, size_t n, MrError *err);

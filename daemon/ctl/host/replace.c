@@ -1,14 +1,11 @@
 /* millctl host replace. It first asks each cluster what exists only on the lost host. */
 
-#include <signal.h>
-#include <string.h>
 #include <unistd.h>
 
 #include "ctl/ctl-api.h"
 #include "ctl/host/hosts.h"
-#include "ctl/kafka/kafka.h"
-#include "ctl/table.h"
-#include "kafka/view/layout.h"
+#include "ctl/only-copies.h"
+#include "kafka/trees.h"
 
 #define RENEWAL_TRIES 10
 #define RENEWAL_PAUSE_USEC 300000
@@ -20,20 +17,17 @@ typedef struct Loss {
         MrTree *brokers;     /* those of them with partitions: NAMESPACE/NODE → {ns, node} */
         char *behind;        /* a node of an earlier replacement that is not ready yet */
         Table table;         /* partitions without another copy */
-        size_t n_partitions;
-        size_t n_unasked; /* clusters that did not answer */
+        size_t n_unasked;    /* clusters that did not answer */
 } Loss;
 
-/* The ids of the cluster's Kafka nodes on the lost host, as keys. A node's name ends with its id.
- */
+/* The ids of the cluster's Kafka nodes on the lost host, as keys. */
 static MrTree *lost_ids(const Loss *loss, const char *ns, const MrTree *described) {
         MrTree *ids = mr_tree_new_map();
 
         TREE_EACH_IN (node, described, "nodes") {
                 _cleanup_free_ char *key = mr_strf("%s/%s", ns, mr_tree_get_string(node, "name"));
-                if (mr_tree_has_string(loss->nodes, key) && strrchr(key, '-') &&
-                    mr_streq(mr_tree_get_string(node, "role"), "kafka"))
-                        mr_tree_set_bool(ids, strrchr(key, '-') + 1, true);
+                if (mr_tree_has_string(loss->nodes, key))
+                        only_copies_add_id(ids, node);
         }
         return ids;
 }
@@ -50,53 +44,6 @@ static void brokers_note(Loss *loss, const char *ns, const MrTree *described) {
         }
 }
 
-static size_t count_lost(const MrTree *partition, const char *member, const MrTree *ids) {
-        size_t n = 0;
-
-        TREE_EACH_IN (id, partition, member)
-                n += mr_tree_get(ids, NUMBER_KEY(mr_tree_int(id, -1))) != NULL;
-        return n;
-}
-
-/* NULL if another node has all of the partition. KRaft may empty the set of replicas in sync. */
-static const char *partition_risk(const MrTree *partition, const MrTree *ids) {
-        size_t n = count_lost(partition, "replica_nodes", ids);
-
-        if (n > 0 && n == tree_count(partition, "replica_nodes"))
-                return "no other replica";
-        if (n > 0 && count_lost(partition, "isr_nodes", ids) == tree_count(partition, "isr_nodes"))
-                return "no other replica in sync";
-        return NULL;
-}
-
-static void topic_note(Loss *loss, const char *cluster, const MrTree *topic, const MrTree *ids) {
-        _cleanup_(mr_tree_freep) MrTree *partitions = kafka_layout_partitions(topic);
-
-        TREE_EACH (partition, partitions) {
-                if (!partition_risk(partition, ids))
-                        continue;
-                table_add(&loss->table, cluster);
-                table_add(&loss->table, mr_tree_get_string(topic, "name"));
-                table_add(&loss->table,
-                          NUMBER_KEY(mr_tree_get_int(partition, "partition_index", 0)));
-                table_add(&loss->table, partition_risk(partition, ids));
-                loss->n_partitions++;
-        }
-}
-
-static int metadata_read(Ctl *ctl, const char *ns, const char *name, MrTree **ret, MrError *err) {
-        _cleanup_(admin_done) Admin admin = {.ctl = ctl, .options = mr_tree_new_map()};
-
-        ctl->options.ns = ns;
-        mr_tree_append(mr_tree_need_list(admin.options, "cluster"), mr_tree_new_string(name));
-        int r = admin_connect(&admin, err);
-        return r < 0 ? r
-                     : admin_call(&admin,
-                                  (KafkaRequest){KAFKA_METADATA, KAFKA_ANY,
-                                                 .filter = &kafka_layout_filter},
-                                  ret, err);
-}
-
 static void behind_note(Loss *loss, const MrTree *described) {
         TREE_EACH_IN (node, described, "nodes") {
                 const char *name = mr_tree_get_string(node, "host");
@@ -110,7 +57,7 @@ static void behind_note(Loss *loss, const MrTree *described) {
 static void cluster_ask(Loss *loss, const char *ns, const char *name) {
         _cleanup_free_ char *target = api_own_target(ns, "kafkas", name, "describe"),
                             *cluster = mr_strf("%s/%s", ns, name);
-        _cleanup_(mr_tree_freep) MrTree *described = NULL, *metadata = NULL;
+        _cleanup_(mr_tree_freep) MrTree *described = NULL;
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 
         int r = api_get(loss->ctl, target, &described, &err);
@@ -122,24 +69,18 @@ static void cluster_ask(Loss *loss, const char *ns, const char *name) {
         if (r >= 0 && tree_count(described, "nodes") == 0)
                 r = mr_fail(&err, MR_TRANSIENT, NULL, "millraced does not know its nodes yet");
         if (r >= 0 && mr_tree_size(ids) > 0)
-                r = metadata_read(loss->ctl, ns, name, &metadata, &err);
+                r = only_copies_find(loss->ctl, described, ids, &loss->table, &err);
         if (r < 0) {
                 fprintf(loss->ctl->errors, "millctl: cannot list the partitions of %s: %s\n",
                         cluster, err.message);
                 loss->n_unasked++;
         }
-        TREE_EACH_IN (topic, metadata, "topics")
-                topic_note(loss, cluster, topic, ids);
 }
 
 static int clusters_ask(Loss *loss, MrError *err) {
-        static const char *const heads[] = {"CLUSTER", "TOPIC", "PARTITION", "RISK"};
         _cleanup_(mr_tree_freep) MrTree *list = NULL;
         const MrKind *kind = NULL;
 
-        table_init(&loss->table, MR_ELEMENTS(heads));
-        for (size_t i = 0; i < MR_ELEMENTS(heads); i++)
-                table_add(&loss->table, heads[i]);
         int r = ctl_kind(loss->ctl, "kafkas", &kind, err);
         if (r < 0)
                 return r;
@@ -164,17 +105,18 @@ static int loss_check(Ctl *ctl, const MrTree *hosts, const char *name, MrTree *b
                 r = mr_fail(err, MR_INVALID, NULL,
                             "%s is not ready yet; replace one host at a time, or add --lose-data",
                             behind);
-        if (loss.n_partitions > 0)
+        bool has_only_copies = loss.table.n_cells > 0;
+        if (has_only_copies)
                 table_print(&loss.table, ctl->out);
         table_done(&loss.table);
-        if (r >= 0 && loss.n_partitions + loss.n_unasked == 0)
+        if (r >= 0 && !has_only_copies && loss.n_unasked == 0)
                 fprintf(ctl->out, "%s: every partition has a copy on another host\n", name);
         else if (r >= 0 && !ctl->options.lose_data)
                 return mr_fail(err, MR_INVALID, NULL,
                                "%s on %s; bring that host back, or give up its data with "
                                "--lose-data",
-                               loss.n_partitions > 0 ? "these partitions are complete only"
-                                                     : "some partitions may exist only",
+                               has_only_copies ? "these partitions are complete only"
+                                               : "some partitions may exist only",
                                name);
         return r;
 }
@@ -227,10 +169,13 @@ int host_replace(Ctl *ctl, char **words, size_t n _unused_, MrError *err) {
                                words[0], words[0]);
         if (r >= 0)
                 r = successor_check(hosts, words[0], err);
-        (void) signal(SIGPIPE, SIG_IGN);
         if (r >= 0)
                 r = loss_check(ctl, hosts, words[0], brokers, err);
-        (void) signal(SIGPIPE, SIG_DFL);
+        if (r >= 0 && ctl->options.dry_run) {
+                fprintf(ctl->out, "The nodes of %s would start on %s with empty disks.\n", words[0],
+                        words[1]);
+                return ctl_end_preview(ctl);
+        }
         if (r >= 0)
                 r = hosts_add(ctl, words + 1, 1, words[0], err);
         TREE_EACH (broker, brokers)

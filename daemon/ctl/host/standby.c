@@ -1,4 +1,4 @@
-/* millctl host standby, unstandby and takeover. The key of a copy travels over the user's own
+/* millctl host standby, unstandby and promote. The key of a copy travels over the user's own
  * login or in an invitation, so the daemon's ssh key alone can neither read a copy nor forge one.
  */
 
@@ -47,7 +47,7 @@ static int copy_open(Ctl *ctl, const char *path, Backup *ret, MrError *err) {
         return 0;
 }
 
-int host_takeover(Ctl *ctl, char **words, size_t n, MrError *err) {
+int host_promote(Ctl *ctl, char **words, size_t n, MrError *err) {
         char command[][12] = {"systemctl", "enable", "--now", "millraced"};
         char *argv[] = {command[0], command[1], command[2], command[3], NULL};
         _cleanup_(backup_done) Backup all = {};

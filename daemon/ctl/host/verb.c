@@ -110,12 +110,12 @@ const HostCommand host_commands[] = {
         {"maintain", " NAME", 1, 1, "wait timeout", host_maintain},
         {"undrain", " NAME", 1, 1, "", host_undrain},
         {"ok-to-stop", " NAME", 1, 1, "wait timeout", host_ok_to_stop},
-        {"replace", " OLD USER@NEW", 2, 2, "zones package timeout lose-data", host_replace},
+        {"replace", " OLD USER@NEW", 2, 2, "zones package timeout lose-data dry-run", host_replace},
         {"remove", " NAME", 1, 1, "", remove_host},
         {"leave", "", 0, 0, "", leave},
         {"standby", " [NAME…]", 0, SIZE_MAX, "user timeout", host_standby},
         {"unstandby", " NAME", 1, 1, "user", host_unstandby},
-        {"takeover", " [FILE]", 0, 1, "timeout", host_takeover},
+        {"promote", " [FILE]", 0, 1, "timeout", host_promote},
         {"upgrade", " [NAME…]", 0, SIZE_MAX, "package user timeout", host_upgrade},
         {},
 };
@@ -129,8 +129,12 @@ static const HostCommand standby_commands[] = {
 };
 
 static const HostCommand *command_find(const HostCommand *table, const Options *options) {
-        for (; table->name && options->n_arguments > 0; table++)
-                if (mr_streq(table->name, options->arguments[0]))
+        const char *name = options->n_arguments > 0 ? options->arguments[0] : "";
+
+        if (mr_streq(name, "takeover")) /* its released name */
+                name = "promote";
+        for (; table->name; table++)
+                if (mr_streq(table->name, name))
                         return table;
         return NULL;
 }
@@ -153,7 +157,7 @@ int verb_host(Ctl *ctl) {
         if (!command)
                 return ctl_misused(ctl, "use host add, invite, join, drain, maintain, undrain, "
                                         "ok-to-stop, replace, "
-                                        "remove, leave, standby, unstandby, takeover or upgrade");
+                                        "remove, leave, standby, unstandby, promote or upgrade");
         size_t n = options->n_arguments - 1;
         if (n < command->min || n > command->max)
                 return ctl_misused(ctl, "usage: millctl host %s%s", command->name,

@@ -109,6 +109,10 @@ int admin_groups_delete(Admin *admin, MrError *err) {
         if (mr_tree_size(admin->problems) > 0)
                 return r;
         for (size_t i = 0; r >= 0 && i < mr_tree_size(groups); i++)
-                r = delete_group(admin, mr_tree_key(groups, i), mr_tree_at(groups, i), err);
+                if (admin->ctl->options.dry_run)
+                        admin_set_result(admin, admin_row(admin, "name", mr_tree_key(groups, i)),
+                                         "deleted");
+                else
+                        r = delete_group(admin, mr_tree_key(groups, i), mr_tree_at(groups, i), err);
         return r;
 }

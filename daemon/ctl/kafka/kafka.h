@@ -81,6 +81,8 @@ int admin_survey(Admin *admin, AdminWants group, AdminWants topic, int64_t time_
 
 /* print.c */
 MrTree *admin_row(Admin *admin, const char *key, const char *value);
+/* `result` is a word such as "deleted". A preview puts "would be" before it. */
+void admin_set_result(const Admin *admin, MrTree *row, const char *result);
 /* Leaves out a negative number, which means unknown. */
 void admin_set_known(MrTree *row, const char *key, int64_t number);
 void admin_problem(Admin *admin, const char *name, const char *why);

@@ -17,6 +17,8 @@ int admin_parse(Admin *admin, char **words, size_t n, MrError *err) {
                                mr_tree_new_string(line.options[i].value));
         for (size_t i = 0; i < line.n_arguments; i++)
                 mr_tree_append(admin->words, mr_tree_new_string(line.arguments[i]));
+        admin->ctl->options.dry_run = admin_option(admin, "dry-run");
+        admin->ctl->options.yes = admin_option(admin, "yes");
         admin->unfinished = line.unfinished;
         admin->ctl->options.ns = admin_option(admin, "namespace");
         return r;
@@ -107,9 +109,12 @@ int admin_check(const Admin *admin, MrError *err) {
         if (output && !mr_matches(output, "wide|json|yaml"))
                 return mr_fail(err, MR_INVALID, NULL,
                                "there is no format %s; use wide, json or yaml", output);
-        if (mr_streq(command->action, "delete") && !admin_option(admin, "yes"))
+        if (mr_streq(command->action, "delete") && !admin->ctl->options.yes &&
+            !admin->ctl->options.dry_run)
                 return mr_fail(err, MR_INVALID, NULL,
-                               "deleting %s cannot be undone; add --yes to do it", command->noun);
+                               "deleting %s cannot be undone; add --yes to do it, or --dry-run for "
+                               "a preview",
+                               command->noun);
         if (mr_streq(admin_option(admin, "key-separator"), ""))
                 return mr_fail(err, MR_INVALID, NULL, "--key-separator must not be empty");
         return check_pairs(admin, err);

@@ -14,6 +14,13 @@ MrTree *admin_row(Admin *admin, const char *key, const char *value) {
         return row;
 }
 
+void admin_set_result(const Admin *admin, MrTree *row, const char *result) {
+        _cleanup_free_ char *text =
+                mr_strf("%s%s", admin->ctl->options.dry_run ? "would be " : "", result);
+
+        mr_tree_set_string(row, "result", text);
+}
+
 void admin_set_known(MrTree *row, const char *key, int64_t number) {
         if (number >= 0)
                 mr_tree_set_int(row, key, number);

@@ -191,7 +191,7 @@ int admin_groups_reset(Admin *admin, MrError *err) {
                 .rows = mr_tree_new_list(),
                 .matched = mr_tree_new_map(),
         };
-        bool is_confirmed = admin_option(admin, "yes");
+        bool is_confirmed = ctl_is_confirmed(admin->ctl);
 
         int r = read_position(&reset, admin_option(admin, "to"), err);
         if (r >= 0)
@@ -205,7 +205,8 @@ int admin_groups_reset(Admin *admin, MrError *err) {
         if (r < 0)
                 return r;
         TREE_EACH (row, reset.rows)
-                mr_tree_set_string(mr_tree_append(admin->rows, mr_tree_copy(row)), "result",
-                                   is_confirmed ? "reset" : "needs --yes");
+                admin_set_result(admin, mr_tree_append(admin->rows, mr_tree_copy(row)),
+                                 is_confirmed || admin->ctl->options.dry_run ? "reset"
+                                                                             : "needs --yes");
         return 0;
 }

@@ -200,9 +200,46 @@ static void add_elected(Admin *admin, const char *topic, const MrTree *result) {
         mr_tree_set_string(row, "result", "elected");
 }
 
+static void add_candidates(Admin *admin, const MrTree *topic) {
+        _cleanup_(mr_tree_freep) MrTree *partitions = kafka_layout_partitions(topic);
+
+        TREE_EACH (partition, partitions) {
+                int64_t leader = mr_tree_get_int(partition, "leader_id", -1),
+                        preferred = mr_tree_int(
+                                mr_tree_at(mr_tree_get(partition, "replica_nodes"), 0), -1);
+                if (admin_option(admin, "unclean") ? leader >= 0 : leader == preferred)
+                        continue;
+                MrTree *row = admin_row(admin, "topic", mr_tree_get_string(topic, "name"));
+                tree_carry(row, "partition", partition, "partition_index");
+                admin_set_result(admin, row, "elected");
+        }
+}
+
+/* Kafka has no dry run of an election, so this lists the partitions that need one. */
+static int preview_elections(Admin *admin, MrError *err) {
+        _cleanup_(mr_tree_freep) MrTree *metadata = NULL, *found = mr_tree_new_map();
+
+        int r = admin_call(
+                admin, (KafkaRequest){KAFKA_METADATA, KAFKA_ANY, .filter = &kafka_layout_filter},
+                &metadata, err);
+        if (r < 0)
+                return r;
+        TREE_EACH_IN (topic, metadata, "topics") {
+                const char *name = mr_tree_get_string(topic, "name");
+                if (!name || !admin_names(admin, name))
+                        continue;
+                mr_tree_set_bool(found, name, true);
+                add_candidates(admin, topic);
+        }
+        admin_note_missing(admin, found);
+        return 0;
+}
+
 int admin_topics_elect(Admin *admin, MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *survey = NULL, *response = NULL, *body = mr_tree_new_map();
 
+        if (admin->ctl->options.dry_run)
+                return preview_elections(admin, err);
         /* A survey asks the leaders, which an unclean election must do without. */
         bool is_unclean = admin_option(admin, "unclean"),
              is_for_all = is_unclean && mr_tree_size(admin->words) == 0;

@@ -45,7 +45,7 @@ static int run(Admin *admin) {
                 sleep(WATCH_SEC);
                 code = run_once(admin, false);
         }
-        return code;
+        return code == CTL_OK && admin->ctl->options.dry_run ? ctl_end_preview(admin->ctl) : code;
 }
 
 int verb_kafka(Ctl *ctl) {

@@ -13,6 +13,7 @@
 #include "kafka/trees.h"
 
 #define SCRIPT "/usr/libexec/millrace/millrace-recover"
+/* Stored holds have this text, so it keeps the former name of the verb. */
 #define REASON "millctl recover has not finished"
 #define NOT_FOUND 127
 #define TIMEOUT_SEC 600
@@ -131,7 +132,7 @@ static int disks_read(Recovery *recovery, MrError *err) {
         int r = 0;
 
         RECOVERY_EACH (node, recovery)
-                if (r >= 0 && node->is_held && recovery->ctl->options.lose_data)
+                if (r >= 0 && node->is_held && ctl_is_confirmed(recovery->ctl))
                         r = script_run(recovery, node, "dismiss", -1, NULL, err);
         RECOVERY_EACH (node, recovery) {
                 _cleanup_buf_ MrBuf text = {};
@@ -297,21 +298,21 @@ static int restore(Recovery *recovery, MrError *err) {
         return r < 0 ? r : held_nodes_start(recovery, true, err);
 }
 
-int verb_recover(Ctl *ctl) {
+int verb_recover_quorum(Ctl *ctl) {
         _cleanup_(recovery_done) Recovery recovery = {.ctl = ctl};
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 
         if (ctl->options.n_arguments != 1)
                 return ctl_misused(ctl, "name one cluster: millctl recover my-cluster");
+        ctl->options.yes |= ctl->options.lose_data;
         recovery.cluster = ctl->options.arguments[0];
         if (nodes_find(&recovery, &err) < 0 || disks_read(&recovery, &err) < 0 ||
             recovery_decide(&recovery, &err) < 0)
                 return ctl_fail(ctl, &err);
         recovery_print(&recovery);
         (void) fflush(ctl->out);
-        if (!ctl->options.lose_data)
-                return ctl_fail_text(ctl, "nothing was changed; bring the lost disks back, or give "
-                                          "them up with --lose-data");
+        if (!ctl_is_confirmed(ctl))
+                return ctl_end_preview(ctl);
         (void) signal(SIGPIPE, SIG_IGN);
         if (restore(&recovery, &err) < 0)
                 return ctl_fail(ctl, &err);

@@ -5,6 +5,7 @@
 #include "ctl/ctl-api.h"
 #include "ctl/names.h"
 #include "ctl/verbs/approvals.h"
+#include "ctl/verbs/list.h"
 #include "model/approvals.h"
 
 static int post(Ctl *ctl, const char *plural, const MrTree *body, ApiReply *ret, MrError *err) {
@@ -76,6 +77,20 @@ static int list_all(Ctl *ctl, MrError *err) {
         return r < 0 ? r : n;
 }
 
+/* A NULL `name` means all resources. */
+static int list(Ctl *ctl, const Name *name) {
+        _cleanup_error_ MrError err = MR_ERROR_INIT;
+
+        int r = name ? list_kind(ctl, name->kind, name->name, &err) : list_all(ctl, &err);
+        if (r == 0)
+                fputs("Nothing waits for an approval.\n", ctl->out);
+        return r < 0 ? ctl_fail(ctl, &err) : CTL_OK;
+}
+
+int list_approvals(Ctl *ctl) {
+        return list(ctl, NULL);
+}
+
 static int approve_one(Ctl *ctl, const Name *name, const char *token, MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *body = body_for(name, token);
         _cleanup_free_ char *title = kind_title(name->kind, name->name);
@@ -97,9 +112,7 @@ int verb_approve(Ctl *ctl) {
         for (size_t i = 0; r >= 0 && i < tokens.n; i++)
                 r = approve_one(ctl, &name, tokens.items[i], &err);
         if (r >= 0 && tokens.n == 0)
-                r = name.kind ? list_kind(ctl, name.kind, name.name, &err) : list_all(ctl, &err);
-        if (r == 0 && tokens.n == 0)
-                fputs("Nothing waits for an approval.\n", ctl->out);
+                return list(ctl, name.kind ? &name : NULL);
         return r < 0 ? ctl_fail(ctl, &err) : CTL_OK;
 }
 

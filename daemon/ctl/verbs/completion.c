@@ -6,8 +6,15 @@
 #include "ctl/ctl-api.h"
 #include "ctl/host/hosts.h"
 #include "ctl/nodes.h"
+#include "ctl/verbs/list.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
+
+static void print_verbs(Ctl *ctl) {
+        for (const VerbGroup *group = verb_groups; group->title; group++)
+                for (const Verb *verb = group->verbs; verb->name; verb++)
+                        fprintf(ctl->out, "%s\n", verb->name);
+}
 
 static void print_options(Ctl *ctl, const Verb *verb) {
         for (const Option *option = ctl_options; verb && option->name; option++)
@@ -42,10 +49,10 @@ static void print_names(Ctl *ctl, const char *kind_name) {
                         mr_tree_get_string(mr_tree_get(mr_tree_at(items, i), "metadata"), "name"));
 }
 
-static void print_node(const char *node, void *userdata) {
+static void print_node(const MrTree *described _unused_, const MrTree *node, void *userdata) {
         const Ctl *ctl = userdata;
 
-        fprintf(ctl->out, "%s\n", node);
+        fprintf(ctl->out, "%s\n", mr_tree_get_string(node, "name"));
 }
 
 static void print_platforms(Ctl *ctl) {
@@ -86,8 +93,10 @@ int verb_completion(Ctl *ctl) {
         const char *of = options->n_arguments > 1 ? options->arguments[1] : "";
 
         if (mr_streq(what, "verbs"))
-                for (const Verb *verb = ctl_verbs; verb->name; verb++)
-                        fprintf(ctl->out, "%s\n", verb->name);
+                print_verbs(ctl);
+        else if (mr_streq(what, "lists"))
+                for (const Listing *listing = listings; listing->name; listing++)
+                        fprintf(ctl->out, "%s\n", listing->name);
         else if (mr_streq(what, "host"))
                 for (const HostCommand *command = host_commands; command->name; command++)
                         fprintf(ctl->out, "%s\n", command->name);
@@ -98,7 +107,7 @@ int verb_completion(Ctl *ctl) {
         else if (mr_streq(what, "names"))
                 print_names(ctl, of);
         else if (mr_streq(what, "nodes"))
-                nodes_each(ctl, print_node, ctl);
+                nodes_each(ctl, print_node, ctl, NULL);
         else if (mr_streq(what, "platforms"))
                 print_platforms(ctl);
         else if (mr_streq(what, "fields"))

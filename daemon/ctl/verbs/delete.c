@@ -53,7 +53,7 @@ static void say_deleted(Ctl *ctl, Target *target) {
         _cleanup_free_ char *title = kind_title(target->kind, target->name);
 
         target->is_pending = false;
-        fprintf(ctl->out, "%s deleted\n", title);
+        fprintf(ctl->out, "%s %s\n", title, ctl->options.dry_run ? "would be deleted" : "deleted");
         (void) fflush(ctl->out);
 }
 
@@ -65,7 +65,9 @@ static bool send_all(Deletion *deletion, Rank rank) {
         for (Target *one = deletion->targets; one < deletion->targets + deletion->n; one++) {
                 if (one->rank != rank)
                         continue;
-                _cleanup_free_ char *path = api_target(one->kind, one->ns, one->name);
+                _cleanup_free_ char *resource = api_target(one->kind, one->ns, one->name),
+                                    *path = mr_strf("%s%s", resource,
+                                                    ctl->options.dry_run ? "?dryRun=All" : "");
                 _cleanup_error_ MrError err = MR_ERROR_INIT;
                 _cleanup_reply_ ApiReply reply = {};
                 int r = api_call(ctl, "DELETE", path, NULL, NULL, &reply, &err);
@@ -73,7 +75,7 @@ static bool send_all(Deletion *deletion, Rank rank) {
                 are_accepted &= r >= 0 || r == -ENOENT;
                 if (r < 0)
                         deletion->code = ctl_fail(ctl, &err);
-                else if (ctl->options.no_wait)
+                else if (ctl->options.no_wait || ctl->options.dry_run)
                         say_deleted(ctl, one);
         }
         return are_accepted;
@@ -173,7 +175,8 @@ static int delete_all(Ctl *ctl, Target *targets, size_t n) {
         await_all(&deletion);
         (void) send_all(&deletion, RANK_NEEDED);
         await_all(&deletion);
-        return deletion.code;
+        return deletion.code == CTL_OK && ctl->options.dry_run ? ctl_end_preview(ctl)
+                                                               : deletion.code;
 }
 
 /* Within a rank, the order is the reverse of the creation. */

@@ -1,9 +1,6 @@
 /* millctl help: everything in it comes from the tables of verbs and options. */
 
-#include <string.h>
-
 #include "ctl/ctl.h"
-#include "sdk/alloc.h"
 
 void verb_print_help(Ctl *ctl, const Verb *verb) {
         fprintf(ctl->out, "millctl %s%s %s\n\n%s.\n", verb->name,
@@ -22,11 +19,14 @@ int verb_help(Ctl *ctl) {
                 verb_print_help(ctl, verb);
                 return CTL_OK;
         }
-        fputs("millctl [--socket PATH | --kubeconfig FILE] VERB [OPTION…] [ARGUMENT…]\n\n",
-              ctl->out);
-        for (const Verb *verb = ctl_verbs; verb->name; verb++)
-                fprintf(ctl->out, "  %-11s %s\n", verb->name, verb->doc);
+        fputs("millctl [--socket PATH | --kubeconfig FILE] VERB [OPTION…] [ARGUMENT…]\n", ctl->out);
+        for (const VerbGroup *group = verb_groups; group->title; group++) {
+                fprintf(ctl->out, "\n%s\n", group->title);
+                for (const Verb *verb = group->verbs; verb->name; verb++)
+                        fprintf(ctl->out, "  %-15s %s\n", verb->name, verb->doc);
+        }
         fputs("\n"
+              "Preview a command that destroys with --dry-run, and a changed file with plan -f.\n"
               "millctl help VERB has details. Exit codes: 0 done, 1 failed, 2 wrong usage, 3 "
               "timeout.\n",
               ctl->out);

@@ -4,6 +4,7 @@
 
 #include "ctl/ctl-api.h"
 #include "ctl/nodes.h"
+#include "ctl/verbs/list.h"
 #include "sdk/str.h"
 
 static int call_hold(Ctl *ctl, const char *method, const MrTree *body, MrError *err) {
@@ -15,7 +16,7 @@ static int call_hold(Ctl *ctl, const char *method, const MrTree *body, MrError *
         return r < 0 ? r : (int) reply.status;
 }
 
-static int list_holds(Ctl *ctl) {
+int list_holds(Ctl *ctl) {
         _cleanup_free_ char *target = api_own_target(api_namespace(ctl), "holds", NULL, NULL);
         _cleanup_(mr_tree_freep) MrTree *list = NULL;
         _cleanup_error_ MrError err = MR_ERROR_INIT;
@@ -33,22 +34,11 @@ static int list_holds(Ctl *ctl) {
         return CTL_OK;
 }
 
-typedef struct Search {
-        const char *node;
-        bool is_found;
-} Search;
-
-static void compare(const char *node, void *userdata) {
-        Search *search = userdata;
-
-        search->is_found = search->is_found || mr_streq(node, search->node);
-}
-
 /* A node can be held before it exists, but a typo is more likely. */
-static void warn_of_stranger(Ctl *ctl, const char *node) {
-        Search search = {.node = node};
+static void warn_if_unknown(Ctl *ctl, const char *node) {
+        _cleanup_(mr_tree_freep) MrTree *cluster = NULL;
 
-        if (nodes_each(ctl, compare, &search) >= 0 && !search.is_found)
+        if (nodes_find_cluster(ctl, node, &cluster, NULL) >= 0 && !cluster)
                 fprintf(ctl->errors,
                         "millctl: warning: there is no node %s in namespace %s yet; "
                         "'millctl describe kafka' names them\n",
@@ -70,7 +60,7 @@ int verb_hold(Ctl *ctl) {
                 return ctl_fail(ctl, &err);
         fprintf(ctl->out, "%s %s; millctl release %s ends it\n", ctl->options.arguments[0],
                 r == 201 ? "held" : "was held already", ctl->options.arguments[0]);
-        warn_of_stranger(ctl, ctl->options.arguments[0]);
+        warn_if_unknown(ctl, ctl->options.arguments[0]);
         return CTL_OK;
 }
 

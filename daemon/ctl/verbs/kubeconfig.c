@@ -6,20 +6,21 @@
 #include "base/clock.h"
 #include "ctl/ctl-api.h"
 #include "ctl/table.h"
+#include "ctl/verbs/list.h"
 #include "sdk/fd.h"
 #include "sdk/str.h"
 
 #define TARGET "/apis/millrace.io/v1/kubeconfigs"
 #define SECONDS_MAX (INT64_C(3650) * 86400)
 
-static int list(Ctl *ctl, MrError *err) {
+int list_kubeconfigs(Ctl *ctl) {
         static const char *const header[] = {"NAME", "ROLE", "NAMESPACES", "EXPIRES"};
         _cleanup_(mr_tree_freep) MrTree *answer = NULL;
+        _cleanup_error_ MrError err = MR_ERROR_INIT;
         _cleanup_table_ Table table = {};
 
-        int r = api_get(ctl, TARGET, &answer, err);
-        if (r < 0)
-                return r;
+        if (api_get(ctl, TARGET, &answer, &err) < 0)
+                return ctl_fail(ctl, &err);
         table_init(&table, MR_ELEMENTS(header));
         for (size_t i = 0; i < MR_ELEMENTS(header); i++)
                 table_add(&table, header[i]);
@@ -35,7 +36,7 @@ static int list(Ctl *ctl, MrError *err) {
                 table_add(&table, expires);
         }
         table_print(&table, ctl->out);
-        return 0;
+        return CTL_OK;
 }
 
 static int revoke_all(Ctl *ctl, const char *name, MrError *err) {
@@ -119,14 +120,14 @@ int verb_kubeconfig(Ctl *ctl) {
                           options->n_arguments > 0;
         int64_t seconds = 0;
 
+        if (!is_issuing && !options->revoke)
+                return list_kubeconfigs(ctl);
         if (is_issuing && (options->revoke || !options->role || options->n_arguments != 1))
                 return ctl_misused(ctl, "use 'kubeconfig NAME --role view|edit', 'kubeconfig "
-                                        "--revoke NAME', or 'kubeconfig' alone");
+                                        "--revoke NAME', or 'list kubeconfigs'");
         if (options_duration(options->expires ? options->expires : "90d", &seconds) < 0 ||
             seconds == 0 || seconds > SECONDS_MAX)
                 return ctl_misused(ctl, "--expires takes a time such as 8h or 30d, up to 3650d");
-        int r = is_issuing        ? issue(ctl, seconds, &err)
-                : options->revoke ? revoke_all(ctl, options->revoke, &err)
-                                  : list(ctl, &err);
+        int r = is_issuing ? issue(ctl, seconds, &err) : revoke_all(ctl, options->revoke, &err);
         return r < 0 ? ctl_fail(ctl, &err) : CTL_OK;
 }

@@ -16,7 +16,8 @@ typedef struct Known {
         MrBuf others;
 } Known;
 
-static void compare(const char *node, void *userdata) {
+static void compare(const MrTree *described _unused_, const MrTree *entry, void *userdata) {
+        const char *node = mr_tree_get_string(entry, "name");
         Known *known = userdata;
 
         known->is_there = known->is_there || mr_streq(node, known->wanted);
@@ -27,7 +28,7 @@ static void compare(const char *node, void *userdata) {
 static void tell_unknown(Ctl *ctl, const char *node) {
         Known known = {.wanted = node};
 
-        if (nodes_each(ctl, compare, &known) >= 0 && !known.is_there)
+        if (nodes_each(ctl, compare, &known, NULL) >= 0 && !known.is_there)
                 fprintf(ctl->errors, "millctl: no resource has a node %s now; %s%s\n", node,
                         known.others.size > 0 ? "there are: " : "there is none at all",
                         mr_buf_text(&known.others));

@@ -300,8 +300,6 @@ static int run(Migrate *m, MrError *err) {
 }
 
 static const char *last_words(const Options *options) {
-        if (options->dry_run)
-                return "Nothing was changed.";
         if (options->rollback)
                 return "The cluster uses ZooKeeper. Delete the pool of controllers, or keep it for "
                        "another try.";
@@ -339,6 +337,8 @@ int verb_migrate(Ctl *ctl) {
                 if (is_own(&m, mr_tree_at(m.pools, i)))
                         print_resource(ctl, mr_tree_at(m.pools, i));
         print_resource(ctl, m.kafka);
+        if (ctl->options.dry_run)
+                return ctl_end_preview(ctl);
         (void) fflush(ctl->out);
         fprintf(ctl->errors, "%s\n", last_words(&ctl->options));
         return CTL_OK;

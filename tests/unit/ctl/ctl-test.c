@@ -5,6 +5,7 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <string.h>
 
 #include <cmocka.h>
 
@@ -45,17 +46,29 @@ static void wrong_use_is_exit_code_two(void **state) {
                         fail_msg("millctl %s: %d %s", lines[i], fixture->code, fixture->errors);
 }
 
+/* A misspelled name has no row, so the help lacks it. */
+static void assert_has_options(const char *help, const char *names) {
+        _cleanup_free_ char *copy = mr_strdup(names);
+
+        for (char *name = strtok(copy, " "); name; name = strtok(NULL, " ")) {
+                _cleanup_free_ char *option = mr_strf(" --%s ", name);
+                assert_says(help, option);
+        }
+}
+
 static void help_and_versions_are_told(void **state) {
         CtlFixture *fixture = *state;
 
         assert_int_equal(type(fixture, "help"), CTL_OK);
-        for (const Verb *verb = ctl_verbs; verb->name; verb++) {
-                _cleanup_free_ char *line = mr_strf("%s --help", verb->name);
-                assert_says(fixture->out, verb->name);
-                assert_int_equal(type(fixture, line), CTL_OK);
-                assert_says(fixture->out, verb->doc);
-                assert_int_equal(type(fixture, "--help"), CTL_OK);
-        }
+        for (const VerbGroup *group = verb_groups; group->title; group++)
+                for (const Verb *verb = group->verbs; verb->name; verb++) {
+                        _cleanup_free_ char *line = mr_strf("%s --help", verb->name);
+                        assert_says(fixture->out, verb->name);
+                        assert_int_equal(type(fixture, line), CTL_OK);
+                        assert_says(fixture->out, verb->doc);
+                        assert_has_options(fixture->out, verb->options);
+                        assert_int_equal(type(fixture, "--help"), CTL_OK);
+                }
         assert_int_equal(type(fixture, "version"), CTL_OK);
         assert_says(fixture->out, "millraced 0.2.0\n");
         assert_int_equal(type(fixture, "--version"), CTL_OK);

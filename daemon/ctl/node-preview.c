@@ -1,0 +1,79 @@
+#include "ctl/node-preview.h"
+
+#include "ctl/ctl-api.h"
+#include "ctl/nodes.h"
+#include "ctl/only-copies.h"
+#include "kafka/trees.h"
+#include "sdk/quantity.h"
+
+static void print_claim(Ctl *ctl, const MrTree *claim, const char *host) {
+        int64_t used = mr_tree_get_int(claim, "used", -1);
+
+        fprintf(ctl->out, "  claim %s%s%s", mr_tree_get_string(claim, "claim"), host ? " on " : "",
+                host ?: "");
+        if (used >= 0)
+                fprintf(ctl->out, ", %s used", MR_FORMAT_SIZE((uint64_t) used, MR_SIZE_PROSE));
+        fputc('\n', ctl->out);
+}
+
+static void print_partitions(Ctl *ctl, const MrTree *described, const MrTree *node) {
+        _cleanup_(mr_tree_freep) MrTree *ids = mr_tree_new_map();
+        _cleanup_error_ MrError err = MR_ERROR_INIT;
+        _cleanup_table_ Table table = {};
+
+        only_copies_add_id(ids, node);
+        if (mr_tree_size(ids) == 0)
+                return;
+        (void) fflush(ctl->out);
+        if (only_copies_find(ctl, described, ids, &table, &err) < 0)
+                fprintf(ctl->out,
+                        "It may have the only copy of some partitions; Kafka cannot be asked: %s\n",
+                        err.message);
+        else if (table.n_cells == 0)
+                fputs("Every partition has a copy in sync on another broker.\n", ctl->out);
+        else {
+                fputs("No other broker has all messages of these partitions:\n", ctl->out);
+                table_print(&table, ctl->out);
+        }
+}
+
+int node_preview(Ctl *ctl, const char *name, const char *fate, MrError *err) {
+        _cleanup_(mr_tree_freep) MrTree *described = NULL;
+
+        int r = nodes_find_cluster(ctl, name, &described, err);
+        if (r < 0 || !described)
+                return r < 0 ? r : 0;
+        const MrTree *node = mr_tree_element(mr_tree_get(described, "nodes"), "name", name);
+        fprintf(ctl->out, "%s %s\n", name, fate);
+        TREE_EACH_IN (claim, node, "storage")
+                print_claim(ctl, claim, mr_tree_get_string(node, "host"));
+        print_partitions(ctl, described, node);
+        return 1;
+}
+
+static int print_listed(Ctl *ctl, const char *plural, const char *what, const char *name,
+                        MrError *err) {
+        _cleanup_free_ char *target = api_own_target(api_namespace(ctl), plural, NULL, NULL);
+        _cleanup_(mr_tree_freep) MrTree *list = NULL;
+        int n = 0;
+
+        int r = api_get(ctl, target, &list, err);
+        TREE_EACH_IN (claim, list, "items") {
+                if (!mr_streq(mr_tree_get_string(claim, "node"), name) &&
+                    !mr_streq(mr_tree_get_string(claim, "id"), name))
+                        continue;
+                if (n++ == 0)
+                        fprintf(ctl->out,
+                                "The %s of %s would be deleted at once, which cannot be undone\n",
+                                what, name);
+                print_claim(ctl, claim, mr_tree_get_string(claim, "host"));
+        }
+        return r < 0 ? r : n > 0;
+}
+
+/* The daemon deletes set-aside data only if nothing is retained under that name. */
+int node_preview_removed(Ctl *ctl, const char *name, MrError *err) {
+        int r = print_listed(ctl, "leftovers", "retained storage", name, err);
+
+        return r != 0 ? r : print_listed(ctl, "undeletions", "set-aside data", name, err);
+}

@@ -20,6 +20,9 @@ ctl_sources += files(
   'verdicts.c',
 )
 
+ctl_sources += custom_target('reasons.c', input: ['reasons.awk', 'reasons.txt'], output: 'reasons.c', capture: true,
+  command: ['awk', '-f', '@INPUT0@', '@INPUT1@'])
+
 subdir('backup')
 subdir('check')
 subdir('host')

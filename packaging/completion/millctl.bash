@@ -135,7 +135,11 @@ _millctl() {
                 esac
                 ;;
         explain)
-                if [[ $cur == *.* ]]; then _millctl_words fields "${cur%.*}"; else _millctl_words kinds; fi
+                case $cur in
+                *.*) _millctl_words fields "${cur%.*}" ;;
+                [[:upper:]]*) _millctl_words reasons ;;
+                *) _millctl_words kinds ;;
+                esac
                 [[ annotations != "$cur"* ]] || COMPREPLY+=(annotations)
                 compopt -o nospace 2>/dev/null
                 ;;

@@ -48,6 +48,7 @@ only "the spec of a kind" "kafka.spec" explain kafka.
 offers "fields" "kafka.spec.kafka.listeners kafka.spec.kafka.replicas" explain kafka.spec.kafka.
 only "fields that begin so" "kafka.spec.kafka.listeners.authentication" explain kafka.spec.kafka.listeners.au
 only "nothing below a value" "" explain kafka.spec.kafka.replicas.
+only "a capital letter begins a reason" "DiskFilling DiskFull" explain DiskF
 only "conditions" "condition=Ready" wait kafka/x --for cond
 only "words of secret" "list get" secret ""
 offers "nouns of kafka" "topics groups acls log-dirs produce consume" kafka ""

@@ -6,6 +6,7 @@
 #include "ctl/ctl-api.h"
 #include "ctl/host/hosts.h"
 #include "ctl/nodes.h"
+#include "ctl/reasons.h"
 #include "ctl/verbs/list.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
@@ -97,6 +98,9 @@ int verb_completion(Ctl *ctl) {
         else if (mr_streq(what, "lists"))
                 for (const Listing *listing = listings; listing->name; listing++)
                         fprintf(ctl->out, "%s\n", listing->name);
+        else if (mr_streq(what, "reasons"))
+                for (const Reason *reason = ctl_reasons; reason->name; reason++)
+                        fprintf(ctl->out, "%s\n", reason->name);
         else if (mr_streq(what, "host"))
                 for (const HostCommand *command = host_commands; command->name; command++)
                         fprintf(ctl->out, "%s\n", command->name);

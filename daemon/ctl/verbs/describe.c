@@ -252,6 +252,8 @@ static void print_warnings(Ctl *ctl, const MrTree *status) {
                 fprintf(ctl->out, "  %s: %s\n", mr_tree_get_string(entry, "reason"),
                         mr_tree_get_string(entry, "message"));
         }
+        if (!is_first)
+                fputs("  'millctl explain REASON' says what to do.\n", ctl->out);
 }
 
 static void print_kept(Ctl *ctl, const MrTree *kept) {

@@ -1,10 +1,13 @@
-/* millctl explain: what the field tables say. */
+/* millctl explain: what the tables of fields, annotations and reasons say. */
 
 #include <string.h>
+#include <strings.h>
 
 #include "ctl/annotations.h"
 #include "ctl/ctl.h"
+#include "ctl/reasons.h"
 #include "ctl/reference.h"
+#include "ctl/verbs/list.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 
@@ -40,6 +43,24 @@ static int explain_annotations(Ctl *ctl, const char *what) {
                 return ctl_fail(ctl, &err);
         ctl_print(ctl, &out);
         return CTL_OK;
+}
+
+int list_reasons(Ctl *ctl) {
+        for (const Reason *reason = ctl_reasons; reason->name; reason++)
+                fprintf(ctl->out, "%-24s  %s\n", reason->name, reason->meaning);
+        return CTL_OK;
+}
+
+/* `no_kind` says why the name is not that of a kind. */
+static int explain_reason(Ctl *ctl, const char *name, const MrError *no_kind) {
+        for (const Reason *reason = ctl_reasons; reason->name; reason++)
+                if (strcasecmp(reason->name, name) == 0) {
+                        fprintf(ctl->out, "%s: %s.\n\n%s", reason->name, reason->meaning,
+                                reason->advice);
+                        return CTL_OK;
+                }
+        (void) ctl_fail(ctl, no_kind);
+        return ctl_fail_text(ctl, "there is no reason %s either; see 'millctl list reasons'", name);
 }
 
 static int list_kinds(Ctl *ctl) {
@@ -78,6 +99,8 @@ int verb_explain(Ctl *ctl) {
                                    "the reference covers a whole kind: millctl explain %s -o %s",
                                    name, format);
         int r = ctl_kind(ctl, name, &kind, &err);
+        if (r < 0 && !*path && !format)
+                return explain_reason(ctl, name, &err);
         if (r >= 0 && format)
                 reference_write(ctl->registry, &ctl->plugins, kind,
                                 is_man ? REFERENCE_MAN : REFERENCE_MARKDOWN, &out);

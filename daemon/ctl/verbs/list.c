@@ -8,6 +8,8 @@ const Listing listings[] = {
         {"retained", "storage of removed nodes", list_retained},
         {"set-aside", "deleted data that hosts can still bring back", list_set_aside},
         {"kubeconfigs", "valid kubeconfigs", list_kubeconfigs},
+        {"reasons", "reasons of warnings, conditions and events, for 'millctl explain'",
+         list_reasons},
         {},
 };
 

@@ -14,5 +14,6 @@ extern const Listing listings[]; /* NULL name at the end */
 int list_approvals(Ctl *ctl);
 int list_holds(Ctl *ctl);
 int list_kubeconfigs(Ctl *ctl);
+int list_reasons(Ctl *ctl);
 int list_retained(Ctl *ctl);
 int list_set_aside(Ctl *ctl);

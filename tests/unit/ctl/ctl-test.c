@@ -23,6 +23,19 @@ static void explain_reads_the_tables(void **state) {
         assert_int_equal(type(fixture, "explain kafka kafkauser"), CTL_USAGE);
 }
 
+static void explain_says_what_to_do_about_a_reason(void **state) {
+        CtlFixture *fixture = *state;
+
+        assert_int_equal(type(fixture, "--socket @/none explain MemoryTooSmall"), CTL_OK);
+        assert_says(fixture->out, "write 512Mi");
+        assert_int_equal(type(fixture, "explain unknowngraceperiod"), CTL_OK);
+        assert_says(fixture->out, "such as \"36h\".\n");
+        assert_int_equal(type(fixture, "explain DiskFool"), CTL_FAILED);
+        assert_says(fixture->errors, "millctl list reasons");
+        assert_int_equal(type(fixture, "list reasons"), CTL_OK);
+        assert_says(fixture->out, "\nZooKeeperScaling ");
+}
+
 static void wrong_use_is_exit_code_two(void **state) {
         CtlFixture *fixture = *state;
         static const char *const lines[] = {"",
@@ -111,7 +124,7 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 TEST(explain_reads_the_tables),   TEST(wrong_use_is_exit_code_two),
                 TEST(help_and_versions_are_told), TEST(an_absent_daemon_is_told_once),
-                TEST(completion_offers_words),
+                TEST(completion_offers_words),    TEST(explain_says_what_to_do_about_a_reason),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

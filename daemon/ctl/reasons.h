@@ -1,0 +1,12 @@
+#pragma once
+
+/* The reasons of warnings, conditions, events and approvals. The build makes the array from
+ * reasons.txt. */
+
+typedef struct Reason {
+        const char *name;
+        const char *meaning; /* one line, without a full stop */
+        const char *advice;  /* whole lines */
+} Reason;
+
+extern const Reason ctl_reasons[]; /* NULL name at the end */

@@ -1,0 +1,75 @@
+"""reasons.py FILE...: prints the reasons in C sources, each with a file that has it.
+
+A reason is a CamelCase string, or a macro for one, that reaches a parameter, member, variable or key called `reason`.
+So is each macro with REASON in its name, which serves where a reason travels another way.
+"""
+import re
+import sys
+from pathlib import Path
+
+LITERAL = r'''"(?:\\.|[^"\\])*"|'(?:\\.|[^'])\''''
+WORD = r'"([A-Z][a-z][A-Za-z]*)"'
+# A step shows only the message of its wait.
+UNSHOWN = {"Wait", "step_wait", "make_wait"}
+# The daemon drops this warning, or gives it another reason.
+INTERNAL = {"Concerns"}
+
+
+def arguments(text, start):
+    """Splits the list that begins at `start`, up to its closing bracket or a semicolon."""
+    found, depth = [], 0
+    for token in re.compile(LITERAL + r"|[(){},;]").finditer(text, start):
+        if depth == 0 and token[0] in ",;)}":
+            found.append(text[start:token.start()])
+            start = token.end()
+            if token[0] != ",":
+                break
+        depth += (token[0] in "({") - (token[0] in ")}")
+    return found
+
+
+def macros(text):
+    return dict(re.findall(r"#define (\w+) " + WORD, text))
+
+
+def positions(text):
+    """Maps each function or struct to the position of its `reason`."""
+    lists = re.findall(r"^[#\w][\w *]*?\b(\w+)\(([^()]*)\)", text, re.M)
+    lists += re.findall(r"^typedef struct (\w+) \{([^{}]*)\}", text, re.M)
+    found = {name: i for name, items in lists if name not in UNSHOWN
+             for i, item in enumerate(re.split("[,;]", items)) if re.search(r"\breason\b", item)}
+    for name, own, function, passed in re.findall(r"#define (\w+)\((.*?)\.\.\.\)[\s\\]+(\w+)\((.*)__VA_ARGS__", text):
+        if function in found:
+            found[name] = found[function] - passed.count(",") + own.count(",")
+    return found
+
+
+def expressions(text, sinks):
+    for call in re.finditer(r"\b(\w+)(?:\(|\)\{| \w+ = \{)(?!\s*\.)", text):
+        if call[1] in sinks:
+            yield from arguments(text, call.end())[sinks[call[1]]:][:1]
+    for array in re.finditer(r"\b(\w+) \w+\[\] = \{", text):
+        for row in arguments(text, array.end()) if array[1] in sinks else []:
+            yield from arguments(row, row.find("{") + 1)[sinks[array[1]]:][:1]
+    yield from re.findall(r"^const char \*status_activity\([^;]*?\{$(.*?)^}", text, re.M | re.S)
+    for store in re.finditer(r'\breason =(?!=)|->condition =(?!=)|"reason",|->warning =\s*\(MrPair\)\{', text):
+        yield from arguments(text, store.end())[:1]
+    yield from re.findall(r"#define (\w*REASON\w*)", text)
+
+
+def main():
+    texts = {path: re.sub(rf"({LITERAL})|/\*.*?\*/", lambda found: found[1] or "", Path(path).read_text(), flags=re.S)
+             for path in sys.argv[1:]}
+    headers = "\n".join(text for path, text in texts.items() if path.endswith(".h"))
+    shared_macros, shared_sinks, reasons = macros(headers), positions(headers), {}
+    for path, text in texts.items():
+        values = shared_macros | macros(text)
+        for expression in expressions(text, shared_sinks | positions(text)):
+            for word, name in re.findall(rf"(?:mr_streq|mr_tree_element)\((?:[^()]|\([^()]*\))*\)|{WORD}|{LITERAL}|(\w+)", expression):
+                if word or name in values:
+                    reasons[word or values[name]] = path
+    for reason in sorted(reasons.keys() - INTERNAL):
+        print(reason, reasons[reason])
+
+
+main()

@@ -1,0 +1,124 @@
+"""commands.py CHECK BUILD: runs millctl in a terminal, against a mock of the daemon that records each write.
+
+commands.json is what `commands.py record BUILD` printed for a build of 366c17f6. Never record it from a later one.
+"""
+import fcntl
+import json
+import os
+import re
+import socketserver
+import subprocess
+import sys
+import tempfile
+import termios
+import threading
+from http.server import BaseHTTPRequestHandler
+from pathlib import Path
+
+LINES = """discard; discard c-a-0; discard c-a-2 -n other --reason why; discard --names=other c-a-0 --re why; discard a b;
+renew c-a-0; renew -nother --reason=why -- c-a-0; renew; move c-a-0 h2; hold; hold c-a-0 --reason why; release c-a-0;
+restart c-a-0; restart kafka c; delete kafka c; delete kafkatopic t u --no-wait; pause kafka c; resume kafka c;
+annotate kafka c a=b; scale kafkanodepool a --replicas 1; kubeconfig; kubeconfig --revoke ann; review accept kafka/c;
+host drain h2; host maintain h2; host undrain h2; host remove h2; migrate kafka c --finalize --dry-run;
+migrate kafka c --finalize; kafka topics delete t; kafka groups delete g; kafka users delete u"""
+RESOURCE = {"metadata": {"name": "c"}, "spec": {"replicas": 3}, "status": {"kafkaMetadataState": "KRaft"}}
+ANSWERS = {
+    "kafkas": {"items": [RESOURCE]},
+    "hosts": {"items": [{"metadata": {"name": "h2"}}]},
+    "holds": {"items": [{"node": "c-a-1"}]},
+    "leftovers": {"items": [{"node": "c-a-2", "claim": "data-c-a-2", "size": 1024}]},
+    "undeletions": {"items": [{"id": "17", "node": "c-a-2", "claim": "older-c-a-2"}]},
+    "describe": {"namespace": "default", "name": "c",
+                 "nodes": [{"name": "c-a-0", "role": "kafka", "host": "h1", "storage": [{"claim": "data-c-a-0"}]}]},
+}
+writes = []
+
+
+class Daemon(BaseHTTPRequestHandler):
+    def answer(self):
+        body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        if self.command != "GET" and not self.path.endswith(("?dryRun=All", "/previews")):
+            writes.append([self.command, self.path, json.loads(body or "null")])
+        text = json.dumps(ANSWERS.get(self.path.split("?")[0].split("/")[-1], RESOURCE)).encode()
+        self.wfile.write(b"HTTP/1.1 200 OK\r\nContent-Length: %d\r\n\r\n%s" % (len(text), text))
+
+    do_GET = do_POST = do_PUT = do_PATCH = do_DELETE = answer
+
+
+def millctl(line):
+    """Nobody types into the terminal, so a prompt runs into the timeout."""
+    writes.clear()
+    return subprocess.run([f"{build}/millctl", "--socket", socket, *line.split()], stdin=terminal, text=True, timeout=60,
+                          stdout=subprocess.PIPE, stderr=subprocess.STDOUT, check=False, env=os.environ | {"MILLRACE_PLUGINS": build},
+                          start_new_session=True, preexec_fn=lambda: fcntl.ioctl(0, termios.TIOCSCTTY, 0))
+
+
+def effect(line):
+    return [millctl(line).returncode, *writes]
+
+
+def options(command):
+    rows = re.findall(r"^ +(?:(-\w), )?(--[\w-]+)( [A-Z])?", millctl(f"{command} --help").stdout, re.M)
+    return [name + " 1" * bool(value) for *names, value in rows for name in names if name]
+
+
+def record():
+    commands = re.findall(r"^  (\w+)", millctl("help").stdout, re.M)
+    commands += [f"kafka {words}" for words in re.findall(r"^  ([a-z][a-z-]+(?: [a-z]+)?)", millctl("kafka --help").stdout, re.M)]
+    facts = {f"help {command}": options(command) for command in commands}
+    facts["host commands"] = millctl("completion host").stdout.split()
+    facts |= {f"run {line.strip()}": effect(line) for line in LINES.split(";")}
+    print("{\n" + ",\n".join(f"{json.dumps(key)}: {json.dumps(value)}" for key, value in facts.items()) + "\n}")
+
+
+def released(prefix):
+    facts = json.loads(Path(__file__).with_suffix(".json").read_text())
+    found = {key.removeprefix(prefix): value for key, value in facts.items() if key.startswith(prefix)}
+    assert found, prefix
+    return found
+
+
+def released_options():
+    for command, wanted in released("help ").items():
+        assert set(wanted) <= set(options(command)), (command, wanted)
+        done = millctl(f"{command} --help {' '.join(wanted)}")
+        assert done.returncode == 0, done
+    for command in set(released("host ")["commands"]) - set(millctl("completion host").stdout.split()):
+        assert "usage: millctl host" in millctl(f"host {command} too many words").stdout, command
+
+
+def released_effects():
+    for line, wanted in released("run ").items():
+        assert effect(line) == wanted, (line, effect(line), wanted)
+
+
+def new_names():
+    for former, new in [("renew c-a-0 --reason why --lose-data", "start-empty c-a-0 --reason why --lose-data --yes"),
+                        ("discard c-a-0 --reason why", "delete-data c-a-0 --reason why --yes"),
+                        ("delete kafka c", "delete kafka c --yes"), ("discard", "list retained"), ("hold", "list holds"),
+                        ("kubeconfig", "list kubeconfigs")]:
+        assert (effect(new), millctl(new).stdout) == (effect(former), millctl(former).stdout) and effect(new)[0] == 0, new
+    assert not re.search(r"^ *(renew|discard|recover|takeover) ", millctl("help").stdout + millctl("help host").stdout, re.M)
+
+
+def previews():
+    for line, code, text in [("delete-data c-a-0", 1, "add --yes"), ("start-empty c-a-0 --lose-data", 1, "add --yes"),
+                             ("delete-data c-a-0 --dry-run --yes", 0, "data-c-a-0 on h1"),
+                             ("start-empty c-a-0 --dry-run", 0, "may have the only copy"),
+                             ("discard c-a-2 --dry-run", 0, "cannot be undone\n  claim data-c-a-2\nNothing was changed."),
+                             ("delete-data 17 --dry-run", 0, "older-c-a-2"), ("delete-data typo --dry-run", 1, "no node typo"),
+                             ("delete-data --yes", 2, "name one node"), ("move c-a-0 h2 --dry-run", 0, "empty on h2"),
+                             ("delete kafka c --dry-run", 0, "would be deleted\nNothing was changed."),
+                             ("host remove h2 --dry-run", 2, "no option"), ("kafka topics alter t --dry-run", 2, "no option"),
+                             ("list retained c-a-2", 2, "one list"), ("list retained", 0, "data-c-a-2"),
+                             ("list set-aside", 0, "older-c-a-2"), ("list approvals", 0, "Nothing waits")]:
+        done = millctl(line)
+        assert (done.returncode, writes) == (code, []) and text in done.stdout, (done, writes)
+
+
+check, build = sys.argv[1:]
+_, terminal = os.openpty()
+with tempfile.TemporaryDirectory() as folder:
+    socket = f"{folder}/api.sock"
+    threading.Thread(target=socketserver.UnixStreamServer(socket, Daemon).serve_forever, daemon=True).start()
+    globals()[check.replace("-", "_")]()

@@ -1,0 +1,10 @@
+#!/bin/bash
+# The commands of a released millctl keep their effect, and previews and lists change nothing.
+. "$(dirname "$0")/../lint/tap.sh"
+
+run() { errors_of python3 tests/golden/commands.py "$1" "$(realpath "$build")"; }
+
+verdict "each verb, command and option in the help of 366c17f6 is still taken" "$(run released-options)"
+verdict "its commands send the same requests from a terminal, without a prompt" "$(run released-effects)"
+verdict "with --yes, a new name does what the former name does" "$(run new-names)"
+verdict "a preview or a list names the data and changes nothing" "$(run previews)"

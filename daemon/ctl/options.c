@@ -1,10 +1,7 @@
 #include "ctl/options.h"
 
-#include <errno.h>
-#include <string.h>
-
 #include "sdk/alloc.h"
-#include "sdk/str.h"
+#include "sdk/quantity.h"
 
 #define AT(member) offsetof(Options, member)
 
@@ -55,33 +52,6 @@ const Option ctl_options[] = {
         {},
 };
 
-int options_duration(const char *text, int64_t *ret) {
-        static const struct {
-                char unit;
-                int64_t seconds;
-        } units[] = {{'s', 1}, {'m', 60}, {'h', 3600}, {'d', 86400}};
-        int64_t total = 0;
-
-        if (mr_parse_int(text, ret) == 0)
-                return *ret < 0 ? -EINVAL : 0;
-        while (*text) {
-                int64_t number = 0, factor = 0;
-                size_t n = strspn(text, "0123456789");
-                _cleanup_free_ char *digits = mr_strndup(text, n);
-                if (n == 0 || n > 9 || mr_parse_int(digits, &number) < 0)
-                        return -EINVAL;
-                for (size_t i = 0; i < MR_ELEMENTS(units); i++)
-                        if (text[n] == units[i].unit)
-                                factor = units[i].seconds;
-                if (factor == 0)
-                        return -EINVAL;
-                total += number * factor;
-                text += n + 1;
-        }
-        *ret = total;
-        return 0;
-}
-
 static int option_store(Options *options, const Option *option, const char *value, MrError *err) {
         void *member = (char *) options + option->offset;
 
@@ -90,7 +60,7 @@ static int option_store(Options *options, const Option *option, const char *valu
                                                   sizeof(*options->files));
                 options->files[options->n_files++] = value;
         } else if (option->offset == AT(timeout_sec)) {
-                if (options_duration(value, &options->timeout_sec) < 0)
+                if (mr_parse_duration(value, MR_DAY_SEC, &options->timeout_sec) < 0)
                         return mr_fail(err, MR_INVALID, NULL,
                                        "\"%s\" is not a time; write for example 30s, 5m or 1h",
                                        value);

@@ -52,5 +52,3 @@ extern const Option ctl_options[];
 int options_read(const char *names, int argc, char *argv[], Options *ret,
                  MrError *err) _must_check_;
 void options_done(Options *options);
-/* "5m", "1h30m", "90", "2s" → seconds. */
-int options_duration(const char *text, int64_t *ret) _must_check_;

@@ -8,10 +8,11 @@
 #include "ctl/table.h"
 #include "ctl/verbs/list.h"
 #include "sdk/fd.h"
+#include "sdk/quantity.h"
 #include "sdk/str.h"
 
 #define TARGET "/apis/millrace.io/v1/kubeconfigs"
-#define SECONDS_MAX (INT64_C(3650) * 86400)
+#define SECONDS_MAX (3650 * MR_DAY_SEC)
 
 int list_kubeconfigs(Ctl *ctl) {
         static const char *const header[] = {"NAME", "ROLE", "NAMESPACES", "EXPIRES"};
@@ -125,7 +126,7 @@ int verb_kubeconfig(Ctl *ctl) {
         if (is_issuing && (options->revoke || !options->role || options->n_arguments != 1))
                 return ctl_misused(ctl, "use 'kubeconfig NAME --role view|edit', 'kubeconfig "
                                         "--revoke NAME', or 'list kubeconfigs'");
-        if (options_duration(options->expires ? options->expires : "90d", &seconds) < 0 ||
+        if (mr_parse_duration(options->expires ?: "90d", MR_DAY_SEC, &seconds) < 0 ||
             seconds == 0 || seconds > SECONDS_MAX)
                 return ctl_misused(ctl, "--expires takes a time such as 8h or 30d, up to 3650d");
         int r = is_issuing ? issue(ctl, seconds, &err) : revoke_all(ctl, options->revoke, &err);

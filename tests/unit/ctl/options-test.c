@@ -97,22 +97,6 @@ static void help_is_taken_by_every_verb(void **state _unused_) {
         options_done(&options);
 }
 
-static void durations_are_read(void **state _unused_) {
-        static const struct {
-                const char *text;
-                int64_t seconds;
-        } good[] = {{"90", 90}, {"30s", 30}, {"5m", 300}, {"1h30m", 5400}, {"1d", 86400}, {"0", 0}};
-        static const char *const bad[] = {"x", "5x", "m", "-1", "1h5", "99999999999s"};
-        int64_t seconds;
-
-        for (size_t i = 0; i < MR_ELEMENTS(good); i++) {
-                assert_int_equal(options_duration(good[i].text, &seconds), 0);
-                assert_int_equal(seconds, good[i].seconds);
-        }
-        for (size_t i = 0; i < MR_ELEMENTS(bad); i++)
-                assert_int_equal(options_duration(bad[i], &seconds), -EINVAL);
-}
-
 static void options_may_be_joined_and_abbreviated(void **state _unused_) {
         char memory[256], *argv[ARGUMENTS_MAX];
         Options options;
@@ -137,7 +121,6 @@ int main(void) {
                 cmocka_unit_test(a_letter_means_what_the_verb_says),
                 cmocka_unit_test(what_a_verb_does_not_take_is_refused),
                 cmocka_unit_test(help_is_taken_by_every_verb),
-                cmocka_unit_test(durations_are_read),
                 cmocka_unit_test(options_may_be_joined_and_abbreviated),
         };
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -31,10 +31,11 @@ test_discard() {
         local dropin=/run/systemd/system/$(kafka "$first").d
         check "a topic has one replica" ctl kafka topics create orders -p 3 -r 1
         check "messages are written" orders_write
+        check "a preview names the partition without another copy" eval 'ctl delete-data "$(node "$first")" --dry-run | contains "no other replica"'
         h1 sh -c "mkdir -p $dropin; printf '[Service]\nExecStartPre=/bin/false\n' >$dropin/broken.conf; systemctl daemon-reload"
         h1 touch "$(data "$first")/trace"
         h1 systemctl stop "$(kafka "$first")"
-        check "a broker that is down is told to give its data up" ctl discard "$(node "$first")"
+        check "a broker that is down is told to give its data up" ctl delete-data "$(node "$first")" --yes
         check "the plan names the partition" wait_for 40 "the plan" plan_says "1 partition is in sync on no other broker: orders-"
         check "the status lists the loss" wait_for 20 "the approval" approval "LoseMessages $(node "$first")"
         check "the broker keeps its disk" h1 test -e "$(data "$first")/trace"
@@ -51,6 +52,7 @@ test_discard() {
 test_renew() {
         local id before
         check "a topic has three replicas" ctl kafka topics create orders -p 3 -r 3
+        check "a preview finds another copy of each partition" eval 'ctl delete-data "$(node "$first")" --dry-run | contains "Every partition has a copy"'
         for id in "$second" "$third" "$first"; do
                 check "messages are written" orders_write
                 check "broker $id stops" keep_down "$id"
@@ -64,7 +66,7 @@ test_renew() {
                 eval 'plan_says "3 of them keep only what the best running replica has; to approve"'
         check "it stays down" fails is_state "$(kafka "$first")" active
         check "the best survivor keeps its messages" same "$before" "$(bytes_on "$third")"
-        check "the user gives up the rest" ctl renew "$(node "$first")" --lose-data
+        check "the user gives up the rest" ctl start-empty "$(node "$first")" --yes --lose-data
         check "the cluster is ready" settled 150
         check "every message of the best survivor is there" orders_are 600
         check "and on the renewed broker" same "$before" "$(bytes_on "$first")"

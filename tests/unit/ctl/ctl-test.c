@@ -36,6 +36,17 @@ static void explain_says_what_to_do_about_a_reason(void **state) {
         assert_says(fixture->out, "\nZooKeeperScaling ");
 }
 
+static void a_dry_run_of_delete_keeps_the_resource(void **state) {
+        CtlFixture *fixture = *state;
+
+        put(fixture, "u.yaml", USER("a"));
+        assert_int_equal(type(fixture, "apply -f @/u.yaml"), CTL_OK);
+        assert_int_equal(type(fixture, "delete -f @/u.yaml --dry-run"), CTL_OK);
+        assert_says(fixture->out, "/a would be deleted");
+        assert_int_equal(type(fixture, "get kafkauser a"), CTL_OK);
+        assert_int_equal(type(fixture, "delete kafkauser typo --dry-run"), CTL_FAILED);
+}
+
 static void wrong_use_is_exit_code_two(void **state) {
         CtlFixture *fixture = *state;
         static const char *const lines[] = {"",
@@ -122,9 +133,13 @@ static void completion_offers_words(void **state) {
 
 int main(void) {
         const struct CMUnitTest tests[] = {
-                TEST(explain_reads_the_tables),   TEST(wrong_use_is_exit_code_two),
-                TEST(help_and_versions_are_told), TEST(an_absent_daemon_is_told_once),
-                TEST(completion_offers_words),    TEST(explain_says_what_to_do_about_a_reason),
+                TEST(explain_reads_the_tables),
+                TEST(wrong_use_is_exit_code_two),
+                TEST(help_and_versions_are_told),
+                TEST(an_absent_daemon_is_told_once),
+                TEST(completion_offers_words),
+                TEST(a_dry_run_of_delete_keeps_the_resource),
+                TEST(explain_says_what_to_do_about_a_reason),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -3,7 +3,8 @@
 #include <assert.h>
 #include <string.h>
 
-#include "engine/plan/plan.h"
+#include "engine/limiter/limiter.h"
+#include "engine/monitor/monitor.h"
 #include "private.h"
 #include "reconcile/order/stops.h"
 #include "reconcile/readiness.h"
@@ -131,7 +132,7 @@ void batch_step_done(Batch *batch, const Step *step) {
         if (step->verb == MR_VERB_REMOVE && !batch->job.is_of_tenant && !step_probe(step))
                 forget_removed(batch, step);
         if (tracked)
-                planner_note_written(tracked, step);
+                limiter_note(tracked, step);
         emitter_step(applier->emitter, tracked, step);
 }
 

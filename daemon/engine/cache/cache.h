@@ -48,6 +48,7 @@ typedef struct Tracked {
         /* The state of other modules. Only the named module knows the struct. */
         struct WorkItem *work;            /* queue */
         struct RestartWait *wait;         /* events */
+        struct Limiter *limiter;          /* limiter */
         struct PendingRequests *requests; /* requests */
         struct Probing *probing;          /* monitor */
         struct MeterNotes *metrics;       /* metrics */

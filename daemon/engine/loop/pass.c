@@ -334,7 +334,7 @@ static int run_pass(Engine *engine, Tracked *tracked, MrError *err) {
         r = hooks->follow(engine, &pass, err);
         if (r != PASS_GOES_ON)
                 return r;
-        planner_throttle(&engine->planner, tracked, pass.plan);
+        limiter_guard(engine->emitter, tracked, pass.plan);
         r = hooks->report(engine, &pass, err);
         recheck_approved(tracked, pass.desire);
         mr_tree_free(tracked->steps);

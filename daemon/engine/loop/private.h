@@ -7,6 +7,7 @@
 
 #include "engine/apply/apply.h"
 #include "engine/engine.h"
+#include "engine/limiter/limiter.h"
 #include "engine/metrics/metrics.h"
 #include "engine/plan/plan.h"
 

@@ -171,6 +171,7 @@ static void release(Tracked *tracked) {
         meter_forget(tracked);
         monitor_forget(tracked);
         requests_forget(tracked);
+        limiter_forget(tracked);
         emitter_forget(tracked);
         workqueue_forget(tracked);
         tracked_free(tracked);

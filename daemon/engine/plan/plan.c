@@ -123,6 +123,5 @@ void planner_forget(Tracked *tracked) {
         if (!tracked->planning)
                 return;
         free(tracked->planning->planned_spec);
-        mr_tree_free(tracked->planning->written);
         free(TAKE(tracked->planning));
 }

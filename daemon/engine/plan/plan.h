@@ -1,7 +1,7 @@
 #pragma once
 
 /* Gathers the facts of a resource and calls the pure code for its plan. It owns the last planned
- * spec and the rate limits of repeated steps.
+ * spec.
  *
  * Planning starts no step. No plan is made before the first observation, for a namespace that
  * cannot be observed, or while data that it reads is loading. */
@@ -41,7 +41,3 @@ MrTree *planner_asked(const Desire *desire, const Plan *plan);
 /* Puts them into `status`, after the last guard has seen the plan. */
 void planner_record_approvals(const Tracked *tracked, const Desire *desire, const Plan *plan,
                               const MrFacts *facts, MrTree *status);
-
-/* Records applied steps, and delays those that another client keeps undoing. */
-void planner_note_written(Tracked *tracked, const Step *step);
-void planner_throttle(Planner *planner, Tracked *tracked, Plan *plan);

@@ -4,9 +4,6 @@
 
 typedef struct PlanState {
         char *planned_spec; /* JSON; see change.c */
-        MrTree *written;    /* map: subject of a recent step → its limits; may be NULL */
-        bool is_throttled;  /* repairs are rate-limited, and that was reported */
-        bool has_written;
 } PlanState;
 
 /* Loads secrets that were looked up but are not in the facts yet, including those for the probes of
@@ -25,13 +22,6 @@ int planner_follow(Planner *planner, Tracked *tracked, const MrFacts *facts, con
 /* Sets the `change` of the steps, and reports a new change as one event. */
 void planner_explain(Planner *planner, Tracked *tracked, const Desire *desire, const MrFacts *facts,
                      Plan *plan);
-
-bool step_writes(const Step *step);
-
-/* Adds a finished step to the record of its subject. */
-void flapping_note(const Step *step, MrTree *known, uint64_t now);
-void flapping_slow(Planner *planner, Tracked *tracked, Plan *plan, size_t at, uint64_t now);
-bool flapping_is_over(const MrTree *known, uint64_t now);
 
 /* approvals.c */
 void planner_add_approvals(Planner *planner, const Tracked *tracked, MrFacts *facts);

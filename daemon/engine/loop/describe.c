@@ -227,7 +227,7 @@ void engine_metrics(Engine *engine, MrBuf *out) {
         metric(out, "millrace_nodes_ready", "gauge", "Nodes that are ready.", counts.ready_nodes);
         metric(out, "millrace_platform_reachable", "gauge", "1 while the platform can be observed.",
                !observer_error(engine->observer));
-        meter_export(&engine->meter, out);
+        meter_export(engine->meter, out);
         procedures_export(&engine->procedures, out);
 }
 
@@ -252,7 +252,7 @@ int engine_traffic(Engine *engine, const char *kind, const char *ns, const char 
 }
 
 MrTree *engine_targets(Engine *engine) {
-        return engine->first_round_done ? meter_targets(&engine->meter) : NULL;
+        return engine->first_round_done ? meter_targets(engine->meter) : NULL;
 }
 
 int engine_fresh(Engine *engine, const char *kind, const char *ns, const char *name, uint64_t since,

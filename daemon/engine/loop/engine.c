@@ -177,6 +177,35 @@ static int make_sources(Engine *engine, MrError *err) {
         return r < 0 ? mr_fail_errno(err, -r, NULL, "cannot set up the event loop") : 0;
 }
 
+static void make_upper_modules(Engine *engine) {
+        engine->hosts = (Hosts){.args = &engine->args,
+                                .cache = engine->cache,
+                                .observer = engine->observer,
+                                .emitter = engine->emitter,
+                                .monitor = &engine->monitor,
+                                .reporter = &engine->reporter,
+                                .standbys = engine->standbys};
+        engine->planner = (Planner){.args = &engine->args,
+                                    .cache = engine->cache,
+                                    .observer = engine->observer,
+                                    .emitter = engine->emitter,
+                                    .requests = engine->requests,
+                                    .review = engine->review,
+                                    .tenants = engine->tenants,
+                                    .hosts = &engine->hosts,
+                                    .procedures = &engine->procedures};
+        engine->applier = (Applier){.args = &engine->args,
+                                    .cache = engine->cache,
+                                    .observer = engine->observer,
+                                    .queue = engine->queue,
+                                    .emitter = engine->emitter,
+                                    .secrets = &engine->secrets,
+                                    .records = &engine->records,
+                                    .tenants = engine->tenants,
+                                    .ended = engine_steps_ended,
+                                    .userdata = engine};
+}
+
 static void make_modules(Engine *engine) {
         const EngineArgs *args = &engine->args;
         ResourceCache *cache = engine->cache = cache_new(args);
@@ -185,44 +214,32 @@ static void make_modules(Engine *engine) {
         Emitter *emitter = engine->emitter = emitter_new(args, observer);
 
         engine->tls = tls_memo_new();
-        engine->secrets = (SecretSync){args, cache, observer, queue};
-        engine->records = (NodeRecords){args, cache, observer, queue, &engine->secrets};
+        engine->secrets =
+                (SecretSync){.args = args, .cache = cache, .observer = observer, .queue = queue};
+        engine->records = (NodeRecords){.args = args,
+                                        .cache = cache,
+                                        .observer = observer,
+                                        .queue = queue,
+                                        .secrets = &engine->secrets};
         engine->requests = requests_new(args, cache, observer, queue, &engine->records);
-        engine->monitor = (Monitor){args, engine->tls, cache, observer, emitter};
-        engine->meter = (Meter){.args = args, .cache = cache, .observer = observer};
-        engine->procedures = (Procedures){args, cache, observer};
+        engine->monitor = (Monitor){.args = args,
+                                    .tls = engine->tls,
+                                    .cache = cache,
+                                    .observer = observer,
+                                    .emitter = emitter};
+        engine->meter = meter_new(args, cache, observer);
+        engine->procedures = (Procedures){.args = args, .cache = cache, .observer = observer};
         engine->review = review_new(args, cache, observer);
         engine->tenants = tenants_new(args, engine->tls, cache, observer, queue, emitter,
                                       engine->review, engine_steps_ended, engine);
         engine->writer = status_writer_new(args);
-        engine->reporter = (Reporter){args, cache, emitter, engine->requests, engine->writer};
+        engine->reporter = (Reporter){.args = args,
+                                      .cache = cache,
+                                      .emitter = emitter,
+                                      .requests = engine->requests,
+                                      .writer = engine->writer};
         engine->standbys = standbys_new(args, cache, observer, queue);
-        engine->hosts = (Hosts){args,
-                                cache,
-                                observer,
-                                emitter,
-                                &engine->monitor,
-                                &engine->reporter,
-                                engine->standbys};
-        engine->planner = (Planner){args,
-                                    cache,
-                                    observer,
-                                    emitter,
-                                    engine->requests,
-                                    engine->review,
-                                    engine->tenants,
-                                    &engine->hosts,
-                                    &engine->procedures};
-        engine->applier = (Applier){args,
-                                    cache,
-                                    observer,
-                                    queue,
-                                    emitter,
-                                    &engine->secrets,
-                                    &engine->records,
-                                    engine->tenants,
-                                    engine_steps_ended,
-                                    engine};
+        make_upper_modules(engine);
 }
 
 int engine_new(const EngineArgs *args, Engine **ret, MrError *err) {
@@ -275,7 +292,7 @@ Engine *engine_free(Engine *engine) {
         standbys_free(engine->standbys);
         engine_forget_all(engine);
         status_writer_free(engine->writer);
-        meter_done(&engine->meter);
+        meter_free(engine->meter);
         tenants_free(engine->tenants);
         review_free(engine->review);
         requests_free(engine->requests);

@@ -81,7 +81,7 @@ static void fail(Engine *engine, Tracked *tracked, Failure failure) {
         if (tracked->document &&
             mr_streq(resource_last_reason(&tracked->document->resource), REASON_UNCONFIRMED))
                 failure.reason = REASON_UNCONFIRMED;
-        meter_count_pass(&engine->meter, tracked->kind, true);
+        meter_count_pass(engine->meter, tracked->kind, true);
         emitter_failure(engine->emitter, tracked, &failure);
         status_report_failure(&engine->reporter, tracked, &failure);
         engine_unload(tracked);
@@ -397,7 +397,7 @@ static int reconcile(Engine *engine, Tracked *tracked) {
         const MrKind *kind = tracked->kind;
         int r = run_pass(engine, tracked, &err);
         if (r >= 0)
-                meter_count_pass(&engine->meter, kind, false);
+                meter_count_pass(engine->meter, kind, false);
         if (engine->current)
                 engine_unload(tracked);
         if (r < 0 && (tracked->tenant || !await_members(engine, tracked, r, &err)))

@@ -22,7 +22,7 @@ struct Engine {
         NodeRecords records;
         Requests *requests;
         Monitor monitor;
-        Meter meter;
+        Meter *meter;
         Procedures procedures;
         Review *review;
         Tenants *tenants;

@@ -8,14 +8,10 @@
 
 #include "engine/monitor/monitor.h"
 
-typedef struct Meter {
-        const EngineArgs *args;
-        ResourceCache *cache;
-        Observer *observer;
-        MrTree *passes; /* kind → {successful, failed}; may be NULL */
-} Meter;
+typedef struct Meter Meter;
 
-void meter_done(Meter *meter);
+Meter *meter_new(const EngineArgs *args, ResourceCache *cache, Observer *observer);
+void meter_free(Meter *meter);
 void meter_track(Tracked *tracked);
 void meter_forget(Tracked *tracked);
 void meter_count_pass(Meter *meter, const MrKind *kind, bool has_failed);

@@ -7,8 +7,17 @@
 #include "private.h"
 #include "reconcile/references.h"
 
-void meter_done(Meter *meter) {
-        meter->passes = mr_tree_free(meter->passes);
+Meter *meter_new(const EngineArgs *args, ResourceCache *cache, Observer *observer) {
+        Meter *meter = mr_new(Meter, 1);
+
+        *meter = (Meter){
+                .args = args, .cache = cache, .observer = observer, .passes = mr_tree_new_map()};
+        return meter;
+}
+
+void meter_free(Meter *meter) {
+        mr_tree_free(meter->passes);
+        free(meter);
 }
 
 void meter_track(Tracked *tracked) {
@@ -23,8 +32,6 @@ void meter_forget(Tracked *tracked) {
 void meter_count_pass(Meter *meter, const MrKind *kind, bool has_failed) {
         const char *key = has_failed ? "failed" : "successful";
 
-        if (!meter->passes)
-                meter->passes = mr_tree_new_map();
         MrTree *counts = mr_tree_need_map(meter->passes, kind->name);
         mr_tree_set_int(counts, key, mr_tree_get_int(counts, key, 0) + 1);
 }

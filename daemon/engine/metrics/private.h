@@ -2,6 +2,13 @@
 
 #include "metrics.h"
 
+struct Meter {
+        const EngineArgs *args;
+        ResourceCache *cache;
+        Observer *observer;
+        MrTree *passes; /* kind → {successful, failed} */
+};
+
 /* What a status says, in numbers. */
 typedef struct StatusCounts {
         uint32_t unready, warnings, failed_connectors, failed_tasks;

@@ -130,8 +130,6 @@ static void write_task_config(Applier *applier, const MrResource *task, const Mr
 }
 
 void applier_serve_tasks(Applier *applier, Tracked *tracked, const Desire *desire) {
-        const MrPlatformOps *ops = applier->args->platform->platform;
-
         for (const MrTaskReport *report = desire->tasks; report; report = report->next) {
                 const MrResource *task = report->resource;
                 const char *answered = report->answered;
@@ -140,8 +138,7 @@ void applier_serve_tasks(Applier *applier, Tracked *tracked, const Desire *desir
                 /* The file's own value would come back, and count as a new request. */
                 if (!answered || mr_tree_string(override_of(task->tree, answered)))
                         continue;
-                if (ops->has_status && !ops->has_status(observer_platform(applier->observer),
-                                                        task->kind->name, task->ns, task->name))
+                if (!observer_has_status(applier->observer, task))
                         workqueue_add_after(tracked, SEC);
                 else
                         remove_annotations(applier, task, (MrStrings){&answered, 1});

@@ -247,13 +247,9 @@ static int follow_tenant(Engine *engine _unused_, Pass *pass, MrError *err _unus
 /* The status records which changes are ours. If a new daemon lacked that record, it would take them
  * for changes by another client. A creation is recognized without it. */
 static bool waits_for_status(const Engine *engine, const Tracked *tracked, const Plan *plan) {
-        const MrPlatformOps *ops = engine->args.platform->platform;
-
-        return ops->has_status &&
-               plan_has_ready(plan, STEP_BIT(MR_VERB_UPDATE),
+        return plan_has_ready(plan, STEP_BIT(MR_VERB_UPDATE),
                               STEP_BIT(MR_CARRIER_SYSTEM) | STEP_BIT(MR_CARRIER_RESOURCE)) &&
-               !ops->has_status(observer_platform(engine->observer), tracked->kind->name,
-                                tracked->ns, tracked->name);
+               !observer_has_status(engine->observer, &tracked->document->resource);
 }
 
 static int report_tenant(Engine *engine, Pass *pass, MrError *err _unused_) {

@@ -201,6 +201,13 @@ void observer_refresh(Observer *observer) {
                 ops->refresh(observer->platform);
 }
 
+bool observer_has_status(const Observer *observer, const MrResource *resource) {
+        const MrPlatformOps *ops = observer->args->platform->platform;
+
+        return !ops->has_status || ops->has_status(observer->platform, resource->kind->name,
+                                                   resource->ns, resource->name);
+}
+
 MrPlatform *observer_platform(const Observer *observer) {
         return observer->platform;
 }

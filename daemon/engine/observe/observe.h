@@ -38,6 +38,9 @@ uint64_t observer_begun(const Observer *observer);
 uint64_t observer_seen(const Observer *observer);
 /* When the last complete observation began. */
 uint64_t observer_since_usec(const Observer *observer);
+/* Whether the platform has the latest status of the resource, or stores none. An action that relies
+ * on a status waits for this, because the next daemon may know only what the platform has. */
+bool observer_has_status(const Observer *observer, const MrResource *resource);
 MrPlatform *observer_platform(const Observer *observer);
 const MrObservation *observer_last(const Observer *observer);
 /* Map: name → facts of the machine. NULL on a platform without Hosts. */

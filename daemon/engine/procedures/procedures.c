@@ -170,12 +170,9 @@ void procedures_request(Procedures *procedures, const Tracked *tenant, const MrF
 
 /* Why the stored record might not survive a crash, or NULL. */
 static const char *save(Procedures *procedures, Tracked *tracked) {
-        const MrPlatformOps *ops = procedures->args->platform->platform;
-
         if (tracked->procedure->is_saved)
                 return NULL;
-        if (ops->has_status && !ops->has_status(observer_platform(procedures->observer),
-                                                tracked->kind->name, tracked->ns, tracked->name))
+        if (!observer_has_status(procedures->observer, &tracked->document->resource))
                 return "the API server must store status.procedure first; if this lasts, see the "
                        "daemon's log and the condition StatusSaved";
         if (store_sync(procedures->args->store, NULL) < 0)

@@ -96,9 +96,7 @@ static bool is_written(Requests *requests, const MrResource *resource, const MrT
         return store_get(requests->args->store, resource->kind->name, resource->ns, resource->name,
                          &stored, NULL) >= 0 &&
                mr_tree_equal(mr_tree_get(mr_tree_get(stored.tree, "status"), REQUESTS), list) &&
-               requests->args->platform->platform->has_status(observer_platform(requests->observer),
-                                                              resource->kind->name, resource->ns,
-                                                              resource->name);
+               observer_has_status(requests->observer, resource);
 }
 
 /* An annotation may repeat a pending request. It must be removed first, or a daemon with a new

@@ -1,5 +1,6 @@
 /* Writes entities. Those of an inventory join the queue of their system. Those of a view get a link
- * of their own, because the view would grow old in that queue. */
+ * of their own, because the view would grow old in that queue. They also go to the nodes of their
+ * probe, which may answer while the system is down. */
 
 #include <errno.h>
 

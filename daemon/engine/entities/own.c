@@ -28,11 +28,13 @@ static void set_own(Entry *entry, uint64_t retry_usec, const char *error) {
 }
 
 /* An error stands until an attempt succeeds. */
-void system_change_own(System *system, MrTree *take_change) {
-        Entry *entry = system_entry(system, take_change);
-
-        set_own(entry, 0, entry->own ? entry->own->error : "");
-        mr_tree_set_bool(mr_tree_append(system->own, take_change), "own", true);
+void system_submit_own(System *system, const MrTree *changes) {
+        for (size_t i = 0; i < mr_tree_size(changes); i++) {
+                MrTree *change = mr_tree_append(system->own, mr_tree_copy(mr_tree_at(changes, i)));
+                Entry *entry = system_entry(system, change);
+                set_own(entry, 0, entry->own ? entry->own->error : "");
+                mr_tree_set_bool(change, "own", true);
+        }
         workqueue_wake(system->tenants->queue);
 }
 

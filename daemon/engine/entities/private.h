@@ -134,9 +134,9 @@ System *system_of_tenant(Tenants *tenants, const MrResource *resource);
 
 /* Queues the cluster, if it owns the entities. */
 void system_wake_owner(const System *system);
-/* Queues a change that the cluster itself makes. */
-void system_change_own(System *system, MrTree *take_change);
-/* It has ended, or was cancelled. `error` may be NULL. */
+/* Queues a list of changes that the cluster itself makes. */
+void system_submit_own(System *system, const MrTree *changes);
+/* One of them has ended, or was cancelled. `error` may be NULL. */
 void system_end_own(System *system, const MrTree *change, const char *error);
 /* After a pass over the cluster: schedules the next attempt of its failed changes. */
 void system_retry_own(const System *system);

@@ -247,8 +247,7 @@ void system_judge_strays(System *system) {
                 return;
         _cleanup_(mr_tree_freep) MrTree *before = TAKE(system->pruning);
         if (mr_tree_size(pruned) > 0 && may_prune(system, pruned, before, &warning))
-                for (size_t i = 0; i < mr_tree_size(pruned); i++)
-                        system_change_own(system, mr_tree_copy(mr_tree_at(pruned, i)));
+                system_submit_own(system, pruned);
         if (warning.size == 0 && mr_tree_size(reported) > 0) {
                 mr_buf_puts(&warning, "no resource manages these entries of the cluster: ");
                 name_them(reported, NAMED_MAX, &warning);

@@ -84,8 +84,7 @@ int system_submit(const Tracked *tracked, MrTree *take_changes, MrError *err) {
         if (!(tenant ? tenant->system : tracked->system))
                 return mr_fail(err, MR_BUG, NULL, "%s has no running system", tracked->key);
         if (!tenant) {
-                for (size_t i = 0; i < mr_tree_size(changes); i++)
-                        system_change_own(tracked->system, mr_tree_copy(mr_tree_at(changes, i)));
+                system_submit_own(tracked->system, changes);
                 return 0;
         }
         assert(!tenant->entry.in);

@@ -83,6 +83,7 @@ static void on_observed(void *userdata, bool is_first) {
         follow_sight(engine);
         if (observer_error(engine->observer))
                 return rest(engine);
+        engine->are_ports_checked = false;
         records_count_nodes(&engine->records);
         review_begin(engine->review);
         if (is_first)

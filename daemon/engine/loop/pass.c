@@ -107,7 +107,8 @@ void engine_steps_ended(void *userdata, Tracked *tracked, const Failure *failure
 /* --- resources with nodes */
 
 static int prepare_cluster(Engine *engine, Pass *pass, MrError *err) {
-        records_free_ports(&engine->records);
+        if (!engine->are_ports_checked)
+                engine->are_ports_checked = records_free_ports(&engine->records);
         pass->facts = planner_facts(&engine->planner, pass->tracked, err);
         int r = pass->facts ? requests_follow_annotations(engine->requests, pass->tracked, err)
                             : -EAGAIN;
@@ -117,6 +118,7 @@ static int prepare_cluster(Engine *engine, Pass *pass, MrError *err) {
 static int finalize_cluster(Engine *engine, Pass *pass, MrError *err) {
         int r = records_end_deletion(&engine->records, pass->tracked, pass->desire, err);
 
+        engine->are_ports_checked = false;
         return r < 0 ? r : PASS_GONE;
 }
 

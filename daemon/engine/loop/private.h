@@ -38,6 +38,7 @@ struct Engine {
         Tracked *current;  /* the resource whose pass runs, or NULL */
         uint64_t n_rounds; /* a round ends when no queued resource can run */
         bool had_passes, first_round_done;
+        bool are_ports_checked;   /* since the last observation or deletion */
         bool is_blind;            /* the verdicts say that the last observation has failed */
         char *state_line;         /* the last status line sent to systemd */
         uint64_t state_line_usec; /* when it was sent */

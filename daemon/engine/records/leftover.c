@@ -68,16 +68,19 @@ static MrTree *find_leftovers(NodeRecords *records, const char *ns) {
         return nodes;
 }
 
-void records_free_ports(NodeRecords *records) {
+bool records_free_ports(NodeRecords *records) {
         _cleanup_(mr_tree_freep) MrTree *kept = mr_tree_new_map();
         _cleanup_records_ StoreRecords ports = {};
 
-        (void) store_records(records->args->store, (RecordQuery){MR_RECORD_PORT}, &ports, NULL);
+        bool is_complete = store_records(records->args->store, (RecordQuery){MR_RECORD_PORT},
+                                         &ports, NULL) >= 0;
         RECORD_EACH (port, ports) {
                 const char *ns = mr_arena_strndup(ports.arena, port->id, strcspn(port->id, "/")),
                            *node = mr_arena_strndup(ports.arena, port->name,
                                                     strcspn(port->name, "/"));
-                if (records_is_gone(records, ns, node, NULL) <= 0)
+                int r = records_is_gone(records, ns, node, NULL);
+                is_complete = is_complete && r >= 0;
+                if (r <= 0)
                         continue;
                 if (!mr_tree_get(kept, ns))
                         mr_tree_set(kept, ns, find_leftovers(records, ns));
@@ -85,6 +88,7 @@ void records_free_ports(NodeRecords *records) {
                         (void) store_record_set(records->args->store, MR_RECORD_PORT, ns,
                                                 port->name, NULL, NULL);
         }
+        return is_complete;
 }
 
 static void add_kept(const NodeRecords *records, const char *ns, const char *node,

@@ -47,8 +47,9 @@ int records_is_gone(const NodeRecords *records, const char *ns, const char *node
 MrTree *records_kept(NodeRecords *records, const char *ns, const char *owner);
 /* See engine_list_kept(). */
 int records_list_kept(NodeRecords *records, const char *ns, MrTree **ret, MrError *err);
-/* Frees the ports of nodes that are gone. A node with kept storage may return, and keeps them. */
-void records_free_ports(NodeRecords *records);
+/* Frees the ports of nodes that are gone. A node with kept storage may return, and keeps them.
+ * Returns false if it is not known yet of every node whether it is gone. */
+bool records_free_ports(NodeRecords *records);
 /* Deletes the certificate of a removed node. */
 int records_forget_certificate(NodeRecords *records, const char *ns, const char *node,
                                MrError *err);

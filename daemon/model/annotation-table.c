@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "overrides.h"
+#include "schema/warn.h"
 #include "spelling.h"
 #include "str.h"
 
@@ -112,14 +113,9 @@ static void warn(Document *document, const char *field, const char *key, const c
 
         if (mr_tree_size(document->warnings) >= MR_WARNINGS_MAX)
                 return;
-        MrTree *warning = mr_tree_append(document->warnings, mr_tree_new_map());
         mr_buf_printf(&path, "metadata.%s", field);
         mr_tree_path_key(&path, key);
-        mr_tree_set_string(warning, "path", mr_buf_text(&path));
-        mr_tree_set_string(warning, "reason", reason);
-        mr_tree_set_string(warning, "message", message);
-        mr_tree_set_int(warning, "line", mr_tree_line(value));
-        mr_tree_set_int(warning, "column", mr_tree_column(value));
+        warning_add(document->warnings, mr_buf_text(&path), value, reason, message);
 }
 
 /* Whether the key has our prefix, possibly misspelled, or is one of ours with Strimzi's prefix. */

@@ -8,6 +8,7 @@
 #include "misplaced.h"
 #include "overrides.h"
 #include "registry.h"
+#include "schema/warn.h"
 #include "str.h"
 #include "tree/yaml-cause.h"
 #include "unfilled.h"
@@ -333,15 +334,11 @@ static void warn_about_others(Document *document, const MrTree *map, const char 
                 if (known[k])
                         continue;
                 n++;
-                MrTree *warning = mr_tree_append(document->warnings, mr_tree_new_map());
                 _cleanup_buf_ MrBuf path = {};
                 mr_buf_puts(&path, prefix);
                 mr_tree_path_key(&path, key);
-                mr_tree_set_string(warning, "path", mr_buf_text(&path));
-                mr_tree_set_string(warning, "reason", "UnknownField");
-                mr_tree_set_string(warning, "message", "is not a field of a resource; remove it");
-                mr_tree_set_int(warning, "line", mr_tree_line(value));
-                mr_tree_set_int(warning, "column", mr_tree_column(value));
+                warning_add(document->warnings, mr_buf_text(&path), value, "UnknownField",
+                            "is not a field of a resource; remove it");
         }
 }
 

@@ -2,7 +2,9 @@
 
 #include <string.h>
 
+#include "schema/warn.h"
 #include "str.h"
+#include "tree/yaml-cause.h"
 
 #define CAPITALS "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
 #define WARNINGS_MAX 20
@@ -24,39 +26,27 @@ static bool is_unfilled(const char *text) {
         return false;
 }
 
-static bool has_unfilled(const MrTree *tree) {
-        for (size_t i = 0; i < mr_tree_size(tree); i++)
-                if (has_unfilled(mr_tree_at(tree, i)))
-                        return true;
-        return mr_tree_string(tree) && is_unfilled(mr_tree_string(tree));
-}
-
-static void walk(const MrTree *tree, const char *path, MrTree *warnings) {
+static void walk(const MrTree *tree, MrBuf *path, MrTree *warnings) {
         const char *text = mr_tree_string(tree);
+        size_t own_size = path->size;
 
-        if (text && is_unfilled(text)) {
-                MrTree *warning = mr_tree_append(warnings, mr_tree_new_map());
-                mr_tree_set_string(warning, "path", path);
-                mr_tree_set_string(warning, "reason", "PlaceholderUnresolved");
-                mr_tree_set_string(warning, "message",
-                                   "holds a placeholder of a template, which stays text; fill it "
-                                   "in first (envsubst, helm template, …)");
-                mr_tree_set_int(warning, "line", mr_tree_line(tree));
-                mr_tree_set_int(warning, "column", mr_tree_column(tree));
-        }
+        if (text && is_unfilled(text))
+                warning_add(
+                        warnings, mr_buf_text(path), tree, "PlaceholderUnresolved",
+                        "holds a placeholder of a template, which stays text; " PLACEHOLDER_ADVICE);
         for (size_t i = 0; i < mr_tree_size(tree) && mr_tree_size(warnings) < WARNINGS_MAX; i++) {
-                _cleanup_buf_ MrBuf inner = {};
-                if (!has_unfilled(mr_tree_at(tree, i)))
-                        continue;
-                mr_buf_puts(&inner, path);
+                path->size = own_size;
                 if (mr_tree_type(tree) == MR_TREE_MAP)
-                        mr_tree_path_key(&inner, mr_tree_key(tree, i));
+                        mr_tree_path_key(path, mr_tree_key(tree, i));
                 else
-                        mr_tree_path_index(&inner, i);
-                walk(mr_tree_at(tree, i), mr_buf_text(&inner), warnings);
+                        mr_tree_path_index(path, i);
+                walk(mr_tree_at(tree, i), path, warnings);
         }
 }
 
 void unfilled_warn(const MrTree *spec, MrTree *warnings) {
-        walk(spec, "spec", warnings);
+        _cleanup_buf_ MrBuf path = {};
+
+        mr_buf_puts(&path, "spec");
+        walk(spec, &path, warnings);
 }

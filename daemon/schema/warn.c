@@ -5,16 +5,27 @@
 #include "scalar.h"
 #include "str.h"
 
-static MrTree *warn(Decoder *decoder, const char *reason, const MrTree *map, size_t i,
+MrTree *warning_add(MrTree *warnings, const char *path, const MrTree *value, const char *reason,
                     const char *message) {
-        unsigned column, line = mr_tree_key_line(map, i, &column);
-        MrTree *warning = mr_tree_append(decoder->warnings, mr_tree_new_map());
+        MrTree *warning = mr_tree_append(warnings, mr_tree_new_map());
 
-        mr_tree_set_string(warning, "path", mr_buf_text(&decoder->path));
-        mr_tree_set_int(warning, "line", line);
-        mr_tree_set_int(warning, "column", column);
+        mr_tree_set_string(warning, "path", path);
+        mr_tree_set_int(warning, "line", mr_tree_line(value));
+        mr_tree_set_int(warning, "column", mr_tree_column(value));
         mr_tree_set_string(warning, "reason", reason);
         mr_tree_set_string(warning, "message", message);
+        return warning;
+}
+
+/* Points at the key. */
+static MrTree *warn(Decoder *decoder, const char *reason, const MrTree *map, size_t i,
+                    const char *message) {
+        MrTree *warning =
+                warning_add(decoder->warnings, mr_buf_text(&decoder->path), map, reason, message);
+        unsigned column;
+
+        mr_tree_set_int(warning, "line", mr_tree_key_line(map, i, &column));
+        mr_tree_set_int(warning, "column", column);
         return warning;
 }
 

@@ -16,6 +16,9 @@ typedef struct Decoder {
         bool is_strict; /* unknown fields are errors */
 } Decoder;
 
+/* Appends a warning at the position of `value`, and returns it. The caller bounds the list. */
+MrTree *warning_add(MrTree *warnings, const char *path, const MrTree *value, const char *reason,
+                    const char *message);
 /* Warns that a field in the document has no effect or is deprecated. */
 void warn_flags(Decoder *decoder, const MrField *field, const MrTree *map, size_t at);
 /* Prefixes decoder->err with the current path and moves it to decoder->all. Returns r. */

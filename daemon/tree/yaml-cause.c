@@ -7,7 +7,7 @@
 #include "str.h"
 
 #define TEMPLATE "this is a template; render it first (helm template, or the program it belongs to)"
-#define PLACEHOLDER "a placeholder of a template; fill it in first (envsubst, helm template, …)"
+#define PLACEHOLDER "a placeholder of a template; " PLACEHOLDER_ADVICE
 #define MERGE                                                                                      \
         "a merge that git left open; keep one side, and remove the lines of <<<<<<<, ======= and " \
         ">>>>>>>"

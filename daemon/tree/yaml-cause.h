@@ -6,6 +6,8 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#define PLACEHOLDER_ADVICE "fill it in first (envsubst, helm template, …)"
+
 typedef struct YamlCause {
         const char *message; /* "what is wrong; what to do" */
         unsigned line, column;

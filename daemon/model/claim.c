@@ -6,25 +6,22 @@
 #include "records.h"
 #include "str.h"
 
-#define PREPARED "prepared"
-
-/* Whether the observation shows if the claim held data. */
-static bool can_tell(const MrTree *found) {
-        return found && !mr_tree_get_bool(found, "unmarked", false);
-}
-
 /* A new cluster has another id, so it does not wait for what an earlier one of its name has left.
  */
-void mr_claim_remember(MrManifests *manifests, const char *ns, const MrVolume *volume,
-                       const MrTree *found) {
-        MrClaimRecord record = {volume->node, volume->cluster_id,
-                                .held_data = mr_tree_get_bool(found, PREPARED, false)};
+void mr_claim_record(MrManifests *manifests, const char *ns, const MrVolume *volume,
+                     MrClaimFact found) {
+        MrClaimRecord record = {volume->node, volume->cluster_id, .held_data = found.held_data.yes};
 
-        if (can_tell(found))
+        if (mr_truth_is_known(found.held_data))
                 mr_record_set(manifests, MR_RECORD_CLAIM, ns, volume->claim,
                               mr_claim_record_text(mr_manifests_arena(manifests), record));
         if (record.held_data && volume->cluster_id)
                 mr_record_set(manifests, MR_RECORD_FILLED, ns, volume->node, volume->cluster_id);
+}
+
+void mr_claim_remember(MrManifests *manifests, const char *ns, const MrVolume *volume,
+                       const MrTree *found) {
+        mr_claim_record(manifests, ns, volume, mr_claim_read(found));
 }
 
 bool mr_claim_node_had_data(const MrFacts *facts, const char *ns, const char *node,
@@ -41,20 +38,19 @@ bool mr_claim_held_data(const char *remembered, const char *cluster_id) {
 }
 
 bool mr_claim_is_known(const MrFacts *facts, const char *ns, const MrVolume *volume) {
-        const MrTree *found = mr_facts_claim(facts, volume->claim);
+        MrClaimFact found = mr_claim_fact(facts, volume->claim);
 
-        return can_tell(found) ? mr_tree_get_bool(found, PREPARED, false)
-                               : mr_claim_held_data(
-                                         mr_record_get(facts, MR_RECORD_CLAIM, ns, volume->claim),
-                                         volume->cluster_id);
+        return mr_truth_is_known(found.held_data)
+                       ? found.held_data.yes
+                       : mr_claim_held_data(
+                                 mr_record_get(facts, MR_RECORD_CLAIM, ns, volume->claim),
+                                 volume->cluster_id);
 }
 
 bool mr_claim_is_lost(const MrFacts *facts, const char *ns, const MrVolume *volume) {
-        const MrTree *found = mr_facts_claim(facts, volume->claim),
-                     *lost = mr_tree_get(found, "lost");
+        MrTruth lost = mr_claim_fact(facts, volume->claim).lost_data;
 
-        return lost || can_tell(found) ? mr_tree_bool(lost, false)
-                                       : mr_claim_is_known(facts, ns, volume);
+        return mr_truth_is_known(lost) ? lost.yes : mr_claim_is_known(facts, ns, volume);
 }
 
 bool mr_claim_may_begin_anew(const MrFacts *facts, const char *ns, const MrVolume *volume) {

@@ -14,6 +14,12 @@ typedef struct SeenNode {
         MrNodeFact *fact; /* NULL: not decoded yet */
 } SeenNode;
 
+typedef struct SeenClaim SeenClaim;
+typedef struct SeenClaims {
+        SeenClaim *items; /* sorted by name */
+        size_t n, allocated;
+} SeenClaims;
+
 /* Everything looked up often is sorted: thousands of lookups walk no list. */
 struct MrFacts {
         MrArena *arena;
@@ -40,6 +46,7 @@ struct MrFacts {
         const char *ns;
         const MrTree *claims;
         size_t first_claim; /* of the namespace */
+        SeenClaims *decoded;
         const MrTree *host;
         struct CertificateMemo *memo;
 };

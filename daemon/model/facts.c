@@ -4,7 +4,6 @@
 
 #include <string.h>
 
-#include "claim.h"
 #include "core-kinds.h"
 #include "facts-private.h"
 #include "inline-secrets.h"
@@ -21,6 +20,7 @@ MrFacts *facts_new(int64_t now_sec, const char *platform) {
         facts->now = now_sec;
         facts->platform = mr_arena_strdup(facts->arena, platform);
         facts->lookups = mr_arena_new_array(facts->arena, MrPairs, 1);
+        facts->decoded = mr_arena_new_array(facts->arena, SeenClaims, 1);
         return facts;
 }
 
@@ -31,6 +31,7 @@ MrFacts *facts_free(MrFacts *facts) {
         free(facts->members.items);
         free(facts->strangers.items);
         free(facts->nodes);
+        free(facts->decoded->items);
         mr_tree_free(facts->system);
         mr_arena_wipe(facts->arena);
         free(facts);
@@ -216,12 +217,6 @@ void facts_take_system(MrFacts *facts, MrTree *take_view) {
         facts_set_view(facts, MR_SYSTEM_VIEW, take_view);
 }
 
-void facts_set_claims(MrFacts *facts, const char *ns, const MrTree *claims) {
-        facts->ns = mr_arena_strdup(facts->arena, ns);
-        facts->claims = claims;
-        facts->first_claim = mr_tree_place(claims, mr_arena_strf(facts->arena, "%s/", ns));
-}
-
 void facts_set_host(MrFacts *facts, const MrTree *host) {
         facts->host = host;
 }
@@ -369,27 +364,6 @@ MrEntityFact mr_facts_entity(const MrFacts *facts, const char *kind, const char 
         return (MrEntityFact){.found = mr_tree_get(entity, "found"),
                               .unknown = mr_tree_get_string(entity ? entity : view, "unknown"),
                               .owner = mr_tree_get_string(entity, "owner")};
-}
-
-const MrTree *mr_facts_claim(const MrFacts *facts, const char *claim) {
-        _cleanup_free_ char *key = mr_strf("%s/%s", facts->ns ? facts->ns : "default", claim);
-        return mr_tree_get(facts->claims, key);
-}
-
-const MrTree *mr_facts_next_claim(const MrFacts *facts, size_t *cursor, const char **ret_name) {
-        size_t i = facts->first_claim + *cursor;
-
-        *ret_name = i < mr_tree_size(facts->claims)
-                            ? mr_below(mr_tree_key(facts->claims, i), facts->ns)
-                            : NULL;
-        *cursor += *ret_name != NULL;
-        return *ret_name ? mr_tree_at(facts->claims, i) : NULL;
-}
-
-size_t mr_claim_cursor(const MrFacts *facts, const char *name) {
-        _cleanup_free_ char *key = mr_strf("%s/%s", facts->ns ? facts->ns : "default", name);
-
-        return mr_tree_place(facts->claims, key) - facts->first_claim;
 }
 
 const MrTree *mr_facts_host(const MrFacts *facts) {

@@ -8,6 +8,8 @@ library_sources += files(
   'document.c',
   'entity.c',
   'expand.c',
+  'fact-table.c',
+  'facts-claims.c',
   'facts-nodes.c',
   'facts-tree.c',
   'facts.c',

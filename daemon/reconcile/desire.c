@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "claim-fact.h"
 #include "entities.h"
 #include "model/manifests.h"
 #include "owner.h"
@@ -133,9 +134,9 @@ static void add_found(Desire *desire, const MrManifest *observed) {
  * the volume was persistent, and a change of the type must not delete it. */
 static bool is_claim_of_volume(const Desire *desire, const MrFacts *facts,
                                const MrManifest *observed) {
-        const MrTree *claim = mr_facts_claim(facts, observed->name);
+        MrClaimFact claim = mr_claim_fact(facts, observed->name);
 
-        if (!claim || mr_tree_get_bool(claim, "blank", false))
+        if (!claim.is_seen || claim.is_blank)
                 return false;
         PART_EACH (part, desire->parts, MR_PART_VOLUME)
                 if (mr_streq(part->volume.claim, observed->name))

@@ -1,21 +1,9 @@
 #pragma once
 
 /* Only what the disk shows to be empty is deleted unasked. A platform either sets other data aside
- * when it removes a claim, or it reads the claim first. A claim's facts say which:
- *
- * - kept: it stays when it is no longer wanted
- * - sets_aside: its removal can be undone for a while
- * - removal_waits: why the platform cannot remove it safely yet
- * - content: one of the words below, if the platform reads it on request
- * - content_message: what was found, or why it cannot be read
- * - content_since: when the reading began */
+ * when it removes a claim, or it reads the claim first. MrClaimFact says which. */
 
 #include "part.h"
-
-#define MR_CONTENT_UNREAD "unread"
-#define MR_CONTENT_EMPTY "empty"
-#define MR_CONTENT_DATA "data"
-#define MR_CONTENT_UNREADABLE "unreadable"
 
 /* Asks the platform to read a claim that no process uses, with the settings of a wanted node. Ask
  * until the claim is gone. The strings are copied. */

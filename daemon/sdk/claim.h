@@ -3,19 +3,21 @@
 /* Rules for lost storage, shared by all platforms. A known node whose disk is missing or empty
  * starts with empty storage only if a user requests it. */
 
-#include "facts.h"
+#include "claim-fact.h"
 #include "manifest.h"
 
 /* The field of a resource's status that records its voters. mr_facts_remembered() has its latest
  * value as JSON under the same key. */
 #define MR_QUORUM_KEY "quorum"
 
-/* The cursor for mr_facts_next_claim() at the first claim whose name is not less than `name`. */
+/* The cursor for mr_claim_next_name() at the first claim whose name is not less than `name`. */
 size_t mr_claim_cursor(const MrFacts *facts, const char *name);
 /* Records the claim's owner and whether it held data. The record is kept off the disk, because the
- * whole disk can be lost. `found` is the observed claim and must not be NULL. An `unmarked` claim
- * does not show whether it held data, so its record is unchanged. It then counts as lost, unless
- * the platform sets `lost` itself. */
+ * whole disk can be lost. If the claim does not show whether it held data, its record is unchanged.
+ * It then counts as lost, unless the platform knows `lost_data`. */
+void mr_claim_record(MrManifests *manifests, const char *ns, const MrVolume *volume,
+                     MrClaimFact found);
+/* The same for the map of a claim, for plugins of version 0.2. */
 void mr_claim_remember(MrManifests *manifests, const char *ns, const MrVolume *volume,
                        const MrTree *found);
 /* Whether a claim's record says that it held data of this cluster. A NULL id matches any

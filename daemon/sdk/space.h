@@ -1,11 +1,16 @@
 #pragma once
 
-/* How full a file system is. A claim's facts may have:
- *
- * - space: {size, free}, the bytes of its file system
- * - reserve: bytes of that file system which the platform holds back until a user frees them */
+/* How full a file system is. */
 
-#include "tree.h"
+#include "fact-table.h"
+
+/* In bytes. */
+typedef struct MrSpace {
+        MrNumber size, free;
+} MrSpace;
+
+/* Reads {size, free}. `map` may be NULL. */
+MrSpace mr_space_read(const MrTree *map);
 
 typedef enum MrFill {
         MR_FILL_UNKNOWN,
@@ -28,9 +33,8 @@ static inline MrFill mr_fill(int64_t size, int64_t available) {
         return available < size / 50 ? MR_FILL_NEARLY_FULL : MR_FILL_ROOMY;
 }
 
-/* `space` may be NULL. */
-static inline MrFill mr_fill_of(const MrTree *space) {
-        return mr_fill(mr_tree_get_int(space, "size", 0), mr_tree_get_int(space, "free", -1));
+static inline MrFill mr_space_fill(MrSpace space) {
+        return mr_fill(mr_number_or(space.size, 0), mr_number_or(space.free, -1));
 }
 
 /* The kind of a manifest that is named like a claim. Removing it frees that claim's reserve. */

@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <inttypes.h>
 
+#include "claim-fact.h"
 #include "plugins/common/java/properties.h"
 #include "plugins/common/java/variables.h"
 #include "plugins/common/nodes/cluster.h"
@@ -70,7 +71,7 @@ static void add_volume(const Ensemble *ensemble, int64_t i, const char *cluster_
                 volume.is_ephemeral && ensemble_majority_without(ensemble, volume.node);
         /* No member counts the vote of one that joins, whatever an earlier one of its name held. */
         volume.may_be_empty |= i == ensemble->listed && i < ensemble->plan.asked &&
-                               !mr_facts_claim(ensemble->facts, volume.claim);
+                               !mr_claim_fact(ensemble->facts, volume.claim).is_seen;
         mr_parts_add(parts, (MrPart){.kind = MR_PART_VOLUME, .volume = volume});
 }
 

@@ -45,9 +45,9 @@ static inline void aside_add_content(const AsideHost *host, MrTree *claims) {
                 MrTree *claim = mr_tree_at(claims, i);
                 mr_tree_set_int(claim, "content_since", now_realtime_sec() - 1000);
                 mr_tree_set_string(claim, "content",
-                                   mr_streq(name, host->unread)    ? MR_CONTENT_UNREAD
-                                   : mr_tree_get(host->full, name) ? MR_CONTENT_DATA
-                                                                   : MR_CONTENT_EMPTY);
+                                   mr_streq(name, host->unread)    ? "unread"
+                                   : mr_tree_get(host->full, name) ? "data"
+                                                                   : "empty");
         }
 }
 

@@ -1,5 +1,6 @@
 /* Removes secrets, and keeps together what a deleted cluster needs to come back. */
 
+#include "claim-fact.h"
 #include "engine/secrets/aside.h"
 #include "private.h"
 
@@ -20,7 +21,7 @@ int batch_join_group(Batch *batch, MrAction *action, MrError *err) {
         char id[ASIDE_ID_MAX];
 
         if (action->verb != MR_VERB_REMOVE || !deletion_id(batch, id) ||
-            !mr_tree_get(mr_facts_claim(batch->facts, claim->name), "sets_aside"))
+            !mr_claim_fact(batch->facts, claim->name).sets_aside)
                 return 0;
         MrTree *body = mr_body_unpack(claim->body);
         mr_tree_set_string(body, MR_REMOVAL_GROUP, id);

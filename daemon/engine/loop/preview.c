@@ -3,6 +3,7 @@
 #include <errno.h>
 
 #include "base/clock.h"
+#include "claim-fact.h"
 #include "private.h"
 #include "reconcile/ignored.h"
 #include "reconcile/readiness.h"
@@ -87,11 +88,11 @@ static void state_members(const Engine *engine, const Tracked *trial, MrParts *p
 static void state_claims(const Plan *plan, const MrFacts *facts, MrParts *parts) {
         for (size_t i = 0; i < plan_size(plan); i++) {
                 const Step *step = plan_at(plan, i);
-                const MrTree *claim = step->verb == MR_VERB_REMOVE && step->manifest
-                                              ? mr_facts_claim(facts, step->manifest->name)
-                                              : NULL;
-                int64_t used = mr_tree_get_int(claim, "used", -1);
-                if (claim)
+                if (step->verb != MR_VERB_REMOVE || !step->manifest)
+                        continue;
+                MrClaimFact claim = mr_claim_fact(facts, step->manifest->name);
+                int64_t used = mr_number_or(claim.used, -1);
+                if (claim.is_seen)
                         mr_parts_loss(parts, MR_LOSS_COPIES, "storage %s is deleted%s%s%s",
                                       step->manifest->name,
                                       step->waits ? " once its step no longer waits" : "",

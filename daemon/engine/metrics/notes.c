@@ -3,6 +3,7 @@
 
 #include <inttypes.h>
 
+#include "claim-fact.h"
 #include "crypto/certificate-expiry.h"
 #include "private.h"
 #include "reconcile/references.h"
@@ -75,12 +76,12 @@ void meter_note_status(const Tracked *tracked, const MrTree *status) {
                         : 0;
 }
 
-/* The file system of a claim: {size, free}, or NULL. The running system's answer is newer than the
+/* The file system of a claim. The running system's answer is newer than the
  * platform's, and an API server has none. */
-static const MrTree *space_of(const MrVolume *volume, const MrTree *claim, const Desire *desire,
-                              const MrFacts *facts) {
+static MrSpace space_of(const MrVolume *volume, MrClaimFact claim, const Desire *desire,
+                        const MrFacts *facts) {
         _cleanup_free_ char *id = mr_strf("%" PRId64, volume->node_id);
-        const char *directory = mr_tree_get_string(claim, "directory");
+        const char *directory = claim.directory;
 
         for (size_t i = 0; directory && i < desire->probes.n; i++) {
                 const MrProbe *probe = &desire->probes.items[i];
@@ -89,23 +90,23 @@ static const MrTree *space_of(const MrVolume *volume, const MrTree *claim, const
                 for (size_t k = 0; k < mr_tree_size(paths); k++)
                         if (mr_below(mr_tree_key(paths, k), directory) &&
                             mr_strings_has(&probe->nodes, volume->node))
-                                return mr_tree_at(paths, k);
+                                return mr_space_read(mr_tree_at(paths, k));
         }
-        return mr_tree_get(claim, "space");
+        return claim.space;
 }
 
 static MrTree *usage_of(const MrVolume *volume, const Desire *desire, const MrFacts *facts) {
-        const MrTree *claim = mr_facts_claim(facts, volume->claim),
-                     *space = space_of(volume, claim, desire, facts);
-        int64_t used = mr_tree_get_int(claim, "used", -1), size = mr_tree_get_int(space, "size", 0),
-                available = mr_tree_get_int(space, "free", -1);
+        MrClaimFact claim = mr_claim_fact(facts, volume->claim);
+        MrSpace space = space_of(volume, claim, desire, facts);
+        int64_t used = mr_number_or(claim.used, -1), size = mr_number_or(space.size, 0),
+                available = mr_number_or(space.free, -1);
         MrTree *usage = mr_tree_new_map();
 
         if (size > 0 && available >= 0) {
                 mr_tree_set_int(usage, "capacity", size);
                 mr_tree_set_int(usage, "available", available);
                 /* A claim with a capacity has the file system to itself. */
-                if (used < 0 && mr_tree_get(claim, "capacity"))
+                if (used < 0 && claim.capacity.is_known)
                         used = size - available;
         }
         if (used >= 0)

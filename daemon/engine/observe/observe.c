@@ -5,6 +5,7 @@
 #include "base/message-ids.h"
 #include "engine/cache/cache.h"
 #include "observe.h"
+#include "owner.h"
 
 #define BACKOFF_MAX_SEC 15
 
@@ -224,6 +225,22 @@ const MrTree *observer_node(const Observer *observer, const char *ns, const char
         _cleanup_free_ char *name = mr_strf("%s/%s", ns, node);
 
         return mr_tree_get(observer->observation.nodes, name);
+}
+
+MrClaimFact observer_claim(const Observer *observer, const char *ns, const char *claim) {
+        _cleanup_free_ char *name = mr_strf("%s/%s", ns, claim);
+
+        return mr_claim_read(mr_tree_get(observer->observation.claims, name));
+}
+
+bool observer_next_claim(const Observer *observer, const char *owner, size_t *cursor,
+                         MrClaimFact *ret) {
+        for (const MrTree *map; (map = mr_tree_at(observer->observation.claims, (*cursor)++));)
+                if (mr_streq(mr_identity_read(map).cluster, mr_owner_short(owner))) {
+                        *ret = mr_claim_read(map);
+                        return true;
+                }
+        return false;
 }
 
 const char *observer_error(const Observer *observer) {

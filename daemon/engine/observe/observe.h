@@ -6,6 +6,7 @@
  * one in place. Only the replica that leads gets an observation, so nothing acts while
  * observer_seen() is 0. */
 
+#include "claim-fact.h"
 #include "engine/args.h"
 
 typedef struct Observer Observer;
@@ -47,6 +48,11 @@ const MrObservation *observer_last(const Observer *observer);
 MrTree *observer_machines(const Observer *observer);
 /* The last observation of a node, or NULL if it is absent. */
 const MrTree *observer_node(const Observer *observer, const char *ns, const char *node);
+/* The last observation of a claim. */
+MrClaimFact observer_claim(const Observer *observer, const char *ns, const char *claim);
+/* Iterates over the claims with data of this resource. Start with *cursor 0. */
+bool observer_next_claim(const Observer *observer, const char *owner, size_t *cursor,
+                         MrClaimFact *ret);
 /* Why the last observation failed, or NULL. */
 const char *observer_error(const Observer *observer);
 /* Why no current observation exists, or NULL. */

@@ -18,12 +18,6 @@ static int claims_of(const NodeRecords *records, const char *ns, const char *nod
         return r;
 }
 
-/* Whether the claim's data is missing. */
-static bool is_lost(const MrTree *found) {
-        return !found ||
-               mr_tree_get_bool(found, "lost", mr_tree_get_bool(found, "unmarked", false));
-}
-
 int records_has_data(NodeRecords *records, const char *ns, const char *node, bool only_lost,
                      MrError *err) {
         _cleanup_records_ StoreRecords claims = {};
@@ -32,7 +26,7 @@ int records_has_data(NodeRecords *records, const char *ns, const char *node, boo
         RECORD_EACH (claim, claims)
                 if (mr_claim_held_data(claim->value, NULL) &&
                     (!only_lost ||
-                     is_lost(mr_tree_get(observer_last(records->observer)->claims, claim->id))))
+                     !observer_claim(records->observer, ns, claim->name).lost_data.no))
                         return 1;
         return r;
 }
@@ -101,11 +95,9 @@ static bool may_come_back(const NodeRecords *records, const char *ns, MrClaimRec
 
         for (size_t i = mr_tree_place(claims, prefix);
              i < mr_tree_size(claims) && mr_starts_with(mr_tree_key(claims, i), prefix); i++) {
-                const MrTree *claim = mr_tree_at(claims, i);
-                const char *id = mr_tree_get_string(claim, "cluster_id"),
-                           *cluster = mr_tree_get_string(claim, "cluster");
-                if (id && cluster && record.held_data && mr_streq(record.cluster_id, id) &&
-                    !is_alive(records, cluster))
+                MrIdentity its = mr_identity_read(mr_tree_at(claims, i));
+                if (its.cluster_id && its.cluster && record.held_data &&
+                    mr_streq(record.cluster_id, its.cluster_id) && !is_alive(records, its.cluster))
                         return true;
         }
         return false;

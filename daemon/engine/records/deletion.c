@@ -35,7 +35,7 @@ static bool misses_claim(const NodeRecords *records, const char *ns, const Desir
         RECORD_EACH (claim, claims) {
                 const char *node = mr_claim_record_read(claims.arena, claim->value).node;
                 if (mr_manifests_find_node(desire->wanted, node) &&
-                    !mr_tree_get(observer_last(records->observer)->claims, claim->id))
+                    !observer_claim(records->observer, ns, claim->name).is_seen)
                         return true;
         }
         return false;
@@ -43,14 +43,11 @@ static bool misses_claim(const NodeRecords *records, const char *ns, const Desir
 
 static bool has_claim_of_role(const NodeRecords *records, const Tracked *tracked,
                               const char *role) {
-        const MrTree *claims = observer_last(records->observer)->claims;
+        MrClaimFact claim;
 
-        for (size_t i = 0; i < mr_tree_size(claims); i++) {
-                const MrTree *claim = mr_tree_at(claims, i);
-                if (mr_streq(mr_tree_get_string(claim, "cluster"), mr_owner_short(tracked->key)) &&
-                    mr_streq(mr_tree_get_string(claim, "role"), role))
+        for (size_t i = 0; observer_next_claim(records->observer, tracked->key, &i, &claim);)
+                if (mr_streq(claim.identity.role, role))
                         return true;
-        }
         return false;
 }
 

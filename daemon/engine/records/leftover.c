@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/message-ids.h"
+#include "claim-fact.h"
 #include "engine/secrets/aside.h"
 #include "reconcile/identity.h"
 #include "records.h"
@@ -35,9 +36,9 @@ int records_is_gone(const NodeRecords *records, const char *ns, const char *node
 
 /* "data-NODE", or "data-ID-NODE" where a node has several disks. Nodes are called after their
  * cluster, whose name may begin with digits. */
-const char *records_node_of(const char *claim, const MrTree *found) {
+const char *records_node_of(const char *claim, const char *cluster) {
         const char *node = mr_starts_with(claim, "data-") ? claim + strlen("data-") : NULL,
-                   *cluster = mr_tree_get_string(found, "cluster"),
+
                    *name = cluster ? strrchr(cluster, '/') : NULL;
         size_t digits = node ? strspn(node, "0123456789") : 0;
 
@@ -47,8 +48,8 @@ const char *records_node_of(const char *claim, const MrTree *found) {
 }
 
 /* Storage that no node uses. */
-static bool is_kept(const MrTree *claim) {
-        return !mr_tree_get_string(claim, "node") && mr_tree_get_string(claim, "cluster_id");
+static bool is_kept(MrClaimFact claim) {
+        return !claim.node && claim.identity.cluster_id;
 }
 
 /* Nodes of a namespace that are gone, and of which storage is kept: a map NODE → list of claims. */
@@ -59,10 +60,11 @@ static MrTree *find_leftovers(NodeRecords *records, const char *ns) {
 
         for (size_t i = mr_tree_place(claims, prefix);
              i < mr_tree_size(claims) && mr_starts_with(mr_tree_key(claims, i), prefix); i++) {
+                const MrTree *claim = mr_tree_at(claims, i);
                 const char *name = mr_tree_key(claims, i) + strlen(prefix),
-                           *node = records_node_of(name, mr_tree_at(claims, i));
-                if (node && is_kept(mr_tree_at(claims, i)) &&
-                    records_is_gone(records, ns, node, NULL) > 0)
+                           *node = records_node_of(name, mr_identity_read(claim).cluster);
+                if (node && records_is_gone(records, ns, node, NULL) > 0 &&
+                    is_kept(mr_claim_read(claim)))
                         mr_tree_append(mr_tree_need_list(nodes, node), mr_tree_new_string(name));
         }
         return nodes;
@@ -94,9 +96,8 @@ bool records_free_ports(NodeRecords *records) {
 static void add_kept(const NodeRecords *records, const char *ns, const char *node,
                      const char *claim, const char *owner, MrTree *list) {
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
-        const MrTree *found = mr_tree_get(observer_last(records->observer)->claims,
-                                          mr_arena_strf(arena, "%s/%s", ns, claim));
-        const char *cluster = mr_owner_read(arena, mr_tree_get_string(found, "cluster"));
+        MrClaimFact found = observer_claim(records->observer, ns, claim);
+        const char *cluster = mr_owner_read(arena, found.identity.cluster);
 
         if (owner && !mr_streq(cluster, owner))
                 return;
@@ -104,7 +105,7 @@ static void add_kept(const NodeRecords *records, const char *ns, const char *nod
         mr_tree_set_string(entry, "node", node);
         mr_tree_set_string(entry, "claim", claim);
         mr_tree_set_string(entry, "cluster", cluster);
-        mr_tree_set_int(entry, "size", mr_tree_get_int(found, "size", 0));
+        mr_tree_set_int(entry, "size", mr_number_or(found.size, 0));
 }
 
 MrTree *records_kept(NodeRecords *records, const char *ns, const char *owner) {
@@ -227,10 +228,7 @@ static void take_kept(const NodeRecords *records, const char *ns, const MrTree *
                 if (!is_selected || !mr_streq(copy.ns, ns) || !identity_is_carried(&copy))
                         continue;
                 copy.body = mr_body_unpack(copy.body);
-                if (mr_tree_get(mr_tree_get(observer_last(records->observer)->claims,
-                                            mr_arena_strf(mr_manifests_arena(out), "%s/%s", ns,
-                                                          copy.name)),
-                                "sets_aside"))
+                if (observer_claim(records->observer, ns, copy.name).sets_aside)
                         mr_tree_set_bool(copy.body, MR_REMOVAL_PURGE, true);
                 mr_manifests_add(out, copy);
         }

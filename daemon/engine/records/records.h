@@ -53,8 +53,8 @@ bool records_free_ports(NodeRecords *records);
 /* Deletes the certificate of a removed node. */
 int records_forget_certificate(NodeRecords *records, const char *ns, const char *node,
                                MrError *err);
-/* The node that a claim is named after, or NULL. `found` has its cluster. */
-const char *records_node_of(const char *claim, const MrTree *found);
+/* The node that a claim is named after, or NULL. `cluster` is from its identity. */
+const char *records_node_of(const char *claim, const char *cluster);
 /* Observes the storage after a command has changed it, even if no resource is left to ask. */
 void records_observe_again(NodeRecords *records, const char *why);
 /* Deletes what is kept or set aside of a node that is gone. It cannot be undone. */

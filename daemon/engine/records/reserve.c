@@ -2,31 +2,28 @@
 
 #include <string.h>
 
+#include "claim-fact.h"
 #include "records.h"
 #include "sdk/space.h"
 
-static void add_reserve(const MrTree *claim, MrManifest manifest, MrManifests *out) {
+static void add_reserve(MrClaimFact claim, MrManifest manifest, MrManifests *out) {
         manifest.kind = MR_RESERVE_KIND;
         manifest.body = mr_tree_new_map();
         mr_tree_set_string(manifest.body, "claim", manifest.name);
-        mr_tree_set_string(manifest.body, "storage_class",
-                           mr_tree_get_string(claim, "storage_class"));
-        mr_tree_set_int(manifest.body, "reserve", mr_tree_get_int(claim, "reserve", 0));
+        mr_tree_set_string(manifest.body, "storage_class", claim.storage_class);
+        mr_tree_set_int(manifest.body, "reserve", mr_number_or(claim.reserve, 0));
         mr_manifests_add(out, manifest);
 }
 
-static double free_part(const MrTree *claim) {
-        const MrTree *space = mr_tree_get(claim, "space");
-
-        return mr_fill_of(space) == MR_FILL_UNKNOWN
+static double free_part(MrSpace space) {
+        return mr_space_fill(space) == MR_FILL_UNKNOWN
                        ? 1
-                       : (double) mr_tree_get_int(space, "free", 0) /
-                                 (double) mr_tree_get_int(space, "size", 1);
+                       : (double) space.free.value / (double) space.size.value;
 }
 
 /* The user means the fullest disk. It may count as roomy only because its reserve was freed. */
-static int refuse(const char *node, const char *name, const MrTree *fullest, MrError *err) {
-        if (fullest && mr_tree_get_int(fullest, "reserve", 0) == 0)
+static int refuse(const char *node, const char *name, MrClaimFact fullest, MrError *err) {
+        if (fullest.is_seen && mr_number_or(fullest.reserve, 0) == 0)
                 return mr_fail(err, MR_INVALID, NULL,
                                "the reserve on the disk of %s is already freed, or the disk never "
                                "had one; for more room, enlarge the disk or free space on it",
@@ -40,7 +37,7 @@ static int choose(NodeRecords *records, const char *ns, const char *node, MrMani
                   MrError *err) {
         const MrTree *claims = observer_last(records->observer)->claims,
                      *seen = observer_node(records->observer, ns, node);
-        const MrTree *fullest = NULL;
+        MrClaimFact fullest = {};
         const char *fullest_name = NULL;
 
         if (!seen)
@@ -48,16 +45,16 @@ static int choose(NodeRecords *records, const char *ns, const char *node, MrMani
                                "namespace %s has no node %.100s; 'millctl describe' lists them", ns,
                                node);
         for (size_t i = 0; i < mr_tree_size(claims); i++) {
-                const MrTree *claim = mr_tree_at(claims, i);
+                MrClaimFact claim = mr_claim_read(mr_tree_at(claims, i));
                 const char *name = mr_below(mr_tree_key(claims, i), ns);
-                if (!name || !mr_streq(mr_tree_get_string(claim, "node"), node))
+                if (!name || !mr_streq(claim.node, node))
                         continue;
-                if (free_part(claim) < free_part(fullest)) {
+                if (free_part(claim.space) < free_part(fullest.space)) {
                         fullest = claim;
                         fullest_name = name;
                 }
-                if (mr_fill_of(mr_tree_get(claim, "space")) >= MR_FILL_NEARLY_FULL &&
-                    mr_tree_get_int(claim, "reserve", 0) > 0)
+                if (mr_space_fill(claim.space) >= MR_FILL_NEARLY_FULL &&
+                    mr_number_or(claim.reserve, 0) > 0)
                         add_reserve(claim,
                                     (MrManifest){.ns = ns,
                                                  .name = name,

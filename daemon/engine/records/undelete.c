@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "claim-fact.h"
 #include "engine/secrets/aside.h"
 #include "records.h"
 #include "sdk/owner.h"
@@ -21,8 +22,9 @@ int records_list_aside(NodeRecords *records, const char *ns, MrTree **ret, MrErr
         for (size_t i = 0; i < mr_tree_size(all); i++) {
                 const MrTree *entry = mr_tree_at(all, i);
                 if (mr_streq(text(entry, "ns"), ns))
-                        mr_tree_set_string(mr_tree_append(*ret, mr_tree_copy(entry)), "node",
-                                           records_node_of(text(entry, "claim"), entry));
+                        mr_tree_set_string(
+                                mr_tree_append(*ret, mr_tree_copy(entry)), "node",
+                                records_node_of(text(entry, "claim"), text(entry, "cluster")));
         }
         return 0;
 }
@@ -81,9 +83,9 @@ int records_take_aside(NodeRecords *records, const char *ns, const char *name, M
 
 static int check_free(const NodeRecords *records, const MrTree *entry, MrError *err) {
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
-        const char *owner = mr_owner_read(arena, text(entry, "cluster")),
-                   *key = mr_arena_strf(arena, "%s/%s", text(entry, "ns"), text(entry, "claim"));
-        const MrTree *claim = mr_tree_get(observer_last(records->observer)->claims, key);
+        const char *owner = mr_owner_read(arena, text(entry, "cluster"));
+        MrClaimFact claim =
+                observer_claim(records->observer, text(entry, "ns"), text(entry, "claim"));
         const Tracked *tracked = owner ? cache_get_key(records->cache, owner) : NULL;
 
         if (tracked && mr_tree_get(entry, "with_cluster"))
@@ -92,9 +94,9 @@ static int check_free(const NodeRecords *records, const MrTree *entry, MrError *
                                "wait for its deletion to end",
                                owner);
         /* On a disk, an interrupted restore leaves the claim without its data. */
-        if (!claim || (text(entry, "device") && mr_tree_get_bool(claim, "lost", false)))
+        if (!claim.is_seen || (text(entry, "device") && claim.lost_data.yes))
                 return 0;
-        if (mr_tree_get_string(claim, "node"))
+        if (claim.node)
                 return mr_fail(err, MR_INVALID, NULL,
                                "%s uses the claim %s, and nothing is restored over it; the old "
                                "data is in %s",

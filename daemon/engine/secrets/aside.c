@@ -62,15 +62,12 @@ static int record_add(SecretSync *secrets, const char *id, MrPair of, const char
 }
 
 bool aside_is_expected(const SecretSync *secrets, const char *id, const char *owner) {
-        const MrTree *claims = observer_last(secrets->observer)->claims;
         _cleanup_(mr_tree_freep) MrTree *record = NULL;
+        MrClaimFact claim;
 
-        for (size_t i = 0; i < mr_tree_size(claims); i++) {
-                const MrTree *claim = mr_tree_at(claims, i);
-                if (mr_tree_get(claim, "sets_aside") &&
-                    mr_streq(mr_tree_get_string(claim, "cluster"), mr_owner_short(owner)))
+        for (size_t i = 0; observer_next_claim(secrets->observer, owner, &i, &claim);)
+                if (claim.sets_aside)
                         return true;
-        }
         return record_read(secrets, id, &record, NULL) < 0 || mr_tree_size(record) > 0;
 }
 

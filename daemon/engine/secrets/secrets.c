@@ -219,13 +219,12 @@ void secret_sync_take(SecretSync *secrets, const char *ns, const char *name, con
 /* --- the CAs of deleted clusters */
 
 static bool may_have_storage(const SecretSync *secrets, const char *owner) {
-        const MrTree *claims = observer_last(secrets->observer)->claims,
-                     *machines = observer_machines(secrets->observer);
+        const MrTree *machines = observer_machines(secrets->observer);
+        MrClaimFact claim;
+        size_t cursor = 0;
 
-        for (size_t i = 0; i < mr_tree_size(claims); i++)
-                if (mr_streq(mr_tree_get_string(mr_tree_at(claims, i), "cluster"),
-                             mr_owner_short(owner)))
-                        return true;
+        if (observer_next_claim(secrets->observer, owner, &cursor, &claim))
+                return true;
         for (size_t i = 0; i < mr_tree_size(machines); i++)
                 if (mr_tree_get(mr_tree_at(machines, i), "offline"))
                         return true;

@@ -2,6 +2,7 @@
 
 #include "gates.h"
 
+#include "claim-fact.h"
 #include "pace.h"
 #include "reconcile/report/advice.h"
 #include "records.h"
@@ -80,7 +81,7 @@ static bool protects_data(const PlanInput *input, const Step *step) {
         const MrManifest *wanted = step->manifest;
 
         if (step->verb != MR_VERB_UPDATE || !wanted->keep ||
-            !mr_facts_claim(input->facts, wanted->name))
+            !mr_claim_fact(input->facts, wanted->name).is_seen)
                 return false;
         const MrManifest *found =
                 mr_manifests_find(input->found, wanted->kind, wanted->ns, wanted->name);

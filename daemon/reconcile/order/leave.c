@@ -23,14 +23,14 @@ static bool is_of_node(const Order *order, const MrManifest *found, const char *
         const MrManifest *wanted =
                 mr_manifests_find(order->input->wanted, found->kind, found->ns, found->name);
         return wanted && mr_streq(wanted->node, node) &&
-               mr_tree_get(mr_facts_claim(order->input->facts, found->name), "prepared");
+               mr_truth_is_known(mr_claim_fact(order->input->facts, found->name).held_data);
 }
 
 /* Whether this is a claim of the node with data. A claim that was just recreated has none. */
 static bool holds_data(const Order *order, const MrManifest *found, const char *node) {
-        const MrTree *claim = mr_facts_claim(order->input->facts, found->name);
+        MrClaimFact claim = mr_claim_fact(order->input->facts, found->name);
 
-        return mr_tree_get_bool(claim, "prepared", false) && is_of_node(order, found, node);
+        return claim.held_data.yes && is_of_node(order, found, node);
 }
 
 bool order_has_data(const Order *order, const char *node) {
@@ -46,8 +46,7 @@ bool order_begins_anew(const Order *order, const char *node) {
         for (size_t i = 0; i < mr_manifests_size(order->input->found); i++) {
                 const MrManifest *found = mr_manifests_at(order->input->found, i);
                 if (holds_data(order, found, node) &&
-                    !mr_tree_get_bool(mr_facts_claim(order->input->facts, found->name), "lost",
-                                      false))
+                    !mr_claim_fact(order->input->facts, found->name).lost_data.yes)
                         return false;
         }
         return true;
@@ -82,7 +81,7 @@ static void add_removals(Order *order, const MrNodeWanted *wanted, Step step, bo
         step.verb = MR_VERB_REMOVE;
         for (size_t i = mr_manifests_size(order->input->found); i-- > 0;) {
                 const MrManifest *found = mr_manifests_at(order->input->found, i);
-                bool is_claim = mr_facts_claim(order->input->facts, found->name) != NULL;
+                bool is_claim = mr_claim_fact(order->input->facts, found->name).is_seen;
                 bool goes = wanted->leaves ? is_of_node(order, found, wanted->node) &&
                                                      mr_streq(found->machine, wanted->machine)
                                            : holds_data(order, found, wanted->node);

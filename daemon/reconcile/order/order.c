@@ -17,6 +17,7 @@
  * 9. A node on a machine that cannot be observed gets no step. */
 
 #include "order.h"
+#include "claim-fact.h"
 #include "empty.h"
 #include "gates.h"
 #include "pace.h"
@@ -115,7 +116,7 @@ void order_add_change(Order *order, const Change *change, const char *waits, boo
 
 static bool updates_claim(const Order *order, const Change *change) {
         return change->verb == MR_VERB_UPDATE &&
-               mr_facts_claim(order->input->facts, change->wanted->name);
+               mr_claim_fact(order->input->facts, change->wanted->name).is_seen;
 }
 
 /* A roll can wait for long. If the cluster is deleted meanwhile, its claims decide what stays. */

@@ -1,5 +1,6 @@
 /* Orders removals. An object is removed only when nothing needs it. */
 
+#include "claim-fact.h"
 #include "gates.h"
 #include "order.h"
 #include "str.h"
@@ -58,7 +59,7 @@ static bool is_needed(Order *order, const Change *change) {
         if (order->input->is_deleted || !wanted)
                 return false;
         return change->found->is_in_use ||
-               (!mr_facts_claim(order->input->facts, change->found->name) &&
+               (!mr_claim_fact(order->input->facts, change->found->name).is_seen &&
                 gates_is_up(gates_state(order->input, wanted->node)) &&
                 order_restart_reason(order, wanted));
 }
@@ -88,7 +89,7 @@ void order_add_removal(Order *order, const Change *change, const char *waits, bo
 
 /* An operand may judge a claim like a node, in an entry of its health with the claim's name. */
 static const MrNodeHealth *health_of_claim(const Order *order, const Change *change) {
-        return mr_facts_claim(order->input->facts, change->found->name)
+        return mr_claim_fact(order->input->facts, change->found->name).is_seen
                        ? gates_health(order->input, change->found->name)
                        : NULL;
 }
@@ -117,8 +118,8 @@ static void plan_removal(Order *order, const Change *change, const char *first) 
 /* A platform that cannot set a claim's data aside yet does not remove it. A node that would give
  * the claim up keeps running, and a deleted cluster keeps its secrets. */
 static void hold_unsafe_removal(Order *order, const MrManifest *found) {
-        const MrTree *claim = mr_facts_claim(order->input->facts, found->name);
-        const char *why = mr_tree_get_string(claim, "removal_waits");
+        MrClaimFact claim = mr_claim_fact(order->input->facts, found->name);
+        const char *why = claim.removal_waits;
 
         if (!why)
                 return;

@@ -106,11 +106,11 @@ static int check_owners(const Desire *desire, const MrFacts *facts, const MrMani
 /* A claim of an API server does not show whether it has data. It may if it is bound, or if another
  * client has restored it: then millrace owns no field of its spec. */
 static bool may_hold_data(const MrFacts *facts, const MrManifest *found) {
-        const MrTree *claim = mr_facts_claim(facts, found->name);
+        MrClaimFact claim = mr_claim_fact(facts, found->name);
 
-        return mr_tree_get_bool(claim, "prepared", false) ||
-               (has_copies(facts) && mr_tree_get(claim, "cluster_id") &&
-                (mr_tree_get(claim, "capacity") || !mr_tree_get(found->body, "spec")));
+        return claim.held_data.yes ||
+               (has_copies(facts) && claim.identity.cluster_id &&
+                (claim.capacity.is_known || !mr_tree_get(found->body, "spec")));
 }
 
 /* Why the cluster must have run before, or NULL. */
@@ -167,7 +167,7 @@ static void await_claims(const MrFacts *facts, const MrManifests *observed, Desi
         const MrManifest *wanted;
 
         PART_EACH (part, desire->parts, MR_PART_VOLUME)
-                if (mr_tree_get_bool(mr_facts_claim(facts, part->volume.claim), "unread", false))
+                if (mr_claim_fact(facts, part->volume.claim).is_unread)
                         pending = mr_arena_strf(desire->arena, "the content of %s",
                                                 part->volume.claim);
         for (size_t i = 0; pending && (wanted = mr_manifests_at(desire->wanted, i)); i++)

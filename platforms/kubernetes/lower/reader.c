@@ -3,6 +3,7 @@
 #include "kubernetes/observe/reader.h"
 
 #include "aside.h"
+#include "claim-fact.h"
 
 #define VOLUME_DIRECTORY "/volume"
 
@@ -115,7 +116,7 @@ static void add_reader(Lowering *lowering, const MrWorkload *workload, const MrV
 static MrTree *inspector_of(Lowering *lowering, const MrWorkload *like, const char *claim,
                             const char *name) {
         MrTree *body = pod_of(lowering, like, &(MrVolume){.name = "data", .claim = claim}, name,
-                              mr_tree_get_string(mr_facts_claim(lowering->facts, claim), "uid")),
+                              mr_claim_fact(lowering->facts, claim).uid),
                *spec = mr_tree_get(body, "spec");
 
         mr_tree_remove(spec, "affinity");
@@ -125,8 +126,7 @@ static MrTree *inspector_of(Lowering *lowering, const MrWorkload *like, const ch
 
 static void add_inspector(Lowering *lowering, const MrPair *asked) {
         const MrPart *like = mr_parts_find_workload(lowering->parts, asked->value);
-        const char *state = mr_tree_get_string(mr_facts_claim(lowering->facts, asked->key),
-                                               "reader"),
+        const char *state = mr_claim_fact(lowering->facts, asked->key).reader,
                    *name = mr_arena_strf(lowering->arena, "%s" READER_SUFFIX, asked->key);
 
         if (!like || !state || mr_streq(state, "stale"))
@@ -156,12 +156,23 @@ static const char *first_unread(const Lowering *lowering, const char *node) {
         return NULL;
 }
 
-/* Whether a claim of the node has this fact. */
-static bool has_claim_with(const Lowering *lowering, const char *node, const char *key) {
+static bool names_quorum(MrClaimFact claim) {
+        return claim.identity.quorum;
+}
+
+static bool held_data(MrClaimFact claim) {
+        return claim.held_data.yes;
+}
+
+static bool is_used(MrClaimFact claim) {
+        return claim.node;
+}
+
+static bool any_claim(const Lowering *lowering, const char *node, bool (*test)(MrClaimFact)) {
         const MrVolume *volume;
 
         for (size_t i = 0; (volume = next_volume(lowering, node, &i));)
-                if (mr_tree_get(mr_facts_claim(lowering->facts, volume->claim), key))
+                if (test(mr_claim_fact(lowering->facts, volume->claim)))
                         return true;
         return false;
 }
@@ -176,12 +187,12 @@ static const char *missing_voters(Lowering *lowering, const char *role) {
                 if (!part->workload.votes || !mr_streq(part->workload.role, role))
                         continue;
                 n++;
-                if (has_claim_with(lowering, part->workload.node, "quorum"))
+                if (any_claim(lowering, part->workload.node, names_quorum))
                         continue;
                 n_empty++;
                 empty = part->workload.node;
         }
-        if (!empty || 2 * n_empty < n || !has_claim_with(lowering, NULL, "prepared"))
+        if (!empty || 2 * n_empty < n || !any_claim(lowering, NULL, held_data))
                 return NULL;
         mr_manifests_block(lowering->out, "VolumesMissing",
                            "only %zu of %zu voters have their data, so no node starts; create the "
@@ -204,7 +215,7 @@ void lower_readers(Lowering *lowering) {
                 for (size_t k = 0; (volume = next_volume(lowering, part->workload.node, &k));)
                         add_reader(lowering, &part->workload, volume);
         /* Once a node uses a claim, the identity of the cluster is settled. */
-        if (has_claim_with(lowering, NULL, "node"))
+        if (any_claim(lowering, NULL, is_used))
                 return;
         lowering->identity_waits = first_unread(lowering, NULL);
         PART_EACH (part, lowering->parts, MR_PART_WORKLOAD)
@@ -218,18 +229,17 @@ const char *reader_awaited(const Lowering *lowering, const char *node) {
         return first_unread(lowering, node);
 }
 
-static bool has_owner(const MrTree *claim) {
-        int64_t user = mr_tree_get_int(claim, "user", 0),
-                group = mr_tree_get_int(claim, "group", -1);
+static bool has_owner(MrIdentity identity) {
+        int64_t user = mr_number_or(identity.user, 0), group = mr_number_or(identity.group, -1);
 
         return user > 0 && user <= INT32_MAX && group >= 0 && group <= INT32_MAX;
 }
 
-void reader_copy_owner(MrTree *to, const MrTree *from) {
+void reader_copy_owner(MrTree *to, MrIdentity from) {
         if (!has_owner(from))
                 return;
-        object_copy(to, from, "user");
-        object_copy(to, from, "group");
+        mr_tree_set_int(to, "user", from.user.value);
+        mr_tree_set_int(to, "group", from.group.value);
 }
 
 /* Another fsGroup would not do: the kubelet ignores it for NFS, and for a local volume that the
@@ -241,12 +251,12 @@ void reader_keep_owner(const Lowering *lowering, const MrWorkload *workload, MrT
         if (mr_tree_get(workload->pod, "securityContext"))
                 return;
         for (size_t i = 0; (volume = next_volume(lowering, workload->node, &i));) {
-                const MrTree *claim = mr_facts_claim(lowering->facts, volume->claim);
-                if (!has_owner(claim))
+                MrClaimFact claim = mr_claim_fact(lowering->facts, volume->claim);
+                if (!has_owner(claim.identity))
                         continue;
-                mr_tree_set_int(context, "runAsUser", mr_tree_get_int(claim, "user", 0));
-                mr_tree_set_int(context, "runAsGroup", mr_tree_get_int(claim, "group", 0));
-                mr_tree_set_int(context, "fsGroup", mr_tree_get_int(claim, "group", 0));
+                mr_tree_set_int(context, "runAsUser", claim.identity.user.value);
+                mr_tree_set_int(context, "runAsGroup", claim.identity.group.value);
+                mr_tree_set_int(context, "fsGroup", claim.identity.group.value);
                 return;
         }
 }

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "build.h"
+#include "claim-fact.h"
 #include "lower.h"
 
 /* An online file system resize finishes within this time. */
@@ -13,8 +14,8 @@ static const char *growing_claim(const Lowering *lowering, const char *node, int
         PART_EACH (part, lowering->parts, MR_PART_VOLUME) {
                 if (!mr_streq(part->volume.node, node))
                         continue;
-                const MrTree *claim = mr_facts_claim(lowering->facts, part->volume.claim);
-                *ret_since = mr_tree_get_int(claim, "growing", 0);
+                MrClaimFact claim = mr_claim_fact(lowering->facts, part->volume.claim);
+                *ret_since = mr_number_or(claim.growing_since, 0);
                 if (*ret_since > 0)
                         return part->volume.claim;
         }

@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "claim-fact.h"
 #include "kubernetes/observe/reader.h"
 
 /* Admission puts it on each pod. */
@@ -26,7 +27,7 @@ static bool is_without_scc(const Lowering *lowering, const MrNodeFact *fact, boo
 static bool has_data(const Lowering *lowering, const char *node) {
         PART_EACH (part, lowering->parts, MR_PART_VOLUME)
                 if (mr_streq(part->volume.node, node) && !part->volume.is_ephemeral &&
-                    mr_tree_get(mr_facts_claim(lowering->facts, part->volume.claim), "prepared"))
+                    mr_claim_fact(lowering->facts, part->volume.claim).held_data.yes)
                         return true;
         return false;
 }

@@ -13,19 +13,18 @@
 #define DISK_SEC 30
 
 /* Judged from the cache. apply/act-claim.c checks again before it deletes. */
-static bool never_had_a_disk(const MrTree *found) {
-        return mr_tree_get(found, "size") && mr_tree_get_int(found, "capacity", 0) == 0 &&
-               !mr_tree_get_bool(found, "prepared", false);
+static bool never_had_a_disk(MrClaimFact found) {
+        return found.size.is_known && mr_number_or(found.capacity, 0) == 0 && !found.held_data.yes;
 }
 
 /* Records the owner of the data on the claim, which outlives all other objects. */
-static void set_identity(MrTree *body, const MrVolume *volume, const MrTree *found) {
+static void set_identity(MrTree *body, const MrVolume *volume, MrClaimFact found) {
         _cleanup_(mr_tree_freep) MrTree *identity = mr_volume_identity(volume);
         MrTree *metadata = mr_tree_get(body, "metadata");
         _cleanup_buf_ MrBuf text = {};
 
         mr_tree_set_string(identity, "node", volume->node);
-        reader_copy_owner(identity, found);
+        reader_copy_owner(identity, found.identity);
         mr_json_write(identity, 0, &text);
         mr_tree_set_string(mr_tree_need_map(metadata, "annotations"), IDENTITY_ANNOTATION,
                            mr_buf_text(&text));
@@ -34,13 +33,13 @@ static void set_identity(MrTree *body, const MrVolume *volume, const MrTree *fou
 /* Seconds until the NoDisk warning; 0 if the claim is not waiting; -1 if the warning is due. */
 static int64_t warning_delay(const Lowering *lowering, const MrVolume *volume) {
         const MrNodeFact *fact = mr_facts_node(lowering->facts, volume->node);
-        const MrTree *claim = mr_facts_claim(lowering->facts, volume->claim);
+        MrClaimFact claim = mr_claim_fact(lowering->facts, volume->claim);
         bool waits = never_had_a_disk(claim) && fact &&
                      (fact->state == MR_NODE_STARTING || fact->state == MR_NODE_FAILED);
         /* Without a pod there is no start time yet. */
         int64_t since = waits && fact->since ? fact->since : mr_facts_now(lowering->facts);
         /* A recreated claim is younger than its pod. */
-        int64_t created = mr_tree_get_int(claim, "unbound_since", since);
+        int64_t created = mr_number_or(claim.unbound_since, since);
         int64_t left =
                 (created > since ? created : since) + DISK_SEC - mr_facts_now(lowering->facts);
 
@@ -61,9 +60,8 @@ int64_t lower_disk_warning_delay(const Lowering *lowering, const char *node) {
 }
 
 /* The pod's condition names neither the unbound claim nor its class. */
-static void warn_of_no_disk(Lowering *lowering, const MrVolume *volume, const MrTree *found) {
-        const char *class = mr_tree_get_string(found, "class"),
-                   *source = mr_tree_get_string(found, "source");
+static void warn_of_no_disk(Lowering *lowering, const MrVolume *volume, MrClaimFact found) {
+        const char *class = found.assigned_class, *source = found.source;
 
         if (warning_delay(lowering, volume) >= 0)
                 return;
@@ -90,9 +88,9 @@ static void warn_of_no_disk(Lowering *lowering, const MrVolume *volume, const Mr
 
 /* The capacity is known once the claim is bound. */
 static void warn_of_size(Lowering *lowering, const MrVolume *volume) {
-        const MrTree *found = mr_facts_claim(lowering->facts, volume->claim);
-        uint64_t capacity = (uint64_t) mr_tree_get_int(found, "capacity", 0);
-        bool is_refused = mr_tree_get_bool(found, "refused", false);
+        MrClaimFact found = mr_claim_fact(lowering->facts, volume->claim);
+        uint64_t capacity = (uint64_t) mr_number_or(found.capacity, 0);
+        bool is_refused = found.is_growth_refused;
 
         if (capacity == 0 || capacity >= volume->size)
                 return;
@@ -106,17 +104,17 @@ static void warn_of_size(Lowering *lowering, const MrVolume *volume) {
 }
 
 /* A claim that lost its disk cannot be resized. Keep its size so that other changes proceed. */
-static uint64_t size_for_now(const MrVolume *volume, const MrTree *found) {
-        uint64_t asked = (uint64_t) mr_tree_get_int(found, "size", 0);
-        bool has_disk = mr_tree_get_int(found, "capacity", 0) > 0;
+static uint64_t size_for_now(const MrVolume *volume, MrClaimFact found) {
+        uint64_t asked = (uint64_t) mr_number_or(found.size, 0);
+        bool has_disk = mr_number_or(found.capacity, 0) > 0;
 
         return asked > 0 && !has_disk && !never_had_a_disk(found) ? asked : volume->size;
 }
 
 /* The class is immutable. Keep it, or the server would reject the whole update. A claim that named
  * no class has the default one. */
-static const char *class_for_now(Lowering *lowering, const MrVolume *volume, const MrTree *found) {
-        const char *given = mr_tree_get_string(found, "class"), *wanted = volume->storage_class;
+static const char *class_for_now(Lowering *lowering, const MrVolume *volume, MrClaimFact found) {
+        const char *given = found.assigned_class, *wanted = volume->storage_class;
 
         if (!given || mr_streq(given, wanted) || never_had_a_disk(found))
                 return wanted;
@@ -125,26 +123,24 @@ static const char *class_for_now(Lowering *lowering, const MrVolume *volume, con
                         lowering->out, "StorageChange",
                         "%s stays in class %s: moving it to %s would leave its data behind",
                         volume->claim, given, wanted);
-        return mr_tree_get_string(found, "storage_class");
+        return found.storage_class;
 }
 
 /* The attributes class can change only on a bound claim, and cannot be unset. */
-static const char *attributes_for_now(const MrVolume *volume, const MrTree *found) {
-        const char *asked = mr_tree_get_string(found, "attributes"),
+static const char *attributes_for_now(const MrVolume *volume, MrClaimFact found) {
+        const char *asked = found.attributes_class,
                    *wanted = mr_tree_get_string(volume->storage, "volumeAttributesClass");
-        bool has_disk = mr_tree_get_int(found, "capacity", 0) > 0;
+        bool has_disk = mr_number_or(found.capacity, 0) > 0;
 
-        return mr_tree_get(found, "size") && !never_had_a_disk(found) && (!has_disk || !wanted)
-                       ? asked
-                       : wanted;
+        return found.size.is_known && !never_had_a_disk(found) && (!has_disk || !wanted) ? asked
+                                                                                         : wanted;
 }
 
 static const MrTree *selector_for_now(Lowering *lowering, const MrVolume *volume,
-                                      const MrTree *found) {
-        const MrTree *wanted = mr_tree_get(volume->storage, "selector"),
-                     *has = mr_tree_get(found, "selector");
+                                      MrClaimFact found) {
+        const MrTree *wanted = mr_tree_get(volume->storage, "selector"), *has = found.selector;
 
-        if (!mr_tree_get(found, "size") || never_had_a_disk(found) || mr_tree_equal(has, wanted) ||
+        if (!found.size.is_known || never_had_a_disk(found) || mr_tree_equal(has, wanted) ||
             mr_tree_size(has) + mr_tree_size(wanted) == 0)
                 return wanted;
         mr_manifests_block(lowering->out, "StorageChange",
@@ -174,7 +170,7 @@ const char *lower_terminating(const Lowering *lowering, const char *node) {
 
 /* The advice names the set, because a node without its claim may have no pod. */
 static const char *loss_of(const Lowering *lowering, const MrVolume *volume) {
-        const char *terminating = mr_facts_claim(lowering->facts, volume->claim)
+        const char *terminating = mr_claim_fact(lowering->facts, volume->claim).is_seen
                                           ? NULL
                                           : lower_terminating(lowering, volume->node);
 
@@ -185,12 +181,11 @@ static const char *loss_of(const Lowering *lowering, const MrVolume *volume) {
 }
 
 void lower_volume(Lowering *lowering, const MrVolume *volume) {
-        const MrTree *found = mr_facts_claim(lowering->facts, volume->claim);
+        MrClaimFact found = mr_claim_fact(lowering->facts, volume->claim);
 
         if (volume->is_ephemeral)
                 return;
-        if (found)
-                mr_claim_remember(lowering->out, lowering->ns, volume, found);
+        mr_claim_record(lowering->out, lowering->ns, volume, found);
         warn_of_size(lowering, volume);
         warn_of_no_disk(lowering, volume, found);
         MrTree *body =

@@ -56,69 +56,67 @@ bool pod_mounts(const Object *pod, const char *claim) {
 
 /* Records which node uses the claim and whether it holds data. All claims of a ready pod do. */
 static void add_use(const Seen *seen, const char *ns, const char *name, bool is_there,
-                    MrTree *claim) {
+                    MrClaimFact *claim) {
         const MrTree *users = mr_tree_get(seen->index->users, name);
         const char *set = mr_tree_key(users, 0), *directory = mr_tree_string(mr_tree_at(users, 0));
         const Object *pod = set ? cache_pod(seen->cache, ns, set) : NULL;
         bool is_ready = pod && pod_mounts(pod, mr_below(name, ns)) && is_there &&
                         mr_tree_get_bool(pod->state, "ready", false);
+        bool held_data = directory && (is_ready || is_known(seen, ns, set, directory));
 
-        mr_tree_set_string(claim, "node", set);
-        mr_tree_set_string(claim, "directory", directory);
-        if (!directory || !(is_ready || is_known(seen, ns, set, directory))) {
-                if (is_there && !has_files(seen, ns, set)) {
-                        mr_tree_set_bool(claim, "unmarked", true);
-                        mr_tree_set_bool(claim, "lost", false);
-                }
-                return;
-        }
-        mr_tree_set_bool(claim, "prepared", true);
-        if (!is_there || (pod && mr_tree_get_bool(pod->state, "lost", false)))
-                mr_tree_set_bool(claim, "lost", true);
+        claim->node = set;
+        claim->directory = directory;
+        if (held_data || has_files(seen, ns, set))
+                claim->held_data = mr_truth(held_data);
+        claim->lost_data = mr_truth(
+                held_data && (!is_there || (pod && mr_tree_get_bool(pod->state, "lost", false))));
 }
 
 /* A file system resize is pending. If the pod started after that, another restart is useless. */
-static void add_growth(const Seen *seen, const Object *object, MrTree *claim) {
+static void add_growth(const Seen *seen, const Object *object, MrClaimFact *claim) {
         const char *name = seen_key(seen, object->ns, object->name),
                    *set = mr_tree_key(mr_tree_get(seen->index->users, name), 0);
         const Object *pod = set ? cache_pod(seen->cache, object->ns, set) : NULL;
         int64_t since = mr_tree_get_int(object->state, "growing", 0);
 
         if (since > 0 && pod && mr_tree_get_int(pod->state, "created", 0) <= since)
-                mr_tree_set_int(claim, "growing", since);
+                claim->growing_since = mr_number(since);
 }
 
-static void add_claim(Seen *seen, const Object *object) {
-        const MrTree *identity = mr_tree_get(object->state, "identity"),
-                     *spec = mr_tree_get(object->body, "spec");
-        const char *name = seen_key(seen, object->ns, object->name);
-        MrTree *claim = identity ? mr_tree_copy(identity) : mr_tree_new_map();
+static MrClaimFact present_claim(const Seen *seen, const char *key, const Object *object) {
+        const MrTree *state = object->state, *spec = mr_tree_get(object->body, "spec");
+        MrClaimFact claim = {
+                .is_seen = true,
+                .identity = mr_identity_read(mr_tree_get(state, "identity")),
+                /* An ephemeral volume is an emptyDir. */
+                .ephemeral = mr_truth(false),
+                .may_be_bypassed = true,
+                .storage_class = mr_tree_get_string(spec, "storageClassName"),
+                .assigned_class = mr_tree_get_string(state, "class"),
+                .attributes_class = mr_tree_get_string(spec, "volumeAttributesClassName"),
+                .selector = mr_tree_get(mr_tree_get(spec, "selector"), "matchLabels"),
+                .source = mr_tree_get_string(state, "source"),
+                .size = mr_tree_get_number(state, "size"),
+                .capacity = mr_tree_get_number(state, "capacity"),
+                .unbound_since = mr_tree_get_number(state, "unbound_since"),
+                .is_growth_refused = object->is_refused,
+                .kept = mr_truth(
+                        !mr_tree_get(mr_tree_get(object->body, "metadata"), "ownerReferences")),
+        };
 
-        copy_field(claim, "storage_class", spec, "storageClassName");
-        copy_field(claim, "class", object->state, "class");
-        copy_field(claim, "attributes", spec, "volumeAttributesClassName");
-        copy_field(claim, "selector", mr_tree_get(spec, "selector"), "matchLabels");
-        copy_field(claim, "size", object->state, "size");
-        copy_field(claim, "capacity", object->state, "capacity");
-        copy_field(claim, "unbound_since", object->state, "unbound_since");
-        copy_field(claim, "source", object->state, "source");
-        if (object->is_refused)
-                mr_tree_set_bool(claim, "refused", true);
-        mr_tree_remove(claim, "node");
-        add_growth(seen, object, claim);
-        add_use(seen, object->ns, name, true, claim);
-        if (!mr_tree_get(claim, "capacity") && !mr_tree_get(claim, "prepared"))
-                mr_tree_set_bool(claim, "blank", true);
-        mr_tree_set(seen->out->claims, name, claim);
+        add_growth(seen, object, &claim);
+        add_use(seen, object->ns, key, true, &claim);
+        claim.is_blank = !claim.capacity.is_known && !claim.held_data.yes;
+        return claim;
 }
 
 /* A claim that no longer exists is reported if it held data. */
-static void add_lost_claim(Seen *seen, const char *ns, const char *key) {
-        _cleanup_(mr_tree_freep) MrTree *claim = mr_tree_new_map();
+static MrClaimFact missing_claim(const Seen *seen, const char *ns, const char *key) {
+        MrClaimFact claim = {.ephemeral = mr_truth(false), .may_be_bypassed = true};
 
-        add_use(seen, ns, key, false, claim);
-        if (mr_tree_get(claim, "lost"))
-                mr_tree_set(seen->out->claims, key, TAKE(claim));
+        add_use(seen, ns, key, false, &claim);
+        claim.is_seen = claim.lost_data.yes;
+        return claim;
 }
 
 /* A claim without a volume has no data to save. A pod that is ending cannot be kept. */
@@ -139,14 +137,18 @@ static void note_terminating(Seen *seen, const char *key, const char *node, cons
 void observe_claim(Seen *seen, const char *ns, const char *name, const Object *object) {
         const char *key = seen_key(seen, ns, name),
                    *node = object ? seen_node_of(seen, object) : NULL;
+        MrClaimFact claim = {};
 
-        mr_tree_remove(seen->out->claims, key);
         if (node)
                 relate(seen, ns, node, name);
         if (!object)
-                add_lost_claim(seen, ns, key);
+                claim = missing_claim(seen, ns, key);
         else if (!object->is_deleting)
-                add_claim(seen, object);
+                claim = present_claim(seen, key, object);
         note_terminating(seen, key, node, object);
-        observe_content(seen, key, object);
+        observe_content(seen, key, object, &claim);
+        if (claim.is_seen)
+                mr_tree_set(seen->out->claims, key, mr_claim_write(&claim));
+        else
+                mr_tree_remove(seen->out->claims, key);
 }

@@ -2,6 +2,7 @@
 
 /* What the files that convert the cache to an observation share. */
 
+#include "claim-fact.h"
 #include "kubernetes/live.h"
 
 typedef struct Seen {
@@ -47,9 +48,9 @@ bool observe_build(Seen *seen, const ApiKind *kind, const char *ns, const char *
 /* streams.c: replaces the fact of an ImageStream. `object` is NULL if it is gone. */
 void observe_stream(Seen *seen, const char *ns, const char *name, const Object *object);
 
-/* reader.c: completes the entry `key` of a claim that has no identity. A claim without a
- * volume loses its entry, so that it is treated like a new one. */
-void observe_content(Seen *seen, const char *key, const Object *object);
+/* reader.c: completes the claim `key` with what was read from it. A claim without an identity
+ * and a volume counts as not seen, so that it is treated like a new one. */
+void observe_content(Seen *seen, const char *key, const Object *object, MrClaimFact *claim);
 /* As observe_build(), for the pod that reads a claim. */
 bool observe_reader(Seen *seen, const ApiKind *kind, const char *ns, const char *name,
                     const Object *object);

@@ -2,7 +2,6 @@
 
 #include <string.h>
 
-#include "aside.h"
 #include "observe.h"
 #include "reader.h"
 #include "state.h"
@@ -26,7 +25,7 @@ static MrTree *result_of(const char *text) {
                 return result;
         }
         object_copy(result, report, "prepared");
-        reader_copy_owner(result, report);
+        reader_copy_owner(result, mr_identity_read(report));
         for (size_t i = 0; i < MR_ELEMENTS(patterns); i++) {
                 const char *value = mr_tree_get_string(report, patterns[i].key);
                 if (value && mr_matches(value, patterns[i].value))
@@ -87,47 +86,42 @@ static const char *progress_of(const Object *pod, const Object *claim) {
 }
 
 /* A result counts only if no process can have written since. */
-static void add_content(const Seen *seen, const Object *object, MrTree *claim) {
+static void add_content(const Seen *seen, const Object *object, MrClaimFact *claim) {
         const char *node = seen_node_of(seen, object);
         const Object *pod = reader_find(seen, object);
         const MrTree *result = pod ? mr_tree_get(pod->state, "result") : NULL;
-        bool is_used = mr_tree_get(claim, "node") ||
+        bool is_used = claim->node ||
                        (node && pod_mounts(cache_pod(seen->cache, object->ns, node), object->name));
         bool has_disk = mr_tree_get_bool(object->state, "may_hold_data", true);
         const char *progress = is_used || !has_disk || (result && !mr_tree_get(result, "empty"))
                                        ? "stale"
                                        : progress_of(pod, object);
 
-        if (!mr_tree_get(mr_tree_get(object->body, "metadata"), "ownerReferences"))
-                mr_tree_set_bool(claim, "kept", true);
-        mr_tree_set_string(claim, "uid", object->uid);
-        mr_tree_set_string(claim, "reader", progress);
-        mr_tree_set_string(claim, "content",
-                           has_disk || is_used ? MR_CONTENT_UNREAD : MR_CONTENT_EMPTY);
+        claim->uid = object->uid;
+        claim->reader = progress;
+        claim->content = has_disk || is_used ? MR_CONTENT_UNREAD : MR_CONTENT_EMPTY;
         if (!pod || mr_streq(progress, "stale"))
                 return;
-        copy_field(claim, "content_since", pod->state, "created");
-        copy_field(claim, "content_message", pod->state, "message");
-        copy_field(claim, "content_message", result, "found");
+        claim->content_since = mr_tree_get_number(pod->state, "created");
+        claim->content_message =
+                mr_tree_get_string(result, "found") ?: mr_tree_get_string(pod->state, "message");
         if (result)
-                mr_tree_set_string(claim, "content",
-                                   mr_tree_get_bool(result, "empty", false) ? MR_CONTENT_EMPTY
-                                                                            : MR_CONTENT_DATA);
+                claim->content = mr_tree_get_bool(result, "empty", false) ? MR_CONTENT_EMPTY
+                                                                          : MR_CONTENT_DATA;
         else if (mr_streq(progress, "failed"))
-                mr_tree_set_string(claim, "content", MR_CONTENT_UNREADABLE);
+                claim->content = MR_CONTENT_UNREADABLE;
 }
 
-void observe_content(Seen *seen, const char *key, const Object *object) {
-        MrTree *readers = mr_tree_get(seen->out->host, READERS_FACT),
-               *claim = mr_tree_get(seen->out->claims, key);
+void observe_content(Seen *seen, const char *key, const Object *object, MrClaimFact *claim) {
+        MrTree *readers = mr_tree_get(seen->out->host, READERS_FACT);
 
         mr_tree_remove(readers, key);
-        if (object && claim && mr_tree_get(object->state, "identity"))
+        if (object && claim->is_seen && mr_tree_get(object->state, "identity"))
                 return add_content(seen, object, claim);
-        if (!object || !claim || mr_tree_get(claim, "node"))
+        if (!object || !claim->is_seen || claim->node)
                 return;
         if (!mr_tree_get_bool(object->state, "may_hold_data", false)) {
-                mr_tree_remove(seen->out->claims, key);
+                claim->is_seen = false;
                 return;
         }
         const Object *pod = reader_find(seen, object);
@@ -140,13 +134,12 @@ void observe_content(Seen *seen, const char *key, const Object *object) {
         mr_tree_set_string(reader, "state", progress);
         copy_field(reader, "message", state, "message");
         if (!result)
-                mr_tree_set_bool(claim, "unread", true);
+                claim->is_unread = true;
         else if (!mr_tree_get_bool(result, "prepared", false))
-                mr_tree_set_bool(claim, "empty", true);
+                claim->is_empty = true;
         else {
-                mr_tree_remove(claim, "unmarked");
-                for (size_t i = 0; i < mr_tree_size(result); i++)
-                        object_copy(claim, result, mr_tree_key(result, i));
+                claim->held_data = mr_truth(true);
+                claim->identity = mr_identity_read(result);
         }
 }
 

@@ -7,6 +7,7 @@
  * The same pod finds out whether a claim is empty, if the operand asks; see sdk/aside.h. Its state
  * is then the fact `reader` of the claim. Pure. */
 
+#include "claim-fact.h"
 #include "kubernetes/lower/lower.h"
 
 /* The pod is named after its claim. */
@@ -24,6 +25,6 @@ const char *reader_awaited(const Lowering *lowering, const char *node);
 /* The claim's entry in READERS_FACT, or NULL. */
 const MrTree *reader_of(const Lowering *lowering, const MrVolume *volume);
 /* Copies `user` and `group` if they are valid, and the user is not root. */
-void reader_copy_owner(MrTree *to, const MrTree *from);
+void reader_copy_owner(MrTree *to, MrIdentity from);
 /* Has the pod run as the owner of the data that was found on its claims. */
 void reader_keep_owner(const Lowering *lowering, const MrWorkload *workload, MrTree *pod_spec);

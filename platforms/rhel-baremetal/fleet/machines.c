@@ -6,6 +6,7 @@
 
 #include "aside.h"
 #include "batch.h"
+#include "claim-fact.h"
 #include "rhel-baremetal/names.h"
 #include "str.h"
 
@@ -240,7 +241,7 @@ static void note_twins_of_claims(const Merge *merge) {
         for (size_t i = 0; mr_tree_get(merge->facts, "replaced_by") && i < mr_tree_size(claims);
              i++) {
                 const char *key = mr_tree_key(claims, i),
-                           *node = mr_tree_get_string(mr_tree_at(claims, i), "node");
+                           *node = mr_claim_read(mr_tree_at(claims, i)).node;
                 if (node && mr_tree_get(merge->out->claims, key))
                         note_twin(merge, mr_arena_strf(merge->arena, "%.*s/%s",
                                                        (int) strcspn(key, "/"), key, node));
@@ -287,14 +288,14 @@ static bool retire(const Merge *merge, MrManifest *manifest) {
  * never counts: its data is outdated, and would attract the node while that moves. */
 static bool take_claim(const Merge *merge, const MrManifest *volume) {
         const char *key = mr_arena_strf(merge->arena, "%s/%s", volume->ns, volume->name);
-        const MrTree *other = mr_tree_get(merge->out->claims, key);
+        MrClaimFact other = mr_claim_read(mr_tree_get(merge->out->claims, key)),
+                    claim = mr_claim_read(mr_tree_get(merge->part.claims, key));
 
-        if (mr_tree_get(other, "node") ||
-            (!volume->node && (other || mr_tree_get(merge->facts, "replaced_by"))))
+        if (other.node ||
+            (!volume->node && (other.is_seen || mr_tree_get(merge->facts, "replaced_by"))))
                 return false;
-        MrTree *claim = mr_tree_set(merge->out->claims, key,
-                                    mr_tree_copy(mr_tree_get(merge->part.claims, key)));
-        mr_tree_set_string(claim, "host", volume->machine);
+        claim.host = volume->machine;
+        mr_tree_set(merge->out->claims, key, mr_claim_write(&claim));
         return true;
 }
 

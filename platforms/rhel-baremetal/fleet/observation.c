@@ -5,6 +5,7 @@
 #include <inttypes.h>
 
 #include "aside.h"
+#include "claim-fact.h"
 #include "owner.h"
 #include "rhel-baremetal/lower/lower.h"
 #include "rhel-baremetal/names.h"
@@ -140,42 +141,38 @@ static bool is_too_old(const Seen *seen) {
         return mr_tree_get_int(seen->observed, "version", 0) < PROTOCOL_ASIDE;
 }
 
-/* An old hostd deletes at once, so it may only remove a claim that never had data. */
-static void add_removal_facts(const Seen *seen, const MrTree *claim, MrTree *facts) {
-        if (is_kept(claim))
-                mr_tree_set_bool(facts, "kept", true);
-        if (is_too_old(seen) || mr_tree_get_int(seen->out->host, "set_aside_hours", 0) > 0)
-                mr_tree_set_bool(facts, "sets_aside", true);
-        if (is_too_old(seen) && mr_tree_get_bool(claim, "prepared", true))
-                mr_tree_set_string(
-                        facts, "removal_waits",
-                        "millrace-hostd is too old to set data aside; upgrade that host "
-                        "with 'millctl host upgrade', or stop an old millrace-hostd that "
-                        "still runs");
-}
+static MrClaimFact claim_fact(const Seen *seen, const char *name, const MrTree *record) {
+        const char *path = mr_tree_get_string(record, "path");
+        MrClaimFact claim = {
+                .is_seen = true,
+                .identity = mr_identity_read(mr_tree_get(record, "identity")),
+                .node = user_of(seen, name, "unit"),
+                .directory = path ? mr_arena_strf(seen->arena, "%s/data", path) : NULL,
+                .held_data = mr_tree_get_truth(record, "prepared"),
+                .lost_data = mr_tree_get_truth(record, "lost"),
+                .ephemeral = mr_tree_get_truth(record, "ephemeral"),
+                /* A host only records a claim's size, and counts it in placement. */
+                .may_shrink = true,
+                .storage_class = mr_tree_get_string(record, "storage_class"),
+                .size = mr_tree_get_number(record, "size"),
+                .capacity = mr_tree_get_number(record, "capacity"),
+                .used = mr_tree_get_number(record, "used"),
+                .space = mr_space_read(mr_tree_get(record, "space")),
+                .reserve = mr_tree_get_number(record, "reserve"),
+                .kept = mr_truth(is_kept(record)),
+                .sets_aside = is_too_old(seen) ||
+                              mr_tree_get_int(seen->out->host, "set_aside_hours", 0) > 0,
+        };
 
-/* The facts of a claim for operands and lowering. */
-static MrTree *claim_facts(Seen *seen, const char *name, const MrTree *claim) {
-        static const char *const copied[] = {"storage_class", "ephemeral", "size",
-                                             "capacity",      "prepared",  "lost",
-                                             "used",          "space",     "reserve"};
-        const MrTree *identity = mr_tree_get(claim, "identity");
-        const char *path = mr_tree_get_string(claim, "path");
-        MrTree *facts =
-                mr_tree_type(identity) == MR_TREE_MAP ? mr_tree_copy(identity) : mr_tree_new_map();
-
-        for (size_t i = 0; i < MR_ELEMENTS(copied); i++)
-                if (mr_tree_get(claim, copied[i]))
-                        mr_tree_set(facts, copied[i], mr_tree_copy(mr_tree_get(claim, copied[i])));
-        /* A host only records a claim's size, and counts it in placement. */
-        mr_tree_set_bool(facts, "shrinks", true);
-        if (!mr_tree_get(claim, "prepared"))
-                mr_tree_set_bool(facts, "unmarked", true);
-        if (path)
-                mr_tree_set_string(facts, "directory", mr_arena_strf(seen->arena, "%s/data", path));
-        mr_tree_set_string(facts, "node", user_of(seen, name, "unit"));
-        add_removal_facts(seen, claim, facts);
-        return facts;
+        /* hostd answers both questions with one look at the marker. */
+        claim.lost_data.no |= mr_truth_is_known(claim.held_data) && !mr_tree_get(record, "lost");
+        claim.has_too_many_files = !claim.used.is_known && mr_tree_get(record, "used");
+        /* An old hostd deletes at once, so it may only remove a claim that never had data. */
+        if (is_too_old(seen) && !claim.held_data.no)
+                claim.removal_waits =
+                        "millrace-hostd is too old to set data aside; upgrade that host with "
+                        "'millctl host upgrade', or stop an old millrace-hostd that still runs";
+        return claim;
 }
 
 /* The compared fields: the identity of the data and the requested properties. */
@@ -196,7 +193,7 @@ static MrTree *claim_body(const MrTree *claim) {
 }
 
 static void add_claim(Seen *seen, const char *name, const MrTree *claim) {
-        const MrTree *identity = mr_tree_get(claim, "identity");
+        MrClaimFact fact = claim_fact(seen, name, claim);
         const char *ns, *plain, *user = user_of(seen, name, "running");
 
         instance_split(seen->arena, name, &ns, &plain);
@@ -206,16 +203,15 @@ static void add_claim(Seen *seen, const char *name, const MrTree *claim) {
                                  .needs_disk = true,
                                  .ns = ns,
                                  .name = plain,
-                                 .node = user ? user : user_of(seen, name, "unit"),
+                                 .node = user ? user : fact.node,
                                  .rank = RANK_VOLUME,
-                                 .keep = is_kept(claim),
+                                 .keep = !fact.kept.no,
                                  .is_in_use = user != NULL,
                                  .body = claim_body(claim),
-                                 .owner = mr_owner_read(seen->arena,
-                                                        mr_tree_get_string(identity, "cluster")),
+                                 .owner = mr_owner_read(seen->arena, fact.identity.cluster),
                          });
         mr_tree_set(seen->out->claims, mr_arena_strf(seen->arena, "%s/%s", ns, plain),
-                    claim_facts(seen, name, claim));
+                    mr_claim_write(&fact));
 }
 
 static bool convert_aside(const Seen *seen, MrTree *entry) {

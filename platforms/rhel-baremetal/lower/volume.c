@@ -13,36 +13,32 @@
 #include "space.h"
 #include "str.h"
 
-static const char *text_of(const MrTree *claim, const char *key) {
-        return mr_tree_get_string(claim, key);
-}
-
 /* Explains why the claim does not belong to this node, or returns NULL. */
-static const char *foreign(Lowering *lowering, const MrVolume *volume, const MrTree *found) {
-        if (!text_of(found, "cluster_id"))
+static const char *foreign(Lowering *lowering, const MrVolume *volume, MrClaimFact found) {
+        if (!found.identity.cluster_id)
                 return mr_arena_strf(lowering->arena,
                                      "the data of %s has no identity; move it away", volume->claim);
-        if (!mr_streq(text_of(found, "cluster"), mr_owner_short(volume->cluster)) ||
-            !mr_streq(text_of(found, "cluster_id"), volume->cluster_id))
+        if (!mr_streq(found.identity.cluster, mr_owner_short(volume->cluster)) ||
+            !mr_streq(found.identity.cluster_id, volume->cluster_id))
                 return mr_arena_strf(lowering->arena,
                                      "%s holds data of cluster %s with id %s; mount the disk that "
                                      "belongs here, or move that one away",
-                                     volume->claim, text_of(found, "cluster"),
-                                     text_of(found, "cluster_id"));
-        if (!mr_streq(text_of(found, "role"), volume->role) ||
-            mr_tree_get_int(found, "node_id", -1) != volume->node_id)
+                                     volume->claim, found.identity.cluster,
+                                     found.identity.cluster_id);
+        if (!mr_streq(found.identity.role, volume->role) ||
+            mr_number_or(found.identity.node_id, -1) != volume->node_id)
                 return mr_arena_strf(lowering->arena,
                                      "%s holds data of %s %" PRId64 ", not of %s %" PRId64
                                      "; mount the disk that belongs here",
-                                     volume->claim, text_of(found, "role"),
-                                     mr_tree_get_int(found, "node_id", -1), volume->role,
+                                     volume->claim, found.identity.role,
+                                     mr_number_or(found.identity.node_id, -1), volume->role,
                                      volume->node_id);
         return NULL;
 }
 
 const char *lower_volume_problem(Lowering *lowering, const MrVolume *volume) {
-        const MrTree *found = mr_facts_claim(lowering->facts, volume->claim);
-        const char *problem = found ? foreign(lowering, volume, found) : NULL;
+        MrClaimFact found = mr_claim_fact(lowering->facts, volume->claim);
+        const char *problem = found.is_seen ? foreign(lowering, volume, found) : NULL;
 
         return problem || lower_home(lowering, volume->node).replaces_lost
                        ? problem
@@ -66,8 +62,8 @@ static void add_making(Lowering *lowering, const MrVolume *volume, const char *c
 
 /* A host never rewrites an identity, so a claim keeps the variant of the quorum that it was made
  * for. The variant follows a dash. */
-static MrTree *identity_of(const MrVolume *volume, const MrTree *found) {
-        const char *quorum = mr_tree_get_string(found, "quorum");
+static MrTree *identity_of(const MrVolume *volume, MrClaimFact found) {
+        const char *quorum = found.identity.quorum;
         MrVolume kept = *volume;
 
         if (quorum && kept.quorum && strncmp(quorum, kept.quorum, strcspn(quorum, "-") + 1) == 0)
@@ -75,7 +71,7 @@ static MrTree *identity_of(const MrVolume *volume, const MrTree *found) {
         return mr_volume_identity(&kept);
 }
 
-static MrTree *body_of(const MrVolume *volume, const MrTree *found) {
+static MrTree *body_of(const MrVolume *volume, MrClaimFact found) {
         MrTree *body = mr_tree_new_map();
 
         mr_tree_set(body, "identity", identity_of(volume, found));
@@ -87,11 +83,10 @@ static MrTree *body_of(const MrVolume *volume, const MrTree *found) {
 
 void lower_volume(Lowering *lowering, const MrVolume *volume) {
         const MrPart *owner = mr_parts_find_workload(lowering->parts, volume->node);
-        const MrTree *found = mr_facts_claim(lowering->facts, volume->claim);
+        MrClaimFact found = mr_claim_fact(lowering->facts, volume->claim);
         _cleanup_buf_ MrBuf payload = {};
 
-        if (found)
-                mr_claim_remember(lowering->out, lowering->ns, volume, found);
+        mr_claim_record(lowering->out, lowering->ns, volume, found);
         add_making(lowering, volume, owner ? owner->workload.role : volume->role, &payload);
         lower_add(lowering, (MrManifest){
                                     .kind = "Volume",
@@ -116,7 +111,7 @@ static bool is_nearly_full(uint64_t size, uint64_t free) {
 /* The message has no numbers, because each change would rewrite the status. */
 static void warn_of_full(Lowering *lowering, const MrVolume *volume, const char *whose) {
         const char *reserve =
-                mr_tree_get(mr_facts_claim(lowering->facts, volume->claim), "reserve")
+                mr_claim_fact(lowering->facts, volume->claim).reserve.is_known
                         ? mr_arena_strf(lowering->arena,
                                         "; 'millctl free-reserve %s' makes room for a start",
                                         volume->node)
@@ -128,12 +123,12 @@ static void warn_of_full(Lowering *lowering, const MrVolume *volume, const char 
                           whose, reserve);
 }
 
-static void warn_of_claim(Lowering *lowering, const MrVolume *volume, const MrTree *found) {
-        uint64_t capacity = (uint64_t) mr_tree_get_int(found, "capacity", 0),
-                 used = (uint64_t) mr_tree_get_int(found, "used", 0);
+static void warn_of_claim(Lowering *lowering, const MrVolume *volume, MrClaimFact found) {
+        uint64_t capacity = (uint64_t) mr_number_or(found.capacity, 0),
+                 used = (uint64_t) mr_number_or(found.used, 0);
 
         if (is_nearly_full(capacity, capacity > used ? capacity - used : 0) ||
-            (capacity > 0 && mr_fill_of(mr_tree_get(found, "space")) >= MR_FILL_NEARLY_FULL))
+            (capacity > 0 && mr_space_fill(found.space) >= MR_FILL_NEARLY_FULL))
                 warn_of_full(lowering, volume, volume->claim);
         /* Allow 5% for file system overhead. */
         if (capacity == 0 || capacity + capacity / 20 >= volume->size)
@@ -182,13 +177,12 @@ static void warn_of_class(Lowering *lowering, const MrVolume *volume, uint64_t a
 
 /* sizeLimit is reported, not enforced. Evicting the node, as Kubernetes does, would lose its
  * data. */
-static void warn_of_limit(Lowering *lowering, const MrVolume *volume, const MrTree *found) {
-        const MrTree *measured = mr_tree_get(found, "used");
-        uint64_t used = (uint64_t) mr_tree_int(measured, 0);
+static void warn_of_limit(Lowering *lowering, const MrVolume *volume, MrClaimFact found) {
+        uint64_t used = (uint64_t) mr_number_or(found.used, 0);
 
         if (!volume->is_ephemeral || volume->size == 0)
                 return;
-        if (measured && mr_tree_type(measured) == MR_TREE_NULL)
+        if (found.has_too_many_files)
                 mr_manifests_warn(lowering->out, "SizeLimitUnknown",
                                   "%s has too many files to measure, so there is no warning when "
                                   "it exceeds its sizeLimit of %s; monitor its size yourself",
@@ -229,7 +223,7 @@ void lower_warn_of_sizes(Lowering *lowering) {
                 const MrPart *part = mr_parts_at(lowering->parts, i);
                 if (part->kind != MR_PART_VOLUME)
                         continue;
-                const MrTree *found = mr_facts_claim(lowering->facts, part->volume.claim);
+                MrClaimFact found = mr_claim_fact(lowering->facts, part->volume.claim);
                 warn_of_claim(lowering, &part->volume, found);
                 warn_of_limit(lowering, &part->volume, found);
                 uint64_t asked;

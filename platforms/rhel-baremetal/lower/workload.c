@@ -223,7 +223,7 @@ static const char *distribution_pending(Lowering *lowering, const MrWorkload *wo
 static bool has_storage(const Lowering *lowering, const char *node) {
         PART_EACH (part, lowering->parts, MR_PART_VOLUME)
                 if (mr_streq(part->volume.node, node) &&
-                    (mr_facts_claim(lowering->facts, part->volume.claim) ||
+                    (mr_claim_fact(lowering->facts, part->volume.claim).is_seen ||
                      mr_claim_is_known(lowering->facts, lowering->ns, &part->volume)))
                         return true;
         return false;

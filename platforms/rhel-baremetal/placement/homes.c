@@ -53,7 +53,7 @@ static const char *observed_machine(const Housing *housing, const Home *home) {
         const MrVolume *volume;
 
         for (size_t cursor = 0; !machine && (volume = next_volume(housing, home, &cursor));)
-                machine = mr_tree_get_string(mr_facts_claim(housing->facts, volume->claim), "host");
+                machine = mr_claim_fact(housing->facts, volume->claim).host;
         return machine;
 }
 
@@ -69,12 +69,9 @@ static bool held_data(const Housing *housing, const Home *home) {
 static bool has_data_now(const Housing *housing, const Home *home) {
         const MrVolume *volume;
 
-        for (size_t cursor = 0; (volume = next_volume(housing, home, &cursor));) {
-                const MrTree *claim = mr_facts_claim(housing->facts, volume->claim);
-                if (mr_tree_get_bool(claim, "prepared", false) &&
-                    !mr_tree_get_bool(claim, "lost", false))
+        for (size_t cursor = 0; (volume = next_volume(housing, home, &cursor));)
+                if (mr_claim_has_data(mr_claim_fact(housing->facts, volume->claim)))
                         return true;
-        }
         return false;
 }
 

@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "claim-fact.h"
 #include "holders.h"
 #include "owner.h"
 #include "plugins/common/cron.h"
@@ -96,12 +97,11 @@ static const char *id_on_other_claims(const MrResource *resource, const MrFacts 
                 if (mr_node_told(fact))
                         return NULL;
         for (size_t i = 0; i < claims.n; i++) {
-                const MrTree *claim = mr_facts_claim(facts, claims.items[i].key);
-                if (mr_ends_with(mr_tree_get_string(claim, "cluster") ?: "", end) &&
-                    mr_streq(mr_tree_get_string(claim, "quorum"), "zookeeper") == of_zookeeper &&
-                    (is_used ? mr_tree_get_string(claim, "node") != NULL
-                             : claim_may_have_data(claim)))
-                        return mr_tree_get_string(claim, "cluster_id");
+                MrClaimFact claim = mr_claim_fact(facts, claims.items[i].key);
+                if (mr_ends_with(claim.identity.cluster ?: "", end) &&
+                    mr_streq(claim.identity.quorum, "zookeeper") == of_zookeeper &&
+                    (is_used ? claim.node != NULL : mr_claim_may_have_data(claim)))
+                        return claim.identity.cluster_id;
         }
         return NULL;
 }
@@ -118,9 +118,8 @@ int cluster_identity(const MrResource *resource, const MrFacts *facts, bool of_z
         const char *id = NULL, *from = NULL;
 
         for (size_t i = 0; i < claims.n; i++) {
-                const MrTree *claim = mr_facts_claim(facts, claims.items[i]);
-                const char *found = mr_tree_get_string(claim, "cluster_id"),
-                           *quorum = mr_tree_get_string(claim, "quorum");
+                MrClaimFact claim = mr_claim_fact(facts, claims.items[i]);
+                const char *found = claim.identity.cluster_id, *quorum = claim.identity.quorum;
                 if (mr_is_empty(found) || (quorum && mr_streq(quorum, "zookeeper") != of_zookeeper))
                         continue;
                 if (id && !mr_streq(id, found) && !resource->is_deleted)

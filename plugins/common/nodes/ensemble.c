@@ -86,7 +86,7 @@ static int64_t size_by_claims(const MrResource *resource, const MrFacts *facts, 
         for (int64_t i = 0; i < asked; i++) {
                 _cleanup_free_ char *claim =
                         mr_strf("data-%s-zookeeper-%" PRId64, resource->name, i);
-                bool is_there = mr_facts_claim(facts, claim),
+                bool is_there = mr_claim_fact(facts, claim).is_seen,
                      is_known = mr_claim_is_known(facts, resource->ns, &(MrVolume){.claim = claim});
                 has_data |= is_known && (is_there || census.is_any_unknown);
                 if (is_there || is_known)

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "claim-fact.h"
 #include "storage.h"
 #include "str.h"
 
@@ -28,14 +29,6 @@ const char *holder_pool(const IdHolder *holder, const char *cluster, MrArena *ar
         const char *pool = holder->node + strlen(cluster) + 1, *end = strrchr(pool, '-');
 
         return mr_arena_strndup(arena, pool, end ? (size_t) (end - pool) : 0);
-}
-
-bool claim_may_have_data(const MrTree *claim) {
-        return !mr_tree_get_bool(claim, "lost", false) &&
-               !mr_tree_get_bool(claim, "blank", false) &&
-               !mr_tree_get_bool(claim, "empty", false) &&
-               (mr_tree_get_bool(claim, "prepared", false) ||
-                mr_tree_get_bool(claim, "unmarked", false));
 }
 
 /* The namespace is ignored, because a backup may be restored into another one. */
@@ -106,12 +99,11 @@ IdHolders holders_find(const char *cluster, const MrFacts *facts, MrArena *arena
                         add(&search, (IdHolder){.node = fact->node, .fact = fact}, fact->role,
                             fact->owner);
         for (size_t i = 0; i < claims.n; i++) {
-                const MrTree *claim = mr_facts_claim(facts, claims.items[i].key);
-                if (claim_may_have_data(claim))
+                MrClaimFact claim = mr_claim_fact(facts, claims.items[i].key);
+                if (mr_claim_may_have_data(claim))
                         add(&search,
                             (IdHolder){.node = claims.items[i].value, .claim = claims.items[i].key},
-                            mr_tree_get_string(claim, "role"),
-                            mr_tree_get_string(claim, "cluster"));
+                            claim.identity.role, claim.identity.cluster);
         }
         qsort(search.found.items, search.found.n, sizeof(IdHolder), by_id);
         return merge(search.found);

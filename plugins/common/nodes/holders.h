@@ -36,5 +36,3 @@ const IdHolder *holders_get(IdHolders all, const char *node);
 const IdHolder *holder_yields_to(IdHolders all, const IdHolder *holder);
 /* The name of its pool. */
 const char *holder_pool(const IdHolder *holder, const char *cluster, MrArena *arena);
-/* Whether an observed claim has data, or does not show that it has none. `claim` may be NULL. */
-bool claim_may_have_data(const MrTree *claim);

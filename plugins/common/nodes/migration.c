@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "claim-fact.h"
 #include "cluster.h"
 #include "owner.h"
 #include "plugins/common/version.h"
@@ -70,16 +71,16 @@ static void find_claims(Migration *m, const MrResource *resource, const MrFacts 
         const char *owner = mr_owner_short(cluster_key(arena, resource));
 
         for (size_t i = 0; i < claims.n; i++) {
-                const MrTree *claim = mr_facts_claim(facts, claims.items[i].key);
-                const char *quorum = mr_tree_get_string(claim, "quorum");
-                if (!quorum || !mr_streq(mr_tree_get_string(claim, "cluster") ?: owner, owner))
+                MrClaimFact claim = mr_claim_fact(facts, claims.items[i].key);
+                const char *quorum = claim.identity.quorum;
+                if (!quorum || !mr_streq(claim.identity.cluster ?: owner, owner))
                         continue;
                 if (mr_streq(quorum, "zookeeper")) {
                         m->zookeeper_claim = claims.items[i].key;
                         continue;
                 }
                 m->kraft_claim = claims.items[i].key;
-                m->cluster_id = mr_tree_get_string(claim, "cluster_id");
+                m->cluster_id = claim.identity.cluster_id;
         }
 }
 

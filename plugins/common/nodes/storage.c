@@ -187,17 +187,17 @@ MrVolume storage_volume_part(MrArena *arena, const Storage *storage, const Stora
 /* Where ephemeral volumes have no claims, a node may run beside a claim of its name. An earlier
  * version has changed the type then, or the claim is from a former cluster. */
 static bool is_beside(const MrResource *cluster, const MrFacts *facts, const char *node,
-                      const MrTree *claim) {
+                      MrClaimFact claim) {
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
         const MrNodeFact *fact = mr_facts_node(facts, node);
-        const char *its = mr_tree_get_string(claim, "cluster_id");
+        const char *its = claim.identity.cluster_id;
         char id[MR_KAFKA_ID_MAX];
 
-        if (mr_tree_get(claim, "ephemeral") || mr_tree_get_string(claim, "node"))
+        if ((claim.ephemeral.no && !claim.may_be_bypassed) || claim.node)
                 return false;
         if (fact && mr_node_told(fact))
                 return true;
-        bool of_zookeeper = mr_streq(mr_tree_get_string(claim, "quorum"), "zookeeper");
+        bool of_zookeeper = mr_streq(claim.identity.quorum, "zookeeper");
         return its && cluster_identity(cluster, facts, of_zookeeper, arena, id, NULL) >= 0 &&
                !mr_streq(its, id);
 }
@@ -205,15 +205,14 @@ static bool is_beside(const MrResource *cluster, const MrFacts *facts, const cha
 /* A claim is persistent unless it says otherwise. One that never had a disk has nothing to lose. */
 bool storage_keep_persistent(Storage *volume, const MrResource *cluster, const MrFacts *facts,
                              const char *node, const char *claim) {
-        const MrTree *found = mr_facts_claim(facts, claim);
+        MrClaimFact found = mr_claim_fact(facts, claim);
 
-        if (volume->type != STORAGE_EPHEMERAL || !found ||
-            mr_tree_get_bool(found, "ephemeral", false) ||
-            mr_tree_get_bool(found, "blank", false) || is_beside(cluster, facts, node, found))
+        if (volume->type != STORAGE_EPHEMERAL || !found.is_seen || found.ephemeral.yes ||
+            found.is_blank || is_beside(cluster, facts, node, found))
                 return false;
         volume->type = STORAGE_PERSISTENT;
-        volume->size = (uint64_t) mr_tree_get_int(found, "size", (int64_t) volume->size);
-        volume->storage_class = volume->storage_class ?: mr_tree_get_string(found, "storage_class");
+        volume->size = (uint64_t) mr_number_or(found.size, (int64_t) volume->size);
+        volume->storage_class = volume->storage_class ?: found.storage_class;
         return true;
 }
 
@@ -223,7 +222,7 @@ static void add_claims(MrArena *arena, const MrFacts *facts, const char *volume,
         const char *first = mr_arena_strf(arena, "%s%s", volume, prefix), *name;
         size_t cursor = mr_claim_cursor(facts, first);
 
-        while (mr_facts_next_claim(facts, &cursor, &name) && mr_starts_with(name, first))
+        while ((name = mr_claim_next_name(facts, &cursor)) && mr_starts_with(name, first))
                 mr_pairs_set(arena, claims, name, name + strlen(volume));
 }
 
@@ -235,7 +234,7 @@ MrPairs storage_claims(MrArena *arena, const MrFacts *facts, const char *prefix)
         const char *name;
 
         add_claims(arena, facts, "data-", prefix, &claims);
-        while (mr_facts_next_claim(facts, &cursor, &name) && strcmp(name, "data-:") < 0) {
+        while ((name = mr_claim_next_name(facts, &cursor)) && strcmp(name, "data-:") < 0) {
                 int n = (int) (strlen("data-") + strspn(name + strlen("data-"), "0123456789"));
                 if (name[n] != '-')
                         continue;

@@ -7,6 +7,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "claim-fact.h"
 #include "sdk/approval.h"
 #include "sdk/aside.h"
 #include "sdk/owner.h"
@@ -27,7 +28,7 @@ typedef struct Claim {
         KafkaCluster *cluster;
         MrDesired *out;
         const char *name, *node_name;
-        const MrTree *found;
+        MrClaimFact found;
         const KafkaNode *node; /* NULL: it is not wanted */
         int64_t node_id;
         bool is_discarded; /* by the annotation */
@@ -55,7 +56,7 @@ static bool is_used(const Claim *c) {
 static const char *ask(const Claim *c, const char *reason, const char *loss) {
         const char *waits = mr_approval_wait(
                 c->out->parts, c->cluster->facts,
-                (MrApproval){"DeleteClaim", c->name, mr_tree_get_string(c->found, "uid"),
+                (MrApproval){"DeleteClaim", c->name, c->found.uid,
                              mr_arena_strf(c->cluster->arena, "claim %s would be deleted, and %s",
                                            c->name, loss)});
 
@@ -89,23 +90,23 @@ static const KafkaNode *similar_node(const Claim *c) {
 
 /* What the claim may hold, or NULL. Sets `ret_waits` while that is not known yet. */
 static const char *read_content(const Claim *c, const char **ret_waits) {
-        const char *content = mr_tree_get_string(c->found, "content"),
-                   *message = mr_tree_get_string(c->found, "content_message");
+        MrContent content = c->found.content;
+        const char *message = c->found.content_message;
         const KafkaNode *like = similar_node(c);
         int64_t now = mr_facts_now(c->cluster->facts),
-                left = mr_tree_get_int(c->found, "content_since", now) + READING_SEC - now;
+                left = mr_number_or(c->found.content_since, now) + READING_SEC - now;
         MrArena *arena = c->cluster->arena;
 
-        if (!content || mr_tree_get_bool(c->found, "blank", false) ||
+        if (content == MR_CONTENT_NOT_OFFERED || c->found.is_blank ||
             (like && !like->is_broker && is_of_pool(c, like)))
                 return NULL;
         if (like)
                 mr_parts_inspect(c->out->parts, c->name, like->name);
-        if (mr_streq(content, MR_CONTENT_EMPTY))
+        if (content == MR_CONTENT_EMPTY)
                 return NULL;
-        if (mr_streq(content, MR_CONTENT_DATA))
+        if (content == MR_CONTENT_DATA)
                 return mr_arena_strf(arena, "it is not empty: it has %s", message ?: "data");
-        if (!mr_streq(content, MR_CONTENT_UNREAD) || !like || left <= 0)
+        if (content != MR_CONTENT_UNREAD || !like || left <= 0)
                 return mr_arena_strf(arena, "it may have data, because it cannot be read: %s",
                                      message ?: "its reader does not run");
         if (c->out->recheck_sec == 0 || left < c->out->recheck_sec)
@@ -158,7 +159,7 @@ static const char *judge(const Claim *c) {
                                      c->node ? "%s uses it until it restarts"
                                              : "%s is removed first",
                                      c->node_name);
-        if (mr_tree_get_bool(c->found, "kept", false))
+        if (c->found.kept.yes)
                 return "deleteClaim is not set";
         if (c->is_discarded)
                 return NULL;
@@ -191,21 +192,18 @@ static bool is_specified(const Claim *c) {
  * empty claim goes with its node. If the node went first, the claim still needs a verdict. */
 static bool needs_verdict(const Claim *c) {
         const KafkaCluster *cluster = c->cluster;
-        bool is_empty = mr_tree_get_bool(c->found, "lost", false) ||
-                        mr_tree_get_bool(c->found, "blank", false);
-        const char *id = mr_tree_get_string(c->found, "cluster_id");
+        bool is_empty = c->found.lost_data.yes || c->found.is_blank;
+        const char *id = c->found.identity.cluster_id;
 
         return id && (mr_streq(id, cluster->id) || mr_streq(id, cluster->zookeeper_id)) &&
-               mr_streq(mr_tree_get_string(c->found, "role"), "kafka") &&
-               !(is_empty && has_node(c)) &&
-               (!cluster->migration.is_active ||
-                mr_streq(mr_tree_get_string(c->found, "quorum"), "zookeeper"));
+               mr_streq(c->found.identity.role, "kafka") && !(is_empty && has_node(c)) &&
+               (!cluster->migration.is_active || mr_streq(c->found.identity.quorum, "zookeeper"));
 }
 
 static Claim claim_of(KafkaCluster *cluster, MrDesired *out, const MrPair *pair) {
-        Claim c = {cluster, out, pair->key, pair->value, mr_facts_claim(cluster->facts, pair->key)};
+        Claim c = {cluster, out, pair->key, pair->value, mr_claim_fact(cluster->facts, pair->key)};
 
-        c.node_id = mr_tree_get_int(c.found, "node_id", -1);
+        c.node_id = mr_number_or(c.found.identity.node_id, -1);
         for (size_t i = 0; !c.node && i < cluster->n_nodes; i++)
                 if (mr_streq(cluster->nodes[i].name, c.node_name))
                         c.node = &cluster->nodes[i];
@@ -240,7 +238,7 @@ static void carry_unseen(const KafkaCluster *cluster, MrDesired *out, const MrTr
                 return;
         for (size_t i = 0; i < mr_tree_size(stored); i++)
                 if (is_kept_state(mr_tree_string(mr_tree_at(stored, i))) &&
-                    !mr_facts_claim(cluster->facts, mr_tree_key(stored, i)))
+                    !mr_claim_fact(cluster->facts, mr_tree_key(stored, i)).is_seen)
                         mr_tree_set_string(mr_tree_need_map(out->status, STATUS_KEY),
                                            mr_tree_key(stored, i), KEPT);
 }

@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <stdarg.h>
 
+#include "claim-fact.h"
 #include "ids.h"
 #include "plugins/kafka/migration/migration.h"
 
@@ -254,13 +255,13 @@ int kafka_cluster_make(const MrResource *resource, const KafkaSpec *spec, const 
 /* An existing claim keeps the directory id it was created with. A claim without one belongs to a
  * controller that joined later; its vote uses the id on its disk. */
 const char *kafka_directory_id(const KafkaCluster *cluster, const KafkaNode *node) {
-        const MrTree *claim =
-                mr_facts_claim(cluster->facts, kafka_claim(cluster, node, node->metadata));
+        MrClaimFact claim =
+                mr_claim_fact(cluster->facts, kafka_claim(cluster, node, node->metadata));
         char id[MR_KAFKA_ID_MAX];
 
         /* An empty claim that a user made counts as a new one. */
-        if ((claim && !mr_tree_get(claim, "empty")) || node->joins)
-                return mr_tree_get_string(claim, "directory_id");
+        if ((claim.is_seen && !claim.is_empty) || node->joins)
+                return claim.identity.directory_id;
         mr_derived_id(mr_arena_strf(cluster->arena, "directory/%s/%s", cluster->id, node->name),
                       id);
         return mr_arena_strdup(cluster->arena, id);

@@ -9,6 +9,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "claim-fact.h"
 #include "plugins/common/nodes/pools.h"
 #include "sdk/approval.h"
 
@@ -58,9 +59,9 @@ static bool has_claim_without_pool(const KafkaCluster *cluster, int64_t id) {
                                mr_arena_strf(cluster->arena, "%s-", cluster->resource->name));
 
         for (size_t i = 0; i < claims.n; i++) {
-                const MrTree *claim = mr_facts_claim(cluster->facts, claims.items[i].key);
-                if (mr_tree_get_int(claim, "node_id", -1) == id &&
-                    mr_streq(mr_tree_get_string(claim, "role"), "kafka") &&
+                MrClaimFact claim = mr_claim_fact(cluster->facts, claims.items[i].key);
+                if (mr_number_or(claim.identity.node_id, -1) == id &&
+                    mr_streq(claim.identity.role, "kafka") &&
                     !has_pool(cluster, claims.items[i].value, id))
                         return true;
         }

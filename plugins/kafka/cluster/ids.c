@@ -8,8 +8,8 @@
 #define REASON "NodeIdInUse"
 #define NAMED_MAX 6
 
-static const MrTree *claim_of(const KafkaCluster *cluster, const IdHolder *holder) {
-        return mr_facts_claim(cluster->facts, holder->claim);
+static MrClaimFact claim_of(const KafkaCluster *cluster, const IdHolder *holder) {
+        return mr_claim_fact(cluster->facts, holder->claim);
 }
 
 static const KafkaNode *find_node(const KafkaCluster *cluster, const IdHolder *holder) {
@@ -42,7 +42,7 @@ static bool has_run(const KafkaCluster *cluster, const KafkaNode *node) {
         for (size_t i = 0; i < storage_volumes(node->storage); i++) {
                 MrVolume volume = {.claim = kafka_claim(cluster, node, i),
                                    .cluster_id = cluster->id};
-                if (claim_may_have_data(mr_facts_claim(cluster->facts, volume.claim)) ||
+                if (mr_claim_may_have_data(mr_claim_fact(cluster->facts, volume.claim)) ||
                     mr_claim_is_known(cluster->facts, ns, &volume))
                         return true;
         }
@@ -53,8 +53,7 @@ static bool has_run(const KafkaCluster *cluster, const KafkaNode *node) {
 
 /* A cluster may run beside the claims of a former cluster of its name. */
 static bool has_our_data(const KafkaCluster *cluster, const IdHolder *holder) {
-        const char *id =
-                holder->claim ? mr_tree_get_string(claim_of(cluster, holder), "cluster_id") : NULL;
+        const char *id = holder->claim ? claim_of(cluster, holder).identity.cluster_id : NULL;
 
         return id && (mr_streq(id, cluster->id) || mr_streq(id, cluster->zookeeper_id));
 }
@@ -88,8 +87,8 @@ static bool is_from_before(const KafkaCluster *cluster, const IdHolder *holder) 
         if (!has_our_data(cluster, holder))
                 return false;
         cluster_derive_id(cluster->resource, id);
-        return mr_tree_get_bool(claim_of(cluster, holder), "prepared", false) ||
-               !mr_streq(mr_tree_get_string(claim_of(cluster, holder), "cluster_id"), id);
+        return claim_of(cluster, holder).held_data.yes ||
+               !mr_streq(claim_of(cluster, holder).identity.cluster_id, id);
 }
 
 bool ids_has_retained_data(const KafkaCluster *cluster) {
@@ -186,8 +185,7 @@ static bool has_directory_id(const KafkaCluster *cluster, const IdHolder *holder
 
         for (size_t i = 0; i < claims.n; i++)
                 if (mr_streq(claims.items[i].value, holder->node) &&
-                    mr_tree_get_string(mr_facts_claim(cluster->facts, claims.items[i].key),
-                                       "directory_id"))
+                    mr_claim_fact(cluster->facts, claims.items[i].key).identity.directory_id)
                         return true;
         return false;
 }

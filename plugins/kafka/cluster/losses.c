@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "claim-fact.h"
 #include "sdk/loss.h"
 #include "sdk/procedure.h"
 
@@ -155,7 +156,7 @@ static void state_volumes(const KafkaCluster *cluster, const KafkaNode *node, Mr
         for (size_t i = 0; i < storage_volumes(node->storage); i++) {
                 const Storage *volume = storage_volume_at(node->storage, i);
                 const char *name = kafka_claim(cluster, node, i);
-                int64_t used = mr_tree_get_int(mr_facts_claim(cluster->facts, name), "used", -1);
+                int64_t used = mr_number_or(mr_claim_fact(cluster->facts, name).used, -1);
                 bool is_deleted = volume->delete_claim > 0 || volume->type == STORAGE_EPHEMERAL;
                 if (!volume->is_dropped && !(is_deleted && is_removed(cluster, node)))
                         continue;

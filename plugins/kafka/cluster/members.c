@@ -8,6 +8,8 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "claim-fact.h"
+
 #define CAUGHT_UP 1000 /* records; the leader itself waits for the rest */
 
 static void add_setting(const KafkaCluster *cluster, const char *scope, const char *key,
@@ -122,12 +124,12 @@ static bool take_vanished_vote(const KafkaCluster *cluster, MrParts *parts) {
                                mr_arena_strf(cluster->arena, "%s-", cluster->resource->name));
 
         for (size_t i = 0; i < claims.n; i++) {
-                const MrTree *claim = mr_facts_claim(cluster->facts, claims.items[i].key);
+                MrClaimFact claim = mr_claim_fact(cluster->facts, claims.items[i].key);
                 KafkaNode node = {.name = claims.items[i].value,
-                                  .id = mr_tree_get_int(claim, "node_id", -1)};
+                                  .id = mr_number_or(claim.identity.node_id, -1)};
                 if (kafka_vote_of(cluster, node.id) &&
-                    mr_streq(mr_tree_get_string(claim, "cluster_id"), cluster->id) &&
-                    mr_streq(mr_tree_get_string(claim, "role"), "kafka") &&
+                    mr_streq(claim.identity.cluster_id, cluster->id) &&
+                    mr_streq(claim.identity.role, "kafka") &&
                     !is_member(cluster, kafka_id_text(cluster, node.id)))
                         return take_vote_of(cluster, &node, parts);
         }

@@ -6,6 +6,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "claim-fact.h"
 #include "ids.h"
 #include "plugins/kafka/rebalance/moves.h"
 
@@ -49,11 +50,9 @@ static int check_used_claims(KafkaCluster *cluster, MrError *err) {
         HOLDER_EACH (holder, cluster->holders) {
                 if (!holder->fact || !holder->claim)
                         continue;
-                const MrTree *claim = mr_facts_claim(cluster->facts, holder->claim);
-                const char *quorum = mr_tree_get_string(claim, "quorum");
-                int r = quorum && mr_tree_get_string(claim, "node")
-                                ? check_claim(cluster, holder->claim, quorum, err)
-                                : 0;
+                MrClaimFact claim = mr_claim_fact(cluster->facts, holder->claim);
+                const char *quorum = claim.identity.quorum;
+                int r = quorum && claim.node ? check_claim(cluster, holder->claim, quorum, err) : 0;
                 if (r < 0 || (quorum && cluster->is_dynamic))
                         return r;
         }
@@ -69,8 +68,7 @@ int kafka_quorum_check(KafkaCluster *cluster, MrError *err) {
                 const KafkaNode *node = &cluster->nodes[i];
                 for (size_t k = 0; k < storage_volumes(node->storage); k++) {
                         const char *claim = kafka_claim(cluster, node, k);
-                        const char *quorum =
-                                mr_tree_get_string(mr_facts_claim(cluster->facts, claim), "quorum");
+                        const char *quorum = mr_claim_fact(cluster->facts, claim).identity.quorum;
                         int r = quorum ? check_claim(cluster, claim, quorum, err) : 0;
                         /* The data of a node that joined a dynamic quorum looks static until the
                          * next election. So one dynamic claim decides. */
@@ -96,8 +94,8 @@ bool kafka_may_vote(const KafkaCluster *cluster, int64_t id) {
         return !voters || mr_tree_get(voters, kafka_id_text(cluster, id));
 }
 
-static const MrTree *metadata_claim(const KafkaCluster *cluster, const KafkaNode *node) {
-        return mr_facts_claim(cluster->facts, kafka_claim(cluster, node, node->metadata));
+static MrClaimFact metadata_claim(const KafkaCluster *cluster, const KafkaNode *node) {
+        return mr_claim_fact(cluster->facts, kafka_claim(cluster, node, node->metadata));
 }
 
 static const char *told(const KafkaCluster *cluster, const KafkaNode *node, const char *key) {
@@ -153,8 +151,7 @@ static bool is_told_of(const KafkaCluster *cluster, const char *directory) {
 
 /* Whether the node's data exists but the node does not. */
 static bool is_left_behind(const KafkaCluster *cluster, const KafkaNode *node) {
-        return !was_told_roles(cluster, node) &&
-               mr_tree_get_bool(metadata_claim(cluster, node), "prepared", false);
+        return !was_told_roles(cluster, node) && metadata_claim(cluster, node).held_data.yes;
 }
 
 /* The founders are fixed when the first node is created. Once the quorum has been observed, every
@@ -249,20 +246,19 @@ static bool follows_with_another(const KafkaCluster *cluster, const KafkaNode *n
 /* Whether the controller has lost the disk of its voter entry: the disk is missing or empty, or the
  * quorum lists it as an observer. */
 static bool has_new_disk(const KafkaCluster *cluster, const KafkaNode *node) {
-        const MrTree *claim = metadata_claim(cluster, node);
+        MrClaimFact claim = metadata_claim(cluster, node);
         const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
 
         /* The disk of a machine that is offline is unknown, not gone. */
         if (fact && fact->state == MR_NODE_UNKNOWN)
                 return false;
-        if (mr_tree_get_bool(claim, "lost", false) || follows_with_another(cluster, node))
+        if (claim.lost_data.yes || follows_with_another(cluster, node))
                 return true;
-        if (!claim)
+        if (!claim.is_seen)
                 return !fact || fact->state != MR_NODE_RUNNING;
         /* For a node that is up, the observer check above decides. */
         bool is_up = fact && (fact->state == MR_NODE_RUNNING || fact->state == MR_NODE_STARTING);
-        return !is_up && !mr_tree_get_string(claim, "directory_id") &&
-               !mr_tree_get_bool(claim, "prepared", false);
+        return !is_up && !claim.identity.directory_id && !claim.held_data.yes;
 }
 
 /* A running static quorum cannot take a new controller. In a dynamic quorum, the new controller
@@ -280,11 +276,11 @@ static bool may_be_made(KafkaCluster *cluster, KafkaNode *node, const char *vote
                 return true;
         }
         /* The voters are unknown, so a node with a claim keeps its role. */
-        const MrTree *claim = metadata_claim(cluster, node);
-        node->joins = mr_tree_get(claim, "empty")
-                              ? !is_founder(cluster, node)
-                              : claim && !mr_tree_get_string(claim, "directory_id");
-        return claim || is_there || kafka_had_data(cluster, node) || is_founder(cluster, node);
+        MrClaimFact claim = metadata_claim(cluster, node);
+        node->joins = claim.is_empty ? !is_founder(cluster, node)
+                                     : claim.is_seen && !claim.identity.directory_id;
+        return claim.is_seen || is_there || kafka_had_data(cluster, node) ||
+               is_founder(cluster, node);
 }
 
 static void leave_out(KafkaCluster *cluster, const KafkaNode *node) {

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "claim-fact.h"
 #include "plugins/kafka/rebalance/scale-down.h"
 #include "sdk/claim.h"
 
@@ -23,21 +24,21 @@ static const char *sizes(MrArena *arena, uint64_t size) {
         return mr_arena_strf(arena, "%" PRIu64 " bytes", size);
 }
 
-static void settle_type(Settling *s, Storage *volume, const MrTree *claim, const char *name) {
+static void settle_type(Settling *s, Storage *volume, MrClaimFact claim, const char *name) {
         KafkaCluster *cluster = s->cluster;
 
         if (storage_keep_persistent(volume, cluster->resource, cluster->facts, s->node->name, name))
                 return kafka_block(cluster, REASON, STORAGE_STAYS_PERSISTENT, name);
-        if (volume->type == STORAGE_EPHEMERAL || !mr_tree_get_bool(claim, "ephemeral", false))
+        if (volume->type == STORAGE_EPHEMERAL || !claim.ephemeral.yes)
                 return;
         kafka_block(cluster, REASON, "storage %s stays ephemeral: its type cannot change", name);
         volume->type = STORAGE_EPHEMERAL;
         volume->size = volume->size_limit =
-                (uint64_t) mr_tree_get_int(claim, "size", (int64_t) volume->size);
+                (uint64_t) mr_number_or(claim.size, (int64_t) volume->size);
 }
 
-static void settle_class(Settling *s, Storage *volume, const MrTree *claim, const char *name) {
-        const char *class = mr_tree_get_string(claim, "storage_class");
+static void settle_class(Settling *s, Storage *volume, MrClaimFact claim, const char *name) {
+        const char *class = claim.storage_class;
 
         if (!class || mr_streq(class, volume->storage_class))
                 return;
@@ -52,11 +53,10 @@ static void settle_class(Settling *s, Storage *volume, const MrTree *claim, cons
         volume->storage_class = class;
 }
 
-static void settle_size(Settling *s, Storage *volume, const MrTree *claim, const char *name) {
-        uint64_t had = (uint64_t) mr_tree_get_int(claim, "size", 0);
+static void settle_size(Settling *s, Storage *volume, MrClaimFact claim, const char *name) {
+        uint64_t had = (uint64_t) mr_number_or(claim.size, 0);
 
-        if (volume->type != STORAGE_PERSISTENT || volume->size >= had ||
-            mr_tree_get_bool(claim, "shrinks", false))
+        if (volume->type != STORAGE_PERSISTENT || volume->size >= had || claim.may_shrink)
                 return;
         kafka_block(s->cluster, REASON, "storage %s keeps its size of %s: a claim cannot shrink",
                     name, sizes(s->cluster->arena, had));
@@ -68,11 +68,11 @@ static void settle_volume(Settling *s, size_t i) {
                                   ? (Storage *) s->storage->volumes.items + i
                                   : s->storage;
         const char *name = kafka_claim(s->cluster, s->node, i);
-        const MrTree *claim = mr_facts_claim(s->cluster->facts, name);
+        MrClaimFact claim = mr_claim_fact(s->cluster->facts, name);
 
         volume->storage_class = storage_class_of(volume, s->node->id);
         /* A claim that never had a disk is recreated, so any change is allowed. */
-        if (!claim || mr_tree_get_bool(claim, "blank", false))
+        if (!claim.is_seen || claim.is_blank)
                 return;
         settle_type(s, volume, claim, name);
         settle_class(s, volume, claim, name);
@@ -111,10 +111,10 @@ static int64_t replicas_in(const Settling *s, const char *directory) {
         return n;
 }
 
-static bool is_of_metadata(const Settling *s, const MrTree *claim) {
+static bool is_of_metadata(const Settling *s, MrClaimFact claim) {
         const MrNodeFact *fact = mr_facts_node(s->cluster->facts, s->node->name);
         const char *path = fact ? mr_tree_get_string(fact->applied, "metadata.log.dir") : NULL;
-        const char *directory = mr_tree_get_string(claim, "directory");
+        const char *directory = claim.directory;
 
         return path && directory && mr_below(path, directory);
 }
@@ -130,7 +130,7 @@ static bool shows_all(const Settling *s) {
 }
 
 /* Why a volume that the spec dropped must stay, or NULL. `n` is from replicas_in(). */
-static const char *reason_to_keep(const Settling *s, const MrTree *claim, int64_t n,
+static const char *reason_to_keep(const Settling *s, MrClaimFact claim, int64_t n,
                                   Storage *volume) {
         if (s->node->is_controller && is_of_metadata(s, claim)) {
                 volume->is_emptied = false;
@@ -164,16 +164,16 @@ static int64_t volume_id(const Settling *s, const char *claim) {
         return strspn(text, "0123456789") == strlen(text) && mr_parse_int(text, &n) == 0 ? n : -1;
 }
 
-static Storage volume_of(int64_t id, const MrTree *claim) {
-        bool is_ephemeral = mr_tree_get_bool(claim, "ephemeral", false);
-        uint64_t size = (uint64_t) mr_tree_get_int(claim, "size", 0);
+static Storage volume_of(int64_t id, MrClaimFact claim) {
+        bool is_ephemeral = claim.ephemeral.yes;
+        uint64_t size = (uint64_t) mr_number_or(claim.size, 0);
 
         return (Storage){
                 .type = is_ephemeral ? STORAGE_EPHEMERAL : STORAGE_PERSISTENT,
                 .id = id,
                 .size = size,
                 .size_limit = size,
-                .storage_class = mr_tree_get_string(claim, "storage_class"),
+                .storage_class = claim.storage_class,
                 .kraft_metadata = MR_UNSET,
         };
 }
@@ -195,7 +195,7 @@ static MrVolume part_of(const Settling *s, const char *claim) {
 
 static void settle_surplus(Settling *s, const char *name, int64_t n_replicas) {
         KafkaCluster *cluster = s->cluster;
-        const MrTree *claim = mr_facts_claim(cluster->facts, name);
+        MrClaimFact claim = mr_claim_fact(cluster->facts, name);
         Storage volume = volume_of(volume_id(s, name), claim);
         MrVolume part = part_of(s, name);
 
@@ -230,7 +230,7 @@ static void settle_unclaimed(Settling *s) {
                 int64_t n = mr_tree_get_int(seen_dirs(s), used.items[i].value, -1);
                 MrVolume part = part_of(s, name);
                 cluster->needs_log_dirs = true;
-                if (mr_facts_claim(cluster->facts, name)
+                if (mr_claim_fact(cluster->facts, name).is_seen
                             ? n > 0
                             : mr_claim_is_lost(cluster->facts, cluster->resource->ns, &part))
                         settle_surplus(s, name, n);
@@ -239,16 +239,15 @@ static void settle_unclaimed(Settling *s) {
 
 /* The node's next claim. Only claims that the node uses count, because others may be left from an
  * earlier node of this name. */
-static const MrTree *next_claim(const Settling *s, size_t *cursor, const char **ret_name) {
+static MrClaimFact next_claim(const Settling *s, size_t *cursor, const char **ret_name) {
         while (*cursor < s->claims.n) {
                 const MrPair *pair = &s->claims.items[(*cursor)++];
-                const MrTree *claim = mr_facts_claim(s->cluster->facts, pair->key);
+                MrClaimFact claim = mr_claim_fact(s->cluster->facts, pair->key);
                 *ret_name = pair->key;
-                if (mr_streq(pair->value, s->node->name) &&
-                    mr_streq(mr_tree_get_string(claim, "node"), s->node->name))
+                if (mr_streq(pair->value, s->node->name) && mr_streq(claim.node, s->node->name))
                         return claim;
         }
-        return NULL;
+        return (MrClaimFact){};
 }
 
 /* Whether the claim's name matches the storage layout: JBOD or single volume. */
@@ -257,13 +256,12 @@ static bool is_of_form(const Settling *s, const char *name) {
 }
 
 static void settle_claims(Settling *s) {
-        const MrTree *claim;
+        MrClaimFact claim;
         const char *name;
 
-        for (size_t cursor = 0; (claim = next_claim(s, &cursor, &name));)
+        for (size_t cursor = 0; (claim = next_claim(s, &cursor, &name)).is_seen;)
                 if (is_of_form(s, name) && !is_wanted(s, name))
-                        settle_surplus(s, name,
-                                       replicas_in(s, mr_tree_get_string(claim, "directory")));
+                        settle_surplus(s, name, replicas_in(s, claim.directory));
         settle_unclaimed(s);
 }
 
@@ -273,11 +271,11 @@ static void settle_claims(Settling *s) {
  * describe. */
 static bool former_storage(const Settling *s, Storage *ret) {
         Settling former = {.cluster = s->cluster, .node = s->node, .storage = ret};
-        const MrTree *claim;
+        MrClaimFact claim;
         const char *name;
 
         *ret = (Storage){.type = STORAGE_JBOD, .kraft_metadata = MR_UNSET};
-        for (size_t cursor = 0; (claim = next_claim(s, &cursor, &name));) {
+        for (size_t cursor = 0; (claim = next_claim(s, &cursor, &name)).is_seen;) {
                 Storage volume = volume_of(volume_id(s, name), claim);
                 if (is_of_form(s, name))
                         return false;
@@ -311,10 +309,9 @@ static size_t metadata_volume(const Settling *s) {
         size_t asked = storage_metadata_volume(s->storage);
 
         for (size_t i = 0; i < storage_volumes(s->storage); i++) {
-                const MrTree *claim =
-                        mr_facts_claim(s->cluster->facts, kafka_claim(s->cluster, s->node, i));
-                bool is_here =
-                        is_of_metadata(s, claim) || mr_tree_get_string(claim, "directory_id");
+                MrClaimFact claim =
+                        mr_claim_fact(s->cluster->facts, kafka_claim(s->cluster, s->node, i));
+                bool is_here = is_of_metadata(s, claim) || claim.identity.directory_id;
                 if (!is_here || i == asked)
                         continue;
                 if (storage_volume_at(s->storage, asked)->kraft_metadata == 0)

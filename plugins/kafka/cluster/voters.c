@@ -8,25 +8,21 @@
 
 #include <string.h>
 
-static const MrTree *metadata_claim(const KafkaCluster *cluster, const KafkaNode *node) {
-        return mr_facts_claim(cluster->facts, kafka_claim(cluster, node, node->metadata));
+static MrClaimFact metadata_claim(const KafkaCluster *cluster, const KafkaNode *node) {
+        return mr_claim_fact(cluster->facts, kafka_claim(cluster, node, node->metadata));
 }
 
 static bool has_data(const KafkaCluster *cluster, const KafkaNode *node) {
-        const MrTree *claim = metadata_claim(cluster, node);
-
-        return mr_tree_get_bool(claim, "prepared", false) &&
-               !mr_tree_get_bool(claim, "lost", false);
+        return mr_claim_has_data(metadata_claim(cluster, node));
 }
 
 /* The disk of a machine that is offline is unknown, not gone. So is a claim without a marker. */
 static bool may_have_data(const KafkaCluster *cluster, const KafkaNode *node) {
         const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
-        const MrTree *claim = metadata_claim(cluster, node);
+        MrClaimFact claim = metadata_claim(cluster, node);
 
-        return has_data(cluster, node) || (fact && fact->state == MR_NODE_UNKNOWN) ||
-               (mr_tree_get_bool(claim, "unmarked", false) &&
-                !mr_tree_get_bool(claim, "lost", true));
+        return (fact && fact->state == MR_NODE_UNKNOWN) ||
+               (!claim.held_data.no && claim.lost_data.no);
 }
 
 static KafkaVoter *voter_find(const KafkaVoters *voters, int64_t id) {

@@ -9,6 +9,7 @@
 
 #include <string.h>
 
+#include "claim-fact.h"
 #include "entity.h"
 #include "options.h"
 #include "plugins/kafka/health/look.h"
@@ -213,9 +214,9 @@ static const char *held_text(const KafkaCluster *cluster) {
         for (size_t i = 0; i < cluster->n_nodes; i++) {
                 const KafkaNode *node = &cluster->nodes[i];
                 for (size_t k = 0; node->is_broker && k < storage_volumes(node->storage); k++) {
-                        const MrTree *claim =
-                                mr_facts_claim(cluster->facts, kafka_claim(cluster, node, k));
-                        int64_t used = claim ? mr_tree_get_int(claim, "used", -1) : 0;
+                        MrClaimFact claim =
+                                mr_claim_fact(cluster->facts, kafka_claim(cluster, node, k));
+                        int64_t used = claim.is_seen ? mr_number_or(claim.used, -1) : 0;
                         if (used < 0)
                                 return "";
                         sum += used;

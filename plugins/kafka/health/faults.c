@@ -2,6 +2,7 @@
 
 #include <inttypes.h>
 
+#include "claim-fact.h"
 #include "look.h"
 #include "plugins/kafka/cluster/volumes.h"
 #include "sdk/records.h"
@@ -95,7 +96,7 @@ void faults_note_cancelled_copy(const KafkaCluster *cluster, const KafkaNode *no
 typedef struct Volume {
         const char *name; /* for people */
         const char *claim;
-        const MrTree *facts; /* of the claim */
+        MrClaimFact facts; /* of the claim */
         MrFill fill;
         bool is_offline;
         bool is_sound; /* Kafka itself has shown it online, with room */
@@ -106,9 +107,9 @@ static Volume volume_at(const KafkaCluster *cluster, const KafkaNode *node, size
         int64_t id =
                 node->storage->type == STORAGE_JBOD ? storage_volume_at(node->storage, i)->id : -1;
         const char *claim = kafka_claim(cluster, node, i);
-        const MrTree *facts = mr_facts_claim(cluster->facts, claim);
-        MrFill told = mr_fill_of(mr_tree_get(facts, "space")),
-               seen = mr_fill_of(seen_of(cluster, node, "space", id));
+        MrClaimFact facts = mr_claim_fact(cluster->facts, claim);
+        MrFill told = mr_space_fill(facts.space),
+               seen = mr_space_fill(mr_space_read(seen_of(cluster, node, "space", id)));
 
         return (Volume){
                 .name = id < 0 ? mr_arena_strf(cluster->arena, "the volume of %s", node->name)
@@ -132,8 +133,7 @@ static const MrTree *note_volume(const KafkaCluster *cluster, const KafkaNode *n
                 if (volume.fill == MR_FILL_FULL)
                         mr_tree_set_bool(entry, "full", true);
                 if (!mr_tree_get(entry, "capacity") || !volume.is_offline)
-                        mr_tree_set_int(entry, "capacity",
-                                        mr_tree_get_int(volume.facts, "capacity", 0));
+                        mr_tree_set_int(entry, "capacity", mr_number_or(volume.facts.capacity, 0));
         }
         MrTree *claims =
                 mr_tree_get(mr_tree_get(mr_tree_get(status, FAULTS_KEY), node->name), "claims");
@@ -146,18 +146,18 @@ static const MrTree *note_volume(const KafkaCluster *cluster, const KafkaNode *n
 /* Where nobody sees the free space, a larger claim stands for it. A broker does not start with a
  * lost claim. */
 static bool has_room_again(Volume volume, const MrTree *noted) {
-        if (mr_tree_get_bool(volume.facts, "lost", false))
+        if (volume.facts.lost_data.yes)
                 return false;
         if (volume.fill == MR_FILL_UNKNOWN)
-                return mr_tree_get_int(volume.facts, "capacity", 0) >
+                return mr_number_or(volume.facts.capacity, 0) >
                        mr_tree_get_int(noted, "capacity", INT64_MAX);
         return volume.fill < MR_FILL_TIGHT && mr_tree_get_bool(noted, "full", false);
 }
 
 static const char *ways_out(const KafkaCluster *cluster, const KafkaNode *node, Volume volume) {
-        if (!mr_tree_get(volume.facts, "space"))
+        if (!volume.facts.space.size.is_known)
                 return "raise the size of its storage";
-        if (mr_tree_get_int(volume.facts, "reserve", 0) == 0)
+        if (mr_number_or(volume.facts.reserve, 0) == 0)
                 return "enlarge its disk, or free space on it";
         return mr_arena_strf(cluster->arena,
                              "enlarge its disk, or lower the retention of topics and run 'millctl "

@@ -22,7 +22,7 @@ bool survivor_may_have_data(const KafkaCluster *cluster, const KafkaNode *node) 
                 MrVolume volume = {.node = node->name, .claim = kafka_claim(cluster, node, i)};
                 if (mr_claim_is_lost(cluster->facts, ns, &volume)
                             ? !is_given_up
-                            : mr_facts_claim(cluster->facts, volume.claim) ||
+                            : mr_claim_fact(cluster->facts, volume.claim).is_seen ||
                                       (fact && fact->object))
                         return true;
         }

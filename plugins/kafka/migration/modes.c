@@ -105,12 +105,10 @@ int migration_select_nodes(KafkaCluster *cluster, MrError *err) {
 
 static bool has_empty_disk(const KafkaCluster *cluster, const KafkaNode *node) {
         for (size_t i = 0; i < storage_volumes(node->storage); i++) {
-                const MrTree *claim = mr_facts_claim(cluster->facts, kafka_claim(cluster, node, i));
-                bool has_data = mr_tree_get_bool(claim, "prepared", false) &&
-                                !mr_tree_get_bool(claim, "lost", false);
+                MrClaimFact claim = mr_claim_fact(cluster->facts, kafka_claim(cluster, node, i));
                 /* Without a claim, the disk is empty at each start. */
-                if (claim ? !has_data
-                          : storage_volume_at(node->storage, i)->type != STORAGE_EPHEMERAL)
+                if (claim.is_seen ? !mr_claim_has_data(claim)
+                                  : storage_volume_at(node->storage, i)->type != STORAGE_EPHEMERAL)
                         return true;
         }
         return false;
@@ -202,7 +200,7 @@ int migration_settle(KafkaCluster *cluster, MrError *err) {
 /* --- claims */
 
 bool migration_is_old_claim(const KafkaCluster *cluster, const KafkaNode *node, const char *claim) {
-        const char *quorum = mr_tree_get_string(mr_facts_claim(cluster->facts, claim), "quorum");
+        const char *quorum = mr_claim_fact(cluster->facts, claim).identity.quorum;
 
         if (!cluster->is_kraft || node->is_controller)
                 return !cluster->is_kraft;

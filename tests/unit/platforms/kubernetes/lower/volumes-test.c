@@ -169,6 +169,7 @@ static void a_claim_that_never_had_a_disk_is_told_and_follows_the_spec(void **st
 
         /* No change of the spec helps a restored claim. */
         mr_tree_set_string(mr_tree_at(claims, 0), "source", "pv-1");
+        facts_set_claims(w.facts, "ns", claims);
         kube_must_lower(&w);
         mr_manifests_warning_at(w.out, 0, &reason, &message);
         assert_non_null(strstr(message, "data-n waits for the volume or snapshot pv-1"));

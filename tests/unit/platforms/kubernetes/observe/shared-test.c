@@ -90,7 +90,7 @@ static void a_disk_with_data_is_known(void **state _unused_) {
         put_known(&cache, "1", "/var/lib/fish/v2/x\\n");
         assert_null(claim_of(&cache, &seen));
         assert_true(put(&cache, "PersistentVolumeClaim", "1", claim, ""));
-        assert_null(mr_tree_get(claim_of(&cache, &seen), "prepared"));
+        assert_true(mr_claim_read(claim_of(&cache, &seen)).held_data.no);
         assert_string_equal(mr_tree_get_string(claim_of(&cache, &seen), "directory"),
                             "/var/lib/fish/v");
         put_pod(&cache, "1", "", "\"conditions\": [{\"type\": \"Ready\", \"status\": \"True\"}]");
@@ -98,11 +98,11 @@ static void a_disk_with_data_is_known(void **state _unused_) {
         put_pod(&cache, "2", "",
                 "\"containerStatuses\": [{\"name\": \"fish\", \"lastState\": {\"terminated\": "
                 "{\"exitCode\": 65}}}]");
-        assert_null(mr_tree_get(claim_of(&cache, &seen), "lost"));
+        assert_true(mr_claim_read(claim_of(&cache, &seen)).lost_data.no);
         put_known(&cache, "2", "/var/lib/fish/other/x\\n/var/lib/fish/v/x\\n");
         assert_true(mr_tree_get_bool(claim_of(&cache, &seen), "lost", false));
         cache_drop(&cache, api_kind_of_manifest("Pod"), "d", "n-0");
-        assert_null(mr_tree_get(claim_of(&cache, &seen), "lost"));
+        assert_true(mr_claim_read(claim_of(&cache, &seen)).lost_data.no);
         cache_drop(&cache, api_kind_of_manifest("PersistentVolumeClaim"), "d", "data-n");
         assert_true(mr_tree_get_bool(claim_of(&cache, &seen), "lost", false));
 }

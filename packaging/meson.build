@@ -51,11 +51,7 @@ if checkmodule.found() and semodule_package.found()
 endif
 install_data('selinux/millrace-selinux', install_dir: get_option('prefix') / 'libexec/millrace', install_mode: 'rwxr-xr-x')
 
-install_data('doc/README.md', 'doc/annotations.md', 'doc/api.md', 'doc/approvals.md', 'doc/security.md', 'doc/clusters.md', 'doc/concepts.md', 'doc/files.md', 'doc/hosts.md',
-  'doc/certificates.md', 'doc/changes.md', 'doc/clients.md', 'doc/first-cluster.md', 'doc/install.md', 'doc/upgrades.md',
-  'doc/kubernetes.md', 'doc/migration.md', 'doc/openshift.md', 'doc/rolls.md', 'doc/safety.md', 'doc/scaling.md', 'doc/disks.md', 'doc/balancing.md', 'doc/troubleshooting.md',
-  'doc/connect.md', 'doc/console.md', 'doc/mirroring.md', 'doc/monitoring.md', 'doc/resource-files.md', 'doc/recovery.md', 'doc/hardening.md',
-  'doc/traffic.md',
-  'doc/kafka-commands.md', 'doc/lag-metrics.md', 'doc/patching.md', 'doc/performance.md', 'doc/placement.md', 'doc/plugins.md',
-  'doc/several-hosts.md', 'doc/standalone.md', 'doc/strimzi.md', 'doc/topics.md', 'doc/connectors.md', 'doc/users.md',
-  install_dir: get_option('datadir') / 'doc/millrace/manual')
+manual = get_option('datadir') / 'doc/millrace/manual'
+install_subdir('doc', strip_directory: true, exclude_files: ['console.png'], install_dir: manual)
+custom_target('annotations.md', output: 'annotations.md', capture: true, depends: plugins, install: true, install_dir: manual,
+  command: ['env', 'MILLRACE_PLUGINS=' + meson.project_build_root(), millctl, 'explain', 'annotations', '-o', 'markdown'])

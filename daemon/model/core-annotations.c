@@ -26,7 +26,7 @@ const MrAnnotation core_annotations[] = {
          .doc = "[replaces the key](certificates.md#replacing-a-ca-key) of a CA. Clients need the "
                 "new `ca.crt`"},
         {MR_PAUSE_ANNOTATION, .value = "true", .on = MR_ON_CLUSTERS | MR_ON_TENANTS | MR_ON_TASKS,
-         .doc = "[pauses](changes.md#restarting-and-pausing) all changes to it, as `millctl pause` "
+         .doc = "[pauses](changes.md#leaving-things-alone) all changes to it, as `millctl pause` "
                 "does"},
         {ANNOTATION_CONFIRM, .on = MR_ON_CLUSTERS | MR_ON_TENANTS,
          .doc = "confirms or declines a deletion that waits, when many resources are deleted at "
@@ -39,7 +39,7 @@ const MrAnnotation core_annotations[] = {
                 "over](safety.md#objects-that-exist-already)"},
         {ANNOTATION_REFUSED, .use = MR_ANNOTATION_OWN,
          .doc = "marks the daemon's own copy of a [refused "
-                "edit](troubleshooting.md#an-edit-is-refused-on-kubernetes)"},
+                "edit](troubleshooting.md#a-resource-was-refused)"},
         {MR_DONE_NOTE, .use = MR_ANNOTATION_OWN,
          .doc = "the last request that was carried out for a Secret"},
         {"millrace.io/renewable", .use = MR_ANNOTATION_OWN,

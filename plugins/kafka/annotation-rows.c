@@ -8,7 +8,7 @@ const MrAnnotation kafka_annotations[] = {
          .doc = "makes new CAs or credentials instead of [waiting for lost "
                 "ones](recovery.md), and is removed"},
         {MR_TASK_ANNOTATION, .kinds = "KafkaRebalance", .use = MR_ANNOTATION_ACTION,
-         .doc = "`approve`, `stop` or `refresh` for its [proposal](balancing.md#kafkarebalance)"},
+         .doc = "`approve`, `stop` or `refresh` for its [proposal](scaling.md#kafkarebalance)"},
         {MR_PROCEDURE_ANNOTATION, .kinds = "Kafka",
          .doc = "`pause` or `cancel` for [moves of "
                 "partitions](scaling.md#pausing-cancelling-and-throttling), a "
@@ -18,22 +18,25 @@ const MrAnnotation kafka_annotations[] = {
         {"strimzi.io/remove-node-ids", .kinds = "KafkaNodePool",
          .doc = "selects the ids to remove first"},
         {"millrace.io/roll-batch", .kinds = "Kafka",
-         .doc = "restarts [several brokers or a rack](rolls.md) at a time"},
-        {"millrace.io/roll-pause", .kinds = "Kafka", .doc = "[pauses](rolls.md) between restarts"},
+         .doc = "restarts [several brokers or a rack](changes.md#batches-pauses-and-windows) at a "
+                "time"},
+        {"millrace.io/roll-pause", .kinds = "Kafka",
+         .doc = "[pauses](changes.md#batches-pauses-and-windows) between restarts"},
         {"millrace.io/roll-windows", .kinds = "Kafka",
-         .doc = "restarts only [in these windows](rolls.md)"},
+         .doc = "restarts only [in these windows](changes.md#batches-pauses-and-windows)"},
         {"millrace.io/roll-batch.*", .kinds = "Kafka",
          .doc = "`roll-batch` for one cause: `request`, `upgrade` or `configuration`"},
         {"millrace.io/roll-pause.*", .kinds = "Kafka", .doc = "`roll-pause` for one cause"},
         {"millrace.io/roll-windows.*", .kinds = "Kafka", .doc = "`roll-windows` for one cause"},
         {"millrace.io/scale-down", .kinds = "Kafka",
-         .doc = "`manual` leaves the emptying of [brokers](scaling.md) and [volumes](disks.md) to "
+         .doc = "`manual` leaves the emptying of [brokers](scaling.md) and "
+                "[volumes](scaling.md#disks) to "
                 "you. `automatic` confirms it for those that millrace never saw in the spec"},
         {"millrace.io/demoted-brokers", .kinds = "Kafka",
          .doc = "these brokers keep their replicas and "
-                "[lead none](balancing.md#demoting-a-broker): `\"[2, 5-7]\"`"},
+                "[lead none](scaling.md#demoting-a-broker): `\"[2, 5-7]\"`"},
         {"millrace.io/discard-claim", .kinds = "Kafka",
-         .doc = "the name of a [kept claim](disks.md#a-kept-claim). With `deleteClaim: true`, "
+         .doc = "the name of a [kept claim](recovery.md#a-kept-claim). With `deleteClaim: true`, "
                 "**its data is deleted**"},
         {"millrace.io/accept-metadata", .kinds = "Kafka",
          .doc = "lets a migration go on although [the metadata "
@@ -44,7 +47,7 @@ const MrAnnotation kafka_annotations[] = {
         {"strimzi.io/rebalance-auto-approval", .value = "true", .kinds = "KafkaRebalance",
          .doc = "runs its proposals without an approval"},
         {"strimzi.io/rebalance-template", .value = "true", .kinds = "KafkaRebalance",
-         .doc = "makes it a [template](balancing.md#new-brokers), which never runs"},
+         .doc = "makes it a [template](scaling.md#adding-brokers), which never runs"},
         {"strimzi.io/skip-broker-scaledown-check", .value = "true", .kinds = "Kafka",
          .doc = "removes a broker, or its broker role, **even if it still hosts partitions**. If "
                 "its pool is gone or Kafka does not answer, that needs an "

@@ -208,7 +208,7 @@ check "in the version that is stored" same "$(cat "$crds"/*.yaml | documents obj
 examples() {
         {
                 for file in "$MILLRACE_REPOSITORY"/{etc/examples/*,tests/golden/specs/mirror-aliases}.yaml; do documents objects <"$file"; done
-                for file in "$packaging"/doc/{topics,balancing}.md; do sed '1,/^```yaml$/d; /^```$/,$d' "$file" | documents objects; done
+                for file in "$packaging"/doc/{topics,scaling}.md; do sed '1,/^```yaml$/d; /^```$/,$d' "$file" | documents objects; done
         } | jq -cS 'del(.apiVersion)'
 }
 are_examples() { # what stdin has, one a line

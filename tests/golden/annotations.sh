@@ -1,16 +1,9 @@
 #!/bin/bash
-# The table of annotations has every key that the code uses, and the manual, explain and the warnings follow it.
+# The table of annotations has every key that the code or the manual uses, and explain and the warnings follow it.
 . "$(dirname "$0")/../lint/tap.sh"
 
 export MILLRACE_PLUGINS=$build
-page=packaging/doc/annotations.md
 millctl() { "$build/millctl" "$@"; }
-
-manual() { sed '/^<!-- tables: /q' "$page" && echo && millctl explain annotations -o markdown; }
-if [ -n "${MILLRACE_UPDATE_GOLDEN:-}" ]; then
-        manual >"$scratch/page" && cp "$scratch/page" "$page"
-fi
-verdict "the manual has the table" "$(diff "$page" <(manual))"
 
 # Labels, finalizers and other names with the same prefixes.
 others='millrace.io/(v1|imported|cluster-scoped|user|millraced|roll)

@@ -12,7 +12,7 @@ typed() { # HOST FILE
 host_with_package h1 h2
 typed h2 README.md
 host poweroff h2
-for page in install first-cluster clients hosts changes troubleshooting; do
+for page in install clients hosts changes troubleshooting; do
         typed h1 "packaging/doc/$page.md"
 done
 tests_run=$(grep -cE '^(not )?ok ' "$scratch/typed")

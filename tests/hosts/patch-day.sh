@@ -32,7 +32,7 @@ patch_day() {
 kcat -L -J -m 60 -b h1:9092,h2:9092,h3:9092 -t load | jq '[.topics[].partitions[].isrs | length] | min' >/root/in-sync
 END
         done
-        on client sh -c "$(sed -n '/^```sh$/,/^```$/{/^```/!p}' "$MILLRACE_REPOSITORY/packaging/doc/patching.md")"
+        on client sh -c "$(sed -n '/^set -e$/,/^```$/{/^```/!p}' "$MILLRACE_REPOSITORY/packaging/doc/hosts.md")"
 }
 
 sed '/^---$/{N;N;/KafkaUser/Q}; /name: \(tls\|mtls\|scram\|outside\)/d' "$MILLRACE_REPOSITORY/tests/specs/kraft-combined.yaml" >"$spec"

@@ -207,7 +207,7 @@ const char *disk_batch_stall(const Mover *mover) {
         }
         return node ? mr_arena_strf(mover->cluster->arena,
                                     "%s has not switched to a complete copy; if that lasts, see 'A "
-                                    "copy that does not end' in disks.md",
+                                    "copy that does not end' in troubleshooting.md",
                                     node->name)
                     : NULL;
 }

@@ -176,6 +176,7 @@ static void a_claim_that_never_had_a_disk_is_told_and_follows_the_spec(void **st
 
         /* The recreated claim gets the full time again. */
         mr_tree_set_int(mr_tree_at(claims, 0), "unbound_since", 1);
+        facts_set_claims(w.facts, "ns", claims);
         kube_must_lower(&w);
         assert_int_equal(mr_manifests_warnings(w.out), 0);
 }

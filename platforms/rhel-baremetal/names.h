@@ -7,6 +7,9 @@
 #define NODE_BASE "/etc/millrace/nodes"
 #define DATA_BASE "/var/lib/millrace-data"
 #define DISTRIBUTION_BASE "/var/lib/millrace-dist"
+/* The path has no version, so that a newer agent changes no unit. */
+#define SUPPLIED_AGENT "jmx_prometheus_javaagent"
+#define SUPPLIED_AGENT_PATH "/usr/share/millrace/" SUPPLIED_AGENT ".jar"
 #define DEFAULT_STORAGE_CLASS "directory"
 
 /* NODE in the namespace default, NS_NODE elsewhere. */

@@ -4,8 +4,6 @@
 . "$(dirname "$0")/../stack/lib.sh"
 . "$(dirname "$0")/../stack/cluster.sh"
 . "$(dirname "$0")/../stack/several.sh"
-KRAFT=yes
-. "$(dirname "$0")/../stack/knobs.sh"
 
 shipped=/usr/share/millrace/monitoring
 cluster() {
@@ -74,15 +72,10 @@ counts_partitions() {
 format_problems() { api /metrics | { "$programs/promtool" check metrics 2>&1 || [ $? = 3 ]; } | matching -v '^strimzi_certificate.*abbreviated units'; }
 
 programs=$("$MILLRACE_REPOSITORY/tests/stack/prometheus") || bail "there is no Prometheus"
-set_up "the agent" extras_fetch
 hosts_fresh h1 h2 h3
 printf 'http: {address: 127.0.0.1, port: 8085}\n' >>"$(root_of h1)/etc/millrace/millraced.yaml"
 check "the daemon restarts with its TCP port" h1 systemctl restart millraced
 check "three hosts are added" ctl host add root@h1 root@h2 root@h3 --zones a,b,c || bail "there are no hosts"
-for name in h1 h2 h3; do
-        sed -i "s|^[- ] directory:.*|&\n  extras: $extras|" "$(root_of $name)/etc/millrace/hostd.yaml"
-        on $name systemctl try-restart millrace-hostd
-done
 check "the cluster is applied" eval 'cluster | ctl apply -f -' || bail "there is no cluster"
 check "it becomes ready" settled 400 || bail "there is no cluster"
 check "Prometheus starts" prometheus_start

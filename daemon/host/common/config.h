@@ -9,6 +9,7 @@
 #define HOST_CONFIG_PATH "/etc/millrace/hostd.yaml"
 #define HOST_NODES_DIRECTORY "/etc/millrace/nodes"
 #define HOST_DATA_DIRECTORY "/var/lib/millrace-data"
+#define HOST_METRICS_AGENT "/usr/share/millrace/jmx_prometheus_javaagent.jar"
 #define HOST_DIST_DIRECTORY "/var/lib/millrace-dist"
 
 /* A class of units: CLASS@INSTANCE.service, run by this user. */

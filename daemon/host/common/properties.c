@@ -209,12 +209,13 @@ static int paths_check(const HostProperties *p, MrError *err) {
         return r < 0 ? mr_error_within(err, r, "prepared_path") : 0;
 }
 
-/* An agent must be inside the distribution or its extras. Text after '=' is not part of the
- * path. */
+/* An agent must be that of the package, or inside the distribution or its extras. Text after '=' is
+ * not part of the path. */
 static bool agent_is_allowed(const char *option, const char *directory, const char *extras) {
         _cleanup_free_ char *path = mr_strndup(option, strcspn(option, "="));
 
-        return is_beneath(path, directory, false) || (extras && is_beneath(path, extras, false));
+        return mr_streq(path, HOST_METRICS_AGENT) || is_beneath(path, directory, false) ||
+               (extras && is_beneath(path, extras, false));
 }
 
 /* Options that make java run a command, load native code or read more options from a file. */

@@ -74,6 +74,9 @@ int lower_check_host(const Lowering *lowering, MrError *err) _must_check_;
 const char *lower_distribution_problem(const Lowering *lowering, const MrWorkload *workload);
 /* The reason to hold a node whose unit is masked, or NULL. */
 const char *lower_mask(const Lowering *lowering, const char *node);
+/* Takes the package's metrics agent out of the finished units of hosts that lack it, and warns
+ * about nodes that run without it. */
+void lower_supplied_agent(Lowering *lowering);
 /* Warns about file systems that will be full soon. */
 void lower_warn_of_growth(Lowering *lowering);
 int lower_file(Lowering *lowering, const MrFile *file, MrError *err) _must_check_;

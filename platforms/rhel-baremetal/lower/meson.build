@@ -1,4 +1,5 @@
 rhel_baremetal_sources += files(
+  'agent.c',
   'artifacts.c',
   'guard.c',
   'host.c',

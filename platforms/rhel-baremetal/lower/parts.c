@@ -140,6 +140,7 @@ int rhel_lower(const MrPlatformOps *ops _unused_, const char *ns, const MrParts 
         }
         if (r < 0)
                 return r;
+        lower_supplied_agent(&lowering);
         /* With several machines, placement knows more. */
         if (!mr_tree_get(mr_facts_host(facts), "machines"))
                 warn_about_sharing(&lowering);

@@ -89,6 +89,10 @@ static int resolve_jar(Scope *scope, const char *name, MrBuf *out) {
                 return 0;
         }
         jar = find_jar(distribution, "libs", name);
+        if (!jar && mr_streq(name, SUPPLIED_AGENT)) {
+                mr_buf_printf(out, SUPPLIED_AGENT_PATH);
+                return 0;
+        }
         int r = resolve_library(scope, out);
         mr_buf_printf(out, jar ? "/%s" : "/%s.jar", jar ? jar : name);
         if (jar || mr_tree_size(mr_tree_get(distribution, "libs")) == 0)

@@ -92,6 +92,19 @@ static int check_rules(const MetricsRequest *request, const char *text, MrError 
                        key->key, key->name, local.line, local.message);
 }
 
+static int read_rules(MrParts *parts, const MetricsRequest *request, const char **ret,
+                      MrError *err) {
+        const char *text;
+
+        int r = config_source_text(request->metrics->source, request->where, request->facts, &text,
+                                   err);
+        if (r >= 0 && text)
+                r = check_rules(request, text, err);
+        if (r >= 0)
+                *ret = mr_parts_literal(parts, text ? text : "{}\n");
+        return r;
+}
+
 int metrics_agent_rules(MrParts *parts, const MetricsRequest *request, const char **ret,
                         MrError *err) {
         const Metrics *metrics = request->metrics;
@@ -99,20 +112,18 @@ int metrics_agent_rules(MrParts *parts, const MetricsRequest *request, const cha
         *ret = NULL;
         if (!metrics || metrics->type != METRICS_JMX_EXPORTER)
                 return 0;
-        if (!software_has_jar(request->facts, CLUSTER_SOFTWARE, request->version, METRICS_AGENT)) {
+        if (software_has_jar(request->facts, CLUSTER_SOFTWARE, request->version, METRICS_AGENT))
+                return read_rules(parts, request, ret, err);
+        /* The platform supplies the agent. Earlier releases ran such a cluster whatever its rules
+         * were, so bad rules must not stop it. */
+        _cleanup_error_ MrError fault = {};
+        if (read_rules(parts, request, ret, &fault) < 0) {
                 mr_parts_warn(parts, "MetricsUnavailable",
-                              "%s has no effect: the distribution of %s %s has no " METRICS_AGENT
-                              " jar; put it into its libs or extras",
-                              request->where, CLUSTER_SOFTWARE, request->version);
-                return 0;
+                              "%s gives only the metrics of the JVM: %s", request->where,
+                              fault.message);
+                *ret = "includeObjectNames: [\"java.lang:type=Runtime\"]\n";
         }
-        const char *text;
-        int r = config_source_text(metrics->source, request->where, request->facts, &text, err);
-        if (r >= 0 && text)
-                r = check_rules(request, text, err);
-        if (r >= 0)
-                *ret = mr_parts_literal(parts, text ? text : "{}\n");
-        return r;
+        return 0;
 }
 
 void metrics_add_endpoint(MrParts *parts, const char *node, const char *group) {

@@ -40,8 +40,7 @@ typedef struct MetricsRequest {
         const MrFacts *facts;
 } MetricsRequest;
 
-/* Returns the agent's rules for all nodes. They are NULL if the agent is not requested, or is
- * unavailable, which adds a warning. */
+/* Returns the agent's rules for all nodes. They are NULL if the agent is not requested. */
 int metrics_agent_rules(MrParts *parts, const MetricsRequest *request, const char **ret,
                         MrError *err) _must_check_;
 /* The agent in one node: its option, its file, its port. `group` is that of the node's endpoints.

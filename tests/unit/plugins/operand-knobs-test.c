@@ -113,14 +113,19 @@ static void the_agent_of_prometheus(void **state _unused_) {
         assert_false(is_warned(&s, "MetricsUnavailable", ""));
 }
 
-/* Java does not start with an agent that is not there. */
-static void an_agent_that_is_missing_is_left_out(void **state _unused_) {
+static void missing_rules_do_not_stop_a_cluster_with_the_supplied_agent(void **state _unused_) {
+        _cleanup_seen_ s = seen(KAFKA(EXPORTER, ""), HOST("", ""));
+
+        assert_true(has_option(&s, "c-kafka-0", "-javaagent:"));
+        assert_true(is_warned(&s, "MetricsUnavailable", "there is no ConfigMap m with the key k"));
+}
+
+static void the_agent_is_asked_for_whatever_the_distribution_has(void **state _unused_) {
         _cleanup_seen_ s = seen(KAFKA(EXPORTER, EXPORTER) RULES, HOST("", ""));
 
-        assert_false(has_option(&s, "c-kafka-0", "-javaagent:"));
-        assert_null(parts_find(s.parts, MR_PART_ENDPOINT, "c-kafka-0", "tcp-prometheus"));
-        assert_true(is_warned(&s, "MetricsUnavailable", "spec.kafka.metricsConfig has no effect"));
-        assert_true(is_warned(&s, "MetricsUnavailable", "spec.zookeeper.metricsConfig has no "));
+        assert_true(has_option(&s, "c-kafka-0", "-javaagent:"));
+        assert_true(has_option(&s, "c-zookeeper-0", "-javaagent:"));
+        assert_false(is_warned(&s, "MetricsUnavailable", ""));
         _cleanup_seen_ extra =
                 seen(KAFKA(EXPORTER, "") RULES, HOST("", "\"jmx_prometheus_javaagent.jar\""));
         assert_true(has_option(&extra, "c-kafka-0", "-javaagent:"));
@@ -352,7 +357,8 @@ static void the_spec_says_how_long_an_end_may_take(void **state _unused_) {
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(the_agent_of_prometheus),
-                cmocka_unit_test(an_agent_that_is_missing_is_left_out),
+                cmocka_unit_test(missing_rules_do_not_stop_a_cluster_with_the_supplied_agent),
+                cmocka_unit_test(the_agent_is_asked_for_whatever_the_distribution_has),
                 cmocka_unit_test(metrics_need_their_rules),
                 cmocka_unit_test(strimzis_reporter),
                 cmocka_unit_test(jmx_with_and_without_users),

@@ -149,8 +149,47 @@ static void a_node_waits_for_the_jar_of_its_agent(void **state _unused_) {
                 "the jar tail on this host; put it into the libs or extras of fish 1.0");
 }
 
+#define HOST(facts, extras)                                                                        \
+        "{" facts "\"distributions\": [{\"software\": \"fish\", \"version\": \"1.0\", \"state\": " \
+        "\"ready\", \"libs\": [\"fin.jar\"], \"extras\": \"/opt\", \"extra_jars\": [" extras       \
+        "]}]}"
+
+static BareWorld with_metrics_agent(const char *host) {
+        BareWorld w = bare_world("default");
+
+        mr_strings_add(mr_parts_arena(w.parts), &bare_add_node(&w, "a")->jvm_options,
+                       "-javaagent:@{jar:jmx_prometheus_javaagent}=1:f");
+        bare_see_host(&w, host);
+        bare_lower_well(&w);
+        assert_null(bare_unit(&w, "a")->pending);
+        return w;
+}
+
+static void a_package_that_brings_the_metrics_agent_restarts_no_node(void **state _unused_) {
+        _cleanup_world_ before = with_metrics_agent(HOST("", ""));
+        _cleanup_world_ after = with_metrics_agent(HOST("\"metrics_agent\": true, ", ""));
+
+        assert_null(bare_property(&before, "a", "jvm_options[0]"));
+        assert_int_equal(mr_manifests_warnings(before.out), 1);
+        assert_string_equal(mr_tree_string(bare_property(&after, "a", "jvm_options[0]")),
+                            "-javaagent:/usr/share/millrace/jmx_prometheus_javaagent.jar=1:f");
+        assert_int_equal(mr_manifests_warnings(after.out), 0);
+        assert_string_equal(mr_manifests_node_at(before.out, 0)->fingerprint,
+                            mr_manifests_node_at(after.out, 0)->fingerprint);
+}
+
+static void a_metrics_agent_among_the_extras_comes_first(void **state _unused_) {
+        _cleanup_world_ w = with_metrics_agent(
+                HOST("\"metrics_agent\": true, ", "\"jmx_prometheus_javaagent-2.jar\""));
+
+        assert_string_equal(mr_tree_string(bare_property(&w, "a", "jvm_options[0]")),
+                            "-javaagent:/opt/jmx_prometheus_javaagent-2.jar=1:f");
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
+                cmocka_unit_test(a_package_that_brings_the_metrics_agent_restarts_no_node),
+                cmocka_unit_test(a_metrics_agent_among_the_extras_comes_first),
                 cmocka_unit_test(a_file_has_its_references_resolved),
                 cmocka_unit_test(a_node_waits_for_the_jar_of_its_agent),
                 cmocka_unit_test(a_missing_secret_keeps_the_node_waiting),

@@ -14,6 +14,7 @@
 #define MANAGED "managedFields"
 #define FIELDS "fieldsV1"
 #define PREFIX "f:"
+#define ITSELF "."
 /* The object must stay within the parser's limits. Field sets beyond REMEMBERED_MAX bytes are not
  * stored. Their manager is assumed to have all fields that no other manager has. */
 #define MANAGERS_MAX 32U
@@ -91,6 +92,19 @@ static void subtract(MrTree *fields, const MrTree *taken) {
         }
 }
 
+/* A stored set also names each map itself, as Kubernetes does for maps without a schema. Otherwise
+ * Argo CD's server-side diff takes the map for a webhook's, and ignores all changes in it. */
+static MrTree *mark_maps(MrTree *fields, bool is_marked) {
+        for (size_t i = 0; i < mr_tree_size(fields); i++) {
+                MrTree *inner = mark_maps(mr_tree_at(fields, i), is_marked);
+                if (!is_marked)
+                        mr_tree_remove(inner, ITSELF);
+                else if (mr_tree_size(inner) > 0)
+                        mr_tree_need_map(inner, ITSELF);
+        }
+        return fields;
+}
+
 static const MrTree *entries_of(const MrTree *object) {
         return mr_tree_get(mr_tree_get(object, "metadata"), MANAGED);
 }
@@ -106,7 +120,8 @@ static MrTree *managers_of(const MrTree *stored) {
                 const MrTree *entry = mr_tree_at(entries, i), *known = mr_tree_get(entry, FIELDS);
                 const char *name = mr_tree_get_string(entry, "manager");
                 MrTree *fields = mr_tree_set(managers, name ? name : STORE_DEFAULT_MANAGER,
-                                             known ? mr_tree_copy(known) : fields_assumed(stored));
+                                             known ? mark_maps(mr_tree_copy(known), false)
+                                                   : fields_assumed(stored));
                 for (size_t k = 0; !known && k < mr_tree_size(entries); k++)
                         subtract(fields, mr_tree_get(mr_tree_at(entries, k), FIELDS));
         }
@@ -196,7 +211,7 @@ static void remember(MrTree *object, const MrTree *managers) {
                 if (size > room)
                         continue;
                 room -= size;
-                mr_tree_set(entry, FIELDS, mr_tree_copy(fields));
+                mr_tree_set(entry, FIELDS, mark_maps(mr_tree_copy(fields), true));
         }
 }
 

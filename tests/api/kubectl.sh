@@ -43,6 +43,8 @@ check "apply creates a ConfigMap" k apply -f <(map ConfigMap m "data: {a: x, b: 
 check "apply changes a ConfigMap" gives cm/m .data '{"a":"z","b":"x"}' k apply -f <(map ConfigMap m "data: {a: z, b: x}")
 check "millctl's apply keeps kubectl's fields" gives cm/m .data '{"a":"z","b":"x"}' millctl apply -f - < <(map ConfigMap "m, labels: {a: b}" "")
 check "a change to --server-side keeps the fields" gives cm/m .data '{"a":"z","b":"x"}' k apply --server-side -f <(map ConfigMap m "data: {a: z, b: x}")
+check "the managed fields name a map itself, which Argo CD's server-side diff needs" \
+        has cm/m '.metadata.managedFields[?(@.manager=="kubectl")].fieldsV1.f:data' '{".":{},"f:a":{},"f:b":{}}'
 check "a second manager keeps the first one's fields" gives cm/m .data '{"a":"z","b":"x","d":"x"}' \
         k apply --server-side --field-manager second -f <(map ConfigMap m "data: {d: x}")
 check "a manager removes only its own fields" gives cm/m .data '{"a":"z","d":"x"}' k apply --server-side -f <(map ConfigMap m "data: {a: z}")

@@ -4,7 +4,7 @@
 . "$(dirname "$0")/lib.sh"
 
 typed() { # PYTHON
-        /usr/bin/python3 -c "from kubernetes import client, config
+        /usr/bin/python3 -c "from kubernetes import client, config, watch
 api = config.new_client_from_config('edit.kubeconfig')
 core, meta = client.CoreV1Api(api), client.V1ObjectMeta(name='typed')
 $1"
@@ -27,3 +27,10 @@ check "it creates, patches and lists a ConfigMap" typed "
 core.create_namespaced_config_map('default', client.V1ConfigMap(metadata=meta, data={'a': 'b'}))
 core.patch_namespaced_config_map('typed', 'default', client.V1ConfigMap(data={'c': 'd'}))
 assert [one.data for one in core.list_namespaced_config_map('default').items] == [{'a': 'b', 'c': 'd'}]"
+check "it watches ConfigMaps" typed "
+events = watch.Watch().stream(core.list_namespaced_config_map, 'default', timeout_seconds=1)
+assert [(event['type'], event['object'].metadata.name) for event in events] == [('ADDED', 'typed')]"
+check "a watch with bookmarks gets an expired version as an event, as from Kubernetes" typed "
+import json
+line, = core.list_namespaced_secret('default', watch=True, allow_watch_bookmarks=True, resource_version='1', _preload_content=False)
+assert line.endswith(b'\n') and json.loads(line)['type'] == 'ERROR' and json.loads(line)['object']['code'] == 410"

@@ -106,7 +106,7 @@ const char *http_request_parameter(const HttpRequest *request, const char *name)
 bool http_request_flag(const HttpRequest *request, const char *name) {
         const char *value = http_request_parameter(request, name);
 
-        return value && (!*value || mr_streq(value, "1") || mr_streq(value, "true"));
+        return value && (!*value || mr_streq(value, "1") || strcasecmp(value, "true") == 0);
 }
 
 void http_response_done(HttpResponse *response) {

@@ -46,7 +46,8 @@ void http_request_done(HttpRequest *request);
 int http_request_set_target(HttpRequest *request, const char *target, MrError *err) _must_check_;
 /* The value of a parameter, NULL when absent. */
 const char *http_request_parameter(const HttpRequest *request, const char *name);
-bool http_request_flag(const HttpRequest *request, const char *name); /* "1", "true" or "" */
+/* "1", "" or "true" in any case: Python sends "True". */
+bool http_request_flag(const HttpRequest *request, const char *name);
 
 typedef struct HttpResponse {
         unsigned status;          /* 200 … */

@@ -249,7 +249,7 @@ static Initial read_initial(const HttpRequest *request) {
 
         if (!value)
                 return INITIAL_UNSAID;
-        return mr_streq(value, "false") || mr_streq(value, "0") ? INITIAL_NONE : INITIAL_ALL;
+        return strcasecmp(value, "false") == 0 || mr_streq(value, "0") ? INITIAL_NONE : INITIAL_ALL;
 }
 
 /* Checks sendInitialEvents against resourceVersionMatch, as Kubernetes does. */
@@ -317,6 +317,19 @@ static int add_timers(Watch *watch, const char *timeout, MrError *err) {
         return r < 0 ? mr_fail_errno(err, -r, NULL, "cannot arm a timer") : 0;
 }
 
+/* client-go's RetryWatcher, which Argo CD uses, repeats a refused request without end, and lists
+ * again only after an ERROR event. It always allows bookmarks. Other clients keep the status 410.
+ */
+static void refuse_version(Call *call, Initial initial, const char *message) {
+        call_fail(call, 410, "%s", message);
+        if (initial != INITIAL_UNSAID || !http_request_flag(call->request, "allowWatchBookmarks"))
+                return;
+        _cleanup_(mr_tree_freep) MrTree *event = mr_tree_new_map();
+        mr_tree_set_string(event, "type", "ERROR");
+        mr_tree_set(event, "object", mr_json_parse(mr_buf_text(&call->response->body)));
+        http_response_json(call->response, 200, event);
+}
+
 void api_start_watch(Call *call) {
         _cleanup_(selector_done) Selector selector = {};
         _cleanup_error_ MrError err = MR_ERROR_INIT;
@@ -335,7 +348,7 @@ void api_start_watch(Call *call) {
                                &err);
         if (r < 0) {
                 watch_free(watch);
-                return r == -ESTALE ? call_fail(call, 410, "%s", err.message)
+                return r == -ESTALE ? refuse_version(call, initial, err.message)
                                     : call_fail_error(call, r, &err);
         }
         call->response->status = 200;

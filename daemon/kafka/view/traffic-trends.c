@@ -62,8 +62,10 @@ void traffic_add_disks(const KafkaTraffic *traffic, const MrTree *survey, MrTree
         }
 }
 
-static void add_lag(const MrTree *survey, const MrTree *group, MrTree *row) {
+/* Returns whether the sum is complete. Only a leader tells where a partition ends. */
+static bool add_lag(const MrTree *survey, const MrTree *group, MrTree *row) {
         const MrTree *topics = mr_tree_get(group, "committed");
+        bool is_complete = mr_tree_size(topics) > 0;
 
         TREE_EACH (partitions, topics)
                 for (size_t i = 0; i < mr_tree_size(partitions); i++) {
@@ -73,7 +75,10 @@ static void add_lag(const MrTree *survey, const MrTree *group, MrTree *row) {
                                                        mr_tree_key(topics, partitions_at), index);
                         if (lag >= 0)
                                 tree_increase(row, "lag", lag);
+                        else
+                                is_complete = false;
                 }
+        return is_complete;
 }
 
 MrTree *traffic_group_rows(const KafkaTraffic *traffic, const MrTree *survey, MrTree *trends) {
@@ -86,8 +91,8 @@ MrTree *traffic_group_rows(const KafkaTraffic *traffic, const MrTree *survey, Mr
                 tree_carry(row, "state", group, "state");
                 if (mr_tree_get(group, "members"))
                         mr_tree_set_int(row, "members", (int64_t) tree_count(group, "members"));
-                add_lag(survey, group, row);
-                if (!mr_tree_get(row, "lag"))
+                /* Otherwise a group would seem to catch up when a partition goes offline. */
+                if (!add_lag(survey, group, row))
                         continue;
                 _cleanup_free_ char *key = mr_strf("lag %s", mr_tree_key(groups, group_at));
                 Slope slope =

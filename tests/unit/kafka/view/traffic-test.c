@@ -134,6 +134,19 @@ static void a_report_has_brokers_topics_and_groups(void **state _unused_) {
         assert_int_equal(number(report, "history[1].time"), 50);
 }
 
+static void a_group_with_an_offline_partition_has_no_trend(void **state _unused_) {
+        KafkaTraffic *traffic = kafka_traffic_new();
+        _cleanup_(mr_tree_freep) MrTree *survey = survey_at(20);
+
+        mr_tree_free(report_at(traffic, 10));
+        mr_tree_set(mr_tree_find(survey, "groups.g.committed", false), "u", flow("{'0': 1}"));
+        mr_tree_remove(mr_tree_get(survey, "newest"), "t");
+        _cleanup_(mr_tree_freep) MrTree *report = kafka_traffic_add(traffic, survey, 20);
+        kafka_traffic_free(traffic);
+        assert_int_equal(number(report, "groups[0].lag"), 4);
+        assert_null(mr_tree_find(report, "groups[0].lagPerSecond", false));
+}
+
 static void reports_and_metrics_are_bounded(void **state _unused_) {
         KafkaTraffic *traffic = kafka_traffic_new();
         KafkaMetrics *metrics = kafka_metrics_new();
@@ -169,6 +182,7 @@ int main(void) {
                 cmocka_unit_test(compaction_does_not_hide_writes),
                 cmocka_unit_test(a_topic_that_was_made_again_has_no_rate_at_first),
                 cmocka_unit_test(a_report_has_brokers_topics_and_groups),
+                cmocka_unit_test(a_group_with_an_offline_partition_has_no_trend),
                 cmocka_unit_test(reports_and_metrics_are_bounded),
         };
 

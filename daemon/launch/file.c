@@ -286,6 +286,7 @@ void launch_done(Launch *launch) {
         words_done(&launch->needed);
         words_done(&launch->jars);
         words_done(&launch->jars_below);
+        words_done(&launch->supplied);
         words_done(&launch->environment);
         words_done(&launch->assignments);
         words_done(&launch->options);

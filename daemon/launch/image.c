@@ -46,10 +46,15 @@ static int copy_jars(const char *store, const char *name, const char *parent, Fa
         return 0;
 }
 
-int image_supply(const char *store, const char *name, const char *run_directory, Failure *failure) {
+int image_supply(const char *store, const char *names, const char *run_directory,
+                 Failure *failure) {
         _cleanup_(text_free) char *parent = text_format("%s/" SUPPLIED, run_directory);
+        _cleanup_(text_free) char *list = text_format("%s", names);
 
-        return copy_jars(store, name, parent, failure);
+        for (char *rest = list; rest;)
+                if (copy_jars(store, strsep(&rest, ","), parent, failure) < 0)
+                        return -1;
+        return 0;
 }
 
 int image_supply_agent(const char *store, const char *name, const char *run_directory,
@@ -69,13 +74,13 @@ static void find_supplied(const char *run_directory, Launch *launch) {
         const char *parent = keep(launch, text_format("%s/" SUPPLIED, run_directory));
         _cleanup_(owned_done) Words found = paths_matching(parent, "*");
 
-        if (found.n == 0)
-                return;
-        _cleanup_(text_free) char *own =
-                jar_find(&(Launch){.libs = launch->libs}, strrchr(found.items[0], '/') + 1);
-        if (own)
-                return;
-        launch->extras = keep(launch, text_format("%s", found.items[0]));
+        for (size_t i = 0; i < found.n; i++) {
+                _cleanup_(text_free) char *own =
+                        jar_find(&(Launch){.libs = launch->libs}, strrchr(found.items[i], '/') + 1);
+                if (!own)
+                        words_add(&launch->supplied,
+                                  keep(launch, text_format("%s", found.items[i])));
+        }
         words_add(&launch->jars_below, parent);
 }
 

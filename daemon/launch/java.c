@@ -167,6 +167,11 @@ static char *class_path(const Launch *launch) {
         }
         if (launch->extras && n >= 0)
                 free(entries);
+        for (size_t i = 0; i < launch->supplied.n; i++) {
+                char *longer = text_format("%s:%s/*", path, launch->supplied.items[i]);
+                free(path);
+                path = longer;
+        }
         return path;
 }
 

@@ -82,6 +82,7 @@ typedef struct Launch {
         Words needed;     /* "NAME TEXT": a required variable, and why it is needed */
         Words jars;       /* names of jars, without versions, that may be missing */
         Words jars_below; /* their subdirectories are searched too */
+        Words supplied;   /* directories of jars from the launcher's image */
         const char *place; /* a file of NAME=VALUE variables, or NULL */
         Words environment; /* names of variables that are passed on */
         Words assignments; /* "NAME=VALUE" of further ones */
@@ -136,8 +137,9 @@ void text_leave_out(const Launch *launch, char *text);
 /* image.c: only in a container. */
 /* The paths of the entries whose names match a shell pattern. Free them with owned_done(). */
 Words paths_matching(const char *directory, const char *pattern);
-/* In the init container: copies the jars in STORE/NAME to the run directory. */
-int image_supply(const char *store, const char *name, const char *run_directory,
+/* In the init container: copies the jars in STORE/NAME to the run directory. Commas separate the
+ * names. */
+int image_supply(const char *store, const char *names, const char *run_directory,
                  Failure *failure) _must_check_;
 /* The same for an agent, which stays off the class path. */
 int image_supply_agent(const char *store, const char *name, const char *run_directory,

@@ -229,6 +229,16 @@ const MrField container_template[] = {
         {},
 };
 
+const MrField node_container_template[] = {
+        LIST("env", variable_fields,
+             "Environment variables; on hosts only for ${strimzienv:NAME}."),
+        MR_TREE("securityContext", MrUnread, tree, .flags = MR_ONLY_MAP | MR_POD,
+                .doc = "User and privileges of the container."),
+        MR_LIST("volumeMounts", MrUnread, list, MrUnread, mount_fields, .flags = MR_POD,
+                .doc = "Where further volumes appear."),
+        {},
+};
+
 const MrField worker_container_template[] = {
         LIST("env", variable_fields, "Environment variables of the process."),
         MR_TREE("securityContext", MrUnread, tree, .flags = MR_ONLY_MAP | MR_POD,

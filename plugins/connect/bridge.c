@@ -76,7 +76,7 @@ static void set_list(Bridge *bridge, const char *key, const MrStrings *values) {
 static void set_secret_file(Bridge *bridge, const char *option, const char *file, const char *key) {
         Workers *workers = &bridge->workers;
 
-        mr_pairs_set(workers->arena, &workers->files, file,
+        mr_pairs_set(workers->arena, &workers->space.files, file,
                      mr_arena_strf(workers->arena, "@{secret:%s/%s}",
                                    bridge->spec->http->tls->key_pair->secret, key));
         set(bridge, option, mr_arena_strf(workers->arena, "@{file:%s}", file));
@@ -95,9 +95,9 @@ static void set_https(Bridge *bridge, const BridgeTls *tls) {
                         set(bridge, mr_arena_strf(workers->arena, "http.%s", pair->key),
                             mr_parts_literal(workers->parts, pair->value));
                 else
-                        workers_warn(workers, "IgnoredOption",
-                                     "spec.http.tls.config: the bridge has no option %s; remove it",
-                                     pair->key);
+                        java_warn(workers->parts, "IgnoredOption",
+                                  "spec.http.tls.config: the bridge has no option %s; remove it",
+                                  pair->key);
         }
 }
 
@@ -147,7 +147,7 @@ static int set_metrics(Bridge *bridge, MrError *err) {
                                    workers->facts, &rules, err);
         if (r < 0 || !rules)
                 return r;
-        mr_pairs_set(workers->arena, &workers->files, METRICS_FILE,
+        mr_pairs_set(workers->arena, &workers->space.files, METRICS_FILE,
                      mr_parts_literal(workers->parts, rules));
         set(bridge, "bridge.metrics.exporter.config.path", "@{file:" METRICS_FILE "}");
         return 0;

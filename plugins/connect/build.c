@@ -23,10 +23,10 @@ static void set_maven(const Workers *workers, const BuildArtifact *artifact, MrT
                 mr_tree_set_string(entry, "scope", "compile");
         /* Maven finds those only in a project of the artifact's own, which can run code. */
         if (artifact->scope == SCOPE_OTHER)
-                workers_warn(workers, "Ignored",
-                             "includeScope of the artifact %s counts as runtime; use compile or "
-                             "runtime",
-                             artifact->artifact);
+                java_warn(workers->parts, "Ignored",
+                          "includeScope of the artifact %s counts as runtime; use compile or "
+                          "runtime",
+                          artifact->artifact);
 }
 
 static void set_source(const Workers *workers, const BuildArtifact *artifact, MrTree *entry) {
@@ -59,11 +59,11 @@ static void add_plugin(const Workers *workers, const BuildPlugin *plugin, MrTree
                 mr_tree_set_string(entry, "directory", plugin->name);
                 set_source(workers, &artifacts[i], entry);
                 if (artifacts[i].sha512 && strlen(artifacts[i].sha512) != SHA512_DIGITS)
-                        workers_warn(workers, "InvalidChecksum",
-                                     "spec.build.plugins[%s].artifacts[%zu].sha512sum: has %zu "
-                                     "digits, but a SHA-512 has %d, so the build fails; use what "
-                                     "sha512sum prints",
-                                     plugin->name, i, strlen(artifacts[i].sha512), SHA512_DIGITS);
+                        java_warn(workers->parts, "InvalidChecksum",
+                                  "spec.build.plugins[%s].artifacts[%zu].sha512sum: has %zu "
+                                  "digits, but a SHA-512 has %d, so the build fails; use what "
+                                  "sha512sum prints",
+                                  plugin->name, i, strlen(artifacts[i].sha512), SHA512_DIGITS);
         }
 }
 
@@ -74,10 +74,10 @@ static void add_kaniko_option(const Workers *workers, const char *field, const M
         else if (mr_matches(options->items[i], "^--(insecure|skip-tls-verify)-pull(=true)?$"))
                 mr_strings_add(workers->arena, &image->build_options, "--tls-verify=false");
         else if (java_is_in_container(workers->facts))
-                workers_warn(workers, "Ignored",
-                             "spec.build.output.%s[%zu] has no effect, because Buildah builds the "
-                             "image; remove it",
-                             field, i);
+                java_warn(workers->parts, "Ignored",
+                          "spec.build.output.%s[%zu] has no effect, because Buildah builds the "
+                          "image; remove it",
+                          field, i);
 }
 
 /* A user's own options come last, so they win. */

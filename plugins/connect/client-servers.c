@@ -78,7 +78,7 @@ static int add_brokers(const Workers *workers, const Server *server, MrBuf *out,
 
 /* An offline plan knows no brokers, and a deletion needs none. */
 static bool is_translated(const Workers *workers) {
-        return !java_is_in_container(workers->facts) && workers_are_observed(workers);
+        return !java_is_in_container(workers->facts) && workspace_is_observed(&workers->space);
 }
 
 int client_servers(const Workers *workers, const Client *client, const char **ret, MrError *err) {
@@ -93,10 +93,10 @@ int client_servers(const Workers *workers, const Client *client, const char **re
                         continue;
                 }
                 if (server.cluster && is_translated(workers) && strstr(server.host, ".svc"))
-                        workers_warn(workers, "OtherNamespace",
-                                     "%s is a service of another namespace, which hosts know only "
-                                     "through DNS; use the addresses in the status of that Kafka",
-                                     server.host);
+                        java_warn(workers->parts, "OtherNamespace",
+                                  "%s is a service of another namespace, which hosts know only "
+                                  "through DNS; use the addresses in the status of that Kafka",
+                                  server.host);
                 mr_buf_printf(&out, "%s%s", out.size > 0 ? "," : "", server.text);
         }
         *ret = mr_arena_strdup(workers->arena, mr_buf_text(&out));
@@ -176,10 +176,9 @@ void client_check_factor(const Workers *workers, const Client *client, const cha
         int64_t factor = usual;
 
         if (brokers > 0 && (!text || mr_parse_int(text, &factor) == 0) && factor > brokers)
-                workers_warn(workers, "Replication",
-                             "%s.config: %s is %" PRId64
-                             "%s, more than the Kafka %s has brokers, so its topic cannot be "
-                             "created; set it to %" PRId64,
-                             where, option, factor, text ? "" : " (Kafka's default)", name,
-                             brokers);
+                java_warn(workers->parts, "Replication",
+                          "%s.config: %s is %" PRId64
+                          "%s, more than the Kafka %s has brokers, so its topic cannot be "
+                          "created; set it to %" PRId64,
+                          where, option, factor, text ? "" : " (Kafka's default)", name, brokers);
 }

@@ -35,7 +35,7 @@ static const char *trust_file(Workers *workers, const MrList *trusted) {
 }
 
 static const char *secret_value(Workers *workers, const char *secret, const char *key) {
-        const char *name = workers_file_name(workers, "secret", secret, key);
+        const char *name = workspace_file_name(workers->arena, "secret", secret, key);
 
         workers_share(workers, name, mr_arena_strf(workers->arena, "@{secret:%s/%s}", secret, key));
         return workers_value(workers, name);
@@ -141,14 +141,14 @@ static const char *key_value(const Making *making, const KeyPairSecret *pair) {
         const char *key = key_pair_key(workers->arena, workers->facts, pair);
 
         if (!key)
-                workers_warn(workers, "UnusableKey",
-                             "%s.authentication.certificateAndKey: Kafka cannot read %s of the "
-                             "Secret %s; put a private key there as PEM, without a password",
-                             making->where, pair->key, pair->secret);
+                java_warn(workers->parts, "UnusableKey",
+                          "%s.authentication.certificateAndKey: Kafka cannot read %s of the "
+                          "Secret %s; put a private key there as PEM, without a password",
+                          making->where, pair->key, pair->secret);
         if (!key || key == pair->key)
                 return secret_value(workers, pair->secret, pair->key);
         /* Without the line break, a platform may mount the value straight from the Secret. */
-        const char *name = workers_file_name(workers, "pkcs8", pair->secret, pair->key);
+        const char *name = workspace_file_name(workers->arena, "pkcs8", pair->secret, pair->key);
         workers_share(workers, name,
                       mr_arena_strf(workers->arena, "@{secret:%s/%s}\n", pair->secret, key));
         return workers_value(workers, name);
@@ -169,24 +169,24 @@ static void set_custom(Making *making) {
         for (size_t i = 0; i < config->n; i++) {
                 const char *key = config->items[i].key;
                 if (mr_starts_with(key, "sasl.") && making->login->sasl <= 0)
-                        workers_warn(workers, "IgnoredOption",
-                                     "%s.authentication: the client uses %s, so its SASL options "
-                                     "have no effect; set sasl to true",
-                                     making->where, protocol);
+                        java_warn(workers->parts, "IgnoredOption",
+                                  "%s.authentication: the client uses %s, so its SASL options "
+                                  "have no effect; set sasl to true",
+                                  making->where, protocol);
                 if (mr_starts_with(key, "sasl.") || mr_starts_with(key, "ssl.keystore."))
                         set(making, mr_parts_literal(workers->parts, key),
                             mr_parts_literal(workers->parts, config->items[i].value));
                 else if (mr_streq(key, PROTOCOL))
-                        workers_warn(workers, "IgnoredOption",
-                                     "%s.authentication.config: " PROTOCOL
-                                     " is ignored, and the client uses %s; choose the protocol "
-                                     "with tls and authentication.sasl",
-                                     making->where, protocol);
+                        java_warn(workers->parts, "IgnoredOption",
+                                  "%s.authentication.config: " PROTOCOL
+                                  " is ignored, and the client uses %s; choose the protocol "
+                                  "with tls and authentication.sasl",
+                                  making->where, protocol);
                 else
-                        workers_warn(workers, "IgnoredOption",
-                                     "%s.authentication.config: %s is ignored; only options that "
-                                     "begin with sasl. or ssl.keystore. belong there",
-                                     making->where, key);
+                        java_warn(workers->parts, "IgnoredOption",
+                                  "%s.authentication.config: %s is ignored; only options that "
+                                  "begin with sasl. or ssl.keystore. belong there",
+                                  making->where, key);
         }
 }
 
@@ -282,12 +282,12 @@ void client_add_config(Workers *workers, const MrPairs *config, const char *wher
                 bool is_security = is_security_option(pair->key);
                 if (has_prefix(pair->key, ours) || mr_starts_with(pair->key, SERVERS_OPTION) ||
                     (is_security && mr_streq(mr_pairs_get(options, pair->key), pair->value)))
-                        workers_warn(workers, "IgnoredOption",
-                                     "%s.config: millrace sets %s itself; remove it", where,
-                                     pair->key);
+                        java_warn(workers->parts, "IgnoredOption",
+                                  "%s.config: millrace sets %s itself; remove it", where,
+                                  pair->key);
                 else if (is_security)
-                        workers_warn(workers, "IgnoredOption", "%s.config: %s is ignored; %s",
-                                     where, pair->key, remedy_for(pair->key));
+                        java_warn(workers->parts, "IgnoredOption", "%s.config: %s is ignored; %s",
+                                  where, pair->key, remedy_for(pair->key));
                 else
                         add_option(workers, pair, options);
         }
@@ -326,14 +326,4 @@ void options_add(MrArena *arena, const char *prefix, const MrPairs *from, MrPair
         for (size_t i = 0; i < from->n; i++)
                 mr_pairs_set(arena, to, mr_arena_strf(arena, "%s%s", prefix, from->items[i].key),
                              from->items[i].value);
-}
-
-void options_append(MrArena *arena, MrPairs *options, const char *key, const char *condition,
-                    const char *value) {
-        const char *before = mr_pairs_get(options, key);
-
-        mr_pairs_set(arena, options, key,
-                     mr_is_empty(before)
-                             ? mr_arena_strf(arena, "%s%s", condition, value)
-                             : mr_arena_strf(arena, "%s%s,%s", before, condition, value));
 }

@@ -76,9 +76,6 @@ void client_add_source_config(Workers *workers, const Client *client, const char
                               MrPairs *options);
 /* Copies options, each behind a prefix. */
 void options_add(MrArena *arena, const char *prefix, const MrPairs *from, MrPairs *to);
-/* Appends to an option that is a list with commas. `condition` is "", or from java/software.h. */
-void options_append(MrArena *arena, MrPairs *options, const char *key, const char *condition,
-                    const char *value);
 
 /* client-servers.c */
 

@@ -49,9 +49,9 @@ void connect_set_group(const ConnectCluster *cluster, MrPairs *options) {
                 const char *name = name_of(workers->arena, workers->resource, cluster->home, i),
                            *option = mr_pairs_get(&cluster->home->client.config, names[i].option);
                 if (option && !mr_streq(option, name))
-                        workers_warn(workers, "IgnoredOption",
-                                     "%s.config: %s has no effect beside %s; remove it",
-                                     cluster->where, names[i].option, names[i].field);
+                        java_warn(workers->parts, "IgnoredOption",
+                                  "%s.config: %s has no effect beside %s; remove it",
+                                  cluster->where, names[i].option, names[i].field);
                 mr_pairs_set(workers->arena, options, names[i].option,
                              mr_parts_literal(workers->parts, name));
                 if (names[i].factor)
@@ -123,7 +123,7 @@ static int check_name(const ConnectCluster *cluster, const MrResource *other, si
                                          other->kind->name, is_near ? "" : other->ns,
                                          is_near ? "" : "/", other->name, name);
         if (is_ours && is_theirs)
-                workers_warn(workers, "SharedGroup", "%s", text);
+                java_warn(workers->parts, "SharedGroup", "%s", text);
         if (is_ours ||
             (!is_theirs && strcmp(rank_of(arena, workers->resource), rank_of(arena, other)) < 0))
                 return 0;

@@ -99,10 +99,10 @@ static void warn_of_policies(const Workers *workers, const Mirror *mirror, size_
         if (source && checkpoint &&
             !mr_streq(class_current(mr_pairs_get(&source->config, POLICY)),
                       class_current(mr_pairs_get(&checkpoint->config, POLICY))))
-                workers_warn(workers, "ReplicationPolicy",
-                             "spec.mirrors[%zu]: the connectors differ in " POLICY
-                             ", so offsets of groups are not translated; give both the same",
-                             i);
+                java_warn(workers->parts, "ReplicationPolicy",
+                          "spec.mirrors[%zu]: the connectors differ in " POLICY
+                          ", so offsets of groups are not translated; give both the same",
+                          i);
 }
 
 /* Finds a shell's wildcard in a list of regular expressions. Java refuses "*", and "orders-*"
@@ -113,10 +113,10 @@ static void warn_of_wildcards(const Workers *workers, const MrTree *mirror, size
                            *text = mr_tree_string(mr_tree_at(mirror, k));
                 if (text && mr_ends_with(field, "Pattern") &&
                     mr_matches(text, "^([^[\\]*[-_,|(])? *\\*.*"))
-                        workers_warn(workers, "InvalidOption",
-                                     "spec.mirrors[%zu].%s: this is a regular expression, where * "
-                                     "only repeats the character before it; write .* for any text",
-                                     i, field);
+                        java_warn(workers->parts, "InvalidOption",
+                                  "spec.mirrors[%zu].%s: this is a regular expression, where * "
+                                  "only repeats the character before it; write .* for any text",
+                                  i, field);
         }
 }
 

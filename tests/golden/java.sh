@@ -26,9 +26,10 @@ for platform in $host kubernetes; do
         shows "a mirror gets Kafka's identity policy" $platform former-classes 'org.apache.kafka.connect.mirror.IdentityRep' '!io.strimzi.kafka'
         shows "a mirror has the provider file" $platform former-classes 'config.providers=file,' 'config.providers.file.class=.*FileConfigProvider'
         shows "a worker gets Kafka's provider of variables" $platform more-classes 'providers.env.class=org.apache.kafka.*EnvVarConfigProvider'
-        shows "a missing class is named with its jar" $platform more-classes 'LoginCallbackHandler, which .* kafka-oauth-client' '!has no kafka-kub'
         shows "the bridge's loggers need no names" $platform bridge 'logger.bridge.level=DEBUG' 'logger.healthy.level=INFO' '!has no effect'
 done
+shows "a missing class is named with its jar" $host more-classes 'LoginCallbackHandler, which .* kafka-oauth-client' '!has no kafka-kub'
+shows "a worker gets the jars for OAuth" kubernetes more-classes 'value: .*kafka-oauth-common' '!LoginCallbackHandler, which' '!has no kafka-kub'
 shows "a variable may name an earlier one" $host host-java-variables 'variable_env_B.expanded' 'one-two'
 shows "expansion is bounded" $host more-variables 'variable_env_C.expanded' '!HUGE.expanded'
 shows "options that hostd refuses are left out" $host more-variables 'option -agentlib:jdwp, which' '!- "?-(agentlib|XX:OnError)'

@@ -334,7 +334,7 @@ spec:
                     description: The container of Kafka.
                     properties:
                       env:
-                        description: Environment variables of the container.
+                        description: Environment variables; on hosts only for ${strimzienv:NAME}.
                         items:
                           properties:
                             name:
@@ -1238,7 +1238,7 @@ spec:
                     description: The container of Kafka.
                     properties:
                       env:
-                        description: Environment variables of the container.
+                        description: Environment variables; on hosts only for ${strimzienv:NAME}.
                         items:
                           properties:
                             name:

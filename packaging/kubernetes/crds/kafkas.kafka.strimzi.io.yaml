@@ -4092,7 +4092,7 @@ spec:
                         description: The container of Kafka.
                         properties:
                           env:
-                            description: Environment variables of the container.
+                            description: Environment variables; on hosts only for ${strimzienv:NAME}.
                             items:
                               properties:
                                 name:
@@ -10349,7 +10349,7 @@ spec:
                         description: The container of Kafka.
                         properties:
                           env:
-                            description: Environment variables of the container.
+                            description: Environment variables; on hosts only for ${strimzienv:NAME}.
                             items:
                               properties:
                                 name:

@@ -268,7 +268,7 @@ static void warn_of_jars(Lowering *lowering, const MrWorkload *workload) {
         if (workload->image || images_of(lowering, workload))
                 return;
         for (size_t i = 0; i < place->jars.n; i++)
-                if (!mr_streq(place->jars.items[i], workload->supplied_jar) &&
+                if (!strstr(workload->supplied_jar ?: "", place->jars.items[i]) &&
                     !mr_streq(place->jars.items[i], SUPPLIED_AGENT))
                         warn_of_jar(lowering, workload, place->jars.items[i], "and", "run without");
         for (size_t i = 0; i < workload->jars.n; i++)

@@ -8,6 +8,9 @@
 #include "variables.h"
 
 #define STRIMZI "io.strimzi.kafka."
+#define OAUTH_JARS "kafka-oauth-"
+/* The launcher's image has all of them under the name of the jar that they share. */
+#define OAUTH_SET OAUTH_JARS "common"
 
 /* From docker-images/artifacts/kafka-thirdparty-libs of Strimzi 0.45 and 1.2. */
 static const struct {
@@ -78,11 +81,33 @@ void classes_supply(MrParts *parts, const MrFacts *facts, const MrPairs *options
         }
 }
 
+void classes_supply_oauth(MrArena *arena, const MrFacts *facts, const MrTree *spec,
+                          MrWorkload *workload) {
+        MrStrings others = {};
+
+        if (!java_is_in_container(facts))
+                return;
+        for (size_t i = 0; i < workload->jars.n; i++)
+                if (!mr_starts_with(workload->jars.items[i], OAUTH_JARS))
+                        mr_strings_add(arena, &others, workload->jars.items[i]);
+        if (others.n == workload->jars.n && !find_text(spec, STRIMZI "oauth."))
+                return;
+        workload->jars = others;
+        workload->supplied_jar = workload->supplied_jar ? mr_arena_strf(arena, "%s," OAUTH_SET,
+                                                                        workload->supplied_jar)
+                                                        : OAUTH_SET;
+}
+
+static bool is_supplied(const MrWorkload *workload, const char *jar) {
+        return workload->supplied_jar &&
+               strstr(workload->supplied_jar, mr_starts_with(jar, OAUTH_JARS) ? OAUTH_SET : jar);
+}
+
 /* Of images, only the default one is known. An offline plan assumes Apache's release on a host. */
 static bool is_missing(const MrFacts *facts, const MrWorkload *workload, const char *jar) {
         const MrTree *host = mr_facts_host(facts);
 
-        if (mr_strings_has(&workload->jars, jar) || mr_streq(workload->supplied_jar, jar))
+        if (mr_strings_has(&workload->jars, jar) || is_supplied(workload, jar))
                 return false;
         if (java_is_in_container(facts))
                 return !workload->image &&
@@ -113,10 +138,8 @@ void classes_check(MrParts *parts, const MrFacts *facts, const MrTree *tree,
                 const char *class = find_text(tree, classes[i].start);
                 if (class)
                         java_warn(parts, "MissingClass",
-                                  mr_arena_strf(
-                                          arena,
-                                          "nodes of %s need %.*s, which Apache's Kafka lacks; %s",
-                                          workload->group, (int) strcspn(class, " \t\r\n,;\"'"),
-                                          class, remedy_of(arena, facts, i)));
+                                  "nodes of %s need %.*s, which Apache's Kafka lacks; %s",
+                                  workload->group, (int) strcspn(class, " \t\r\n,;\"'"), class,
+                                  remedy_of(arena, facts, i));
         }
 }

@@ -18,6 +18,10 @@ const char *class_provider_alias(MrArena *arena, const MrPair *option);
  */
 void classes_supply(MrParts *parts, const MrFacts *facts, const MrPairs *options,
                     const MrTree *spec, MrWorkload *workload);
+/* Gives a container Strimzi's OAuth jars, if the workload needs one or `spec` names their classes.
+ */
+void classes_supply_oauth(MrArena *arena, const MrFacts *facts, const MrTree *spec,
+                          MrWorkload *workload);
 /* Warns of each missing jar whose classes a text in `tree` names. `is_worker`: the operand replaces
  * the providers and the classes of class_current(). */
 void classes_check(MrParts *parts, const MrFacts *facts, const MrTree *tree,

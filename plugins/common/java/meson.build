@@ -7,6 +7,8 @@ operand_common_sources += files(
   'logging.c',
   'metrics.c',
   'properties.c',
+  'providers.c',
   'software.c',
   'variables.c',
+  'workspace.c',
 )

@@ -112,14 +112,18 @@ static void warn_of_heap(MrParts *parts, const MrWorkload *workload) {
                 mr_parts_warn(parts, "HeapTooLarge", "%s", message);
 }
 
-void java_warn(MrParts *parts, const char *reason, const char *message) {
+void java_warn(MrParts *parts, const char *reason, const char *format, ...) {
+        va_list arguments;
+
+        va_start(arguments, format);
+        _cleanup_free_ char *message = mr_vstrf(format, arguments);
+        va_end(arguments);
         if (!is_told(parts, message))
                 mr_parts_warn(parts, reason, "%s", message);
 }
 
 static void warn_of_variable(MrParts *parts, const char *name, const char *words) {
-        java_warn(parts, "IgnoredOption",
-                  mr_arena_strf(mr_parts_arena(parts), "the variable %s %s", name, words));
+        java_warn(parts, "IgnoredOption", "the variable %s %s", name, words);
 }
 
 static bool is_of_kafka(const char *name) {
@@ -187,7 +191,7 @@ static MrStrings compared_options(MrParts *parts, const MrFacts *facts, const Ja
 
 void java_apply_variables(MrParts *parts, const MrFacts *facts, const JavaOptions *options,
                           const MrTree *container, MrWorkload *workload) {
-        /* A host ignores the container templates of other nodes, and says so. */
+        /* On a host, the variables of other nodes serve only placeholders. */
         bool is_read = java_is_in_container(facts) || mr_streq(workload->role, "connect");
         const MrTree *variables = is_read ? mr_tree_get(container, "env") : NULL;
 

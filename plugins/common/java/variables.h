@@ -10,4 +10,4 @@
 void java_apply_variables(MrParts *parts, const MrFacts *facts, const JavaOptions *options,
                           const MrTree *container, MrWorkload *workload);
 /* Warns once, although each node has the same cause. */
-void java_warn(MrParts *parts, const char *reason, const char *message);
+void java_warn(MrParts *parts, const char *reason, const char *format, ...) _printf_(3, 4);

@@ -21,10 +21,10 @@ static bool is_available(const Workers *workers, const char *jar, const char *re
                          const char *path) {
         if (has_jar(workers, jar))
                 return true;
-        workers_warn(workers, reason,
-                     "%s has no effect: the distribution of %s %s has no %s jar; put it into its "
-                     "libs or extras",
-                     path, workers->software, workers->version, jar);
+        java_warn(workers->parts, reason,
+                  "%s has no effect: the distribution of %s %s has no %s jar; put it into its "
+                  "libs or extras",
+                  path, workers->software, workers->version, jar);
         return false;
 }
 
@@ -43,9 +43,9 @@ bool workers_are_traced(const Workers *workers) {
         const Tracing *tracing = workers->spec->tracing;
 
         if (tracing && tracing->type == TRACING_JAEGER)
-                workers_warn(workers, "TracingUnavailable",
-                             "spec.tracing has no effect: the type jaeger is no longer supported; "
-                             "use opentelemetry");
+                java_warn(workers->parts, "TracingUnavailable",
+                          "spec.tracing has no effect: the type jaeger is no longer supported; "
+                          "use opentelemetry");
         return tracing && tracing->type == TRACING_OPEN_TELEMETRY;
 }
 

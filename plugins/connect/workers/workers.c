@@ -24,6 +24,7 @@ Workers workers_of(const WorkersKind *kind, const WorkersSpec *spec, const MrRes
                          .facts = facts,
                          .parts = parts,
                          .arena = arena,
+                         .space = workspace_of(resource, facts, parts),
                          .group = mr_arena_strf(arena, "%s-%s", resource->name, kind->suffix)};
 }
 
@@ -91,6 +92,9 @@ MrWorkload workers_workload(const Workers *workers, int64_t i) {
                 mr_strings_add(workers->arena, &workload.jvm_options,
                                workers->jvm_options.items[k]);
         workers_tag(workers, &workload);
+        if (!workers->image)
+                classes_supply_oauth(workers->arena, workers->facts,
+                                     mr_tree_get(workers->resource->tree, "spec"), &workload);
         /* The bridge is not Apache's. */
         if (i == 0 && !workers->image)
                 classes_check(workers->parts, workers->facts,
@@ -168,24 +172,4 @@ void workers_release_surplus(const Workers *workers, MrHealth *health) {
                                                             .is_ready = true,
                                                             .may_stop = true,
                                                             .may_lose_data = true};
-}
-
-bool workers_are_observed(const Workers *workers) {
-        return mr_tree_get(mr_facts_host(workers->facts), "distributions") &&
-               !workers->resource->is_deleted;
-}
-
-void workers_warn(const Workers *workers, const char *reason, const char *format, ...) {
-        const char *known_reason, *known;
-        va_list arguments;
-
-        va_start(arguments, format);
-        _cleanup_free_ char *message = mr_vstrf(format, arguments);
-        va_end(arguments);
-        for (size_t i = 0; i < mr_parts_warnings(workers->parts); i++) {
-                mr_parts_warning_at(workers->parts, i, &known_reason, &known);
-                if (mr_streq(known, message))
-                        return;
-        }
-        mr_parts_warn(workers->parts, reason, "%s", message);
 }

@@ -10,6 +10,8 @@
 #include "plugins/common/java/jmx.h"
 #include "plugins/common/java/logging.h"
 #include "plugins/common/java/metrics.h"
+#include "plugins/common/java/providers.h"
+#include "plugins/common/java/variables.h"
 #include "plugins/common/nodes/rack.h"
 #include "str.h"
 #include "version.h"
@@ -80,10 +82,7 @@ typedef struct Workers {
         const char *other_log_option; /* names that file to reload4j too; may be NULL */
         const char *metrics_rules;    /* of the agent; NULL: no agent */
         /* Collected for all workers: */
-        MrPairs files;       /* name → content; a change restarts the workers */
-        MrPairs loose_files; /* the same for files that are read on each use */
-        MrPairs links;       /* path → name of a file */
-        MrPairs variables;   /* environment variable → name of a file */
+        Workspace space;
         MrStrings jars, jvm_options;
         const char *supplied_jar;
         bool has_reporter; /* a reporter inside the process serves the metrics port */
@@ -107,11 +106,6 @@ void workers_add(const Workers *workers, MrWorkload *workload);
 /* Lets the workers beyond spec.replicas go. The core would keep them, for the sake of their data.
  */
 void workers_release_surplus(const Workers *workers, MrHealth *health);
-/* Whether the facts are those of a real platform, and the resource is to run. */
-bool workers_are_observed(const Workers *workers);
-/* Warns once, even if called again with the same text. */
-void workers_warn(const Workers *workers, const char *reason, const char *format, ...)
-        _printf_(3, 4);
 
 /* log.c */
 
@@ -130,17 +124,10 @@ void workers_report(Workers *workers, MrPairs *options);
 
 /* files.c */
 
-/* The name of the node's file for one key of a Secret or a ConfigMap. */
-const char *workers_file_name(const Workers *workers, const char *kind, const char *name,
-                              const char *key);
 /* Adds a file that options can refer to by workers_value(). A change restarts the workers. */
 void workers_share(Workers *workers, const char *name, const char *content);
 /* The placeholder for the content of a shared file. It is the same on all workers. */
 const char *workers_value(const Workers *workers, const char *name);
-/* Provides one key of a Secret or a ConfigMap at a path. A change restarts nothing. Returns false
- * if there is no such text. */
-bool workers_link(Workers *workers, const char *path, bool is_secret, const char *name,
-                  const char *key);
 /* Adds a volume and its mount to the templates. Returns the stored volume. */
 MrTree *workers_mount(Workers *workers, MrTree *take_volume, const char *name, const char *path);
 /* Merges the templates and, without containers, turns their variables and mounts into files. */

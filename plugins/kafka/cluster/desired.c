@@ -20,6 +20,7 @@
 #include "plugins/kafka/config/options.h"
 #include "plugins/kafka/config/overrides.h"
 #include "plugins/kafka/config/properties.h"
+#include "plugins/kafka/config/providers.h"
 #include "plugins/kafka/config/quotas.h"
 #include "plugins/kafka/config/replication.h"
 #include "plugins/kafka/health/empty.h"
@@ -305,6 +306,9 @@ static int add_parts(KafkaCluster *cluster, MrParts *parts, MrError *err) {
         for (size_t i = 0; i < cluster->n_nodes; i++) {
                 const KafkaNode *node = &cluster->nodes[i];
                 ServerProperties properties = kafka_properties(cluster, node, parts);
+                r = providers_add(cluster, node, &properties, err);
+                if (r < 0)
+                        return r;
                 certificates_add_node(cluster, node, parts);
                 add_volumes(cluster, node, parts);
                 add_endpoints(cluster, node, parts);

@@ -113,7 +113,8 @@ static void tag_workload(const KafkaCluster *cluster, const KafkaNode *node, MrP
         workload->init = kafka_template(cluster, node, "initContainer");
         workload->readiness = mr_tree_get(server, "readinessProbe");
         workload->liveness = mr_tree_get(server, "livenessProbe");
-        classes_supply(parts, cluster->facts, &cluster->spec->kafka->config, server, workload);
+        classes_supply(parts, cluster->facts, &workload->settings, server, workload);
+        classes_supply_oauth(arena, cluster->facts, server, workload);
         classes_check(parts, cluster->facts, server, workload, false);
 }
 

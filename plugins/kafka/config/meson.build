@@ -11,6 +11,7 @@ kafka_sources += files(
   'options.c',
   'overrides.c',
   'properties.c',
+  'providers.c',
   'quotas.c',
   'readers.c',
   'replication.c',

@@ -14,6 +14,7 @@
 #include "plugins/kafka/health/look.h"
 #include "plugins/kafka/listeners/listener.h"
 #include "plugins/kafka/listeners/oauth.h"
+#include "providers.h"
 #include "quotas.h"
 #include "readers.h"
 #include "tiered.h"
@@ -415,7 +416,8 @@ ServerProperties kafka_properties(const KafkaCluster *cluster, const KafkaNode *
         result.all = writer.pairs;
         for (size_t i = 0; i < writer.pairs.n; i++) {
                 const char *key = writer.pairs.items[i].key;
-                const char *value = option_is_dynamic(key, cluster->version)
+                const char *value = option_is_dynamic(key, cluster->version) &&
+                                                    !providers_are_used(writer.pairs.items[i].value)
                                             ? NULL
                                             : of_restart(&writer, key, writer.pairs.items[i].value);
                 if (value)

@@ -11,6 +11,7 @@
 #include "plugins/kafka/config/entity.h"
 #include "plugins/kafka/health/look.h"
 #include "plugins/kafka/listeners/listener.h"
+#include "providers.h"
 #include "retention.h"
 
 #define NO_LIMIT "2147483647"
@@ -145,7 +146,7 @@ static void add_shared(const KafkaCluster *cluster, const MrPairs *wanted, MrPar
         for (size_t i = 0; i < MR_ELEMENTS(shared); i++) {
                 const char *key = shared[i].key, *asked = mr_pairs_get(wanted, key),
                            *value = asked ? asked : shared[i].own, *now = shared_now(cluster, key);
-                if (!value)
+                if (!value || providers_are_used(value))
                         continue;
                 bool is_needed =
                         (cluster->is_kraft && asked) || is_any_broker_without(cluster, key, value);
@@ -169,7 +170,7 @@ static bool is_over(const KafkaCluster *cluster, const MrPairs *wanted, const ch
         int at = find_shared(key);
 
         if (at < 0 || (!value && !shared[at].own))
-                return !value;
+                return !value || providers_are_used(value);
         value = value ? value : shared[at].own;
         return !mr_is_empty(id) && now &&
                mr_streq(option_as_reported(cluster->arena, key, value, now), now);
@@ -238,6 +239,7 @@ static void add_of_broker(const KafkaCluster *cluster, const MrPairs *wanted, co
                           MrParts *parts) {
         for (size_t i = 0; i < wanted->n; i++)
                 if (find_shared(wanted->items[i].key) < 0 &&
+                    !providers_are_used(wanted->items[i].value) &&
                     !retention_of_broker(wanted->items[i].key))
                         add_broker_setting(cluster, node, &wanted->items[i], parts);
         add_lifted_limits(cluster, wanted, node, parts);

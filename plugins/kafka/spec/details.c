@@ -7,7 +7,7 @@
 #define NODE_DETAILS                                                                               \
         DETAIL("podSet", metadata_template, MR_POD, "The StrimziPodSet."),                         \
                 DETAIL("pod", node_pod_template, 0, "The pod of each node."),                      \
-                DETAIL("kafkaContainer", container_template, MR_POD, "The container of Kafka."),   \
+                DETAIL("kafkaContainer", node_container_template, 0, "The container of Kafka."),   \
                 DETAIL("initContainer", container_template, MR_POD,                                \
                        "The init container that reads the rack and addresses."),                   \
                 DETAIL("perPodService", service_template, MR_SERVICE,                              \

@@ -372,20 +372,19 @@ static void a_supplied_jar_is_used_unless_the_image_has_it(void **state) {
         _cleanup_(failure_done) Failure failure = {};
         _cleanup_(launch_done) Launch lacks = image_of(p), has = image_of(p);
         _cleanup_(text_free) char *store = text_format("%s/gills", p->directory);
-        _cleanup_(text_free) char *wanted = text_format(
-                "java -cp %s/*:%s/supplied/gills/gills-1.jar a.Main", p->libs, p->directory);
+        _cleanup_(text_free) char *wanted =
+                text_format("java -cp %s/*:%s/supplied/gills/* a.Main", p->libs, p->directory);
 
         assert_int_equal(mkdir(store, 0700), 0);
         touch(store, "gills-1.jar");
-        assert_int_equal(image_supply(p->directory, "absent", p->directory, &failure), 0);
-        assert_int_equal(image_supply(p->directory, "gills", p->directory, &failure), 0);
+        assert_int_equal(image_supply(p->directory, "absent,gills", p->directory, &failure), 0);
         image_adapt(p->directory, &lacks);
         command_is(java_command, &lacks, wanted);
         _cleanup_(text_free) char *found = jar_find(&lacks, "gills");
         assert_non_null(found);
         touch(p->libs, "gills-2.jar");
         image_adapt(p->directory, &has);
-        assert_null(has.extras);
+        assert_int_equal(has.supplied.n, 0);
 }
 
 static void a_supplied_agent_is_found_last_and_is_no_library(void **state) {
@@ -398,7 +397,7 @@ static void a_supplied_agent_is_found_last_and_is_no_library(void **state) {
         touch(store, "spy-1.jar");
         assert_int_equal(image_supply_agent(p->directory, "spy", p->directory, &failure), 0);
         image_adapt(p->directory, &launch);
-        assert_null(launch.extras);
+        assert_int_equal(launch.supplied.n, 0);
         _cleanup_(text_free) char *supplied = jar_find(&launch, "spy");
         assert_non_null(strstr(supplied, "/supplied-agents/spy/spy-1.jar"));
         touch(p->libs, "spy-2.jar");

@@ -19,6 +19,7 @@ unit_tests += [
   'plugins/operand-listeners',
   'plugins/operand-logging',
   'plugins/operand-options',
+  'plugins/operand-providers',
   'plugins/operand-quorum',
   'plugins/operand-retention',
   'plugins/operand-rules',

@@ -1,0 +1,58 @@
+#include "providers.h"
+
+#include <string.h>
+
+#include "plugins/common/java/providers.h"
+#include "plugins/common/java/variables.h"
+#include "plugins/kafka/cluster/objects.h"
+
+static bool uses(const char *value, const char *alias) {
+        for (const char *at = value; at && (at = strstr(at, "${")); at += 2)
+                if (mr_starts_with(at + 2, alias) && at[2 + strlen(alias)] == ':')
+                        return true;
+        return false;
+}
+
+bool providers_are_used(const char *value) {
+        for (const MrPair *provider = strimzi_providers; provider->key; provider++)
+                if (uses(value, provider->key))
+                        return true;
+        return false;
+}
+
+static bool add(const KafkaCluster *cluster, MrPair provider, Workspace *space,
+                ServerProperties *properties) {
+        MrArena *arena = cluster->arena;
+        const char *key = provider_key(arena, provider.key);
+        MrStrings used = provider_placeholders(arena, provider.key, &properties->all, NULL);
+
+        if (used.n == 0 || mr_pairs_get(&properties->all, key))
+                return false;
+        if (mr_streq(provider.key, SECRETS_ALIAS) && !java_is_in_container(cluster->facts))
+                provider.value = provider_link(space, provider.value, &used);
+        provider_add(arena, &properties->all, provider, "");
+        mr_pairs_set(arena, &properties->restart, key, provider.value);
+        return true;
+}
+
+int providers_add(const KafkaCluster *cluster, const KafkaNode *node, ServerProperties *properties,
+                  MrError *err) {
+        Workspace space = workspace_of(cluster->resource, cluster->facts, cluster->parts);
+        const MrTree *container = kafka_template(cluster, node, "kafkaContainer");
+        bool reads_variables = false;
+
+        for (const MrPair *provider = strimzi_providers; provider->key; provider++)
+                if (add(cluster, *provider, &space, properties))
+                        reads_variables |= mr_streq(provider->key, ENV_ALIAS);
+        if (java_is_in_container(cluster->facts))
+                return 0;
+        if (!reads_variables && mr_tree_size(mr_tree_get(container, "env")) > 0)
+                java_warn(
+                        cluster->parts, "IgnoredOption",
+                        "template.kafkaContainer.env has no effect on a host unless an option has "
+                        "${" ENV_ALIAS ":NAME}; use jvmOptions for options of Java");
+        int r = reads_variables ? workspace_add_variables(&space, container, err) : 0;
+        if (r >= 0 && space.links.n + space.variables.n > 0)
+                workspace_add_parts(&space, node->name);
+        return r;
+}

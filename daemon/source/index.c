@@ -8,15 +8,27 @@
 
 #define FILE_PREFIX "file:"
 
-int source_index_init(SourceIndex *index, const Registry *registry, Store *store, MrError *err) {
+struct SourceIndex {
+        const Registry *registry; /* borrowed, like the store */
+        Store *store;
+        /* map path → map key → whether the version of the file that was accepted last has it.
+         * Entries may be outdated, but none is missing. */
+        MrTree *stored;
+        MrTree *parsed; /* map path → map key → line, or the error as a negative errno */
+};
+
+int source_index_new(const Registry *registry, Store *store, SourceIndex **ret, MrError *err) {
         _cleanup_resources_ StoreResources all = {};
 
+        int r = store_list(store, NULL, NULL, &all, err);
+        if (r < 0)
+                return r;
+        SourceIndex *index = *ret = mr_new(SourceIndex, 1);
         *index = (SourceIndex){.registry = registry,
                                .store = store,
                                .stored = mr_tree_new_map(),
                                .parsed = mr_tree_new_map()};
-        int r = store_list(store, NULL, NULL, &all, err);
-        for (size_t i = 0; r >= 0 && i < all.n; i++) {
+        for (size_t i = 0; i < all.n; i++) {
                 const StoreResource *resource = &all.items[i];
                 if (!mr_starts_with(resource->source, FILE_PREFIX))
                         continue;
@@ -28,10 +40,16 @@ int source_index_init(SourceIndex *index, const Registry *registry, Store *store
         return r;
 }
 
-void source_index_done(SourceIndex *index) {
+void source_index_free(SourceIndex *index) {
+        if (!index)
+                return;
         mr_tree_free(index->stored);
         mr_tree_free(index->parsed);
-        *index = (SourceIndex){};
+        free(index);
+}
+
+const char *source_index_path(const SourceIndex *index, size_t i) {
+        return i < mr_tree_size(index->stored) ? mr_tree_key(index->stored, i) : NULL;
 }
 
 MrTree *source_index_keys(const Documents *documents) {

@@ -6,19 +6,14 @@
 #include "io/documents.h"
 #include "store/store.h"
 
-typedef struct SourceIndex {
-        const Registry *registry; /* borrowed, like the store */
-        Store *store;
-        /* map path → map key → whether the version of the file that was accepted last has it.
-         * Entries may be outdated, but none is missing. */
-        MrTree *stored;
-        MrTree *parsed; /* map path → map key → line, or the error as a negative errno */
-} SourceIndex;
+typedef struct SourceIndex SourceIndex;
 
 /* Lists the store, once. */
-int source_index_init(SourceIndex *index, const Registry *registry, Store *store,
-                      MrError *err) _must_check_;
-void source_index_done(SourceIndex *index);
+int source_index_new(const Registry *registry, Store *store, SourceIndex **ret,
+                     MrError *err) _must_check_;
+void source_index_free(SourceIndex *index);
+/* The files that stored resources came from. Count `i` up from 0 until the result is NULL. */
+const char *source_index_path(const SourceIndex *index, size_t i);
 /* Records that these documents are the accepted version of the file. */
 void source_index_add(SourceIndex *index, const char *path, const Documents *documents);
 /* Whether the accepted version of the file has resources, and has lost none. */
@@ -27,7 +22,7 @@ bool source_index_has_all(const SourceIndex *index, const char *path);
  * without a grace time, or if another file took it over. */
 int source_index_is_stored(const SourceIndex *index, const char *key, const char *path,
                            MrError *err) _must_check_;
-/* The entries of `stored` for the file that are not outdated. The caller
+/* The stored resources of the file, as a map key → whether its accepted version has it. The caller
  * frees the map. */
 int source_index_stored(SourceIndex *index, const char *path, MrTree **ret,
                         MrError *err) _must_check_;

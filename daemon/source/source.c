@@ -27,7 +27,7 @@ struct Source {
         MrTree *changed; /* map path → null: files that may have lost resources */
         MrTree *waiting; /* the same, if those are in a grace time or may be in a refused file */
         MrTree *blocked; /* map path → keys: valid files that the store has refused */
-        SourceIndex index;
+        SourceIndex *index;
         SourceGrace grace;
         int64_t takeover_usec; /* see source_takeover_since() */
         StoreSubscription *subscription;
@@ -53,7 +53,7 @@ Source *source_free(Source *source) {
         mr_tree_free(source->changed);
         mr_tree_free(source->waiting);
         mr_tree_free(source->blocked);
-        source_index_done(&source->index);
+        source_index_free(source->index);
         free(source->directory);
         free(source);
         return NULL;
@@ -122,8 +122,8 @@ static int put_all(Source *source, const char *path, const Documents *documents,
 
         for (size_t i = 0; i < documents->n; i++) {
                 const MrResource *resource = &documents->items[i]->resource;
-                int r = source_takeover_check(&source->index, source->takeover_usec, path, resource,
-                                              err);
+                int r = source_takeover_check(source->store, source->index, source->takeover_usec,
+                                              path, resource, err);
                 if (r < 0)
                         return r;
                 puts[i].object = resource->tree;
@@ -132,7 +132,7 @@ static int put_all(Source *source, const char *path, const Documents *documents,
         int r = store_put_file(source->store, path, puts, documents->n, err);
         if (r < 0)
                 return r;
-        source_index_add(&source->index, path, documents);
+        source_index_add(source->index, path, documents);
         source_log_accepted(path, documents, puts);
         return r;
 }
@@ -182,7 +182,7 @@ static int hand_over(Source *source, const char *key, const char *from, MrError 
                 const MrTree *there;
                 if (mr_streq(path, from))
                         continue;
-                if (source_index_parsed(&source->index, path, &there) < 0)
+                if (source_index_parsed(source->index, path, &there) < 0)
                         unread = path;
                 else if (mr_tree_get(there, key))
                         return accept_refused(source, path, err);
@@ -215,7 +215,7 @@ static int on_expiry(sd_event_source *event_source _unused_, uint64_t usec _unus
 
 static int drop(Source *source, const char *key, const char *path, MrError *err) {
         /* An earlier hand-over takes all resources of the refused file at once. */
-        int r = source_index_is_stored(&source->index, key, path, err);
+        int r = source_index_is_stored(source->index, key, path, err);
         if (r <= 0)
                 return r;
         r = hand_over(source, key, path, err);
@@ -233,12 +233,12 @@ static int drop_missing(Source *source, const char *path, MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *stored = NULL;
         const MrTree *there;
 
-        if (source_index_has_all(&source->index, path) || mr_tree_get(source->blocked, path))
+        if (source_index_has_all(source->index, path) || mr_tree_get(source->blocked, path))
                 return 0;
-        int parsed = source_index_parsed(&source->index, path, &there);
+        int parsed = source_index_parsed(source->index, path, &there);
         if (parsed < 0 && parsed != -ENOENT)
                 return 0;
-        int r = source_index_stored(&source->index, path, &stored, err);
+        int r = source_index_stored(source->index, path, &stored, err);
         for (size_t i = 0; r >= 0 && i < mr_tree_size(stored); i++)
                 if (!mr_tree_bool(mr_tree_at(stored, i), false) &&
                     !mr_tree_get(there, mr_tree_key(stored, i)))
@@ -254,7 +254,7 @@ static int check_emptied(Source *source, const char *path, MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *stored = NULL;
         char *ns, *name;
 
-        int r = source_index_stored(&source->index, path, &stored, err);
+        int r = source_index_stored(source->index, path, &stored, err);
         if (r < 0 || mr_tree_size(stored) == 0)
                 return r;
         _cleanup_free_ char *kind = mr_strdup(mr_tree_key(stored, 0));
@@ -287,7 +287,7 @@ static void on_changed(void *userdata, const char *path, bool is_removed) {
         bool is_read = r >= 0;
 
         /* The end of the burst also forgets the other files that were parsed. */
-        source_index_forget(&source->index, path);
+        source_index_forget(source->index, path);
         (void) sd_event_source_set_enabled(source->drop, SD_EVENT_ONESHOT);
         if (r >= 0 && !is_removed && documents.n == 0)
                 r = check_emptied(source, path, &err);
@@ -313,7 +313,7 @@ static int on_drop(sd_event_source *event_source, void *userdata) {
         (void) event_source;
         source->changed = mr_tree_new_map();
         source->grace.now_sec = now_realtime_sec();
-        source_index_forget(&source->index, NULL);
+        source_index_forget(source->index, NULL);
         for (size_t i = 0; i < mr_tree_size(changed); i++) {
                 const char *path = mr_tree_key(changed, i);
                 _cleanup_error_ MrError err = {};
@@ -321,7 +321,7 @@ static int on_drop(sd_event_source *event_source, void *userdata) {
                 if (r < 0)
                         report_error(source, path, r, &err);
         }
-        source_index_forget(&source->index, NULL);
+        source_index_forget(source->index, NULL);
         return 0;
 }
 
@@ -379,7 +379,7 @@ int source_new(sd_event *event, const char *directory, const Registry *registry,
         source->waiting = mr_tree_new_map();
         source->blocked = mr_tree_new_map();
         source->directory = mr_strdup(directory);
-        int r = source_index_init(&source->index, registry, store, err);
+        int r = source_index_new(registry, store, &source->index, err);
         if (r >= 0)
                 r = make_sources(source, event, err);
         if (r >= 0)
@@ -397,16 +397,16 @@ static int drop_vanished(Source *source, MrError *err) {
         _cleanup_free_ char *prefix = mr_strf("%s/", source->directory);
         int r = 0;
 
-        for (size_t i = 0; i < mr_tree_size(source->index.stored); i++) {
-                const char *path = mr_tree_key(source->index.stored, i);
+        for (size_t i = 0; source_index_path(source->index, i); i++) {
+                const char *path = source_index_path(source->index, i);
                 if (mr_starts_with(path, prefix) && access(path, F_OK) < 0 && errno == ENOENT)
                         mr_tree_set(gone, path, NULL);
         }
         source->grace.now_sec = now_realtime_sec();
-        source_index_forget(&source->index, NULL);
+        source_index_forget(source->index, NULL);
         for (size_t i = 0; r >= 0 && i < mr_tree_size(gone); i++)
                 r = drop_missing(source, mr_tree_key(gone, i), err);
-        source_index_forget(&source->index, NULL);
+        source_index_forget(source->index, NULL);
         return r;
 }
 

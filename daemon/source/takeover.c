@@ -65,13 +65,12 @@ static int check_other_file(SourceIndex *index, const StoreResource *stored, con
                        (unsigned) mr_tree_get_int(there, key, 0));
 }
 
-int source_takeover_check(SourceIndex *index, int64_t since_usec, const char *path,
+int source_takeover_check(Store *store, SourceIndex *index, int64_t since_usec, const char *path,
                           const MrResource *resource, MrError *err) {
         _cleanup_resource_ StoreResource stored = {};
         int r = 0;
 
-        if (store_get(index->store, resource->kind->name, resource->ns, resource->name, &stored,
-                      NULL) < 0)
+        if (store_get(store, resource->kind->name, resource->ns, resource->name, &stored, NULL) < 0)
                 return 0;
         if (mr_starts_with(stored.source, "file:"))
                 r = check_other_file(index, &stored, path, err);

@@ -8,5 +8,5 @@
  * the epoch. */
 int64_t source_takeover_since(Store *store);
 /* Fails, with the position in the file, if it may not. */
-int source_takeover_check(SourceIndex *index, int64_t since_usec, const char *path,
+int source_takeover_check(Store *store, SourceIndex *index, int64_t since_usec, const char *path,
                           const MrResource *resource, MrError *err) _must_check_;

@@ -114,6 +114,8 @@ def previews():
                              ("list set-aside", 0, "older-c-a-2"), ("list approvals", 0, "Nothing waits")]:
         done = millctl(line)
         assert (done.returncode, writes) == (code, []) and text in done.stdout, (done, writes)
+    ANSWERS["version"] = {"millrace": "0.1.0"}
+    assert "too old" in millctl("delete kafka c --dry-run").stdout
 
 
 check, build = sys.argv[1:]

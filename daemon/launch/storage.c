@@ -85,7 +85,7 @@ static int fail_empty(const char *path, Failure *failure) {
                 path,
                 getenv("KUBERNETES_SERVICE_HOST")
                         ? "the annotation strimzi.io/delete-pod-and-pvc=true on its pod"
-                        : "'millctl renew'");
+                        : "'millctl start-empty'");
 }
 
 static int known_check(const char *path, Failure *failure) {

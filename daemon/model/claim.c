@@ -71,7 +71,7 @@ static const char *problem_of(const MrFacts *facts, const char *ns, const MrVolu
 
 const char *mr_claim_problem(const MrFacts *facts, const char *ns, const MrVolume *volume,
                              MrArena *arena) {
-        _cleanup_free_ char *how = mr_strf("millctl renew %s", volume->node);
+        _cleanup_free_ char *how = mr_strf("millctl start-empty %s", volume->node);
 
         return problem_of(facts, ns, volume, how, arena);
 }

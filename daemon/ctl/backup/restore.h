@@ -1,6 +1,6 @@
 #pragma once
 
-/* What `restore`, `review` and `host takeover` share. */
+/* What `restore`, `review` and `host promote` share. */
 
 #include "ctl/ctl.h"
 #include "io/backup-files.h"

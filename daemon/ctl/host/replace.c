@@ -147,8 +147,8 @@ static void broker_give_up(Ctl *ctl, const MrTree *broker, const char *host) {
                         return;
                 (void) usleep(RENEWAL_PAUSE_USEC);
         }
-        fprintf(ctl->out, "If %s does not start, run 'millctl renew %s -n %s --lose-data'.\n", node,
-                node, ns);
+        fprintf(ctl->out, "If %s does not start, run 'millctl start-empty %s -n %s --lose-data'.\n",
+                node, node, ns);
 }
 
 int host_replace(Ctl *ctl, char **words, size_t n _unused_, MrError *err) {

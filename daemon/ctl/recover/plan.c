@@ -47,7 +47,7 @@ static int best_choose(Recovery *recovery, MrError *err) {
                 return 0;
         return mr_fail(err, MR_INVALID, NULL,
                        "no node of %s has the metadata log; bring a disk back, or start without "
-                       "topics with 'millctl renew NODE' for each node",
+                       "topics with 'millctl start-empty NODE' for each node",
                        recovery->cluster);
 }
 
@@ -80,7 +80,7 @@ int recovery_decide(Recovery *recovery, MrError *err) {
                 return 0;
         return mr_fail(err, MR_INVALID, NULL,
                        "%zu of %zu controllers of %s have their metadata log, so the quorum needs "
-                       "no recovery; for a lost disk, use 'millctl renew NODE'",
+                       "no recovery; for a lost disk, use 'millctl start-empty NODE'",
                        recovery->n_voters - recovery->n_lost_voters, recovery->n_voters,
                        recovery->cluster);
 }

@@ -1,7 +1,7 @@
 #pragma once
 
-/* `millctl recover`. It runs the script millrace-recover beside each node, through the user's own
- * login, because the daemon's key must not be able to read or replace a node's data. */
+/* `millctl recover-quorum`. It runs the script millrace-recover beside each node, through the
+ * user's own login, because the daemon's key must not be able to read or replace a node's data. */
 
 #include "ctl/host/hosts.h"
 

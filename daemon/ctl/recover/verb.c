@@ -1,5 +1,5 @@
-/* millctl recover. Lost nodes are held throughout, and the copy of the log becomes theirs only at
- * the end. So an interrupted run starts no empty broker, and can be repeated. */
+/* millctl recover-quorum. Lost nodes are held throughout, and the copy of the log becomes theirs
+ * only at the end. So an interrupted run starts no empty broker, and can be repeated. */
 
 #include <errno.h>
 #include <fcntl.h>
@@ -101,10 +101,11 @@ static int cluster_check(const Recovery *recovery, MrError *err) {
                                "millraced does not know the nodes of %s yet; see 'millctl plan'",
                                recovery->cluster);
         if (!mr_streq(host_text(recovery->described, "status.kafkaMetadataState"), "KRaft"))
-                return mr_fail(err, MR_INVALID, NULL,
-                               "%s has no KRaft controllers; for a lost disk, use 'millctl renew "
-                               "NODE'",
-                               recovery->cluster);
+                return mr_fail(
+                        err, MR_INVALID, NULL,
+                        "%s has no KRaft controllers; for a lost disk, use 'millctl start-empty "
+                        "NODE'",
+                        recovery->cluster);
         return 0;
 }
 
@@ -303,7 +304,7 @@ int verb_recover_quorum(Ctl *ctl) {
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 
         if (ctl->options.n_arguments != 1)
-                return ctl_misused(ctl, "name one cluster: millctl recover my-cluster");
+                return ctl_misused(ctl, "name one cluster: millctl recover-quorum my-cluster");
         ctl->options.yes |= ctl->options.lose_data;
         recovery.cluster = ctl->options.arguments[0];
         if (nodes_find(&recovery, &err) < 0 || disks_read(&recovery, &err) < 0 ||

@@ -39,9 +39,10 @@ static int save(Engine *engine, Tracked *tracked, const MrTree *status, MrError 
 }
 
 static int fail_unlisted(const Tracked *tracked, const char *token, MrError *err) {
-        return mr_fail(err, MR_INVALID, NULL,
-                       "%s has no approval with the token %.32s; 'millctl approve' lists them",
-                       tracked->key, token);
+        return mr_fail(
+                err, MR_INVALID, NULL,
+                "%s has no approval with the token %.32s; 'millctl list approvals' shows them",
+                tracked->key, token);
 }
 
 int engine_approve(Engine *engine, const char *kind, const char *ns, const char *name,

@@ -102,7 +102,7 @@ int host_brain_admit(const char *root, const MrTree *caller, MrError *err) {
                        "the millraced on %s (id %.8s, term %" PRId64
                        ") manages this host, and this "
                        "one has term %" PRId64 "; use the other and stop this one, or take over "
-                       "with 'millctl host takeover' on a standby, else with 'millctl restore'",
+                       "with 'millctl host promote' on a standby, else with 'millctl restore'",
                        mr_tree_get_string(kept, "name"), mr_tree_get_string(kept, "id"),
                        term_of(kept), term_of(caller));
 }

@@ -246,7 +246,7 @@ void sim_disk_add_facts(const Sim *sim, MrTree *answer);
 void sim_quorum_format(Sim *sim, const SimNode *node);
 /* All its disks are gone: the next controllers found a new quorum. */
 void sim_quorum_forget(Sim *sim);
-/* What `millctl recover` does to the new disk of a lost voter. */
+/* What `millctl recover-quorum` does to the new disk of a lost voter. */
 void sim_quorum_recover(Sim *sim, const SimNode *node);
 bool sim_quorum_has(const Sim *sim, const SimNode *node); /* it votes */
 size_t sim_quorum_size(const Sim *sim);

@@ -157,7 +157,7 @@ static void the_advice_fits_where_the_node_runs(void **state) {
         assert_int_equal(storage_check(&launch, &on_host), -1);
         assert_non_null(strstr(in_pod.text, "strimzi.io/delete-pod-and-pvc=true on its pod"));
         assert_null(strstr(in_pod.text, "millctl"));
-        assert_non_null(strstr(on_host.text, "'millctl renew'"));
+        assert_non_null(strstr(on_host.text, "'millctl start-empty'"));
 }
 
 static void a_directory_is_no_data(void **state) {

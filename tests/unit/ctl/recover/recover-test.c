@@ -1,4 +1,4 @@
-/* Which survivor `millctl recover` starts from, and when it refuses. */
+/* Which survivor `millctl recover-quorum` starts from, and when it refuses. */
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -69,7 +69,7 @@ static void a_new_term_keeps_the_previous_copy_and_refuses_the_old_daemon(void *
         assert_int_equal(send_part(f, 2, 0, "next", NULL), 0);
         assert_int_equal(send_part(f, 2, 0, "last", NULL), 0);
         expect_error(send_part(f, 1, 0, "late", &err), &err, MR_TRANSIENT, "manages this host");
-        expect_error(send_part(f, 1, 0, "late", &err), &err, MR_TRANSIENT, "millctl host takeover");
+        expect_error(send_part(f, 1, 0, "late", &err), &err, MR_TRANSIENT, "millctl host promote");
         assert_true(shell_says(f, HOLDS(".copy", "last") " && " HOLDS(".previous", "past")));
 }
 

@@ -71,7 +71,7 @@ static void an_empty_disk_of_a_known_node_stops_it(void **state _unused_) {
         known_volume(&w);
         see_claims(&w, "{\"default/data-n\": {" OURS ", \"prepared\": true, \"lost\": true}}");
         assert_non_null(strstr(why_pending(&w), "the disk of a known node is empty: data-n"));
-        assert_non_null(strstr(why_pending(&w), "millctl renew n"));
+        assert_non_null(strstr(why_pending(&w), "millctl start-empty n"));
 }
 
 static void a_disk_that_is_gone_is_as_good_as_empty(void **state _unused_) {

@@ -33,6 +33,7 @@ struct MrFacts {
         MrPairs secrets;     /* "name/key" → value */
         MrPairs annotations; /* the same */
         MrPairs remembered;
+        MrTree *stored;   /* a map; see facts-stored.c */
         MrPairs *lookups; /* see facts_lookups() */
         SeenNode *nodes;  /* sorted by name */
         size_t n_nodes, allocated_nodes;

@@ -52,7 +52,10 @@ MrTree *facts_to_tree(const MrFacts *facts) {
         mr_tree_set_string(tree, "namespace", facts->ns);
         mr_tree_set(tree, "secrets", mr_pairs_tree(&facts->secrets));
         mr_tree_set(tree, "annotations", mr_pairs_tree(&facts->annotations));
-        mr_tree_set(tree, "remembered", mr_pairs_tree(&facts->remembered));
+        MrTree *remembered = mr_tree_set(tree, "remembered", mr_pairs_tree(&facts->remembered));
+        for (size_t i = 0; i < mr_tree_size(facts->stored); i++)
+                mr_tree_set_string(remembered, mr_tree_key(facts->stored, i),
+                                   mr_facts_remembered(facts, mr_tree_key(facts->stored, i)));
         MrTree *nodes = mr_tree_need_list(tree, "nodes");
         for (size_t i = 0; i < facts->n_nodes; i++) {
                 MrTree *node = mr_tree_append(nodes, tree_of_node(mr_facts_node_at(facts, i)));

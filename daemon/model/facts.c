@@ -17,6 +17,7 @@ MrFacts *facts_new(int64_t now_sec, const char *platform) {
         MrFacts *facts = mr_new(MrFacts, 1);
 
         facts->arena = mr_arena_new();
+        facts->stored = mr_tree_new_map();
         facts->now = now_sec;
         facts->platform = mr_arena_strdup(facts->arena, platform);
         facts->lookups = mr_arena_new_array(facts->arena, MrPairs, 1);
@@ -33,6 +34,7 @@ MrFacts *facts_free(MrFacts *facts) {
         free(facts->nodes);
         free(facts->decoded->items);
         mr_tree_free(facts->system);
+        mr_tree_free(facts->stored);
         mr_arena_wipe(facts->arena);
         free(facts);
         return NULL;
@@ -374,10 +376,6 @@ const char *mr_facts_domain(const MrFacts *facts) {
         const char *domain = mr_tree_get_string(facts->host, "domain");
 
         return domain ? domain : "cluster.local";
-}
-
-const char *mr_facts_remembered(const MrFacts *facts, const char *key) {
-        return mr_pairs_get(&facts->remembered, key);
 }
 
 void facts_set_certificate_memo(MrFacts *facts, struct CertificateMemo *memo) {

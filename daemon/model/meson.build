@@ -11,6 +11,7 @@ library_sources += files(
   'fact-table.c',
   'facts-claims.c',
   'facts-nodes.c',
+  'facts-stored.c',
   'facts-tree.c',
   'facts.c',
   'foreign.c',

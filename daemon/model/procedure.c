@@ -5,14 +5,25 @@
 #include <inttypes.h>
 
 #include "quantity.h"
+#include "stored.h"
 #include "str.h"
 
 MrTree *mr_procedure_stored(const MrFacts *facts) {
-        return mr_json_parse(mr_facts_remembered(facts, MR_PROCEDURE_KEY));
+        const MrTree *record = mr_facts_stored(facts, MR_PROCEDURE_KEY);
+
+        return record ? mr_tree_copy(record) : NULL;
+}
+
+const MrTree *mr_procedure_data(const MrFacts *facts, const MrProcedureKind *kind) {
+        const MrTree *record = mr_facts_stored(facts, MR_PROCEDURE_KEY);
+
+        return mr_streq(mr_tree_get_string(record, "kind"), kind->name)
+                       ? mr_tree_get(record, "data")
+                       : NULL;
 }
 
 /* An unknown value was surely not meant to let the work go on. */
-static MrProcedureRequest request_of(const MrResource *resource) {
+MrProcedureRequest mr_procedure_request(const MrResource *resource) {
         const char *value = mr_pairs_get(&resource->annotations, MR_PROCEDURE_ANNOTATION);
 
         if (!value)
@@ -48,7 +59,7 @@ static bool take_record(MrProcedure *procedure, const MrProcedureKind *kind, con
 
 MrProcedure mr_procedure_read(const MrProcedureKind *kind, const MrResource *resource,
                               const MrFacts *facts, MrParts *parts) {
-        MrProcedure procedure = {.request = request_of(resource)};
+        MrProcedure procedure = {.request = mr_procedure_request(resource)};
         MrTree *record = mr_procedure_stored(facts);
 
         if (!record || take_record(&procedure, kind, mr_parts_own(parts, record)) ||

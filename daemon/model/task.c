@@ -1,16 +1,15 @@
 #include "task.h"
 
-#include "str.h"
+#include "stored.h"
 
 const MrTree *mr_computed(const MrFacts *facts, const char *key) {
         return mr_tree_get(mr_facts_view(facts, MR_COMPUTED_VIEW), key);
 }
 
 MrTree *mr_status_stored(const MrFacts *facts, const MrResource *resource) {
-        _cleanup_free_ char *key =
-                mr_resource_key(resource->kind->name, resource->ns, resource->name);
+        const MrTree *status = mr_facts_status(facts, resource);
 
-        return mr_json_parse(mr_facts_remembered(facts, key));
+        return status ? mr_tree_copy(status) : NULL;
 }
 
 bool mr_task_owns(const MrResource *task, const MrTree *object) {

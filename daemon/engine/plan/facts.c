@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "model/facts-stored.h"
 #include "private.h"
 #include "reconcile/order/stops.h"
 #include "sdk/claim.h"
@@ -51,19 +52,15 @@ static int add_records(Planner *planner, RecordQuery query, MrFacts *facts, MrEr
 /* The tracked document has the status only as of the last change of its spec. */
 static void add_quorum(Planner *planner, const MrResource *resource, MrFacts *facts) {
         _cleanup_resource_ StoreResource stored = {};
-        _cleanup_buf_ MrBuf text = {};
 
         if (!resource->kind->status || !mr_field_find(resource->kind->status, MR_QUORUM_KEY))
                 return;
         /* The resource of a preview may not be stored. */
         (void) store_get(planner->args->store, resource->kind->name, resource->ns, resource->name,
                          &stored, NULL);
-        const MrTree *quorum = mr_tree_find(stored.tree ? stored.tree : resource->tree,
-                                            "status." MR_QUORUM_KEY, false);
-        if (!quorum)
-                return;
-        mr_json_write(quorum, 0, &text);
-        facts_remember(facts, MR_QUORUM_KEY, mr_buf_text(&text));
+        facts_store(facts, MR_QUORUM_KEY,
+                    mr_tree_find(stored.tree ? stored.tree : resource->tree,
+                                 "status." MR_QUORUM_KEY, false));
 }
 
 /* The names of a resource's nodes and authorities begin with its own, and the record of a claim

@@ -1,11 +1,11 @@
 #include "cancel.h"
 
 #include "model/overrides.h"
-#include "sdk/annotation.h"
+#include "sdk/stored.h"
 
 bool cancel_is_override(const MrResource *resource) {
         return override_of(resource->tree, MR_PROCEDURE_ANNOTATION) &&
-               mr_streq(mr_pairs_get(&resource->annotations, MR_PROCEDURE_ANNOTATION), "cancel");
+               mr_procedure_request(resource) == MR_PROCEDURE_CANCEL;
 }
 
 /* Returns false if an operand fails or has a procedure. */

@@ -7,6 +7,7 @@
 #include "compute.h"
 #include "engine/queue/queue.h"
 #include "model/annotations.h"
+#include "model/facts-stored.h"
 #include "reconcile/order/gates.h"
 #include "reconcile/readiness.h"
 #include "sdk/request.h"
@@ -48,15 +49,6 @@ static bool is_same(const MrTree *a, const MrTree *b) {
         return true;
 }
 
-static void add_fact(MrFacts *facts, const char *key, const MrTree *value) {
-        _cleanup_buf_ MrBuf text = {};
-
-        if (!value)
-                return;
-        mr_json_write(value, 0, &text);
-        facts_remember(facts, key, mr_buf_text(&text));
-}
-
 static int add_tasks(Procedures *procedures, const Tracked *cluster, MrFacts *facts, MrError *err) {
         for (const MrKind *const *kind = registry_kinds(procedures->args->registry); *kind;
              kind++) {
@@ -74,7 +66,7 @@ static int add_tasks(Procedures *procedures, const Tracked *cluster, MrFacts *fa
                                         : 0;
                         if (r < 0)
                                 return r;
-                        add_fact(facts, key, mr_tree_get(stored.tree, "status"));
+                        facts_store(facts, key, mr_tree_get(stored.tree, "status"));
                 }
         }
         return 0;
@@ -90,7 +82,7 @@ static void add_requests(ProcedureState *state, MrFacts *facts) {
                 else
                         mr_tree_append(list, mr_tree_copy(mr_tree_get(entry, "request")));
         }
-        add_fact(facts, MR_TENANT_REQUESTS, mr_tree_size(list) > 0 ? list : NULL);
+        facts_store(facts, MR_TENANT_REQUESTS, mr_tree_size(list) > 0 ? list : NULL);
 }
 
 static int load(Procedures *procedures, Tracked *cluster, MrFacts *facts, MrError *err) {
@@ -99,14 +91,14 @@ static int load(Procedures *procedures, Tracked *cluster, MrFacts *facts, MrErro
         int r = store_get_key(procedures->args->store, cluster->key, &stored, err);
         if (r < 0)
                 return r;
-        const MrTree *status = mr_tree_get(stored.tree, "status"),
-                     *record = mr_tree_get(status, MR_PROCEDURE_KEY);
+        MrTree *status = mr_tree_get(stored.tree, "status"),
+               *record = mr_tree_get(status, MR_PROCEDURE_KEY);
         ProcedureState *state = TRACKED_STATE(cluster->procedure);
         state->is_saved = state->is_saved && is_same(record, state->record);
         mr_tree_free(state->record);
         state->record = mr_tree_type(record) == MR_TREE_MAP ? mr_tree_copy(record) : NULL;
-        add_fact(facts, MR_SPECIFIED_KEY, mr_tree_get(status, MR_SPECIFIED_KEY));
-        add_fact(facts, cluster->key, status);
+        facts_store(facts, MR_SPECIFIED_KEY, mr_tree_get(status, MR_SPECIFIED_KEY));
+        facts_store(facts, cluster->key, status);
         add_requests(state, facts);
         if (!record)
                 computing_done(&state->computing);
@@ -139,7 +131,7 @@ int procedures_add_facts(Procedures *procedures, const MrResource *resource, MrF
         if (r < 0)
                 return r;
         const ProcedureState *state = cluster->procedure;
-        add_fact(facts, MR_PROCEDURE_KEY, state->record);
+        facts_store(facts, MR_PROCEDURE_KEY, state->record);
         if (owner != resource &&
             (workqueue_failures(cluster) >= FAILURES_MAX || resource_is_paused(owner)))
                 facts_remember(facts, MR_PROCEDURE_UNSAVED, "true");

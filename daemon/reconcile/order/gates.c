@@ -6,6 +6,7 @@
 #include "pace.h"
 #include "reconcile/report/advice.h"
 #include "records.h"
+#include "sdk/stored.h"
 #include "str.h"
 #include "unreadable.h"
 
@@ -205,7 +206,7 @@ static const char *stop_waits(Plan *plan, const MrNodeHealth *health) {
 
 /* A procedure may need the restart of a broken node to go on, so its lock spares that one. */
 static const char *lock_waits(const PlanInput *input, Plan *plan, const MrNodeHealth *health) {
-        _cleanup_(mr_tree_freep) MrTree *record = mr_procedure_stored(input->facts);
+        const MrTree *record = mr_facts_stored(input->facts, MR_PROCEDURE_KEY);
 
         if (!mr_procedure_locks(record) || !health || !health->is_ready || health->has_expired)
                 return NULL;

@@ -6,7 +6,9 @@
 #include <string.h>
 
 #include "claim.h"
+#include "migration.h"
 #include "procedure.h"
+#include "sdk/stored.h"
 #include "str.h"
 
 #define MEMBERS_MAX 255
@@ -98,8 +100,7 @@ static int64_t size_by_claims(const MrResource *resource, const MrFacts *facts, 
 /* The size changes only if a user has changed `replicas`. That rules out an old backup, and a
  * change that waited under a version that could not make it. */
 static bool confirm(EnsemblePlan *plan, const MrFacts *facts) {
-        _cleanup_(mr_tree_freep) MrTree *record =
-                mr_json_parse(mr_facts_remembered(facts, MR_QUORUM_KEY));
+        const MrTree *record = mr_facts_stored(facts, MR_QUORUM_KEY);
         const MrTree *sizes = mr_tree_get(record, ENSEMBLE_SIZES_KEY);
         int64_t low = mr_tree_int(mr_tree_at(sizes, 0), 0),
                 high = mr_tree_int(mr_tree_at(sizes, 1), low);
@@ -115,16 +116,14 @@ static bool confirm(EnsemblePlan *plan, const MrFacts *facts) {
 
 static EnsembleHold find_hold(const EnsemblePlan *plan, const MrResource *resource,
                               const MrFacts *facts) {
-        _cleanup_(mr_tree_freep) MrTree *procedure = mr_procedure_stored(facts);
         const char *storage =
                 mr_tree_string(mr_tree_find(resource->tree, "spec.zookeeper.storage.type", false));
 
         if (mr_streq(storage, "ephemeral") && least(plan->size, plan->asked) < 3)
                 return ENSEMBLE_EPHEMERAL;
-        if (mr_starts_with(mr_tree_get_string(procedure, "kind") ?: "", "Migrat"))
+        if (mr_procedure_data(facts, &migration_kind))
                 return ENSEMBLE_MIGRATES;
-        return mr_pairs_get(&resource->annotations, MR_PROCEDURE_ANNOTATION) ? ENSEMBLE_PAUSED
-                                                                             : ENSEMBLE_FREE;
+        return mr_procedure_request(resource) != MR_PROCEDURE_RUN ? ENSEMBLE_PAUSED : ENSEMBLE_FREE;
 }
 
 EnsemblePlan ensemble_plan(const MrResource *resource, const MrFacts *facts) {

@@ -7,6 +7,7 @@
 #include "owner.h"
 #include "plugins/common/version.h"
 #include "storage.h"
+#include "stored.h"
 
 static const MrPhase phases[] = {
         [MIGRATION_CHECKING] = {"Checking"},
@@ -34,7 +35,7 @@ MetadataMode migration_mode(const MrTree *settings) {
 
 bool migration_is_abandoned(const MrResource *resource) {
         return mr_streq(mr_pairs_get(&resource->annotations, KRAFT_ANNOTATION), "disabled") ||
-               mr_streq(mr_pairs_get(&resource->annotations, MR_PROCEDURE_ANNOTATION), "cancel");
+               mr_procedure_request(resource) == MR_PROCEDURE_CANCEL;
 }
 
 /* --- what exists */

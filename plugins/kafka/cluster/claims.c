@@ -11,7 +11,7 @@
 #include "sdk/approval.h"
 #include "sdk/aside.h"
 #include "sdk/owner.h"
-#include "sdk/task.h"
+#include "sdk/stored.h"
 #include "volumes.h"
 
 #define STATUS_KEY "droppedClaims"
@@ -269,8 +269,7 @@ static void warn_of_set_aside(const KafkaCluster *cluster, MrParts *parts) {
 void claims_judge(KafkaCluster *cluster, MrDesired *out) {
         if (cluster->resource->is_deleted)
                 return;
-        _cleanup_(mr_tree_freep) MrTree *status =
-                mr_status_stored(cluster->facts, cluster->resource);
+        const MrTree *status = mr_facts_status(cluster->facts, cluster->resource);
         const MrTree *stored = mr_tree_get(status, STATUS_KEY);
         MrPairs claims =
                 storage_claims(cluster->arena, cluster->facts,

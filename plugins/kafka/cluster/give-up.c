@@ -12,6 +12,7 @@
 #include "claim-fact.h"
 #include "plugins/common/nodes/pools.h"
 #include "sdk/approval.h"
+#include "sdk/stored.h"
 
 #define SKIP_ANNOTATION "strimzi.io/skip-broker-scaledown-check"
 
@@ -30,8 +31,7 @@ static bool has_pool(const KafkaCluster *cluster, const char *node, int64_t id) 
                         return true;
         if (n > 0 || !mr_streq(node, name_in(cluster, "kafka", id)))
                 return false;
-        _cleanup_(mr_tree_freep) MrTree *specified =
-                mr_json_parse(mr_facts_remembered(cluster->facts, MR_SPECIFIED_KEY));
+        const MrTree *specified = mr_facts_stored(cluster->facts, MR_SPECIFIED_KEY);
         return !specified || mr_tree_has_string(specified, kafka_id_text(cluster, id)) ||
                !mr_facts_node(cluster->facts, node) ||
                mr_facts_node(cluster->facts, node)->state == MR_NODE_ABSENT;

@@ -9,14 +9,13 @@
 #include <string.h>
 
 #include "plugins/kafka/config/entity.h"
-#include "sdk/task.h"
+#include "sdk/stored.h"
 
 #define SCOPE "registration/"
 #define STATUS_KEY "registeredNodeIds"
 
 static void add_remembered(const KafkaCluster *cluster, MrTree *ids) {
-        _cleanup_(mr_tree_freep) MrTree *status =
-                mr_status_stored(cluster->facts, cluster->resource);
+        const MrTree *status = mr_facts_status(cluster->facts, cluster->resource);
         const MrTree *list = mr_tree_get(status, STATUS_KEY);
         KafkaNode node;
 

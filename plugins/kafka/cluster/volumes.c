@@ -5,7 +5,7 @@
 
 #include "plugins/kafka/rebalance/scale-down.h"
 #include "sdk/approval.h"
-#include "sdk/task.h"
+#include "sdk/stored.h"
 
 /* A platform names a directory after its volume, "data-1", or its claim, "data-1-NODE". The path
  * still tells that when the claim is gone. An earlier match is in the path of a storage class. */
@@ -49,8 +49,7 @@ static const char *key_of(const KafkaCluster *cluster, const KafkaNode *node, co
 /* Data moves only off a volume that the status has known as a part of the spec. That rules out an
  * old backup, and a removal that began under a version that did not move data. */
 void volume_recall(const KafkaCluster *cluster, const KafkaNode *node, Storage *volume) {
-        _cleanup_(mr_tree_freep) MrTree *status =
-                mr_status_stored(cluster->facts, cluster->resource);
+        const MrTree *status = mr_facts_status(cluster->facts, cluster->resource);
         const char *mode = mr_pairs_get(&cluster->resource->annotations, SCALE_DOWN_ANNOTATION),
                    *policy = mr_tree_get_string(
                            mr_tree_get(status, SPECIFIED_VOLUMES_KEY),
@@ -76,9 +75,8 @@ static bool is_approved(const KafkaCluster *cluster, const Storage *volume, cons
 
 /* An entry lasts while a node uses the volume, because an emptied one may get a new partition. */
 void volumes_record(const KafkaCluster *cluster, MrTree *status) {
-        _cleanup_(mr_tree_freep) MrTree *stored =
-                                                mr_status_stored(cluster->facts, cluster->resource),
-                                        *entries = mr_tree_new_map();
+        const MrTree *stored = mr_facts_status(cluster->facts, cluster->resource);
+        _cleanup_(mr_tree_freep) MrTree *entries = mr_tree_new_map();
         const MrTree *old = mr_tree_get(stored, SPECIFIED_VOLUMES_KEY);
 
         for (const KafkaNode *node = cluster->nodes; node < cluster->nodes + cluster->n_nodes;

@@ -5,6 +5,7 @@
 
 #include "claim.h"
 #include "ids.h"
+#include "sdk/stored.h"
 
 #include <string.h>
 
@@ -48,8 +49,7 @@ static bool is_emptied(const KafkaCluster *cluster, const KafkaNode *node) {
 /* --- the record */
 
 static KafkaVoters voters_recorded(const KafkaCluster *cluster) {
-        _cleanup_(mr_tree_freep) MrTree *record =
-                mr_json_parse(mr_facts_remembered(cluster->facts, MR_QUORUM_KEY));
+        const MrTree *record = mr_facts_stored(cluster->facts, MR_QUORUM_KEY);
         const MrTree *list = mr_tree_get(record, "voters");
         KafkaVoters voters = {
                 .items = mr_arena_new_array(cluster->arena, KafkaVoter, mr_tree_size(list) + 1),

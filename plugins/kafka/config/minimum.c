@@ -3,7 +3,7 @@
 #include <inttypes.h>
 
 #include "sdk/approval.h"
-#include "sdk/task.h"
+#include "sdk/stored.h"
 
 #define REASON "EligibleLeaders"
 
@@ -67,8 +67,7 @@ static MrEntity *find_setting(MrParts *parts) {
 }
 
 void minimum_guard(const KafkaCluster *cluster, MrDesired *out) {
-        _cleanup_(mr_tree_freep) MrTree *status =
-                mr_status_stored(cluster->facts, cluster->resource);
+        const MrTree *status = mr_facts_status(cluster->facts, cluster->resource);
         const char *last = mr_tree_get_string(status, MINIMUM_STATUS_KEY);
         MrEntity *setting = cluster->is_kraft ? find_setting(out->parts) : NULL;
 

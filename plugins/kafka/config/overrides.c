@@ -17,7 +17,7 @@
 #include "sdk/approval.h"
 #include "sdk/interim.h"
 #include "sdk/loss.h"
-#include "sdk/task.h"
+#include "sdk/stored.h"
 
 #define RECORDED_MAX 8
 
@@ -250,8 +250,7 @@ static void state_loss(const Override *o, MrParts *parts) {
 }
 
 void overrides_add_settings(const KafkaCluster *cluster, MrParts *parts) {
-        _cleanup_(mr_tree_freep) MrTree *status =
-                mr_status_stored(cluster->facts, cluster->resource);
+        const MrTree *status = mr_facts_status(cluster->facts, cluster->resource);
         Override time = override_of(cluster, retention_of_broker(RETENTION_TIME), status);
         const Retention *option;
 
@@ -287,7 +286,7 @@ static void record(const Override *o, MrTree *status) {
 }
 
 void overrides_record(const KafkaCluster *cluster, MrTree *status) {
-        _cleanup_(mr_tree_freep) MrTree *old = mr_status_stored(cluster->facts, cluster->resource);
+        const MrTree *old = mr_facts_status(cluster->facts, cluster->resource);
         const Retention *option;
 
         for (size_t i = 0; (option = retention_at(i)); i++) {

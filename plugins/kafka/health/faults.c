@@ -8,7 +8,7 @@
 #include "sdk/records.h"
 #include "sdk/restart.h"
 #include "sdk/space.h"
-#include "sdk/task.h"
+#include "sdk/stored.h"
 
 /* Before the nodes that are only unready: they may be waiting for this one's replicas. */
 #define ORDER_HEALS 8
@@ -240,8 +240,7 @@ static void judge_node(const KafkaCluster *cluster, const KafkaNode *node, MrDes
 }
 
 void faults_desire(const KafkaCluster *cluster, MrDesired *out) {
-        _cleanup_(mr_tree_freep) MrTree *stored =
-                mr_status_stored(cluster->facts, cluster->resource);
+        const MrTree *stored = mr_facts_status(cluster->facts, cluster->resource);
 
         for (size_t i = 0; !cluster->resource->is_deleted && i < cluster->n_nodes; i++) {
                 carry_record(cluster, &cluster->nodes[i], stored, out->status);

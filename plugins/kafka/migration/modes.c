@@ -3,6 +3,7 @@
 #include "migration.h"
 
 #include "claim.h"
+#include "sdk/stored.h"
 
 static int refuse_old_spec(MrError *err) {
         return mr_fail(err, MR_INVALID, "spec.zookeeper",
@@ -147,8 +148,7 @@ static MetadataMode mode_of(const KafkaCluster *cluster, const KafkaNode *node) 
 
 /* A stopped node reports no version. NULL: unknown. */
 static const KafkaVersion *last_version(const KafkaCluster *cluster) {
-        _cleanup_(mr_tree_freep) MrTree *status =
-                mr_status_stored(cluster->facts, cluster->resource);
+        const MrTree *status = mr_facts_status(cluster->facts, cluster->resource);
         const char *name = mr_tree_get_string(status, "kafkaVersion");
 
         for (size_t i = 0; i < cluster->n_nodes; i++) {

@@ -5,6 +5,7 @@
 #include "plugins/common/nodes/ensemble.h"
 #include "plugins/kafka/config/authorization.h"
 #include "plugins/kafka/health/look.h"
+#include "sdk/stored.h"
 
 #define ARMED_KEY "mayMigrate"
 /* A rollback must not wait long for a broker that the migration has broken. */
@@ -339,7 +340,7 @@ static const char *obstacle_of_brokers(const KafkaCluster *cluster) {
 
 static const char *find_obstacle(const Run *run) {
         const KafkaCluster *cluster = run->cluster;
-        _cleanup_(mr_tree_freep) MrTree *record = mr_procedure_stored(cluster->facts);
+        const MrTree *record = mr_facts_stored(cluster->facts, MR_PROCEDURE_KEY);
 
         if (!cluster->idle_pool)
                 return "no node pool has the role controller; see 'millctl help migrate'";
@@ -370,8 +371,7 @@ static const char *find_obstacle(const Run *run) {
 
 /* Earlier versions stored the request without acting on it, and an upgrade must restart no node. */
 static bool is_request_new(const Run *run) {
-        _cleanup_(mr_tree_freep) MrTree *status =
-                mr_status_stored(run->cluster->facts, run->cluster->resource);
+        const MrTree *status = mr_facts_status(run->cluster->facts, run->cluster->resource);
         bool is_asked = mr_streq(run->asked, "migration") && run->cluster->idle_pool,
              is_new = !is_asked || run->migration->is_active ||
                       !mr_tree_get(status, "kafkaMetadataState") ||

@@ -4,6 +4,7 @@
 
 #include "moves.h"
 #include "plugins/kafka/config/entity.h"
+#include "sdk/stored.h"
 
 #define OPTION "cordoned.log.dirs"
 #define ALL "*"
@@ -31,8 +32,7 @@ bool cordon_refuses(const KafkaCluster *cluster, int64_t id) {
 /* --- the cordons of millrace */
 
 static Replicas recorded(const KafkaCluster *cluster) {
-        _cleanup_(mr_tree_freep) MrTree *status =
-                mr_status_stored(cluster->facts, cluster->resource);
+        const MrTree *status = mr_facts_status(cluster->facts, cluster->resource);
         const MrTree *list = mr_tree_get(status, CORDON_STATUS_KEY);
         Replicas ids = {mr_arena_new_array(cluster->arena, int32_t, mr_tree_size(list) + 1)};
 

@@ -5,6 +5,7 @@
 
 #include "cordon.h"
 #include "sdk/request.h"
+#include "sdk/stored.h"
 
 #define INTERNAL_DEFAULT 3
 /* The record names so many topics that cannot change. */
@@ -108,10 +109,8 @@ static void limit_batch(const Job *job) {
 
 static bool wants(Job *job) {
         const KafkaCluster *cluster = job->cluster;
-        _cleanup_(mr_tree_freep) MrTree *status =
-                mr_status_stored(cluster->facts, cluster->resource);
-        _cleanup_(mr_tree_freep) MrTree *requests =
-                mr_json_parse(mr_facts_remembered(cluster->facts, MR_TENANT_REQUESTS));
+        const MrTree *status = mr_facts_status(cluster->facts, cluster->resource);
+        const MrTree *requests = mr_facts_stored(cluster->facts, MR_TENANT_REQUESTS);
 
         job->own = mr_parts_own(job->out->parts, mr_tree_new_map());
         for (size_t i = 0; i < mr_tree_size(requests); i++) {

@@ -10,6 +10,7 @@
 #include "plugins/kafka/health/faults.h"
 #include "scale-down.h"
 #include "scale-up.h"
+#include "sdk/stored.h"
 
 #define NAMED_MAX 10
 
@@ -24,7 +25,7 @@ static const Purpose *const purposes[] = {
 #define N_PURPOSES MR_ELEMENTS(purposes)
 
 bool moves_throttle(const KafkaCluster *cluster, int64_t id) {
-        _cleanup_(mr_tree_freep) MrTree *record = mr_procedure_stored(cluster->facts);
+        const MrTree *record = mr_facts_stored(cluster->facts, MR_PROCEDURE_KEY);
 
         return mr_tree_get(mr_tree_find(record, "data.batch.rates", false),
                            kafka_id_text(cluster, id));

@@ -6,6 +6,7 @@
 
 #include "limits.h"
 #include "proposal.h"
+#include "sdk/stored.h"
 
 #define PENDING "PendingProposal"
 #define PROPOSED "ProposalReady"
@@ -50,8 +51,7 @@ static void begin_session(MrTaskReport *task) {
 
 /* Versions without specifiedNodes skipped this kind. */
 static bool is_upgrade(const KafkaCluster *cluster) {
-        _cleanup_(mr_tree_freep) MrTree *status =
-                mr_status_stored(cluster->facts, cluster->resource);
+        const MrTree *status = mr_facts_status(cluster->facts, cluster->resource);
 
         return mr_tree_get(status, "clusterId") && !mr_tree_get(status, MR_SPECIFIED_KEY);
 }

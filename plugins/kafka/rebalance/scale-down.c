@@ -6,6 +6,7 @@
 #include "proposal.h"
 #include "scale-up.h"
 #include "sdk/approval.h"
+#include "sdk/stored.h"
 
 #define REASON "ScaleDownPreventionCheck"
 
@@ -96,9 +97,8 @@ static bool wants(Job *job) {
         const KafkaCluster *cluster = job->cluster;
         const char *mode = mode_of(cluster->resource);
         ScaleDown *s = job->own = mr_arena_new_array(cluster->arena, ScaleDown, 1);
-        MrTree *specified = mr_json_parse(mr_facts_remembered(cluster->facts, MR_SPECIFIED_KEY));
 
-        s->specified = specified ? mr_parts_own(job->out->parts, specified) : NULL;
+        s->specified = mr_facts_stored(cluster->facts, MR_SPECIFIED_KEY);
         s->leaving.ids = mr_arena_new_array(cluster->arena, int32_t, cluster->n_nodes + 1);
         for (size_t i = 0; i < cluster->n_nodes; i++) {
                 const KafkaNode *node = &cluster->nodes[i];

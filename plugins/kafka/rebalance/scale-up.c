@@ -6,6 +6,7 @@
 #include "plugins/common/cron.h"
 #include "proposal.h"
 #include "scale-down.h"
+#include "sdk/stored.h"
 
 #define ADD "add-brokers"
 #define REMOVE "remove-brokers"
@@ -60,8 +61,7 @@ static bool wants(Job *job) {
 
         if (!modes_of(cluster))
                 return false;
-        s->old = mr_parts_own(job->out->parts, mr_status_stored(cluster->facts, cluster->resource)
-                                                       ?: mr_tree_new_map());
+        s->old = mr_facts_status(cluster->facts, cluster->resource);
         if (!mr_tree_element(modes_of(cluster), "mode", ADD) ||
             job->mover->procedure->request == MR_PROCEDURE_CANCEL)
                 return false;

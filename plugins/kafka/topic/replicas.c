@@ -8,6 +8,7 @@
 
 #include "plugins/kafka/rebalance/factor.h"
 #include "sdk/request.h"
+#include "sdk/stored.h"
 
 #define POLL_SEC 2
 #define SESSION "procedure"
@@ -140,7 +141,7 @@ const char *topic_change_replicas(const ReplicasChange *change) {
         /* A reassignment that another tool began keeps its throttle: only ours is in the status. */
         if (!change->found || (!differs && !has_begun))
                 return NULL;
-        _cleanup_(mr_tree_freep) MrTree *record = mr_procedure_stored(change->facts);
+        const MrTree *record = mr_facts_stored(change->facts, MR_PROCEDURE_KEY);
         bool has_batch = mr_tree_find(record, "data.batch", false);
         if ((has_begun && !topic_is_in_procedure(change->old)) ||
             (differs && !has_batch && !has_procedure(change, record)))

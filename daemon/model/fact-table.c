@@ -2,6 +2,7 @@
 
 #include "fact-table.h"
 
+#include "fact-list.h"
 #include "str.h"
 
 static MrTruth truth_of(const MrTree *value) {
@@ -27,7 +28,22 @@ static unsigned word_of(const MrFactField *field, const char *word) {
         return field->unknown;
 }
 
-static void read_member(const MrFactField *field, const MrTree *value, void *member) {
+static MrList list_of(const MrFactField *field, const MrTree *all, MrArena *arena) {
+        if (mr_tree_type(all) != (field->type == MR_FACT_MAP ? MR_TREE_MAP : MR_TREE_LIST))
+                return (MrList){};
+        MrList list = {mr_arena_alloc(arena, mr_tree_size(all) * field->size), mr_tree_size(all)};
+
+        for (size_t i = 0; i < list.n; i++) {
+                void *element = (char *) list.items + i * field->size;
+                if (field->type == MR_FACT_MAP)
+                        *(const char **) element = mr_tree_key(all, i);
+                mr_fact_read_all(field->fields, mr_tree_at(all, i), arena, element);
+        }
+        return list;
+}
+
+static void read_member(const MrFactField *field, const MrTree *value, MrArena *arena,
+                        void *member) {
         switch (field->type) {
         case MR_FACT_TEXT:
                 *(const char **) member = mr_tree_string(value);
@@ -54,15 +70,23 @@ static void read_member(const MrFactField *field, const MrTree *value, void *mem
                 *(unsigned *) member = word_of(field, mr_tree_string(value));
                 break;
         case MR_FACT_STRUCT:
-                mr_fact_read(field->fields, value, member);
+                mr_fact_read_all(field->fields, value, arena, member);
+                break;
+        case MR_FACT_LIST:
+        case MR_FACT_MAP:
+                *(MrList *) member = list_of(field, value, arena);
                 break;
         }
 }
 
-void mr_fact_read(const MrFactField *fields, const MrTree *map, void *fact) {
+void mr_fact_read_all(const MrFactField *fields, const MrTree *map, MrArena *arena, void *fact) {
         for (const MrFactField *field = fields; field->key; field++)
-                read_member(field, *field->key ? mr_tree_get(map, field->key) : map,
+                read_member(field, *field->key ? mr_tree_get(map, field->key) : map, arena,
                             (char *) fact + field->offset);
+}
+
+void mr_fact_read(const MrFactField *fields, const MrTree *map, void *fact) {
+        mr_fact_read_all(fields, map, NULL, fact);
 }
 
 static MrTree *text_tree(const char *text) {
@@ -89,6 +113,28 @@ static MrTree *struct_tree(const MrFactField *fields, const void *member) {
         return mr_tree_size(map) > 0 ? map : mr_tree_free(map);
 }
 
+static MrTree *member_tree(const MrFactField *field, const void *member);
+
+static MrTree *list_tree(const MrFactField *field, const MrList *list) {
+        const MrFactField *first = field->fields;
+
+        if (!list->items)
+                return NULL;
+        MrTree *all = field->type == MR_FACT_MAP ? mr_tree_new_map() : mr_tree_new_list();
+        for (size_t i = 0; i < list->n; i++) {
+                const void *element = (const char *) list->items + i * field->size;
+                MrTree *value =
+                        *first->key || first->type == MR_FACT_STRUCT
+                                ? mr_fact_write(field->fields, element, mr_tree_new_map())
+                                : member_tree(first, (const char *) element + first->offset);
+                if (field->type == MR_FACT_LIST)
+                        mr_tree_append(all, value);
+                else if (value)
+                        mr_tree_set(all, *(const char *const *) element, value);
+        }
+        return all;
+}
+
 /* NULL if the member is unknown. */
 static MrTree *member_tree(const MrFactField *field, const void *member) {
         const MrTruth *truth = member;
@@ -113,6 +159,9 @@ static MrTree *member_tree(const MrFactField *field, const void *member) {
                 return text_tree(field->words[*(const unsigned *) member]);
         case MR_FACT_STRUCT:
                 return struct_tree(field->fields, member);
+        case MR_FACT_LIST:
+        case MR_FACT_MAP:
+                return list_tree(field, member);
         }
         return NULL;
 }

@@ -8,6 +8,7 @@ library_sources += files(
   'document.c',
   'entity.c',
   'expand.c',
+  'fact-list.c',
   'fact-table.c',
   'facts-claims.c',
   'facts-nodes.c',

@@ -50,6 +50,8 @@ typedef enum MrFactType {
         MR_FACT_TREE,
         MR_FACT_WORD,   /* an enum that is written as one of `words` */
         MR_FACT_STRUCT, /* described by `fields`; with the key "", they are in the same map */
+        MR_FACT_LIST,   /* this and the next: see fact-list.h */
+        MR_FACT_MAP,
 } MrFactType;
 
 typedef struct MrFactField {
@@ -58,6 +60,7 @@ typedef struct MrFactField {
         MrFactType type;
         bool is_vital; /* safety depends on it, so every platform reports it for a running node */
         const struct MrFactField *fields;
+        size_t size;              /* of an element */
         const char *const *words; /* by value; NULL for a value that is not written */
         unsigned n_words;
         unsigned unknown; /* the value of any other word */

@@ -20,6 +20,7 @@ Ensemble ensemble_of(const MrResource *resource, const ZooKeeperSpec *spec, cons
                      MrArena *arena) {
         Ensemble ensemble = {.resource = resource, .spec = spec, .facts = facts, .arena = arena};
 
+        ensemble.view = members_read(mr_facts_view(facts, MEMBERS_PROBE), arena);
         ensemble_settle(&ensemble);
         return ensemble;
 }

@@ -9,12 +9,8 @@
 #define ORDER_FOLLOWER 1
 #define ORDER_LEADER 2
 
-static const char *member_state(const MrTree *view, const char *node) {
-        return mr_tree_get_string(mr_tree_get(mr_tree_get(view, "members"), node), "state");
-}
-
-const char *ensemble_state(const Ensemble *ensemble, const char *node) {
-        return member_state(mr_facts_view(ensemble->facts, "zookeeper"), node);
+MemberState ensemble_state(const Ensemble *ensemble, const char *node) {
+        return MR_GET(ensemble->view.members, node).state;
 }
 
 /* Members take another certificate only with a restart. */
@@ -35,23 +31,18 @@ static const char *former_of(const Ensemble *ensemble, int64_t i) {
                               line && mr_ends_with(line, ENSEMBLE_OBSERVER) ? 3 : 2);
 }
 
-static bool is_serving(const char *state) {
-        return mr_streq(state, "leader") || mr_streq(state, "follower") ||
-               mr_streq(state, "standalone");
-}
-
 bool ensemble_serves(const Ensemble *ensemble, const char *node) {
-        return is_serving(ensemble_state(ensemble, node));
+        return member_serves(ensemble_state(ensemble, node));
 }
 
-static int64_t serving_others(const Ensemble *ensemble, const MrTree *view, const char *node) {
+static int64_t serving_others(const Ensemble *ensemble, const char *node) {
         int64_t n = 0;
 
         for (int64_t i = 0; i < ensemble->n; i++) {
                 const char *other = ensemble_node(ensemble, i);
                 const MrNodeFact *fact = mr_facts_node(ensemble->facts, other);
                 if (!mr_streq(other, node) && fact && fact->state == MR_NODE_RUNNING &&
-                    is_serving(member_state(view, other)))
+                    member_serves(ensemble_state(ensemble, other)))
                         n++;
         }
         return n;
@@ -70,27 +61,25 @@ static int64_t running_others(const Ensemble *ensemble, const char *node) {
 }
 
 bool ensemble_majority_without(const Ensemble *ensemble, const char *node) {
-        return serving_others(ensemble, mr_facts_view(ensemble->facts, "zookeeper"), node) >=
-               ensemble->n / 2 + 1;
+        return serving_others(ensemble, node) >= ensemble->n / 2 + 1;
 }
 
-static void judge_readiness(const Ensemble *ensemble, const MrTree *view, MrNodeHealth *health) {
+static void judge_readiness(const Ensemble *ensemble, MrNodeHealth *health) {
         const MrNodeFact *fact = mr_facts_node(ensemble->facts, health->node);
-        const MrTree *member = mr_tree_get(mr_tree_get(view, "members"), health->node);
-        const char *state = mr_tree_get_string(member, "state"),
-                   *error = mr_tree_get_string(member, "error");
+        MemberState state = ensemble_state(ensemble, health->node);
+        const char *error = MR_GET(ensemble->view.members, health->node).error;
 
         if (!fact || fact->state != MR_NODE_RUNNING)
                 health->waits =
                         mr_arena_strf(ensemble->arena, "is %s",
                                       mr_node_state_name(fact ? fact->state : MR_NODE_ABSENT));
-        else if (is_serving(state))
+        else if (member_serves(state))
                 health->is_ready = true;
         else if (error)
                 health->waits = mr_arena_strf(ensemble->arena, "does not answer: %s", error);
-        else if (mr_streq(state, "observer"))
+        else if (state == MEMBER_OBSERVER)
                 health->waits = "does not vote yet";
-        else if (state)
+        else if (state != MEMBER_UNKNOWN)
                 health->waits = "has no leader yet";
         else
                 health->waits = "has not been asked yet";
@@ -109,10 +98,9 @@ static void judge_stop_of_ended(const Ensemble *ensemble, MrNodeHealth *health) 
                         (long long) others, (long long) ensemble->n - 1, (long long) majority);
 }
 
-static void judge_stop(const Ensemble *ensemble, const MrTree *view, MrNodeHealth *health) {
+static void judge_stop(const Ensemble *ensemble, MrNodeHealth *health) {
         const MrNodeFact *fact = mr_facts_node(ensemble->facts, health->node);
-        int64_t others = serving_others(ensemble, view, health->node),
-                majority = ensemble->n / 2 + 1;
+        int64_t others = serving_others(ensemble, health->node), majority = ensemble->n / 2 + 1;
 
         health->may_stop = true;
         if (!fact || fact->state != MR_NODE_RUNNING || ensemble->n == 1)
@@ -122,14 +110,14 @@ static void judge_stop(const Ensemble *ensemble, const MrTree *view, MrNodeHealt
                 return;
         }
         /* A member that is known not to serve may stop. One that was never probed may not. */
-        const char *state = member_state(view, health->node);
-        if (state && !is_serving(state))
+        MemberState state = ensemble_state(ensemble, health->node);
+        if (state != MEMBER_UNKNOWN && !member_serves(state))
                 return;
         /* Two members always lose the majority, so a healthy peer is enough. */
         if (others >= majority || (ensemble->n == 2 && others == 1))
                 return;
         health->may_stop = false;
-        if (!view)
+        if (!ensemble->view.is_asked)
                 health->in_the_way = "the state of the ensemble is not known yet";
         else
                 health->in_the_way = mr_arena_strf(
@@ -139,9 +127,7 @@ static void judge_stop(const Ensemble *ensemble, const MrTree *view, MrNodeHealt
 }
 
 void zookeeper_health(const Ensemble *ensemble, MrHealth *ret) {
-        const MrFacts *facts = ensemble->facts;
         MrArena *arena = ensemble->arena;
-        const MrTree *view = mr_facts_view(facts, "zookeeper");
 
         ret->items = mr_arena_new_array(arena, MrNodeHealth, (size_t) ensemble->n);
         ret->n = (size_t) ensemble->n;
@@ -149,14 +135,14 @@ void zookeeper_health(const Ensemble *ensemble, MrHealth *ret) {
                 MrNodeHealth *health = &ret->items[i];
                 health->node = ensemble_node(ensemble, (int64_t) i);
                 health->has_expired = has_ended(ensemble, health->node);
-                judge_readiness(ensemble, view, health);
-                judge_stop(ensemble, view, health);
+                judge_readiness(ensemble, health);
+                judge_stop(ensemble, health);
                 health->may_lose_data = ensemble_majority_without(ensemble, health->node);
                 if (!health->may_lose_data)
                         health->only_here = health->empty_waits =
                                 "the other members that serve are not a majority";
-                const char *state = member_state(view, health->node);
-                bool is_leader = mr_streq(state, "leader") || mr_streq(state, "standalone");
+                MemberState state = ensemble_state(ensemble, health->node);
+                bool is_leader = member_leads(state);
                 health->leads = is_leader;
                 health->order = !health->is_ready ? ORDER_NOT_SERVING
                                 : is_leader       ? ORDER_LEADER
@@ -168,11 +154,10 @@ void zookeeper_health(const Ensemble *ensemble, MrHealth *ret) {
 
 /* Whether a member is late to become ready. Any member's certificate may be the cause. */
 static bool is_anybody_late(const Ensemble *ensemble) {
-        const MrTree *view = mr_facts_view(ensemble->facts, "zookeeper");
 
         for (int64_t i = 0; i < ensemble->n; i++) {
                 MrNodeHealth health = {.node = ensemble_node(ensemble, i)};
-                judge_readiness(ensemble, view, &health);
+                judge_readiness(ensemble, &health);
                 if (!health.is_ready && cluster_node_is_late(ensemble->facts, health.node))
                         return true;
         }
@@ -183,7 +168,7 @@ void zookeeper_probes(const Ensemble *ensemble, MrProbes *ret) {
         const MrResource *resource = ensemble->resource;
         MrArena *arena = ensemble->arena;
         MrProbe probe = {
-                .name = "zookeeper",
+                .name = MEMBERS_PROBE,
                 .protocol = "zookeeper",
                 .endpoint = ZOOKEEPER_CLIENTS,
                 .secret = mr_arena_strf(arena, "%s-cluster-operator-certs", resource->name),

@@ -29,13 +29,14 @@ static const MrNodeFact *fact_of(const Ensemble *ensemble, int64_t i) {
         return mr_facts_node(ensemble->facts, ensemble_node(ensemble, i));
 }
 
-/* NULL unless the member runs and has answered. */
-static const char *state_of(const Ensemble *ensemble, const MrNodeFact *fact) {
-        return fact && fact->state == MR_NODE_RUNNING ? ensemble_state(ensemble, fact->node) : NULL;
+/* Unknown unless the member runs. */
+static MemberState state_of(const Ensemble *ensemble, const MrNodeFact *fact) {
+        return fact && fact->state == MR_NODE_RUNNING ? ensemble_state(ensemble, fact->node)
+                                                      : MEMBER_UNKNOWN;
 }
 
 static bool serves(const Ensemble *ensemble, const MrNodeFact *fact) {
-        return state_of(ensemble, fact) && ensemble_serves(ensemble, fact->node);
+        return member_serves(state_of(ensemble, fact));
 }
 
 static bool lists(const MrNodeFact *fact, int64_t n) {
@@ -51,13 +52,13 @@ static Others look_at_others(const Ensemble *ensemble, int64_t base) {
                 const MrNodeFact *fact = fact_of(ensemble, i);
                 others.has_short_list |= lists(fact, base);
                 others.has_long_list |= lists(fact, base + 1);
-                others.has_leader |= mr_streq(state_of(ensemble, fact), "leader");
+                others.has_leader |= state_of(ensemble, fact) == MEMBER_LEADER;
                 if (serves(ensemble, fact)) {
                         n_long += lists(fact, base + 1);
                         continue;
                 }
                 others.unready = ensemble_node(ensemble, i);
-                n_shut_out += state_of(ensemble, fact) && !lists(fact, base + 1);
+                n_shut_out += state_of(ensemble, fact) != MEMBER_UNKNOWN && !lists(fact, base + 1);
         }
         others.is_split = n_long > 0 && n_shut_out > 0 && n_long + n_shut_out == base;
         return others;
@@ -68,15 +69,15 @@ static Others look_at_others(const Ensemble *ensemble, int64_t base) {
  * as an observer, restarts as a voter, and waits for the first to restart. */
 static void grow(Ensemble *ensemble, int64_t base) {
         const MrNodeFact *last = fact_of(ensemble, base);
-        const char *state = state_of(ensemble, last);
+        MemberState state = state_of(ensemble, last);
         Others others = look_at_others(ensemble, base);
 
         ensemble->n = base + 1;
         if (base == 1) {
                 ensemble->last_observes =
-                        !others.has_long_list && !lists(last, 2) && !mr_streq(state, "observer");
-                ensemble->last_waits =
-                        others.has_short_list && state && ensemble_listed(last->settings) == 2;
+                        !others.has_long_list && !lists(last, 2) && state != MEMBER_OBSERVER;
+                ensemble->last_waits = others.has_short_list && state != MEMBER_UNKNOWN &&
+                                       ensemble_listed(last->settings) == 2;
         }
         ensemble->listed =
                 base + (others.has_long_list || ensemble->last_waits || serves(ensemble, last));

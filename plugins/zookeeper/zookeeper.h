@@ -9,6 +9,7 @@
 #include "plugins/common/java/logging.h"
 #include "plugins/common/java/metrics.h"
 #include "plugins/common/nodes/ensemble.h"
+#include "plugins/common/nodes/members.h"
 #include "plugins/common/nodes/storage.h"
 
 #define ZOOKEEPER_CLIENTS "tcp-clients"
@@ -36,6 +37,7 @@ typedef struct Ensemble {
         const ZooKeeperSpec *spec;
         const MrFacts *facts;
         MrArena *arena;
+        EnsembleView view;
         EnsemblePlan plan;
         int64_t n;      /* members */
         int64_t listed; /* servers in a list; a member beyond them lists itself too */
@@ -54,8 +56,7 @@ Ensemble ensemble_of(const MrResource *resource, const ZooKeeperSpec *spec, cons
 const char *ensemble_node(const Ensemble *ensemble, int64_t i);
 /* Whether the other members that serve are a majority. */
 bool ensemble_majority_without(const Ensemble *ensemble, const char *node);
-/* What a member said of itself, such as "leader" or "looking". NULL if it did not answer. */
-const char *ensemble_state(const Ensemble *ensemble, const char *node);
+MemberState ensemble_state(const Ensemble *ensemble, const char *node);
 /* Whether a member was seen to lead or to follow. */
 bool ensemble_serves(const Ensemble *ensemble, const char *node);
 /* The static configuration of a member, sorted. Options that may not be set are left out and named

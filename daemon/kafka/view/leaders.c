@@ -34,6 +34,7 @@ static void add_partition(MrTree *leaders, const char *topic, const MrTree *part
 MrTree *kafka_view_leaders(const MrTree *metadata) {
         MrTree *leaders = mr_tree_new_map();
 
+        (void) mr_tree_need_map(leaders, "displaced");
         TREE_EACH_IN (topic, metadata, "topics") {
                 _cleanup_(mr_tree_freep) MrTree *partitions = kafka_layout_partitions(topic);
                 const char *name = mr_tree_get_string(topic, "name");

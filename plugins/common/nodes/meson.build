@@ -2,6 +2,7 @@ operand_common_sources += files(
   'cluster.c',
   'ensemble.c',
   'holders.c',
+  'members.c',
   'migration.c',
   'node-ids.c',
   'pools.c',

@@ -211,7 +211,7 @@ static void add_file(const KafkaCluster *cluster, const KafkaNode *node, MrFile 
                 .scope = mr_arena_strf(cluster->arena, "broker/%" PRId64, node->id),
                 .key = key,
                 .reloads = mr_arena_strf(cluster->arena, "%s/%s", node->name, file.name)};
-        kafka_add_setting(cluster->facts, setting, parts);
+        kafka_add_setting(cluster->raw_view, setting, parts);
 }
 
 static MrStrings with_replication(const KafkaCluster *cluster, MrStrings endpoints) {

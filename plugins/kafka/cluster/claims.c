@@ -137,8 +137,7 @@ static const char *waits_of_broker(const Claim *c) {
         int64_t n = kafka_kept_by(c->cluster, c->node_id);
         MrArena *arena = c->cluster->arena;
 
-        if (n < 0 || mr_tree_get(mr_tree_get(kafka_view(c->cluster), "brokers"),
-                                 kafka_id_text(c->cluster, c->node_id)))
+        if (n < 0 || view_lists_broker(c->cluster->view, c->node_id))
                 return mr_arena_strf(arena, "Kafka must show first that broker %" PRId64 " is gone",
                                      c->node_id);
         if (n == 0)

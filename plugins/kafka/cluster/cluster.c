@@ -57,10 +57,8 @@ void kafka_add_note(KafkaCluster *cluster, bool blocks, const char *reason, cons
 
 /* With ZooKeeper, a new controller sends the list of brokers before the partitions. One that has
  * just started shows a cluster without topics in between. */
-static bool is_early(const KafkaCluster *cluster, const MrTree *view, int64_t sec) {
-        const MrTree *hosted = mr_tree_get(mr_tree_get(view, "partitions"), "hosted");
-
-        if (!hosted || mr_tree_size(hosted) > 0 ||
+static bool is_early(const KafkaCluster *cluster, const ClusterView *view, int64_t sec) {
+        if (!view->partitions.hosted.items || view->partitions.hosted.n > 0 ||
             (cluster->is_kraft && !cluster->migration.is_active))
                 return false;
         HOLDER_EACH (holder, cluster->holders)
@@ -72,33 +70,28 @@ static bool is_early(const KafkaCluster *cluster, const MrTree *view, int64_t se
         return false;
 }
 
-static bool has_logs(const MrTree *brokers) {
-        for (size_t i = 0; i < mr_tree_size(brokers); i++)
-                for (size_t k = 0; k < mr_tree_size(mr_tree_at(brokers, i)); k++)
-                        if (mr_tree_int(mr_tree_at(mr_tree_at(brokers, i), k), 0) > 0)
+static bool has_logs(const ClusterView *view) {
+        MR_EACH (broker, view->log_dirs)
+                MR_EACH (dir, broker->numbers)
+                        if (mr_number_or(dir->n, 0) > 0)
                                 return true;
         return false;
 }
 
-const char *kafka_view_error(const KafkaCluster *cluster) {
-        const MrTree *view = mr_facts_view(cluster->facts, "kafka");
+static void read_views(KafkaCluster *cluster) {
+        MrArena *arena = cluster->arena;
+        const ClusterView *raw = view_read(mr_facts_view(cluster->facts, KAFKA_PROBE), arena);
+        ClusterView *unknown = mr_arena_new_array(arena, ClusterView, 1);
 
-        if (!view)
-                return "it has not been asked yet";
-        if (is_early(cluster, view, LOADING_SEC) && has_logs(mr_tree_get(view, "log_dirs")))
-                return "the brokers have logs, but the controller has not sent them any topic yet";
-        return mr_tree_get_string(view, "error");
-}
-
-const MrTree *kafka_view(const KafkaCluster *cluster) {
-        return kafka_view_error(cluster) ? NULL : mr_facts_view(cluster->facts, "kafka");
-}
-
-const MrTree *kafka_quorum_view(const KafkaCluster *cluster) {
-        return mr_tree_get(cluster->migration.is_active
-                                   ? mr_facts_view(cluster->facts, MIGRATION_PROBE)
-                                   : kafka_view(cluster),
-                           "quorum");
+        *unknown = (ClusterView){.is_asked = raw->is_asked, .error = raw->error};
+        if (is_early(cluster, raw, LOADING_SEC) && has_logs(raw))
+                unknown->error =
+                        "the brokers have logs, but the controller has not sent them any topic yet";
+        cluster->raw_view = raw;
+        cluster->view = unknown->error ? unknown : raw;
+        cluster->migration_view = view_read(mr_facts_view(cluster->facts, MIGRATION_PROBE), arena);
+        cluster->quorum = cluster->migration.is_active ? &cluster->migration_view->quorum
+                                                       : &cluster->view->quorum;
 }
 
 const char *kafka_id_text(const KafkaCluster *cluster, int64_t id) {
@@ -106,16 +99,13 @@ const char *kafka_id_text(const KafkaCluster *cluster, int64_t id) {
 }
 
 bool kafka_may_lack_topics(const KafkaCluster *cluster) {
-        return is_early(cluster, kafka_view(cluster), FIRST_METADATA_SEC);
+        return is_early(cluster, cluster->view, FIRST_METADATA_SEC);
 }
 
 int64_t kafka_hosted(const KafkaCluster *cluster, int64_t id) {
-        const MrTree *hosted =
-                mr_tree_get(mr_tree_get(kafka_view(cluster), "partitions"), "hosted");
-
-        if (!hosted || kafka_may_lack_topics(cluster))
+        if (kafka_may_lack_topics(cluster))
                 return -1;
-        return mr_tree_get_int(hosted, kafka_id_text(cluster, id), 0);
+        return mr_number_or(view_count(cluster->view->partitions.hosted, id), -1);
 }
 
 const char *kafka_claim(const KafkaCluster *cluster, const KafkaNode *node, size_t volume) {
@@ -224,6 +214,7 @@ int kafka_cluster_make(const MrResource *resource, const KafkaSpec *spec, const 
                 .is_kraft = migration_wants_controllers(&migration, resource),
         };
 
+        read_views(&cluster);
         int r = resource->is_deleted ? 0 : settle_mode(&cluster, err);
         if (r >= 0)
                 r = kafka_nodes_make(&cluster, err);

@@ -9,6 +9,7 @@
 #include "plugins/common/nodes/holders.h"
 #include "plugins/common/nodes/migration.h"
 #include "version.h"
+#include "view.h"
 
 #define ENDPOINT_CONTROL "tcp-ctrlplane"
 #define ENDPOINT_REPLICATION "tcp-replication"
@@ -78,6 +79,11 @@ typedef struct KafkaCluster {
         MrParts *parts; /* for approvals */
         MrArena *arena;
         const KafkaVersion *version;
+        /* None of these is NULL. `view` has only an error if the probe's result is missing or
+         * unreliable. The options and the cluster id in `raw_view` hold even then. */
+        const ClusterView *view, *raw_view;
+        const ClusterView *migration_view; /* from the controllers, during a migration */
+        const SeenQuorum *quorum;
         Migration migration;
         const char *idle_pool; /* of controllers that wait for a migration, or NULL */
         bool idle_pool_is_ephemeral;
@@ -106,12 +112,6 @@ void kafka_add_note(KafkaCluster *cluster, bool blocks, const char *reason, cons
 #define kafka_note(cluster, ...) kafka_add_note((cluster), false, __VA_ARGS__)
 /* See mr_parts_block(). */
 #define kafka_block(cluster, ...) kafka_add_note((cluster), true, __VA_ARGS__)
-/* The probe's view of the running cluster; NULL if it is missing or unreliable. */
-const MrTree *kafka_view(const KafkaCluster *cluster);
-/* Why there is no such view, or NULL. */
-const char *kafka_view_error(const KafkaCluster *cluster);
-/* The controller quorum in a view, or NULL. */
-const MrTree *kafka_quorum_view(const KafkaCluster *cluster);
 /* Whether a view without partitions may come from a broker that does not know them yet. */
 bool kafka_may_lack_topics(const KafkaCluster *cluster);
 /* Partitions on a broker; -1 while that is not known. */

@@ -34,7 +34,7 @@ bool dynamic_is_reached(const KafkaCluster *cluster) {
                 if (mr_tree_get(told(cluster, cluster->nodes[i].name), BOOTSTRAP_SERVERS))
                         return true;
         return is_asked(cluster->resource) && kafka_version_is_at_least(cluster->version, 4, 1) &&
-               mr_tree_size(mr_tree_get(mr_tree_get(kafka_view(cluster), "voters"), "")) > 0;
+               mr_tree_size(view_tree(cluster->view->votes, "")) > 0;
 }
 
 static const char *conversion_waits(const KafkaCluster *cluster, const MrHealth *health) {

@@ -6,22 +6,14 @@
 #include "sdk/verdict.h"
 
 typedef struct Trouble {
-        const char *key; /* in `unwell` of the view */
+        const MrTree *topics;
         MrVerdict verdict;
         const char *of_one, *of_several;
 } Trouble;
 
-static const Trouble troubles[] = {
-        {"offline", MR_VERDICT_OFFLINE, "has no leader", "have no leader"},
-        {"below_minimum", MR_VERDICT_WRITES_REFUSED,
-         "is below min.insync.replicas, and refuses writes with acks=all",
-         "are below min.insync.replicas, and refuse writes with acks=all"},
-        {"under_replicated", MR_VERDICT_REDUNDANCY_LOST, "lacks a replica", "lack replicas"},
-};
-
-static void add_trouble(const KafkaLook *look, const Trouble *trouble, MrParts *parts) {
-        MrTree *topics = mr_tree_get(mr_tree_get(look_partitions(look), "unwell"), trouble->key);
-        MrArena *arena = look->cluster->arena;
+static void add_trouble(const KafkaCluster *cluster, const Trouble *trouble, MrParts *parts) {
+        const MrTree *topics = trouble->topics;
+        MrArena *arena = cluster->arena;
         int64_t n = 0;
 
         for (size_t i = 0; i < mr_tree_size(topics); i++)
@@ -31,7 +23,8 @@ static void add_trouble(const KafkaLook *look, const Trouble *trouble, MrParts *
         const char *message = mr_arena_strf(arena, "%" PRId64 " partition%s of %s %s", n,
                                             n == 1 ? "" : "s", mr_names_text(arena, topics),
                                             n == 1 ? trouble->of_one : trouble->of_several);
-        mr_parts_finding(parts, (MrFinding){trouble->verdict, message, topics});
+        mr_parts_finding(parts, (MrFinding){trouble->verdict, message,
+                                            mr_parts_own(parts, mr_tree_copy(topics))});
 }
 
 /* A node on a host that is out of reach may still run. */
@@ -42,8 +35,7 @@ static bool may_run(const KafkaCluster *cluster, const KafkaNode *node) {
 }
 
 /* What follows from the processes alone, while Kafka does not answer. */
-static void add_without_view(const KafkaLook *look, MrParts *parts) {
-        const KafkaCluster *cluster = look->cluster;
+static void add_without_view(const KafkaCluster *cluster, MrParts *parts) {
         size_t brokers = 0, running_brokers = 0, voters = 0, running_voters = 0;
         KafkaNode node;
 
@@ -62,16 +54,24 @@ static void add_without_view(const KafkaLook *look, MrParts *parts) {
                                            "the controllers have no majority, so the partitions of "
                                            "a lost broker get no new leader"});
         const char *message = mr_arena_strf(cluster->arena, "Kafka cannot be read: %s",
-                                            look->error ?: "it lists no partitions");
+                                            cluster->view->error ?: "it lists no partitions");
         mr_parts_finding(parts, (MrFinding){MR_VERDICT_UNKNOWN, message});
 }
 
 void kafka_findings(const KafkaCluster *cluster, MrParts *parts) {
-        const KafkaLook look = kafka_look(cluster);
+        const SeenUnwell *unwell = &cluster->view->partitions.unwell;
+        const Trouble troubles[] = {
+                {unwell->offline, MR_VERDICT_OFFLINE, "has no leader", "have no leader"},
+                {unwell->below_minimum, MR_VERDICT_WRITES_REFUSED,
+                 "is below min.insync.replicas, and refuses writes with acks=all",
+                 "are below min.insync.replicas, and refuse writes with acks=all"},
+                {unwell->under_replicated, MR_VERDICT_REDUNDANCY_LOST, "lacks a replica",
+                 "lack replicas"},
+        };
 
-        if (!look_partitions(&look))
-                return add_without_view(&look, parts);
+        if (!cluster->view->partitions.are_known)
+                return add_without_view(cluster, parts);
         mr_parts_finding(parts, (MrFinding){MR_VERDICT_HEALTHY, .is_of_all = true});
         for (size_t i = 0; i < MR_ELEMENTS(troubles); i++)
-                add_trouble(&look, &troubles[i], parts);
+                add_trouble(cluster, &troubles[i], parts);
 }

@@ -90,7 +90,8 @@ static int64_t minimum_asked(const KafkaCluster *cluster) {
 }
 
 static void state_minimum(const KafkaCluster *cluster, size_t n_brokers, MrParts *parts) {
-        const MrTree *configs = mr_tree_at(mr_tree_get(kafka_view(cluster), "configs"), 0);
+        const SeenTrees all = cluster->view->configs;
+        const MrTree *configs = all.n > 0 ? all.items[0].tree : NULL;
         int64_t now = number_or(mr_tree_get_string(configs, MINIMUM), -1),
                 asked = minimum_asked(cluster);
 

@@ -14,7 +14,7 @@
 
 static void add_setting(const KafkaCluster *cluster, const char *scope, const char *key,
                         const char *value, MrParts *parts) {
-        kafka_add_setting(cluster->facts,
+        kafka_add_setting(cluster->raw_view,
                           (KafkaSetting){scope, key, value, .may_be_unlisted = true}, parts);
 }
 
@@ -28,17 +28,16 @@ static const char *listener_of(const KafkaCluster *cluster, const KafkaNode *nod
 /* Kafka lists a removed node or disk as an observer for minutes, and would give it a vote that
  * nobody can cast. So the entry must come from the process that runs now. */
 static bool is_of_this_process(const KafkaCluster *cluster, const KafkaNode *node,
-                               const MrTree *observer) {
+                               SeenMember observer) {
         const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
 
         return fact && (fact->state == MR_NODE_RUNNING || fact->state == MR_NODE_STARTING) &&
-               (fact->since == 0 ||
-                mr_tree_get_int(observer, "last_fetch_ms", 0) / 1000 > fact->since);
+               (fact->since == 0 || mr_number_or(observer.last_fetch_ms, 0) / 1000 > fact->since);
 }
 
 /* Adds the next joining controller that has caught up. Returns false if all of them vote. */
 static bool add_vote(const KafkaCluster *cluster, MrParts *parts) {
-        const MrTree *observers = mr_tree_get(kafka_view(cluster), "observers");
+
         bool waits = false;
 
         for (size_t i = 0; i < cluster->n_nodes; i++) {
@@ -48,10 +47,9 @@ static bool add_vote(const KafkaCluster *cluster, MrParts *parts) {
                 /* A dropped node gets a vote back only if partitions are known to keep it. */
                 if (node->kept_because && kafka_kept_by(cluster, node->id) <= 0)
                         continue;
-                const MrTree *seen = mr_tree_get(observers, kafka_id_text(cluster, node->id));
-                const char *directory = mr_tree_get_string(seen, "directory"),
-                           *listener = listener_of(cluster, node);
-                int64_t lag = mr_tree_get_int(seen, "lag", -1);
+                SeenMember seen = MR_GET(cluster->view->observers, ID_KEY(node->id));
+                const char *directory = seen.directory, *listener = listener_of(cluster, node);
+                int64_t lag = mr_number_or(seen.lag, -1);
                 waits = true;
                 if (!directory || !listener || lag < 0 || lag > CAUGHT_UP ||
                     !is_of_this_process(cluster, node, seen))
@@ -162,8 +160,9 @@ static bool is_controller_gone(const KafkaCluster *cluster, const char *id) {
 
 /* Kafka does not raise a feature above what a registered controller supports. */
 static void unregister_controllers(const KafkaCluster *cluster, MrParts *parts) {
-        const MrTree *view = mr_facts_view(cluster->facts, "controllers"),
-                     *seen = mr_tree_get(mr_tree_get(view, "controllers"), "");
+        const ClusterView *view =
+                view_read(mr_facts_view(cluster->facts, "controllers"), cluster->arena);
+        const MrTree *seen = view_tree(view->controllers, "");
 
         for (size_t i = 0; look_may_unregister_controllers(cluster) && i < mr_tree_size(seen); i++)
                 if (is_controller_gone(cluster, mr_tree_key(seen, i)))
@@ -175,7 +174,7 @@ static void unregister_controllers(const KafkaCluster *cluster, MrParts *parts) 
 
 void kafka_add_members(const KafkaCluster *cluster, MrParts *parts) {
         if (!cluster->is_kraft || cluster->migration.is_active || cluster->resource->is_deleted ||
-            !kafka_view(cluster))
+            cluster->view->error)
                 return;
         if (cluster->is_dynamic && !take_lost_vote(cluster, parts) &&
             !take_vanished_vote(cluster, parts) && !add_vote(cluster, parts))

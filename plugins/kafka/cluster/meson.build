@@ -1,4 +1,7 @@
-kafka_sources += files(
+# Tests link with the view directly.
+kafka_view_sources = files('view.c')
+
+kafka_sources += kafka_view_sources + files(
   'certificates.c',
   'claims.c',
   'cluster.c',

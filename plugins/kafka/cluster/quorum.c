@@ -82,16 +82,12 @@ int kafka_quorum_check(KafkaCluster *cluster, MrError *err) {
         return 0;
 }
 
-static const MrTree *voters_seen(const KafkaCluster *cluster) {
-        const MrTree *voters = mr_tree_get(kafka_quorum_view(cluster), "voters");
-
-        return mr_tree_size(voters) > 0 ? voters : NULL;
+static bool voters_seen(const KafkaCluster *cluster) {
+        return cluster->quorum->voters.n > 0;
 }
 
 bool kafka_may_vote(const KafkaCluster *cluster, int64_t id) {
-        const MrTree *voters = voters_seen(cluster);
-
-        return !voters || mr_tree_get(voters, kafka_id_text(cluster, id));
+        return !voters_seen(cluster) || MR_FIND(cluster->quorum->voters, ID_KEY(id));
 }
 
 static MrClaimFact metadata_claim(const KafkaCluster *cluster, const KafkaNode *node) {
@@ -223,7 +219,7 @@ static void keep_roles(KafkaCluster *cluster, KafkaNode *node) {
 }
 
 const char *kafka_vote_of(const KafkaCluster *cluster, int64_t id) {
-        const MrTree *voters = mr_tree_get(mr_tree_get(kafka_view(cluster), "voters"), "");
+        const MrTree *voters = view_tree(cluster->view->votes, "");
         const char *prefix = mr_arena_strf(cluster->arena, "%" PRId64 "/", id);
 
         for (size_t i = 0; i < mr_tree_size(voters); i++)
@@ -235,10 +231,9 @@ const char *kafka_vote_of(const KafkaCluster *cluster, int64_t id) {
 /* Whether the controller is an observer with a different disk than its voter entry. The directory
  * is compared because a new voter stays listed as an observer for a while. */
 static bool follows_with_another(const KafkaCluster *cluster, const KafkaNode *node) {
-        const MrTree *observers = mr_tree_get(kafka_view(cluster), "observers");
+
         const char *vote = kafka_vote_of(cluster, node->id),
-                   *directory = mr_tree_get_string(
-                           mr_tree_get(observers, kafka_id_text(cluster, node->id)), "directory");
+                   *directory = MR_GET(cluster->view->observers, ID_KEY(node->id)).directory;
 
         return vote && directory && !mr_ends_with(vote, directory);
 }

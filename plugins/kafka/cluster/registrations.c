@@ -24,21 +24,20 @@ static void add_remembered(const KafkaCluster *cluster, MrTree *ids) {
                 if (!kafka_setting_is_accepted(cluster->facts, SCOPE, id))
                         mr_tree_set_string(ids, id, "fenced");
         }
-        for (size_t i = 0; kafka_view(cluster) && kafka_member_at(cluster, i, &node); i++)
+        for (size_t i = 0; !cluster->view->error && kafka_member_at(cluster, i, &node); i++)
                 if (node.is_broker)
                         mr_tree_set_string(ids, kafka_id_text(cluster, node.id), "fenced");
 }
 
 /* The brokers that are registered and do not answer, as keys of a map. The caller frees it. */
 static MrTree *fenced_brokers(const KafkaCluster *cluster) {
-        const MrTree *view = kafka_view(cluster), *running = mr_tree_get(view, "brokers"),
-                     *listed = mr_tree_get(mr_tree_get(view, "registrations"), "");
+        const MrTree *listed = view_tree(cluster->view->registrations, "");
         MrTree *ids = listed ? mr_tree_copy(listed) : mr_tree_new_map();
 
         if (mr_starts_with(kafka_version_now(cluster), "3."))
                 add_remembered(cluster, ids);
-        for (size_t i = 0; i < mr_tree_size(running); i++)
-                mr_tree_remove(ids, mr_tree_key(running, i));
+        MR_EACH (broker, cluster->view->brokers)
+                mr_tree_remove(ids, broker->key);
         return ids;
 }
 
@@ -84,17 +83,18 @@ bool kafka_has_gone(const KafkaCluster *cluster) {
         return false;
 }
 
-static void add_ids(const MrTree *brokers, MrTree *status) {
+static void add_id(const char *key, MrTree *status) {
         int64_t id;
 
-        for (size_t i = 0; i < mr_tree_size(brokers); i++)
-                if (mr_parse_int(mr_tree_key(brokers, i), &id) == 0 && id >= 0)
-                        mr_tree_append(mr_tree_need_list(status, STATUS_KEY), mr_tree_new_int(id));
+        if (mr_parse_int(key, &id) == 0 && id >= 0)
+                mr_tree_append(mr_tree_need_list(status, STATUS_KEY), mr_tree_new_int(id));
 }
 
 void kafka_registrations_record(const KafkaCluster *cluster, MrTree *status) {
         _cleanup_(mr_tree_freep) MrTree *fenced = fenced_brokers(cluster);
 
-        add_ids(mr_tree_get(kafka_view(cluster), "brokers"), status);
-        add_ids(fenced, status);
+        MR_EACH (broker, cluster->view->brokers)
+                add_id(broker->key, status);
+        for (size_t i = 0; i < mr_tree_size(fenced); i++)
+                add_id(mr_tree_key(fenced, i), status);
 }

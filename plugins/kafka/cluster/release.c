@@ -109,11 +109,7 @@ static int check_protocol(KafkaCluster *cluster, MrError *err) {
 
 /* -1: it is not finalized, or not known. */
 static int64_t feature_seen(const KafkaCluster *cluster, const char *name) {
-        const char *text = mr_tree_get_string(
-                mr_tree_get(mr_tree_get(kafka_view(cluster), "features"), ""), name);
-        int64_t level;
-
-        return text && mr_parse_int(text, &level) == 0 ? level : -1;
+        return mr_number_or(view_feature(cluster->view, name), -1);
 }
 
 static int64_t level_seen(const KafkaCluster *cluster) {
@@ -191,7 +187,7 @@ static void raise(const KafkaCluster *cluster, const char *name, int64_t level, 
                                 .value = mr_arena_strf(cluster->arena, "%" PRId64, level),
                                 .may_be_unlisted = true};
 
-        kafka_add_setting(cluster->facts, setting, parts);
+        kafka_add_setting(cluster->raw_view, setting, parts);
 }
 
 /* Whether this row is the feature's highest level for the current metadata level. */

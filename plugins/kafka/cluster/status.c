@@ -117,8 +117,6 @@ static void add_pools(const KafkaCluster *cluster, MrTree *status) {
 }
 
 void kafka_status(const KafkaCluster *cluster, MrTree *status) {
-        const MrFacts *facts = cluster->facts;
-
         add_listeners(cluster, status);
         add_pools(cluster, status);
         mr_tree_set_string(status, "kafkaVersion", kafka_version_now(cluster));
@@ -127,8 +125,7 @@ void kafka_status(const KafkaCluster *cluster, MrTree *status) {
         mr_tree_set_string(
                 status, "clusterId",
                 mr_tree_get_string(mr_tree_get(cluster->resource->tree, "status"), "clusterId"));
-        mr_tree_set_string(status, "clusterId",
-                           mr_tree_get_string(mr_facts_view(facts, "kafka"), "cluster_id"));
+        mr_tree_set_string(status, "clusterId", cluster->raw_view->cluster_id);
         if (cluster->is_kraft) {
                 mr_tree_set_string(status, "kafkaMetadataVersion", kafka_metadata_now(cluster));
                 kafka_registrations_record(cluster, status);

@@ -88,22 +88,21 @@ static bool is_wanted(const Settling *s, const char *claim) {
         return false;
 }
 
-static const MrTree *seen_dirs(const Settling *s) {
-        return mr_tree_get(mr_tree_get(kafka_view(s->cluster), "log_dirs"),
-                           kafka_id_text(s->cluster, s->node->id));
+static SeenNumbers seen_dirs(const Settling *s) {
+        return MR_GET(s->cluster->view->log_dirs, ID_KEY(s->node->id)).numbers;
 }
 
 /* Replicas in the log directories beneath a directory; -1 while that is not known. */
 static int64_t replicas_in(const Settling *s, const char *directory) {
-        const MrTree *dirs = seen_dirs(s);
+        SeenNumbers dirs = seen_dirs(s);
         size_t n_directory = directory ? strlen(directory) : 0;
         int64_t n = -1;
 
-        for (size_t i = 0; directory && i < mr_tree_size(dirs); i++) {
-                const char *path = mr_tree_key(dirs, i);
+        for (size_t i = 0; directory && i < dirs.n; i++) {
+                const char *path = dirs.items[i].key;
                 if (!mr_starts_with(path, directory) || path[n_directory] != '/')
                         continue;
-                int64_t replicas = mr_tree_int(mr_tree_at(dirs, i), -1);
+                int64_t replicas = mr_number_or(dirs.items[i].n, -1);
                 if (replicas < 0)
                         return -1;
                 n = n < 0 ? replicas : n + replicas;
@@ -121,11 +120,11 @@ static bool is_of_metadata(const Settling *s, MrClaimFact claim) {
 
 /* An empty directory proves nothing while the broker does not show all its replicas. */
 static bool shows_all(const Settling *s) {
-        const MrTree *dirs = seen_dirs(s);
+        SeenNumbers dirs = seen_dirs(s);
         int64_t n = 0;
 
-        for (size_t i = 0; i < mr_tree_size(dirs); i++)
-                n += mr_tree_int(mr_tree_at(dirs, i), 0);
+        for (size_t i = 0; i < dirs.n; i++)
+                n += mr_number_or(dirs.items[i].n, 0);
         return n >= kafka_hosted(s->cluster, s->node->id);
 }
 
@@ -227,7 +226,7 @@ static void settle_unclaimed(Settling *s) {
                                                  s->node->name);
                 if (is_wanted(s, name))
                         continue;
-                int64_t n = mr_tree_get_int(seen_dirs(s), used.items[i].value, -1);
+                int64_t n = mr_number_or(MR_GET(seen_dirs(s), used.items[i].value).n, -1);
                 MrVolume part = part_of(s, name);
                 cluster->needs_log_dirs = true;
                 if (mr_claim_fact(cluster->facts, name).is_seen

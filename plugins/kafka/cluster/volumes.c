@@ -61,7 +61,7 @@ void volume_recall(const KafkaCluster *cluster, const KafkaNode *node, Storage *
 
 /* From the next pass on, an approved volume counts as one that the spec has had. */
 static bool is_approved(const KafkaCluster *cluster, const Storage *volume, const char *key) {
-        if (!kafka_view(cluster) ||
+        if (cluster->view->error ||
             mr_pairs_get(&cluster->resource->annotations, SCALE_DOWN_ANNOTATION))
                 return false;
         const char *loss = mr_arena_strf(

@@ -70,15 +70,15 @@ static KafkaVoters voters_recorded(const KafkaCluster *cluster) {
 }
 
 static KafkaVoters voters_current(const KafkaCluster *cluster) {
-        const MrTree *quorum = kafka_quorum_view(cluster), *seen = mr_tree_get(quorum, "voters");
+        const SeenMembers seen = cluster->quorum->voters;
         KafkaVoters recorded = voters_recorded(cluster), voters = {};
         int64_t id;
 
-        if (mr_tree_get_int(quorum, "leader", -1) < 0 || mr_tree_size(seen) == 0)
+        if (view_leader(cluster->quorum) < 0 || seen.n == 0)
                 return recorded;
-        voters.items = mr_arena_new_array(cluster->arena, KafkaVoter, mr_tree_size(seen));
-        for (size_t i = 0; i < mr_tree_size(seen); i++) {
-                if (mr_parse_int(mr_tree_key(seen, i), &id) < 0)
+        voters.items = mr_arena_new_array(cluster->arena, KafkaVoter, seen.n);
+        for (size_t i = 0; i < seen.n; i++) {
+                if (mr_parse_int(seen.items[i].key, &id) < 0)
                         continue;
                 const char *vote = cluster->is_dynamic ? kafka_vote_of(cluster, id) : NULL;
                 const KafkaVoter *before = voter_find(&recorded, id);

@@ -4,22 +4,27 @@
 
 #include "str.h"
 
-#define PROBE "kafka"
-
-/* The values of a scope in the view: "logger/0" is under loggers.0. NULL: they were not read. */
-static const MrTree *values_of(const MrTree *view, const KafkaSetting *setting) {
-        const char *slash = strchr(setting->scope, '/'), *id = slash + 1;
-        const MrTree *configs = mr_tree_get(view, "configs");
-
-        if (!mr_starts_with(setting->scope, "broker/")) {
-                _cleanup_free_ char *map =
-                        mr_strf("%.*ss", (int) (slash - setting->scope), setting->scope);
-                return mr_tree_get(mr_tree_get(view, map), id);
-        }
+/* The values of a scope in the view. NULL: they were not read. */
+static const MrTree *values_of(const ClusterView *view, const KafkaSetting *setting) {
+        const char *id = strchr(setting->scope, '/') + 1;
         /* Only an override can be unset, and a broker's own value hides the cluster-wide one. */
-        if (!setting->value || !*id)
-                return configs ? mr_tree_get(mr_tree_get(view, "overrides"), id) : NULL;
-        return mr_tree_get(configs, id);
+        bool is_override = view->configs.items && (!setting->value || !*id);
+        const struct {
+                const char *prefix;
+                SeenTrees values;
+        } scopes[] = {
+                {"broker/", is_override ? view->overrides : view->configs},
+                {"logger/", view->loggers},
+                {"quota/", view->quotas},
+                {"feature/", view->features},
+                {"voter/", view->votes},
+                {"registration/", view->registrations},
+        };
+
+        for (size_t i = 0; i < MR_ELEMENTS(scopes); i++)
+                if (mr_starts_with(setting->scope, scopes[i].prefix))
+                        return view_tree(scopes[i].values, id);
+        return NULL;
 }
 
 static const MrTree *body_of(const KafkaSetting *setting, const char *value, MrParts *parts) {
@@ -37,7 +42,7 @@ MrEntity kafka_setting_entity(KafkaSetting setting, const char *seen, MrParts *p
                 .name = mr_arena_strf(mr_parts_arena(parts), "%s/%s", setting.scope, setting.key),
                 .found = body_of(&setting, seen, parts),
                 .wanted = body_of(&setting, setting.value, parts),
-                .probe = PROBE,
+                .probe = KAFKA_PROBE,
                 .reloads = setting.reloads,
         };
 }
@@ -46,12 +51,12 @@ MrEntity kafka_setting_entity(KafkaSetting setting, const char *seen, MrParts *p
 bool kafka_setting_is_accepted(const MrFacts *facts, const char *scope, const char *key) {
         _cleanup_free_ char *name = mr_strf("%s/%s", scope, key);
 
-        return mr_tree_get(mr_tree_find(mr_facts_view(facts, PROBE), "accepted.Setting", false),
-                           name);
+        return mr_tree_get(
+                mr_tree_find(mr_facts_view(facts, KAFKA_PROBE), "accepted.Setting", false), name);
 }
 
-void kafka_add_setting(const MrFacts *facts, KafkaSetting setting, MrParts *parts) {
-        const MrTree *values = values_of(mr_facts_view(facts, PROBE), &setting);
+void kafka_add_setting(const ClusterView *view, KafkaSetting setting, MrParts *parts) {
+        const MrTree *values = values_of(view, &setting);
         const char *seen = mr_tree_get_string(values, setting.key);
         bool can_be_set = values && (setting.may_be_unlisted || mr_tree_get(values, setting.key));
         MrEntity entity = kafka_setting_entity(setting, seen, parts);

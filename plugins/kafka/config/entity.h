@@ -5,6 +5,7 @@
 
 #include "facts.h"
 #include "part.h"
+#include "plugins/kafka/cluster/view.h"
 
 typedef struct KafkaSetting {
         const char *scope, *key;
@@ -14,7 +15,7 @@ typedef struct KafkaSetting {
         const char *reloads; /* as in MrEntity */
 } KafkaSetting;
 
-void kafka_add_setting(const MrFacts *facts, KafkaSetting setting, MrParts *parts);
+void kafka_add_setting(const ClusterView *view, KafkaSetting setting, MrParts *parts);
 /* Whether Kafka has just accepted a write of the setting. That is known for a few seconds. */
 bool kafka_setting_is_accepted(const MrFacts *facts, const char *scope, const char *key);
 /* The entity of a setting whose value the caller has read. */

@@ -100,9 +100,7 @@ MrFileEffect kafka_log_effect(const KafkaCluster *cluster) {
 
 /* The logger levels that the running broker reported, or NULL before the first probe. */
 static const MrTree *loggers_of(const KafkaCluster *cluster, const KafkaNode *node) {
-        const char *id = mr_arena_strf(cluster->arena, "%" PRId64, node->id);
-
-        return mr_tree_get(mr_tree_get(mr_facts_view(cluster->facts, "kafka"), "loggers"), id);
+        return view_tree(cluster->raw_view->loggers, ID_KEY(node->id));
 }
 
 /* Kafka's admin API refuses OFF and ALL. */
@@ -208,7 +206,7 @@ static void add_setting(const KafkaCluster *cluster, const KafkaNode *node, cons
                                 .key = logger,
                                 .value = level};
 
-        kafka_add_setting(cluster->facts, setting, parts);
+        kafka_add_setting(cluster->raw_view, setting, parts);
 }
 
 /* The level of the nearest logger above that exists in the broker. */

@@ -33,8 +33,7 @@ static const char *ask_user(MinimumWrite write, int64_t n, const MrFacts *facts,
 }
 
 const char *minimum_waits(MinimumWrite write, const MrFacts *facts, MrParts *parts) {
-        int64_t alone = mr_tree_get_int(write.counts, "offline_alone", 0),
-                shared = mr_tree_get_int(write.counts, "offline_shared", 0),
+        int64_t alone = write.outages.offline_alone, shared = write.outages.offline_shared,
                 at_risk = shared + (write.is_standalone ? alone : 0);
         MrArena *arena = mr_parts_arena(parts);
 
@@ -45,8 +44,8 @@ const char *minimum_waits(MinimumWrite write, const MrFacts *facts, MrParts *par
                                      partitions_text(arena, alone + shared));
         const char *waits = at_risk > 0 ? ask_user(write, at_risk, facts, parts) : NULL;
         if (!waits && write.is_users &&
-            (alone + shared > 0 || (has_eligible_leaders(write.metadata_version) &&
-                                    mr_tree_get_int(write.counts, "under_replicated", 0) > 0)))
+            (alone + shared > 0 ||
+             (has_eligible_leaders(write.metadata_version) && write.outages.under_replicated > 0)))
                 mr_parts_warn(parts, REASON,
                               "the change of " MINIMUM_OPTION " makes Kafka forget which replicas "
                               "that are out of sync may lead; %s",
@@ -77,10 +76,14 @@ void minimum_guard(const KafkaCluster *cluster, MrDesired *out) {
         const char *value = mr_tree_get_string(setting->wanted, "value");
         if (mr_tree_equal(setting->found, setting->wanted))
                 return (void) mr_tree_set_string(out->status, MINIMUM_STATUS_KEY, value);
-        setting->pending = minimum_waits(
-                (MinimumWrite){.value = value,
-                               .counts = mr_tree_get(kafka_view(cluster), "partitions"),
-                               .metadata_version = kafka_metadata_now(cluster),
-                               .is_users = !mr_streq(last, value)},
-                cluster->facts, out->parts);
+        if (!cluster->view->partitions.are_known) {
+                setting->pending = "the state of the partitions";
+                return;
+        }
+        setting->pending =
+                minimum_waits((MinimumWrite){.value = value,
+                                             .outages = cluster->view->partitions.outages,
+                                             .metadata_version = kafka_metadata_now(cluster),
+                                             .is_users = !mr_streq(last, value)},
+                              cluster->facts, out->parts);
 }

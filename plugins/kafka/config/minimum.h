@@ -10,11 +10,9 @@
 #define MINIMUM_STATUS_KEY "minInsyncReplicas"
 
 typedef struct MinimumWrite {
-        const char *topic; /* NULL: the write is cluster-wide */
-        const char *value; /* NULL: the option is removed */
-        /* Of the partitions that it covers: offline_alone, offline_shared and under_replicated, as
-         * in a view. */
-        const MrTree *counts;
+        const char *topic;            /* NULL: the write is cluster-wide */
+        const char *value;            /* NULL: the option is removed */
+        SeenOutages outages;          /* of the partitions that it covers */
         const char *metadata_version; /* may be NULL */
         bool is_users;                /* the spec has changed; otherwise millrace undoes a drift */
         bool is_standalone;           /* nothing would elect an only replica afterwards */

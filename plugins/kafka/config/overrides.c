@@ -31,12 +31,8 @@ typedef struct Override {
         MrStrings had;      /* values from the status */
 } Override;
 
-static const MrTree *seen_of(const KafkaCluster *cluster, const char *map, const char *id) {
-        return mr_tree_get(mr_tree_get(mr_facts_view(cluster->facts, "kafka"), map), id);
-}
-
-static const char *value_of(const Override *o, const char *map, const char *id) {
-        const char *value = mr_tree_get_string(seen_of(o->cluster, map, id), o->option->key);
+static const char *value_of(const Override *o, SeenTrees options, const char *id) {
+        const char *value = mr_tree_get_string(view_tree(options, id), o->option->key);
 
         return value ? option_canonical(o->cluster->arena, o->option->key, value) : NULL;
 }
@@ -53,7 +49,7 @@ static Override override_of(const KafkaCluster *cluster, const Retention *option
         if (!o.asked && retention_is_in(option, config) &&
             mr_streq(cluster->version->name, "3.8.0"))
                 o.asked = o.goal;
-        o.shared = value_of(&o, "overrides", "");
+        o.shared = value_of(&o, cluster->raw_view->overrides, "");
         for (size_t i = 0; i < mr_tree_size(had) && i < RECORDED_MAX; i++)
                 if (mr_tree_string(mr_tree_at(had, i)))
                         mr_strings_add(cluster->arena, &o.had,
@@ -67,15 +63,15 @@ static const char *id_of(const Override *o, const KafkaNode *node) {
 }
 
 static bool is_seen(const Override *o, const KafkaNode *node) {
-        return node->is_broker && seen_of(o->cluster, "configs", id_of(o, node));
+        return node->is_broker && view_tree(o->cluster->raw_view->configs, id_of(o, node));
 }
 
 /* The value in the file that the broker started with. */
 static const char *file_value(const Override *o, const KafkaNode *node) {
         const MrNodeFact *fact = mr_facts_node(o->cluster->facts, node->name);
         const MrTree *maps[] = {fact ? fact->settings : NULL,
-                                seen_of(o->cluster, "read", id_of(o, node)),
-                                seen_of(o->cluster, "hidden", id_of(o, node))};
+                                view_tree(o->cluster->raw_view->read, id_of(o, node)),
+                                view_tree(o->cluster->raw_view->hidden, id_of(o, node))};
         MrPairs file = {};
 
         for (size_t i = 0; i < MR_ELEMENTS(maps); i++)
@@ -89,7 +85,7 @@ static const char *file_value(const Override *o, const KafkaNode *node) {
 
 /* The override in force, or NULL. */
 static const char *top_value(const Override *o, const KafkaNode *node) {
-        const char *own = value_of(o, "overrides", id_of(o, node));
+        const char *own = value_of(o, o->cluster->raw_view->overrides, id_of(o, node));
 
         return own ? own : o->shared;
 }
@@ -97,7 +93,7 @@ static const char *top_value(const Override *o, const KafkaNode *node) {
 static const char *value_now(const Override *o, const KafkaNode *node) {
         const char *top = top_value(o, node);
 
-        top = top ? top : value_of(o, "configs", id_of(o, node));
+        top = top ? top : value_of(o, o->cluster->raw_view->configs, id_of(o, node));
         return top ? top : file_value(o, node);
 }
 
@@ -140,24 +136,27 @@ static void add(const Override *o, const char *id, const char *value, const char
                 entity.wanted = wanted;
         }
         entity.pending = waits;
-        entity.is_unknown = !seen && !mr_tree_get(seen_of(o->cluster, "configs", id), setting.key);
+        entity.is_unknown =
+                !seen && !mr_tree_get(view_tree(o->cluster->raw_view->configs, id), setting.key);
         mr_parts_add(parts, (MrPart){.kind = MR_PART_ENTITY, .entity = entity});
 }
 
 /* Removes an override that the spec lacks, or gives it the spec's value. */
 static void retire(const Override *o, const char *id, bool may_go, MrParts *parts) {
-        const char *seen = mr_tree_get_string(seen_of(o->cluster, "overrides", id), o->option->key);
+        const char *seen =
+                mr_tree_get_string(view_tree(o->cluster->raw_view->overrides, id), o->option->key);
 
         if (!seen || !o->goal)
                 return;
         add(o, id,
             may_go ? NULL : option_as_reported(o->cluster->arena, o->option->key, o->goal, seen),
-            seen, consent(o, value_of(o, "overrides", id), parts), parts);
+            seen, consent(o, value_of(o, o->cluster->raw_view->overrides, id), parts), parts);
 }
 
 static void add_of_broker(const Override *o, const KafkaNode *node, MrParts *parts) {
         const char *id = id_of(o, node),
-                   *seen = mr_tree_get_string(seen_of(o->cluster, "configs", id), o->option->key);
+                   *seen = mr_tree_get_string(view_tree(o->cluster->raw_view->configs, id),
+                                              o->option->key);
 
         if (o->asked)
                 add(o, id, option_as_reported(o->cluster->arena, o->option->key, o->asked, seen),

@@ -237,7 +237,7 @@ void quotas_add_settings(const KafkaCluster *cluster, MrParts *parts) {
                 .controller_mutation_rate = NAN,
         };
         const Quotas *asked = quotas_of(cluster);
-        const MrTree *seen = mr_tree_get(mr_tree_get(kafka_view(cluster), "quotas"), "");
+        const MrTree *seen = view_tree(cluster->view->quotas, "");
         MrArena *arena = cluster->arena;
         Limit limits[LIMITS];
 
@@ -251,6 +251,6 @@ void quotas_add_settings(const KafkaCluster *cluster, MrParts *parts) {
                         value = option_as_reported(arena, key, value,
                                                    mr_tree_get_string(seen, key));
                 KafkaSetting setting = {.scope = "quota/", .key = key, .value = value};
-                kafka_add_setting(cluster->facts, setting, parts);
+                kafka_add_setting(cluster->raw_view, setting, parts);
         }
 }

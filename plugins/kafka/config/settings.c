@@ -79,13 +79,8 @@ static const char *broker_scope(const KafkaCluster *cluster, const KafkaNode *no
         return mr_arena_strf(cluster->arena, "broker/%" PRId64, node->id);
 }
 
-/* One map of a broker's view: "configs", "overrides" or "read". */
-static const MrTree *seen_of(const KafkaCluster *cluster, const char *map, const char *id) {
-        return mr_tree_get(mr_tree_get(mr_facts_view(cluster->facts, "kafka"), map), id);
-}
-
 static const MrTree *configs_of(const KafkaCluster *cluster, const KafkaNode *node) {
-        return seen_of(cluster, "configs", kafka_id_text(cluster, node->id));
+        return view_tree(cluster->raw_view->configs, kafka_id_text(cluster, node->id));
 }
 
 /* A broker that is down or starting gets its options from its file. */
@@ -103,7 +98,7 @@ static void add_broker_setting(const KafkaCluster *cluster, const KafkaNode *nod
 
         if (option && option->kind == KIND_THREADS)
                 value = next_size(arena, value, seen);
-        kafka_add_setting(cluster->facts,
+        kafka_add_setting(cluster->raw_view,
                           (KafkaSetting){broker_scope(cluster, node), pair->key, value,
                                          option_of_listener(pair->key) != pair->key},
                           parts);
@@ -128,7 +123,7 @@ static bool is_limit(const KafkaCluster *cluster, const char *key) {
 /* --- cluster-wide settings */
 
 static const char *shared_now(const KafkaCluster *cluster, const char *key) {
-        return mr_tree_get_string(seen_of(cluster, "overrides", ""), key);
+        return mr_tree_get_string(view_tree(cluster->raw_view->overrides, ""), key);
 }
 
 static bool is_any_broker_without(const KafkaCluster *cluster, const char *key, const char *value) {
@@ -152,7 +147,7 @@ static void add_shared(const KafkaCluster *cluster, const MrPairs *wanted, MrPar
                         (cluster->is_kraft && asked) || is_any_broker_without(cluster, key, value);
                 if (asked || now || is_needed)
                         kafka_add_setting(
-                                cluster->facts,
+                                cluster->raw_view,
                                 (KafkaSetting){"broker/", key,
                                                option_as_reported(cluster->arena, key, value, now),
                                                is_needed},
@@ -180,14 +175,14 @@ static bool is_over(const KafkaCluster *cluster, const MrPairs *wanted, const ch
  * throttles, belong to other tools and stay. */
 static void add_resets(const KafkaCluster *cluster, const MrPairs *wanted, const char *id,
                        MrParts *parts) {
-        const MrTree *overrides = seen_of(cluster, "overrides", id);
+        const MrTree *overrides = view_tree(cluster->raw_view->overrides, id);
         const char *scope = mr_arena_strf(cluster->arena, "broker/%s", id);
 
         for (size_t i = 0; i < mr_tree_size(overrides); i++) {
                 const char *key = mr_tree_key(overrides, i);
                 if (option_is_dynamic(key, cluster->version) && !is_limit(cluster, key) &&
                     !retention_of_broker(key) && is_over(cluster, wanted, id, key))
-                        kafka_add_setting(cluster->facts,
+                        kafka_add_setting(cluster->raw_view,
                                           (KafkaSetting){scope,
                                                          mr_arena_strdup(cluster->arena, key), NULL,
                                                          false},
@@ -204,7 +199,7 @@ static void add_lifted_limits(const KafkaCluster *cluster, const MrPairs *wanted
         for (size_t i = 0; i < mr_tree_size(configs); i++) {
                 const char *key = mr_tree_key(configs, i);
                 if (is_limit(cluster, key) && !mr_pairs_get(wanted, key))
-                        kafka_add_setting(cluster->facts,
+                        kafka_add_setting(cluster->raw_view,
                                           (KafkaSetting){broker_scope(cluster, node),
                                                          mr_arena_strdup(cluster->arena, key),
                                                          NO_LIMIT, true},
@@ -216,7 +211,7 @@ static void add_lifted_limits(const KafkaCluster *cluster, const MrPairs *wanted
  * Kafka's default, and an unrequested restart costs too much, so only warn. */
 static void warn_of_remains(const KafkaCluster *cluster, const MrPairs *wanted,
                             const KafkaNode *node, MrParts *parts) {
-        const MrTree *read = seen_of(cluster, "read", kafka_id_text(cluster, node->id));
+        const MrTree *read = view_tree(cluster->raw_view->read, kafka_id_text(cluster, node->id));
         const char *list = NULL;
 
         for (size_t i = 0; i < mr_tree_size(read); i++) {

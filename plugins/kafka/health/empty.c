@@ -19,7 +19,7 @@
 #define NAMED_MAX 5
 
 typedef struct Gate {
-        const KafkaLook *look;
+        const KafkaCluster *cluster;
         const KafkaNode *node;
         MrDesired *out;
         bool is_asked;   /* a user wants it emptied, and can approve a loss */
@@ -43,19 +43,18 @@ static const char *record_of(const KafkaCluster *cluster, MrRecordType type,
 /* --- the other brokers */
 
 static bool does_another_run(const Gate *gate) {
-        const KafkaCluster *cluster = gate->look->cluster;
+        const KafkaCluster *cluster = gate->cluster;
 
         for (size_t i = 0; i < cluster->n_nodes; i++)
                 if (&cluster->nodes[i] != gate->node && cluster->nodes[i].is_broker &&
                     look_node_runs(cluster, &cluster->nodes[i]))
                         return true;
-        return mr_tree_size(mr_tree_get(gate->look->view, "brokers")) >
-               (size_t) look_has_broker(gate->look, gate->node);
+        return cluster->view->brokers.n > (size_t) view_lists_broker(cluster->view, gate->node->id);
 }
 
 /* The other brokers that may have messages, or "". */
 static const char *name_others(const Gate *gate, bool only_down) {
-        const KafkaCluster *cluster = gate->look->cluster;
+        const KafkaCluster *cluster = gate->cluster;
         _cleanup_buf_ MrBuf names = {};
 
         for (size_t i = 0; i < cluster->n_nodes; i++) {
@@ -78,26 +77,25 @@ static const char *name_others(const Gate *gate, bool only_down) {
 
 /* Kafka keeps a broker that died in the in-sync sets until it notices, and may still elect it. */
 static const char *why_unknown(const Gate *gate) {
-        const KafkaLook *look = gate->look;
-        MrNodeState state = state_of(look->cluster, gate->node->name);
+        const KafkaCluster *cluster = gate->cluster;
+        MrNodeState state = state_of(cluster, gate->node->name);
 
-        if (!look_partitions(look) || kafka_may_lack_topics(look->cluster))
-                return mr_arena_strf(look->cluster->arena,
-                                     "the state of the partitions is unknown: %s",
-                                     look->error ?: "the brokers did not report them");
+        if (!cluster->view->partitions.are_known || kafka_may_lack_topics(cluster))
+                return mr_arena_strf(cluster->arena, "the state of the partitions is unknown: %s",
+                                     cluster->view->error ?: "the brokers did not report them");
         if (state == MR_NODE_RUNNING || (state == MR_NODE_STARTING && !gate->is_lost))
                 return NULL;
-        return look_has_broker(look, gate->node) ? "the cluster does not know yet that it is down"
-                                                 : stop_uncounted_loss(look, gate->node);
+        return view_lists_broker(cluster->view, gate->node->id)
+                       ? "the cluster does not know yet that it is down"
+                       : stop_uncounted_loss(cluster, gate->node);
 }
 
-/* Names the partitions that no other broker leads or could take over. NULL: there is none. */
+/* Names the partitions that no other broker leads or could take over. NULL: none is known. */
 static const char *name_partitions(const Gate *gate) {
-        const KafkaCluster *cluster = gate->look->cluster;
-        const char *id = kafka_id_text(cluster, gate->node->id);
-        const MrTree *partitions = look_partitions(gate->look),
-                     *names = mr_tree_get(mr_tree_get(partitions, "only_here_names"), id);
-        int64_t n = mr_tree_get_int(mr_tree_get(partitions, "only_here"), id, 0);
+        const KafkaCluster *cluster = gate->cluster;
+        const SeenPartitions *partitions = &cluster->view->partitions;
+        const MrTree *names = view_tree(partitions->only_here_names, ID_KEY(gate->node->id));
+        int64_t n = mr_number_or(view_count(partitions->only_here, gate->node->id), -1);
         _cleanup_buf_ MrBuf text = {};
 
         if (n <= 0)
@@ -113,12 +111,12 @@ static const char *name_partitions(const Gate *gate) {
 /* --- the ways out */
 
 static const char *ask_user(const Gate *gate, const char *identity, const char *loss) {
-        return mr_approval_wait(gate->out->parts, gate->look->cluster->facts,
+        return mr_approval_wait(gate->out->parts, gate->cluster->facts,
                                 (MrApproval){REASON, gate->node->name, identity, loss});
 }
 
 static const char *without_view(Gate *gate, const char *why) {
-        MrArena *arena = gate->look->cluster->arena;
+        MrArena *arena = gate->cluster->arena;
         const char *others = name_others(gate, false);
 
         gate->needs_view = false;
@@ -152,18 +150,18 @@ static const char *loss_text(const Gate *gate, const char *why, Survivors surviv
                               "; replicas that are down%s%s then drop the rest, so bring "
                               "them back first if you can",
                               *down ? " on " : "", down);
-        return mr_arena_strdup(gate->look->cluster->arena, mr_buf_text(&text));
+        return mr_arena_strdup(gate->cluster->arena, mr_buf_text(&text));
 }
 
 static const char *with_loss(const Gate *gate, const char *why) {
-        MrArena *arena = gate->look->cluster->arena;
+        MrArena *arena = gate->cluster->arena;
         MrStrings *questions = &gate->out->probes.items[0].also;
 
         if (!mr_strings_has(questions, "stranded"))
                 mr_strings_add(arena, questions, "stranded");
-        if (!mr_tree_get(gate->look->view, "stranded"))
+        if (!gate->cluster->view->stranded.items)
                 return why;
-        Survivors survivors = survivors_of(gate->look, gate->node);
+        Survivors survivors = survivors_of(gate->cluster, gate->node);
         if (survivors.is_any_unread)
                 return mr_arena_strf(arena, "%s; the other replicas are being compared", why);
         bool is_given_up = gate->is_renewed && !survivors.is_any_away &&
@@ -174,15 +172,15 @@ static const char *with_loss(const Gate *gate, const char *why) {
                                                    mr_arena_strf(arena, "%s, %s", survivors.digest,
                                                                  down),
                                                    loss_text(gate, why, survivors, down));
-        if (waits || !survivors_elect(gate->look, gate->node, gate->out->parts))
+        if (waits || !survivors_elect(gate->cluster, gate->node, gate->out->parts))
                 return waits;
         return mr_arena_strf(arena, "%s; their best replicas are elected first", why);
 }
 
 static const char *gate_waits(Gate *gate) {
-        const KafkaLook *look = gate->look;
+        const KafkaCluster *cluster = gate->cluster;
         const char *unknown = why_unknown(gate), *partitions = name_partitions(gate);
-        bool has_failed = !look->view && mr_facts_view(look->cluster->facts, "kafka");
+        bool has_failed = cluster->view->error && cluster->view->is_asked;
 
         gate->needs_view = true;
         if (!does_another_run(gate))
@@ -192,7 +190,7 @@ static const char *gate_waits(Gate *gate) {
         if (unknown || !partitions)
                 return unknown;
         return gate->is_asked ? with_loss(gate, partitions)
-                              : mr_arena_strf(look->cluster->arena,
+                              : mr_arena_strf(cluster->arena,
                                               "%s; wait for their other replicas, or move them",
                                               partitions);
 }
@@ -225,10 +223,9 @@ static Disks disks_of(const KafkaCluster *cluster, const KafkaNode *node) {
 }
 
 /* The vote of the only node goes with its data, and the approval covers both. */
-static void guard_removal(const KafkaLook *look, const KafkaNode *node, Disks disks, MrDesired *out,
-                          MrNodeHealth *health) {
-        const KafkaCluster *cluster = look->cluster;
-        Gate gate = {look, node, out,
+static void guard_removal(const KafkaCluster *cluster, const KafkaNode *node, Disks disks,
+                          MrDesired *out, MrNodeHealth *health) {
+        Gate gate = {cluster, node, out,
                      .is_asked = record_of(cluster, MR_RECORD_DISCARD, node) &&
                                  (disks.is_any_left || !record_of(cluster, MR_RECORD_RENEW, node))};
         const char *waits = gate_waits(&gate);
@@ -238,14 +235,14 @@ static void guard_removal(const KafkaLook *look, const KafkaNode *node, Disks di
         health->may_lose_data = !health->only_here;
 }
 
-static void guard_start(const KafkaLook *look, const KafkaNode *node, Disks disks, MrDesired *out) {
-        const KafkaCluster *cluster = look->cluster;
+static void guard_start(const KafkaCluster *cluster, const KafkaNode *node, Disks disks,
+                        MrDesired *out) {
         const char *renewal = record_of(cluster, MR_RECORD_RENEW, node);
         MrNodeState state = state_of(cluster, node->name);
         bool replaces =
                 mr_home_record_read(cluster->arena, record_of(cluster, MR_RECORD_HOME, node))
                         .state == MR_HOME_REPLACES;
-        Gate gate = {look,
+        Gate gate = {cluster,
                      node,
                      out,
                      .is_asked = renewal || replaces || record_of(cluster, MR_RECORD_DISCARD, node),
@@ -272,14 +269,13 @@ static void guard_start(const KafkaLook *look, const KafkaNode *node, Disks disk
 }
 
 void kafka_guard_data(const KafkaCluster *cluster, MrDesired *out) {
-        KafkaLook look = kafka_look(cluster);
 
         for (size_t i = 0; !cluster->resource->is_deleted && i < cluster->n_nodes; i++) {
                 const KafkaNode *node = &cluster->nodes[i];
                 if (!node->is_broker)
                         continue;
                 Disks disks = disks_of(cluster, node);
-                guard_removal(&look, node, disks, out, &out->health.items[i]);
-                guard_start(&look, node, disks, out);
+                guard_removal(cluster, node, disks, out, &out->health.items[i]);
+                guard_start(cluster, node, disks, out);
         }
 }

@@ -13,21 +13,29 @@
 /* Before the nodes that are only unready: they may be waiting for this one's replicas. */
 #define ORDER_HEALS 8
 
-/* The entry of a view for one of the broker's volumes. With -1: the first. */
-static const MrTree *seen_of(const KafkaCluster *cluster, const KafkaNode *node, const char *part,
-                             int64_t volume) {
-        const MrTree *paths = mr_tree_get(mr_tree_get(kafka_view(cluster), part),
-                                          kafka_id_text(cluster, node->id));
+/* With the volume -1, any path of the broker counts. */
+static bool is_in_use(const KafkaCluster *cluster, const KafkaNode *node, const char *path,
+                      int64_t volume) {
+        return node->is_broker && look_node_runs(cluster, node) &&
+               (volume < 0 || volume_of_path(node, path) == volume);
+}
 
-        for (size_t i = 0; node->is_broker && i < mr_tree_size(paths); i++)
-                if (look_node_runs(cluster, node) &&
-                    (volume < 0 || volume_of_path(node, mr_tree_key(paths, i)) == volume))
-                        return mr_tree_at(paths, i);
-        return NULL;
+static MrFill fill_seen(const KafkaCluster *cluster, const KafkaNode *node, int64_t volume) {
+        SeenSpaces all = MR_GET(cluster->view->space, ID_KEY(node->id));
+
+        MR_EACH (space, all.paths)
+                if (is_in_use(cluster, node, space->key, volume))
+                        return mr_fill(mr_number_or(space->size, 0), mr_number_or(space->free, -1));
+        return MR_FILL_UNKNOWN;
 }
 
 bool faults_is_offline(const KafkaCluster *cluster, const KafkaNode *node, int64_t volume) {
-        return seen_of(cluster, node, "offline_dirs", volume);
+        const MrTree *paths = view_tree(cluster->view->offline_dirs, ID_KEY(node->id));
+
+        for (size_t i = 0; i < mr_tree_size(paths); i++)
+                if (is_in_use(cluster, node, mr_tree_key(paths, i), volume))
+                        return true;
+        return false;
 }
 
 const char *faults_offline_text(const KafkaCluster *cluster, const KafkaNode *node) {
@@ -65,7 +73,8 @@ static bool is_moot(const KafkaCluster *cluster, const KafkaNode *node, const Mr
         for (size_t i = 0; i < mr_tree_size(claims); i++)
                 if (mr_tree_get(mr_tree_at(claims, i), "full"))
                         return false;
-        return !mr_tree_get(record, "cancelledCopy") && seen_of(cluster, node, "space", -1) &&
+        return !mr_tree_get(record, "cancelledCopy") &&
+               fill_seen(cluster, node, -1) != MR_FILL_UNKNOWN &&
                !faults_is_offline(cluster, node, -1);
 }
 
@@ -108,8 +117,7 @@ static Volume volume_at(const KafkaCluster *cluster, const KafkaNode *node, size
                 node->storage->type == STORAGE_JBOD ? storage_volume_at(node->storage, i)->id : -1;
         const char *claim = kafka_claim(cluster, node, i);
         MrClaimFact facts = mr_claim_fact(cluster->facts, claim);
-        MrFill told = mr_space_fill(facts.space),
-               seen = mr_space_fill(mr_space_read(seen_of(cluster, node, "space", id)));
+        MrFill told = mr_space_fill(facts.space), seen = fill_seen(cluster, node, id);
 
         return (Volume){
                 .name = id < 0 ? mr_arena_strf(cluster->arena, "the volume of %s", node->name)
@@ -179,7 +187,8 @@ static void keep_running(const KafkaCluster *cluster, const KafkaNode *node, Vol
                          MrNodeHealth *health) {
         const char *ns = cluster->resource->ns;
 
-        if ((!seen_of(cluster, node, "space", -1) && !faults_is_offline(cluster, node, -1)) ||
+        if ((fill_seen(cluster, node, -1) == MR_FILL_UNKNOWN &&
+             !faults_is_offline(cluster, node, -1)) ||
             mr_record_get(cluster->facts, MR_RECORD_DISCARD, ns, node->name) ||
             mr_record_get(cluster->facts, MR_RECORD_MOVE, ns, node->name))
                 return;

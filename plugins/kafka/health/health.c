@@ -15,99 +15,97 @@
 #define ORDER_NODE 11
 #define ORDER_ACTIVE_CONTROLLER 12
 
-static const char *waits_of_broker(const KafkaLook *look, const KafkaNode *node) {
-        const char *id = kafka_id_text(look->cluster, node->id);
+static const char *waits_of_broker(const KafkaCluster *cluster, const KafkaNode *node) {
 
-        if (!look_has_broker(look, node))
+        if (!view_lists_broker(cluster->view, node->id))
                 return "is not registered with the cluster yet";
-        const char *offline = faults_offline_text(look->cluster, node);
+        const char *offline = faults_offline_text(cluster, node);
         if (offline)
                 return offline;
-        int64_t n = mr_tree_get_int(mr_tree_get(look_partitions(look), "not_in_sync"), id, 0);
-        return n > 0 ? mr_arena_strf(look->cluster->arena,
+        int64_t n = mr_number_or(view_count(cluster->view->partitions.not_in_sync, node->id), -1);
+        if (n < 0)
+                return "the state of its partitions is unknown";
+        return n > 0 ? mr_arena_strf(cluster->arena,
                                      "%" PRId64 " of its partitions are not in sync yet", n)
                      : NULL;
 }
 
 /* Whether a voter has caught up once since it started. Later lag is checked before the next
  * restart. */
-static bool has_followed(const KafkaLook *look, const KafkaNode *node) {
-        const MrNodeFact *fact = mr_facts_node(look->cluster->facts, node->name);
-        const MrTree *quorum = kafka_quorum_view(look->cluster),
-                     *voter =
-                             mr_tree_get(look_voters(look), kafka_id_text(look->cluster, node->id));
+static bool has_followed(const KafkaCluster *cluster, const KafkaNode *node) {
+        const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
+        SeenMember voter = MR_GET(cluster->quorum->voters, ID_KEY(node->id));
 
-        if (node->id == mr_tree_get_int(quorum, "leader", -1) || !fact || fact->since == 0)
+        if (node->id == view_leader(cluster->quorum) || !fact || fact->since == 0)
                 return true;
-        return mr_tree_get_int(voter, "lag", -1) == 0 ||
-               mr_tree_get_int(voter, "last_caught_up_ms", -1) / 1000 >= fact->since;
+        return mr_number_or(voter.lag, -1) == 0 ||
+               mr_number_or(voter.last_caught_up_ms, -1) / 1000 >= fact->since;
 }
 
-static const char *waits_of_controller(const KafkaLook *look, const KafkaNode *node) {
-        const MrTree *quorum = kafka_quorum_view(look->cluster);
+static const char *waits_of_controller(const KafkaCluster *cluster, const KafkaNode *node) {
 
-        if (mr_tree_get_int(quorum, "leader", -1) < 0)
+        if (view_leader(cluster->quorum) < 0)
                 return "the controllers have no leader yet";
         /* A joining controller is unready too: the quorum is smaller than planned until it votes.
          */
-        if (!mr_tree_get(look_voters(look), kafka_id_text(look->cluster, node->id)))
+        if (!MR_FIND(cluster->quorum->voters, ID_KEY(node->id)))
                 return node->joins ? "is not a voter of the controller quorum yet"
                                    : "is not in the quorum of controllers yet";
-        if (!has_followed(look, node))
+        if (!has_followed(cluster, node))
                 return "has not caught up with the other controllers yet";
         return NULL;
 }
 
 /* A connection error is news only if a broker runs and should answer. */
-static const char *waits_without_view(const KafkaLook *look) {
-        const KafkaCluster *cluster = look->cluster;
+static const char *waits_without_view(const KafkaCluster *cluster) {
 
         for (size_t i = 0; i < cluster->n_nodes; i++) {
                 const MrNodeFact *fact = mr_facts_node(cluster->facts, cluster->nodes[i].name);
                 if (cluster->nodes[i].is_broker && fact && fact->state == MR_NODE_RUNNING &&
                     (fact->since == 0 || cluster_node_is_late(cluster->facts, fact->node)))
-                        return mr_arena_strf(cluster->arena, "no broker answers: %s", look->error);
+                        return mr_arena_strf(cluster->arena, "no broker answers: %s",
+                                             cluster->view->error);
         }
         return "waits for the first broker";
 }
 
-static void judge_readiness(const KafkaLook *look, const KafkaNode *node, MrNodeHealth *health) {
-        const MrNodeFact *fact = mr_facts_node(look->cluster->facts, node->name);
+static void judge_readiness(const KafkaCluster *cluster, const KafkaNode *node,
+                            MrNodeHealth *health) {
+        const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
 
         if (!fact || fact->state != MR_NODE_RUNNING)
                 health->waits =
-                        mr_arena_strf(look->cluster->arena, "is %s",
+                        mr_arena_strf(cluster->arena, "is %s",
                                       mr_node_state_name(fact ? fact->state : MR_NODE_ABSENT));
-        else if (!look->view)
-                health->waits = waits_without_view(look);
+        else if (cluster->view->error)
+                health->waits = waits_without_view(cluster);
         else if (node->is_broker)
-                health->waits = waits_of_broker(look, node);
-        if (!health->waits && look->view && node->is_controller)
-                health->waits = waits_of_controller(look, node);
+                health->waits = waits_of_broker(cluster, node);
+        if (!health->waits && !cluster->view->error && node->is_controller)
+                health->waits = waits_of_controller(cluster, node);
         health->is_ready = !health->waits;
 }
 
 /* empty.c adds what concerns the partitions. */
-static void judge_data(const KafkaLook *look, const KafkaNode *node, MrNodeHealth *health) {
-        if (node->is_controller && !kafka_majority_without(look->cluster, node))
+static void judge_data(const KafkaCluster *cluster, const KafkaNode *node, MrNodeHealth *health) {
+        if (node->is_controller && !kafka_majority_without(cluster, node))
                 health->empty_waits =
                         "the other controllers are not a majority that has all metadata";
         health->only_here = health->empty_waits;
         health->may_lose_data = !health->only_here;
-        health->start_waits = kafka_format_waits(look->cluster, node);
+        health->start_waits = kafka_format_waits(cluster, node);
 }
 
-static int64_t active_controller(const KafkaLook *look) {
-        return look->cluster->is_kraft && look->cluster->migration.phase != MIGRATION_COPYING
-                       ? mr_tree_get_int(kafka_quorum_view(look->cluster), "leader", -1)
-                       : mr_tree_get_int(look->view, "controller", -1);
+static int64_t active_controller(const KafkaCluster *cluster) {
+        return cluster->is_kraft && cluster->migration.phase != MIGRATION_COPYING
+                       ? view_leader(cluster->quorum)
+                       : mr_number_or(cluster->view->controller, -1);
 }
 
 /* A node that left the spec may be removed once it has no partitions and no vote. Until then it
  * has to be ready like the others. */
-static void judge_leftover(const KafkaLook *look, const KafkaLeftover *leftover,
+static void judge_leftover(const KafkaCluster *cluster, const KafkaLeftover *leftover,
                            MrNodeHealth *health) {
-        const KafkaCluster *cluster = look->cluster;
         KafkaNode node = kafka_leftover_node(leftover);
         int64_t n = kafka_kept_by(cluster, leftover->id);
 
@@ -126,24 +124,24 @@ static void judge_leftover(const KafkaLook *look, const KafkaLeftover *leftover,
         health->may_stop = !health->in_the_way;
         if (health->may_stop)
                 return;
-        judge_readiness(look, &node, health);
+        judge_readiness(cluster, &node, health);
         health->start_waits = leftover->has_data ? ids_conflict(cluster, leftover->name)
                                                  : "it has no data; put its node pool back";
 }
 
-static void judge_node(const KafkaLook *look, const KafkaNode *node, MrNodeHealth *health) {
-        const char *former = look_former_address(look->cluster, node),
-                   *conflict = ids_conflict(look->cluster, node->name);
+static void judge_node(const KafkaCluster *cluster, const KafkaNode *node, MrNodeHealth *health) {
+        const char *former = look_former_address(cluster, node),
+                   *conflict = ids_conflict(cluster, node->name);
 
         health->node = node->name;
-        judge_readiness(look, node, health);
-        former_mark_unready(look->cluster->arena, former, health);
-        health->in_the_way = conflict ?: stop_waits(look, node, &health->passes_sec);
+        judge_readiness(cluster, node, health);
+        former_mark_unready(cluster->arena, former, health);
+        health->in_the_way = conflict ?: stop_waits(cluster, node, &health->passes_sec);
         health->may_stop = !health->in_the_way;
-        judge_data(look, node, health);
+        judge_data(cluster, node, health);
         health->start_waits = conflict ?: health->start_waits;
-        health->has_expired = certificates_have_ended(look->cluster, node);
-        health->leads = node->id == active_controller(look);
+        health->has_expired = certificates_have_ended(cluster, node);
+        health->leads = node->id == active_controller(cluster);
         health->order = former              ? ORDER_FORMER_ADDRESS
                         : !health->is_ready ? ORDER_NOT_READY
                         : health->leads     ? ORDER_ACTIVE_CONTROLLER
@@ -153,26 +151,24 @@ static void judge_node(const KafkaLook *look, const KafkaNode *node, MrNodeHealt
 void kafka_health(const KafkaCluster *cluster, MrHealth *ret) {
         MrArena *arena = cluster->arena;
 
-        KafkaLook look = kafka_look(cluster);
         ret->items = mr_arena_new_array(arena, MrNodeHealth,
                                         cluster->n_nodes + cluster->n_leftovers + 1);
         ret->n = cluster->n_nodes + cluster->n_leftovers;
         for (size_t i = 0; i < cluster->n_leftovers; i++)
-                judge_leftover(&look, &cluster->leftovers[i], &ret->items[cluster->n_nodes + i]);
+                judge_leftover(cluster, &cluster->leftovers[i], &ret->items[cluster->n_nodes + i]);
         for (size_t i = 0; i < cluster->n_nodes; i++)
-                judge_node(&look, &cluster->nodes[i], &ret->items[i]);
+                judge_node(cluster, &cluster->nodes[i], &ret->items[i]);
 }
 
 /* TLS handshakes are expensive for a JVM that just started, and it has just read its certificates.
  * So probe only when all nodes are ready, or when one is late and a peer's certificate may be the
  * cause. */
 static void add_probe_of_certificates(const KafkaCluster *cluster, MrProbes *probes) {
-        KafkaLook look = kafka_look(cluster);
         bool is_any_unready = false, is_any_late = false;
 
         for (size_t i = 0; i < cluster->n_nodes; i++) {
                 MrNodeHealth health = {};
-                judge_readiness(&look, &cluster->nodes[i], &health);
+                judge_readiness(cluster, &cluster->nodes[i], &health);
                 is_any_unready |= !health.is_ready;
                 is_any_late |= !health.is_ready &&
                                cluster_node_is_late(cluster->facts, cluster->nodes[i].name);
@@ -211,7 +207,7 @@ void kafka_probes(const KafkaCluster *cluster, MrParts *parts, MrProbes *ret) {
         const MrResource *resource = cluster->resource;
         MrArena *arena = cluster->arena;
         MrProbe probe = {
-                .name = "kafka",
+                .name = KAFKA_PROBE,
                 .protocol = "kafka",
                 .endpoint = ENDPOINT_REPLICATION,
                 .secret = mr_arena_strf(arena, "%s-cluster-operator-certs", resource->name),

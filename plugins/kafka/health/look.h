@@ -4,22 +4,12 @@
 
 #include "plugins/kafka/cluster/cluster.h"
 
-typedef struct KafkaLook {
-        const KafkaCluster *cluster;
-        const MrTree *view; /* NULL if missing or unreliable */
-        const char *error;  /* why the view is unreliable */
-} KafkaLook;
-
-KafkaLook kafka_look(const KafkaCluster *cluster);
-const MrTree *look_partitions(const KafkaLook *look);
-const MrTree *look_voters(const KafkaLook *look);
 /* Uses the platform's state, which is more current than Kafka's. */
 bool look_node_runs(const KafkaCluster *cluster, const KafkaNode *node);
-bool look_has_broker(const KafkaLook *look, const KafkaNode *node);
 /* See former.h. */
 const char *look_former_address(const KafkaCluster *cluster, const KafkaNode *node);
 /* Voters other than this one that have caught up. */
-int64_t look_others_caught_up(const KafkaLook *look, const KafkaNode *node);
+int64_t look_others_caught_up(const KafkaCluster *cluster, const KafkaNode *node);
 /* Whether the cluster can unregister a removed controller. That needs Kafka 4.4 and metadata
  * version 4.4-IV2. Only then does the probe list the registered controllers. */
 bool look_may_unregister_controllers(const KafkaCluster *cluster);

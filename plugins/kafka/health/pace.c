@@ -171,10 +171,9 @@ static MrStrings nodes_of(const KafkaCluster *cluster, const char *ids) {
         return nodes;
 }
 
-static MrRollLimit limit_of_quorum(const KafkaLook *look) {
-        const KafkaCluster *cluster = look->cluster;
-        int64_t majority = (int64_t) mr_tree_size(look_voters(look)) / 2 + 1;
-        MrRollLimit limit = {.spare = look_others_caught_up(look, &(KafkaNode){.id = -1}) -
+static MrRollLimit limit_of_quorum(const KafkaCluster *cluster) {
+        int64_t majority = (int64_t) cluster->quorum->voters.n / 2 + 1;
+        MrRollLimit limit = {.spare = look_others_caught_up(cluster, &(KafkaNode){.id = -1}) -
                                       majority};
 
         for (size_t i = 0; i < cluster->n_nodes; i++)
@@ -184,34 +183,31 @@ static MrRollLimit limit_of_quorum(const KafkaLook *look) {
 }
 
 /* Racks and limits come from one view, so they agree even while a roll changes the racks. */
-static void add_batches(const KafkaLook *look, MrRoll *roll) {
-        const MrTree *shared = mr_tree_get(look_partitions(look), "in_one_rack");
-        const KafkaCluster *cluster = look->cluster;
+static void add_batches(const KafkaCluster *cluster, MrRoll *roll) {
+        const SeenPartitions *partitions = &cluster->view->partitions;
 
         for (size_t i = 0; i < cluster->n_nodes; i++) {
-                const char *rack = mr_tree_get_string(mr_tree_get(look_partitions(look), "racks"),
-                                                      kafka_id_text(cluster, cluster->nodes[i].id));
+                const char *rack = MR_GET(partitions->racks, ID_KEY(cluster->nodes[i].id)).rack;
                 if (rack)
                         mr_pairs_set(cluster->arena, &roll->racks, cluster->nodes[i].name,
                                      mr_arena_strdup(cluster->arena, rack));
         }
-        roll->limits = mr_arena_new_array(cluster->arena, MrRollLimit, mr_tree_size(shared) + 1);
-        roll->limits[roll->n_limits++] = limit_of_quorum(look);
-        for (size_t i = 0; i < mr_tree_size(shared); i++)
+        roll->limits =
+                mr_arena_new_array(cluster->arena, MrRollLimit, partitions->in_one_rack.n + 1);
+        roll->limits[roll->n_limits++] = limit_of_quorum(cluster);
+        MR_EACH (shared, partitions->in_one_rack)
                 roll->limits[roll->n_limits++] =
-                        (MrRollLimit){nodes_of(cluster, mr_tree_key(shared, i)),
-                                      mr_tree_int(mr_tree_at(shared, i), 0)};
+                        (MrRollLimit){nodes_of(cluster, shared->key), mr_number_or(shared->n, 0)};
 }
 
 const MrRoll *kafka_pace(const KafkaCluster *cluster) {
         MrRoll *roll = mr_arena_new_array(cluster->arena, MrRoll, 1);
-        KafkaLook look = kafka_look(cluster);
 
         roll->version = cluster->version->name;
         for (MrRollCause cause = 0; cause < _MR_ROLL_CAUSE_MAX; cause++) {
                 roll->paces[cause] = read_pace(cluster, cause);
                 if (roll->paces[cause].batch > 1 && !roll->limits)
-                        add_batches(&look, roll);
+                        add_batches(cluster, roll);
         }
         return roll;
 }

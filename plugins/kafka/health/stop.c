@@ -31,54 +31,51 @@ static bool is_hopeless_leader(const KafkaCluster *cluster, const char *leader) 
 }
 
 /* Partitions that would lose too many replicas, as far as it makes sense to wait for more. */
-static int64_t blocked(const KafkaLook *look, const KafkaNode *node) {
-        const char *id = kafka_id_text(look->cluster, node->id);
-        const MrTree *partitions = look_partitions(look);
-        const MrTree *leaders = mr_tree_get(mr_tree_get(partitions, "blocked_led_by"), id);
-        int64_t n = mr_tree_get_int(mr_tree_get(partitions, "blocked_counts"), id, 0);
+static int64_t blocked(const KafkaCluster *cluster, const KafkaNode *node) {
+        const SeenPartitions *partitions = &cluster->view->partitions;
+        SeenNumbers leaders = MR_GET(partitions->blocked_led_by, ID_KEY(node->id)).numbers;
+        int64_t n = mr_number_or(view_count(partitions->blocked, node->id), 1);
 
         /* Replicas on an offline volume catch up only after the restart. */
-        if (faults_is_offline(look->cluster, node, -1))
-                return n - mr_tree_get_int(mr_tree_get(partitions, "blocked_unserved"), id, 0);
+        if (faults_is_offline(cluster, node, -1))
+                return n - mr_number_or(view_count(partitions->blocked_unserved, node->id), 0);
         /* Followers may be unable to reach a former address, and then never catch up. */
-        if (!certificates_have_ended(look->cluster, node))
-                return look_former_address(look->cluster, node)
-                               ? n - mr_tree_get_int(mr_tree_get(partitions, "unfollowed"), id, 0)
+        if (!certificates_have_ended(cluster, node))
+                return look_former_address(cluster, node)
+                               ? n - mr_number_or(view_count(partitions->unfollowed, node->id), 0)
                                : n;
-        for (size_t i = 0; i < mr_tree_size(leaders); i++)
-                if (is_hopeless_leader(look->cluster, mr_tree_key(leaders, i)))
-                        n -= mr_tree_int(mr_tree_at(leaders, i), 0);
+        MR_EACH (leader, leaders)
+                if (is_hopeless_leader(cluster, leader->key))
+                        n -= mr_number_or(leader->n, 0);
         return n;
 }
 
 /* Whether the node is the only one of its role, in the spec and in the cluster. Nodes that left the
  * spec may still be serving. */
-static bool is_alone(const KafkaCluster *cluster, bool of_controllers, const MrTree *seen) {
+static bool is_alone(const KafkaCluster *cluster, bool of_controllers, size_t n_seen) {
         KafkaNode node;
         size_t n = 0;
 
         for (size_t i = 0; kafka_member_at(cluster, i, &node); i++)
                 n += of_controllers ? node.is_controller : node.is_broker;
-        return n == 1 && mr_tree_size(seen) <= 1;
+        return n == 1 && n_seen <= 1;
 }
 
 /* A cached state does not show that a machine has lost power, so the broker must have answered the
  * probe. */
-static bool is_known_to_run(const KafkaLook *look, const KafkaNode *node) {
-        return look_node_runs(look->cluster, node) &&
-               (!mr_facts_node(look->cluster->facts, node->name)->is_cached ||
-                mr_tree_get(mr_tree_get(look->view, "configs"),
-                            kafka_id_text(look->cluster, node->id)));
+static bool is_known_to_run(const KafkaCluster *cluster, const KafkaNode *node) {
+        return look_node_runs(cluster, node) &&
+               (!mr_facts_node(cluster->facts, node->name)->is_cached ||
+                view_has_answer(cluster->view, node->id));
 }
 
 /* Finds a broker that is down but still registered. No other check covers a held broker. */
-const char *stop_uncounted_loss(const KafkaLook *look, const KafkaNode *node) {
-        const KafkaCluster *cluster = look->cluster;
+const char *stop_uncounted_loss(const KafkaCluster *cluster, const KafkaNode *node) {
         KafkaNode other;
 
         for (size_t i = 0; kafka_member_at(cluster, i, &other); i++) {
-                if (other.id != node->id && other.is_broker && !is_known_to_run(look, &other) &&
-                    look_has_broker(look, &other))
+                if (other.id != node->id && other.is_broker && !is_known_to_run(cluster, &other) &&
+                    view_lists_broker(cluster->view, other.id))
                         return mr_arena_strf(
                                 cluster->arena,
                                 "%s has gone down, and the cluster does not know it yet",
@@ -117,35 +114,34 @@ static const char *cached_address(const KafkaCluster *cluster, const KafkaNode *
         return NULL;
 }
 
-static const char *stop_of_broker(const KafkaLook *look, const KafkaNode *node,
+static const char *stop_of_broker(const KafkaCluster *cluster, const KafkaNode *node,
                                   int64_t *ret_passes_sec) {
-        const char *id = kafka_id_text(look->cluster, node->id);
-        const MrTree *partitions = look_partitions(look);
-        int64_t n = blocked(look, node);
+        const SeenPartitions *partitions = &cluster->view->partitions;
 
         /* A single broker cannot hand over its partitions, so there is nothing to wait for. */
-        if (is_alone(look->cluster, false, mr_tree_get(look->view, "brokers")))
+        if (is_alone(cluster, false, cluster->view->brokers.n))
                 return NULL;
         /* The expired certificate may be why the probe failed. */
-        if (!partitions && certificates_have_ended(look->cluster, node))
+        if (!partitions->are_known && certificates_have_ended(cluster, node))
                 return NULL;
-        if (!look->view)
-                return mr_arena_strf(look->cluster->arena,
-                                     "the state of the partitions is unknown: %s", look->error);
-        if (!look_has_broker(look, node))
+        if (cluster->view->error)
+                return mr_arena_strf(cluster->arena, "the state of the partitions is unknown: %s",
+                                     cluster->view->error);
+        if (cluster->view->brokers.items && !view_lists_broker(cluster->view, node->id))
                 return NULL;
-        if (!partitions)
+        if (!partitions->are_known)
                 return "the state of the partitions is unknown";
-        const char *lost = stop_uncounted_loss(look, node);
+        const char *lost = stop_uncounted_loss(cluster, node);
         if (lost)
                 return lost;
         const char *first =
-                mr_tree_string(mr_tree_at(mr_tree_get(mr_tree_get(partitions, "blocking"), id), 0));
+                mr_tree_string(mr_tree_at(view_tree(partitions->blocking, ID_KEY(node->id)), 0));
+        int64_t n = blocked(cluster, node);
         if (n <= 0)
-                return certificates_have_ended(look->cluster, node)
+                return certificates_have_ended(cluster, node)
                                ? NULL
-                               : cached_address(look->cluster, node, ret_passes_sec);
-        return mr_arena_strf(look->cluster->arena,
+                               : cached_address(cluster, node, ret_passes_sec);
+        return mr_arena_strf(cluster->arena,
                              "%" PRId64 " partitions would lose too many replicas%s%s", n,
                              first ? ": " : "", first ? first : "");
 }
@@ -182,25 +178,24 @@ static bool other_controllers_run(const KafkaCluster *cluster, const KafkaNode *
         return true;
 }
 
-static const char *stop_of_controller(const KafkaLook *look, const KafkaNode *node) {
-        MrArena *arena = look->cluster->arena;
-        const MrTree *voters = look_voters(look);
-        int64_t total = (int64_t) mr_tree_size(voters);
+static const char *stop_of_controller(const KafkaCluster *cluster, const KafkaNode *node) {
+        MrArena *arena = cluster->arena;
+        const SeenMembers voters = cluster->quorum->voters;
+        int64_t total = (int64_t) voters.n;
 
-        if (is_alone(look->cluster, true, voters))
+        if (is_alone(cluster, true, voters.n))
                 return NULL;
-        if (certificates_have_ended(look->cluster, node))
-                return stop_of_ended_controller(look->cluster, node);
-        if (!look->view || total == 0)
+        if (certificates_have_ended(cluster, node))
+                return stop_of_ended_controller(cluster, node);
+        if (cluster->view->error || total == 0)
                 return mr_arena_strf(arena, "the state of the controller quorum is unknown: %s",
-                                     look->error ? look->error : "no voters");
-        if (!mr_tree_get(voters, kafka_id_text(look->cluster, node->id)))
+                                     cluster->view->error ?: "no voters");
+        if (!MR_FIND(voters, ID_KEY(node->id)))
                 return NULL;
-        int64_t n = look_others_caught_up(look, node);
+        int64_t n = look_others_caught_up(cluster, node);
         /* Two controllers always lose the majority, so a healthy peer is enough. That does not
          * hold while a third is down and has lost its vote. */
-        if (n >= total / 2 + 1 ||
-            (total == 2 && n == 1 && other_controllers_run(look->cluster, node)))
+        if (n >= total / 2 + 1 || (total == 2 && n == 1 && other_controllers_run(cluster, node)))
                 return NULL;
         return mr_arena_strf(arena,
                              "only %" PRId64
@@ -211,8 +206,7 @@ static const char *stop_of_controller(const KafkaLook *look, const KafkaNode *no
 #define TOPICS_NAMED 5
 
 const char *kafka_hosted_topics(const KafkaCluster *cluster, int64_t id) {
-        const MrTree *all = mr_tree_get(mr_tree_get(kafka_view(cluster), "partitions"), "topics"),
-                     *topics = mr_tree_get(all, kafka_id_text(cluster, id));
+        const MrTree *topics = view_tree(cluster->view->partitions.topics, ID_KEY(id));
         int64_t n = kafka_hosted(cluster, id);
         _cleanup_buf_ MrBuf names = {};
 
@@ -231,13 +225,14 @@ const char *kafka_hosted_text(const KafkaCluster *cluster, int64_t id) {
                              kafka_hosted(cluster, id) == 1 ? "it" : "them", id);
 }
 
-const char *stop_waits(const KafkaLook *look, const KafkaNode *node, int64_t *ret_passes_sec) {
+const char *stop_waits(const KafkaCluster *cluster, const KafkaNode *node,
+                       int64_t *ret_passes_sec) {
         const char *waits = NULL;
 
         *ret_passes_sec = 0;
-        if (!look_node_runs(look->cluster, node))
-                return stop_of_starting(look->cluster, node);
+        if (!look_node_runs(cluster, node))
+                return stop_of_starting(cluster, node);
         if (node->is_broker)
-                waits = stop_of_broker(look, node, ret_passes_sec);
-        return waits || !node->is_controller ? waits : stop_of_controller(look, node);
+                waits = stop_of_broker(cluster, node, ret_passes_sec);
+        return waits || !node->is_controller ? waits : stop_of_controller(cluster, node);
 }

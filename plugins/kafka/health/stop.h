@@ -6,6 +6,6 @@
 
 /* Returns what blocks the stop, or NULL. *ret_passes_sec is the number of seconds until the block
  * expires, or 0 if it does not expire. */
-const char *stop_waits(const KafkaLook *look, const KafkaNode *node, int64_t *ret_passes_sec);
+const char *stop_waits(const KafkaCluster *cluster, const KafkaNode *node, int64_t *ret_passes_sec);
 /* Says which other broker is down but still registered, or returns NULL. */
-const char *stop_uncounted_loss(const KafkaLook *look, const KafkaNode *node);
+const char *stop_uncounted_loss(const KafkaCluster *cluster, const KafkaNode *node);

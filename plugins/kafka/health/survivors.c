@@ -38,32 +38,31 @@ static bool id_may_have_data(const KafkaCluster *cluster, int64_t id) {
 
 typedef struct Copies {
         const char *topic, *index;
-        const MrTree *replicas;
+        Ids replicas;
+        SeenNumbers ends;
         int64_t leader;
         int64_t first, best; /* the broker that Kafka would elect, and the longest log; or -1 */
         bool is_any_away, is_any_unread;
 } Copies;
 
-static void copies_compare(const KafkaLook *look, const KafkaNode *node, const MrTree *ends,
-                           Copies *copies) {
+static void copies_compare(const KafkaCluster *cluster, const KafkaNode *node, Copies *copies) {
         int64_t longest = 0;
 
-        for (size_t i = 0; i < mr_tree_size(copies->replicas); i++) {
-                int64_t id = mr_tree_int(mr_tree_at(copies->replicas, i), -1);
-                const char *key = kafka_id_text(look->cluster, id);
-                int64_t end = mr_tree_get_int(ends, key, -1);
+        MR_EACH (replica, copies->replicas) {
+                int64_t id = mr_number_or(*replica, -1);
+                MrNumber end = MR_GET(copies->ends, ID_KEY(id)).n;
                 if (id == node->id)
                         continue;
-                if (!mr_tree_get(mr_tree_get(look->view, "brokers"), key))
-                        copies->is_any_away |= id_may_have_data(look->cluster, id);
-                else if (!mr_tree_get(ends, key))
+                if (!view_lists_broker(cluster->view, id))
+                        copies->is_any_away |= id_may_have_data(cluster, id);
+                else if (!end.is_known)
                         copies->is_any_unread = true;
-                else if (end < 0)
+                else if (end.value < 0)
                         copies->is_any_away = true;
                 else if (copies->first < 0)
                         copies->first = id;
-                if (end > longest) {
-                        longest = end;
+                if (mr_number_or(end, -1) > longest) {
+                        longest = end.value;
                         copies->best = id;
                 }
         }
@@ -73,41 +72,44 @@ typedef struct Cursor {
         size_t topic, partition;
 } Cursor;
 
-static bool has_replica(const MrTree *replicas, int64_t id) {
-        for (size_t i = 0; i < mr_tree_size(replicas); i++)
-                if (mr_tree_int(mr_tree_at(replicas, i), -1) == id)
+static bool has_replica(Ids replicas, int64_t id) {
+        MR_EACH (replica, replicas)
+                if (mr_number_or(*replica, -1) == id)
                         return true;
         return false;
 }
 
 /* Iterates over the partitions that depend on the broker. Start with a zeroed cursor. */
-static bool next_copies(const KafkaLook *look, const KafkaNode *node, Cursor *at, Copies *ret) {
-        const MrTree *all = mr_tree_get(look->view, "stranded"), *topic, *partition;
-
-        for (; (topic = mr_tree_at(all, at->topic)); *at = (Cursor){at->topic + 1})
-                while ((partition = mr_tree_at(topic, at->partition++))) {
-                        *ret = (Copies){.topic = mr_tree_key(all, at->topic),
-                                        .index = mr_tree_key(topic, at->partition - 1),
-                                        .replicas = mr_tree_get(partition, "replicas"),
-                                        .leader = mr_tree_get_int(partition, "leader", -1),
+static bool next_copies(const KafkaCluster *cluster, const KafkaNode *node, Cursor *at,
+                        Copies *ret) {
+        for (; at->topic < cluster->view->stranded.n; *at = (Cursor){at->topic + 1}) {
+                const SeenTopic *topic = &cluster->view->stranded.items[at->topic];
+                while (at->partition < topic->partitions.n) {
+                        const SeenPartition *partition = &topic->partitions.items[at->partition++];
+                        *ret = (Copies){.topic = topic->key,
+                                        .index = partition->key,
+                                        .replicas = partition->replicas,
+                                        .ends = partition->ends,
+                                        .leader = mr_number_or(partition->leader, -1),
                                         .first = -1,
                                         .best = -1};
                         if ((ret->leader >= 0 && ret->leader != node->id) ||
                             !has_replica(ret->replicas, node->id))
                                 continue;
-                        copies_compare(look, node, mr_tree_get(partition, "ends"), ret);
+                        copies_compare(cluster, node, ret);
                         return true;
                 }
+        }
         return false;
 }
 
-Survivors survivors_of(const KafkaLook *look, const KafkaNode *node) {
+Survivors survivors_of(const KafkaCluster *cluster, const KafkaNode *node) {
         _cleanup_buf_ MrBuf names = {};
         char digest[MR_DIGEST_MAX];
         Survivors survivors = {};
         Copies copies;
 
-        for (Cursor at = {}; next_copies(look, node, &at, &copies);) {
+        for (Cursor at = {}; next_copies(cluster, node, &at, &copies);) {
                 survivors.is_any_away |= copies.is_any_away;
                 survivors.is_any_unread |= copies.is_any_unread;
                 if (copies.best >= 0 || copies.is_any_away || copies.is_any_unread) {
@@ -118,19 +120,19 @@ Survivors survivors_of(const KafkaLook *look, const KafkaNode *node) {
                 mr_buf_printf(&names, "%s-%s ", copies.topic, copies.index);
         }
         mr_digest(mr_buf_text(&names), names.size, digest);
-        survivors.digest = mr_arena_strdup(look->cluster->arena, digest);
+        survivors.digest = mr_arena_strdup(cluster->arena, digest);
         return survivors;
 }
 
 /* The replicas as a JSON list that begins with `first`, unless that is -1. */
-static const char *order_text(MrArena *arena, const MrTree *replicas, int64_t first) {
+static const char *order_text(MrArena *arena, Ids replicas, int64_t first) {
         _cleanup_buf_ MrBuf text = {};
 
         if (first >= 0)
                 mr_buf_printf(&text, ",%" PRId64, first);
-        for (size_t i = 0; i < mr_tree_size(replicas); i++)
-                if (mr_tree_int(mr_tree_at(replicas, i), -1) != first)
-                        mr_buf_printf(&text, ",%" PRId64, mr_tree_int(mr_tree_at(replicas, i), -1));
+        MR_EACH (replica, replicas)
+                if (mr_number_or(*replica, -1) != first)
+                        mr_buf_printf(&text, ",%" PRId64, mr_number_or(*replica, -1));
         return mr_arena_strf(arena, "[%s]", mr_buf_text(&text) + 1);
 }
 
@@ -155,39 +157,38 @@ static void add_election(const KafkaCluster *cluster, const KafkaNode *node, con
         mr_parts_add(parts, (MrPart){.kind = MR_PART_ENTITY, .entity = entity});
 }
 
-bool survivors_elect(const KafkaLook *look, const KafkaNode *node, MrParts *parts) {
+bool survivors_elect(const KafkaCluster *cluster, const KafkaNode *node, MrParts *parts) {
         size_t n = 0;
         Copies copies;
 
-        for (Cursor at = {}; n < ELECTIONS_MAX && next_copies(look, node, &at, &copies);)
+        for (Cursor at = {}; n < ELECTIONS_MAX && next_copies(cluster, node, &at, &copies);)
                 if (copies.leader < 0 && copies.best >= 0) {
-                        add_election(look->cluster, node, &copies, parts);
+                        add_election(cluster, node, &copies, parts);
                         n++;
                 }
         return n > 0;
 }
 
-static bool has_offline_partitions(const KafkaLook *look, const KafkaNode *node) {
-        const MrTree *partitions = look_partitions(look);
+static bool has_offline_partitions(const KafkaCluster *cluster, const KafkaNode *node) {
+        const SeenPartitions *partitions = &cluster->view->partitions;
 
-        return look_has_broker(look, node) && mr_tree_get(partitions, "offline_alone") &&
-               mr_tree_get(mr_tree_get(partitions, "not_in_sync"),
-                           kafka_id_text(look->cluster, node->id));
+        return view_lists_broker(cluster->view, node->id) &&
+               partitions->outages.offline_alone > 0 &&
+               mr_number_or(view_count(partitions->not_in_sync, node->id), 0) > 0;
 }
 
-static void elect_only_replicas(const KafkaLook *look, const KafkaNode *node, MrParts *parts) {
-        const char *id = kafka_id_text(look->cluster, node->id);
-        MrArena *arena = look->cluster->arena;
+static void elect_only_replicas(const KafkaCluster *cluster, const KafkaNode *node,
+                                MrParts *parts) {
+        const char *id = kafka_id_text(cluster, node->id);
+        MrArena *arena = cluster->arena;
         size_t n = 0;
         Copies copies;
 
-        for (Cursor at = {}; n < ELECTIONS_MAX && next_copies(look, node, &at, &copies);) {
-                const MrTree *seen =
-                        mr_tree_get(mr_tree_get(mr_tree_get(look->view, "stranded"), copies.topic),
-                                    copies.index);
+        for (Cursor at = {}; n < ELECTIONS_MAX && next_copies(cluster, node, &at, &copies);) {
+
                 /* A log in a directory that is offline has no end. */
-                if (copies.leader >= 0 || mr_tree_size(copies.replicas) != 1 ||
-                    mr_tree_get_int(mr_tree_get(seen, "ends"), id, -1) < 0)
+                if (copies.leader >= 0 || copies.replicas.n != 1 ||
+                    mr_number_or(MR_GET(copies.ends, id).n, -1) < 0)
                         continue;
                 MrEntity entity = kafka_setting_entity(
                         (KafkaSetting){mr_arena_strf(arena, "survivor/%s", copies.topic),
@@ -202,13 +203,12 @@ static void elect_only_replicas(const KafkaLook *look, const KafkaNode *node, Mr
 
 void survivors_elect_only_replicas(const KafkaCluster *cluster, MrDesired *out) {
         MrStrings *questions = &out->probes.items[0].also;
-        KafkaLook look = kafka_look(cluster);
 
         for (size_t i = 0; i < cluster->n_nodes; i++) {
-                if (!has_offline_partitions(&look, &cluster->nodes[i]))
+                if (!has_offline_partitions(cluster, &cluster->nodes[i]))
                         continue;
                 if (!mr_strings_has(questions, "stranded"))
                         mr_strings_add(cluster->arena, questions, "stranded");
-                elect_only_replicas(&look, &cluster->nodes[i], out->parts);
+                elect_only_replicas(cluster, &cluster->nodes[i], out->parts);
         }
 }

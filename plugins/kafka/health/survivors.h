@@ -15,9 +15,9 @@ typedef struct Survivors {
 /* Whether a broker may have messages that the user has not given up. */
 bool survivor_may_have_data(const KafkaCluster *cluster, const KafkaNode *node);
 /* Both need a view with the part `stranded`. */
-Survivors survivors_of(const KafkaLook *look, const KafkaNode *node);
+Survivors survivors_of(const KafkaCluster *cluster, const KafkaNode *node);
 /* Adds the steps that make the longest copies lead. Returns false if none is left to elect. */
-bool survivors_elect(const KafkaLook *look, const KafkaNode *node, MrParts *parts);
+bool survivors_elect(const KafkaCluster *cluster, const KafkaNode *node, MrParts *parts);
 /* Elects the only replica of a partition that stays offline although its broker is back; see
  * config/minimum.h. That loses nothing. `out` must have the probes. */
 void survivors_elect_only_replicas(const KafkaCluster *cluster, MrDesired *out);

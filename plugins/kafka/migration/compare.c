@@ -15,18 +15,26 @@
 #define NAMED_MAX 5
 #define SHORT_DIGEST 8
 
-const MrTree *metadata_list(const KafkaCluster *cluster, MrDesired *out, const char **ret_waits) {
+static const MrFactField list_fields[] = {
+        MR_FACT("error", MetadataList, error),
+        MR_FACT("moving", MetadataList, moving),
+        MR_FACT("digests", MetadataList, digests),
+        {},
+};
+
+MetadataList metadata_list(const KafkaCluster *cluster, MrDesired *out) {
         const Authorization *authorization = cluster->spec->kafka->authorization;
         const MrTree *view = mr_facts_view(cluster->facts, PROBE);
-        const char *error = mr_tree_get_string(view, "error");
+        MetadataList list = {.waits = view ? NULL : "the metadata is being listed"};
         MrProbe *probe = migration_add_probe(cluster, PROBE, out);
 
         if (authorization && authorization->type == AUTHORIZATION_SIMPLE)
                 mr_strings_add(cluster->arena, &probe->also, "ACL");
-        *ret_waits =
-                error ? mr_arena_strf(cluster->arena, "the metadata cannot be listed: %s", error)
-                      : "the metadata is being listed";
-        return error ? NULL : view;
+        mr_fact_read(list_fields, view, &list);
+        if (list.error)
+                list.waits = mr_arena_strf(cluster->arena, "the metadata cannot be listed: %s",
+                                           list.error);
+        return list;
 }
 
 static MrTree *grouped(const MrTree *entries) {
@@ -46,13 +54,13 @@ static MrTree *grouped(const MrTree *entries) {
         return groups;
 }
 
-MrTree *metadata_summary(const MrTree *listed) {
-        const MrTree *kinds = mr_tree_get(listed, "digests");
+MrTree *metadata_summary(const MrTree *digests) {
+
         MrTree *summary = mr_tree_new_map();
 
-        for (size_t i = 0; i < mr_tree_size(kinds); i++) {
-                const MrTree *entries = mr_tree_at(kinds, i);
-                mr_tree_set(summary, mr_tree_key(kinds, i),
+        for (size_t i = 0; i < mr_tree_size(digests); i++) {
+                const MrTree *entries = mr_tree_at(digests, i);
+                mr_tree_set(summary, mr_tree_key(digests, i),
                             mr_tree_size(entries) > NAMES_MAX ? grouped(entries)
                                                               : mr_tree_copy(entries));
         }
@@ -75,15 +83,14 @@ static void compare_kind(const char *kind, const MrTree *before, const MrTree *e
 }
 
 const char *metadata_compare(const KafkaCluster *cluster, const MrTree *summary,
-                             const MrTree *listed) {
+                             const MrTree *digests) {
         _cleanup_(mr_tree_freep) MrTree *differences = mr_tree_new_map();
         _cleanup_buf_ MrBuf text = {};
         char token[MR_DIGEST_MAX];
 
         for (size_t i = 0; i < mr_tree_size(summary); i++)
                 compare_kind(mr_tree_key(summary, i), mr_tree_at(summary, i),
-                             mr_tree_get(mr_tree_get(listed, "digests"), mr_tree_key(summary, i)),
-                             differences);
+                             mr_tree_get(digests, mr_tree_key(summary, i)), differences);
         size_t n = mr_tree_size(differences);
         mr_tree_digest(differences, token);
         token[0] = 'm'; /* YAML must not read it as a number */

@@ -45,14 +45,20 @@ const char *migration_ask_to_go_back(const KafkaCluster *cluster, const char *wh
 
 /* --- compare.c */
 
-/* Asks for a list of all metadata. Returns it, or NULL and what it waits for. */
-const MrTree *metadata_list(const KafkaCluster *cluster, MrDesired *out, const char **ret_waits);
+typedef struct MetadataList {
+        const char *waits; /* why there is no list, or NULL */
+        const char *error, *moving;
+        const MrTree *digests; /* {KIND: {NAME: DIGEST}} */
+} MetadataList;
+
+/* Asks for a list of all metadata; see daemon/kafka/view/migration.h. */
+MetadataList metadata_list(const KafkaCluster *cluster, MrDesired *out);
 /* A copy of bounded size for the record. The caller frees it. */
-MrTree *metadata_summary(const MrTree *listed);
+MrTree *metadata_summary(const MrTree *digests);
 /* What is missing or has changed since the summary, and how to accept that. NULL: nothing, or the
  * user has accepted it. */
 const char *metadata_compare(const KafkaCluster *cluster, const MrTree *summary,
-                             const MrTree *listed);
+                             const MrTree *digests);
 
 /* --- znodes.c; each returns what it waits for, or NULL */
 

@@ -46,15 +46,13 @@ static const char *await_node(const Run *run, size_t i, MetadataMode mode) {
         const KafkaCluster *cluster = run->cluster;
         const KafkaNode *node = &cluster->nodes[i];
         const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
-        const MrTree *flag = mr_tree_get(
-                mr_tree_get(mr_facts_view(cluster->facts, MIGRATION_PROBE), "migrating"),
-                node->name);
+        MrTruth migrates = MR_GET(cluster->migration_view->migrating, node->name).is;
 
         if (!run->out->health.items[i].is_ready)
                 return mr_arena_strf(cluster->arena, "%s is not ready", node->name);
         if (migration_mode(fact->settings) != mode || migration_mode(mr_node_told(fact)) != mode)
                 return mr_arena_strf(cluster->arena, "%s has yet to restart", node->name);
-        if (node->is_controller && (!flag || mr_tree_bool(flag, false) != (mode == MODE_BOTH)))
+        if (node->is_controller && !(mode == MODE_BOTH ? migrates.yes : migrates.no))
                 return mr_arena_strf(cluster->arena, "%s has not confirmed its mode", node->name);
         return NULL;
 }
@@ -116,32 +114,33 @@ static const char *after_failed_listing(const Run *run, MigrationPhase next, con
 
 /* Enters the phase if the metadata is as before, and records it for the next comparison. */
 static const char *compare_and_enter(const Run *run, MigrationPhase next) {
-        const char *waits;
-        const MrTree *listed = metadata_list(run->cluster, run->out, &waits);
+        MetadataList listed = metadata_list(run->cluster, run->out);
+        const char *waits = listed.waits;
         bool turns_back = next == MIGRATION_REVERTING_BROKERS;
         MrTree *data = run->procedure->data;
 
-        if (!listed && !mr_facts_view(run->cluster->facts, "kafka-metadata"))
+        if (waits && !listed.error)
                 return waits;
-        if (!listed)
+        if (waits)
                 return after_failed_listing(run, next, waits) ?: enter(run, next);
-        if (next <= MIGRATION_COPYING && mr_tree_get_string(listed, "moving"))
+        if (next <= MIGRATION_COPYING && listed.moving)
                 return mr_arena_strf(run->cluster->arena, "the reassignment of %s ends first",
-                                     mr_tree_get_string(listed, "moving"));
+                                     listed.moving);
         waits = turns_back ? NULL
-                           : metadata_compare(run->cluster, mr_tree_get(data, "metadata"), listed);
+                           : metadata_compare(run->cluster, mr_tree_get(data, "metadata"),
+                                              listed.digests);
         waits = waits ? ask_user(run, waits) : enter(run, next);
         if (waits)
                 return waits;
         /* The wait for the user is no step, and may take weeks. */
         mr_tree_set(data, "metadata",
-                    metadata_summary(next == MIGRATION_AWAITING_APPROVAL ? NULL : listed));
+                    metadata_summary(next == MIGRATION_AWAITING_APPROVAL ? NULL : listed.digests));
         return NULL;
 }
 
 static const char *check(const Run *run) {
         const KafkaCluster *cluster = run->cluster;
-        const char *id = mr_tree_get_string(kafka_view(cluster), "cluster_id"),
+        const char *id = cluster->view->cluster_id,
                    *waits = await_nodes(run, MODE_ZOOKEEPER) ?: znodes_reset(cluster, run->out);
 
         if (waits || !id || !mr_matches(id, CLUSTER_ID_PATTERN))
@@ -313,7 +312,7 @@ static bool is_current(const KafkaCluster *cluster, const char *version) {
 }
 
 static const char *obstacle_of_brokers(const KafkaCluster *cluster) {
-        const MrTree *hosted = mr_tree_find(kafka_view(cluster), "partitions.hosted", false);
+
         MrStrings ids = {};
 
         for (size_t i = 0; i < cluster->n_nodes; i++) {
@@ -328,13 +327,12 @@ static const char *obstacle_of_brokers(const KafkaCluster *cluster) {
                 mr_strings_add(cluster->arena, &ids, kafka_id_text(cluster, cluster->nodes[i].id));
         }
         /* The controllers would wait for that broker for ever. */
-        for (size_t i = 0; i < mr_tree_size(hosted); i++)
-                if (mr_tree_int(mr_tree_at(hosted, i), 0) > 0 &&
-                    !mr_strings_has(&ids, mr_tree_key(hosted, i)))
+        MR_EACH (hosted, cluster->view->partitions.hosted)
+                if (mr_number_or(hosted->n, 0) > 0 && !mr_strings_has(&ids, hosted->key))
                         return mr_arena_strf(
                                 cluster->arena,
                                 "broker %s has replicas but is not in the spec; reassign them",
-                                mr_tree_key(hosted, i));
+                                hosted->key);
         return NULL;
 }
 

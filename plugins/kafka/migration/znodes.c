@@ -2,6 +2,7 @@
 
 #include "migration.h"
 
+#include "plugins/common/nodes/members.h"
 #include "plugins/kafka/health/look.h"
 
 #define PROBE "znodes"
@@ -11,18 +12,46 @@
 /* Records. An idle quorum writes two a second, and the two views are not of the same instant. */
 #define LAG_MAX 50
 
-/* Asks the leader, because a follower may lag. */
-static const char *read_znodes(const KafkaCluster *cluster, MrDesired *out, const MrTree **ret) {
-        const MrTree *members = mr_tree_get(mr_facts_view(cluster->facts, "zookeeper"), "members"),
-                     *view = mr_facts_view(cluster->facts, PROBE);
-        const char *leader = NULL, *error = mr_tree_get_string(view, "error");
-        MrArena *arena = cluster->arena;
+typedef struct Znode {
+        const char *key, *data;
+        const MrTree *entity;
+} Znode;
 
-        *ret = mr_tree_get(view, "znodes");
-        for (size_t i = 0; i < mr_tree_size(members); i++)
-                if (mr_matches(mr_tree_get_string(mr_tree_at(members, i), "state") ?: "",
-                               "leader|standalone"))
-                        leader = mr_tree_key(members, i);
+typedef struct Znodes {
+        const char *error;
+        MR_LIST_OF(Znode) all; /* by path */
+} Znodes;
+
+static const MrFactField znode_fields[] = {
+        MR_FACT("data", Znode, data),
+        MR_FACT("", Znode, entity),
+        {},
+};
+
+static const MrFactField znodes_fields[] = {
+        MR_FACT("error", Znodes, error),
+        MR_FACT_INDEX("znodes", Znodes, all, znode_fields),
+        {},
+};
+
+static Znodes znodes_seen(const KafkaCluster *cluster) {
+        Znodes znodes;
+
+        mr_fact_read_all(znodes_fields, mr_facts_view(cluster->facts, PROBE), cluster->arena,
+                         &znodes);
+        return znodes;
+}
+
+/* Asks the leader, because a follower may lag. */
+static const char *read_znodes(const KafkaCluster *cluster, MrDesired *out, Znodes *ret) {
+        MrArena *arena = cluster->arena;
+        EnsembleView ensemble = members_read(mr_facts_view(cluster->facts, MEMBERS_PROBE), arena);
+        const char *leader = NULL;
+
+        *ret = znodes_seen(cluster);
+        MR_EACH (member, ensemble.members)
+                if (member_leads(member->state))
+                        leader = member->key;
         if (!leader)
                 return "ZooKeeper has no leader";
         MrProbe *probe = migration_add_probe(cluster, PROBE, out);
@@ -32,14 +61,14 @@ static const char *read_znodes(const KafkaCluster *cluster, MrDesired *out, cons
         mr_strings_add(arena, &probe->also, CONTROLLER);
         mr_strings_add(arena, &probe->also, EPOCH);
         mr_strings_add(arena, &probe->also, PROGRESS);
-        if (error)
-                return mr_arena_strf(arena, "ZooKeeper cannot be read: %s", error);
-        return *ret ? NULL : "ZooKeeper is being read";
+        if (ret->error)
+                return mr_arena_strf(arena, "ZooKeeper cannot be read: %s", ret->error);
+        return ret->all.items ? NULL : "ZooKeeper is being read";
 }
 
 /* A field of a znode's JSON, or with NULL the whole. -1: it is missing. */
-static int64_t number_in(const MrTree *znodes, const char *path, const char *field) {
-        const char *text = mr_tree_get_string(mr_tree_get(znodes, path), "data");
+static int64_t number_in(Znodes znodes, const char *path, const char *field) {
+        const char *text = MR_GET(znodes.all, path).data;
         _cleanup_(mr_tree_freep) MrTree *json = mr_json_parse(text);
         int64_t number;
 
@@ -49,9 +78,9 @@ static int64_t number_in(const MrTree *znodes, const char *path, const char *fie
 }
 
 bool znodes_have_copy(const KafkaCluster *cluster) {
-        const MrTree *znodes = mr_tree_get(mr_facts_view(cluster->facts, PROBE), "znodes");
+        Znodes znodes = znodes_seen(cluster);
 
-        return !znodes || number_in(znodes, PROGRESS, "kraft_metadata_offset") > 0;
+        return !znodes.all.items || number_in(znodes, PROGRESS, "kraft_metadata_offset") > 0;
 }
 
 /* Controllers that cannot form a quorum will never report, so the user must decide. */
@@ -75,10 +104,10 @@ static const char *await_report(const KafkaCluster *cluster, MrDesired *out) {
 }
 
 const char *znodes_await_copy(const KafkaCluster *cluster, MrDesired *out) {
-        const MrTree *znodes;
+        Znodes znodes;
         const char *waits = read_znodes(cluster, out, &znodes);
         int64_t offset = number_in(znodes, PROGRESS, "kraft_metadata_offset"),
-                end = mr_tree_get_int(kafka_quorum_view(cluster), "high_watermark", -1);
+                end = mr_number_or(cluster->quorum->high_watermark, -1);
 
         if (waits)
                 return waits;
@@ -94,20 +123,19 @@ const char *znodes_await_copy(const KafkaCluster *cluster, MrDesired *out) {
 }
 
 const char *znodes_await_election(const KafkaCluster *cluster) {
-        const MrTree *znodes = mr_tree_get(mr_facts_view(cluster->facts, PROBE), "znodes");
+        Znodes znodes = znodes_seen(cluster);
 
-        return mr_tree_get(znodes, CONTROLLER) ? NULL
+        return MR_FIND(znodes.all, CONTROLLER) ? NULL
                                                : "the brokers have not elected a controller yet";
 }
 
 /* NULL deletes it. Either fails if the znode has changed since the view. */
-static const char *write_znode(const MrTree *znodes, const char *path, const char *data,
-                               MrParts *parts) {
+static const char *write_znode(Znodes znodes, const char *path, const char *data, MrParts *parts) {
         MrTree *wanted = data ? mr_parts_own(parts, mr_tree_new_map()) : NULL;
         MrEntity entity = {
                 .kind = "Znode",
                 .name = path,
-                .found = mr_parts_own(parts, mr_tree_copy(mr_tree_get(znodes, path))),
+                .found = mr_parts_own(parts, mr_tree_copy(MR_GET(znodes.all, path).entity)),
                 .wanted = wanted,
                 .reason = "the controllers of a migration are gone",
                 .probe = PROBE,
@@ -121,7 +149,7 @@ static const char *write_znode(const MrTree *znodes, const char *path, const cha
 }
 
 const char *znodes_reset(const KafkaCluster *cluster, MrDesired *out) {
-        const MrTree *znodes;
+        Znodes znodes;
         const char *waits = read_znodes(cluster, out, &znodes);
         int64_t claimed = number_in(znodes, CONTROLLER, "kraftControllerEpoch"),
                 written = number_in(znodes, PROGRESS, "kraft_controller_epoch"),
@@ -135,6 +163,6 @@ const char *znodes_reset(const KafkaCluster *cluster, MrDesired *out) {
         if (claimed >= 0)
                 return write_znode(znodes, CONTROLLER, NULL, out->parts);
         /* The next migration would skip the copy, and overwrite ZooKeeper with an empty log. */
-        return mr_tree_get(znodes, PROGRESS) ? write_znode(znodes, PROGRESS, NULL, out->parts)
+        return MR_FIND(znodes.all, PROGRESS) ? write_znode(znodes, PROGRESS, NULL, out->parts)
                                              : NULL;
 }

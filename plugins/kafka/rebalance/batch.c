@@ -56,7 +56,7 @@ bool batch_is_lost(const Mover *mover, const KafkaNode *node) {
         const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
 
         return batch_empties(mover, node) && fact && fact->state != MR_NODE_RUNNING &&
-               !layout_seen(cluster, "brokers", kafka_id_text(cluster, node->id)) &&
+               !view_lists_broker(cluster->view, node->id) &&
                (fact->restarts > 0 || mr_facts_now(cluster->facts) - fact->since > RESTART_SEC);
 }
 
@@ -224,21 +224,24 @@ const char *batch_begin(Mover *mover) {
 
 /* --- the phases */
 
-static const MrTree *reassignment_of(const Mover *mover, const RebalancePartition *partition) {
-        return mr_tree_get(layout_seen(mover->cluster, "reassignments", partition->topic),
-                           kafka_id_text(mover->cluster, partition->index));
+static const SeenPartition *reassignment_of(const Mover *mover,
+                                            const RebalancePartition *partition) {
+        return view_reassignment(mover->cluster->view, partition->topic, partition->index);
 }
 
 /* A reassignment with another target belongs to another client. */
 static bool is_under_way(const Mover *mover, Move move) {
-        const MrTree *seen = move.partition ? reassignment_of(mover, move.partition) : NULL;
-        Replicas all = replicas_at(mover, seen, "replicas"),
-                 removing = replicas_at(mover, seen, "removing_replicas");
+        const SeenPartition *seen = move.partition ? reassignment_of(mover, move.partition) : NULL;
+
+        if (!seen)
+                return false;
+        Replicas all = replicas_of(seen->replicas, mover->cluster->arena),
+                 removing = replicas_of(seen->removing, mover->cluster->arena);
 
         for (size_t i = 0; i < move.to.n; i++)
                 if (!replicas_have(all, move.to.ids[i]) || replicas_have(removing, move.to.ids[i]))
                         return false;
-        return seen && all.n == move.to.n + removing.n;
+        return all.n == move.to.n + removing.n;
 }
 
 /* A partition that has changed since the plan is left to the next one. */
@@ -299,8 +302,7 @@ static void follow_moves(Mover *mover) {
 /* Cancelling deletes the new replicas, which may be the only ones with all records by now. */
 static bool can_go_back(const Mover *mover, Move move) {
         const PartitionState *state = layout_state(&mover->layout, move.partition);
-        int64_t minimum =
-                mr_tree_int(layout_seen(mover->cluster, "minimums", move.partition->topic), 1);
+        int64_t minimum = mr_tree_get_int(mover->cluster->view->minimums, move.partition->topic, 1);
         size_t n = 0;
 
         for (size_t i = 0; i < move.from.n; i++)

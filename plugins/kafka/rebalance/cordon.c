@@ -11,16 +11,15 @@
 
 static const char *option_of(const KafkaCluster *cluster, int64_t id) {
         const char *value = mr_tree_get_string(
-                layout_seen(cluster, "overrides", kafka_id_text(cluster, id)), OPTION);
+                view_tree(cluster->view->overrides, kafka_id_text(cluster, id)), OPTION);
 
         return mr_is_empty(value) ? NULL : value;
 }
 
 static bool is_cordoned(const KafkaCluster *cluster, int64_t id) {
-        const MrTree *disks = layout_seen(cluster, "disks", kafka_id_text(cluster, id));
+        SeenDisk disks = MR_GET(cluster->view->disks, ID_KEY(id)).sum;
 
-        return mr_streq(option_of(cluster, id), ALL) ||
-               (mr_tree_get(disks, "cordoned") && !mr_tree_get(disks, "open"));
+        return mr_streq(option_of(cluster, id), ALL) || (disks.n_cordoned > 0 && disks.n_open == 0);
 }
 
 bool cordon_refuses(const KafkaCluster *cluster, int64_t id) {
@@ -45,10 +44,6 @@ static void record(int64_t id, MrDesired *out) {
         mr_tree_append(mr_tree_need_list(out->status, CORDON_STATUS_KEY), mr_tree_new_int(id));
 }
 
-static bool answers(const KafkaCluster *cluster, int64_t id) {
-        return layout_seen(cluster, "configs", kafka_id_text(cluster, id));
-}
-
 static void add_step(const KafkaCluster *cluster, int64_t id, const char *value, MrDesired *out) {
         const char *key = kafka_id_text(cluster, id);
         MrEntity entity = kafka_setting_entity(
@@ -67,9 +62,9 @@ static void follow(const KafkaCluster *cluster, int64_t id, bool is_wanted, MrDe
         const char *seen = option_of(cluster, id);
         bool stays = moves_is_target(cluster, id) || kafka_hosted(cluster, id) > 0;
 
-        if (answers(cluster, id) && is_wanted && !seen)
+        if (view_has_answer(cluster->view, id) && is_wanted && !seen)
                 add_step(cluster, id, ALL, out);
-        if (answers(cluster, id) && !is_wanted && stays) {
+        if (view_has_answer(cluster->view, id) && !is_wanted && stays) {
                 if (!mr_streq(seen, ALL))
                         return;
                 add_step(cluster, id, NULL, out);
@@ -108,7 +103,7 @@ void cordon_desire(const KafkaCluster *cluster, Replicas leaving, bool begins, M
                 if (moves_is_target(cluster, node->id) && is_cordoned(cluster, node->id))
                         warn(cluster, node, out->parts);
                 else if (begins && replicas_have(leaving, node->id) && can_cordon(cluster) &&
-                         answers(cluster, node->id) && !option_of(cluster, node->id))
+                         view_has_answer(cluster->view, node->id) && !option_of(cluster, node->id))
                         record(node->id, out);
         }
 }

@@ -43,13 +43,12 @@ Replicas demotion_brokers(const KafkaCluster *cluster) {
 /* A new topic can put a demoted broker in front again. */
 static bool wants(Job *job) {
         Replicas demoted = demotion_brokers(job->cluster);
-        const MrTree *ahead = layout_seen(job->cluster, "leaders", "ahead");
+        const SeenGroups ahead = job->cluster->view->leaders.ahead;
 
         for (size_t i = 0; i < demoted.n; i++) {
-                const MrTree *next =
-                        mr_tree_get(ahead, kafka_id_text(job->cluster, demoted.ids[i]));
-                for (size_t k = 0; k < mr_tree_size(next); k++)
-                        if (!replicas_have(demoted, strtoll(mr_tree_key(next, k), NULL, 10)))
+                SeenNumbers followers = MR_GET(ahead, ID_KEY(demoted.ids[i])).numbers;
+                MR_EACH (next, followers)
+                        if (!replicas_have(demoted, strtoll(next->key, NULL, 10)))
                                 return true;
         }
         return job->has_batch && demoted.n > 0;

@@ -143,7 +143,7 @@ static void send_to(const Mover *mover, DiskMove move, int64_t from, int64_t to)
 /* A broker resumes its copies when it starts. */
 static bool is_awaited(const Mover *mover, DiskMove move) {
         if (!move.node || batch_is_lost(mover, move.node) ||
-            layout_seen(mover->cluster, "disks", kafka_id_text(mover->cluster, move.node->id)))
+            MR_FIND(mover->cluster->view->disks, ID_KEY(move.node->id)))
                 return false;
         mover->procedure->activity = mr_arena_strf(
                 mover->cluster->arena, "the moves between the disks of %s wait until it answers",

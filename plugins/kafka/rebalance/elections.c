@@ -97,20 +97,18 @@ static bool was_restarted(const Mover *mover, const KafkaNode *node) {
 
 static size_t elect_node(const Mover *mover, const KafkaNode *node, Replicas demoted, size_t most) {
         const KafkaCluster *cluster = mover->cluster;
-        const MrTree *by_leader = mr_tree_get(layout_seen(cluster, "leaders", "displaced"),
-                                              kafka_id_text(cluster, node->id));
+        SeenDisplaced displaced = MR_GET(cluster->view->leaders.displaced, ID_KEY(node->id));
         bool takes_all = !kafka_elects(cluster) && was_restarted(mover, node);
         size_t n = 0;
 
-        for (size_t i = 0; i < mr_tree_size(by_leader); i++) {
-                const MrTree *list = mr_tree_at(by_leader, i);
-                int64_t leader = strtoll(mr_tree_key(by_leader, i), NULL, 10);
+        MR_EACH (other, displaced.leaders) {
+                const PartitionName *names = other->partitions.items;
+                int64_t leader = strtoll(other->key, NULL, 10);
                 if (!takes_all && !replicas_have(demoted, leader))
                         continue;
-                for (size_t k = 0; k < mr_tree_size(list) && n < most; k++, n++)
+                for (size_t k = 0; k < other->partitions.n && n < most; k++, n++)
                         elect(mover,
-                              (Election){mr_tree_get_string(mr_tree_at(list, k), "topic"),
-                                         mr_tree_get_int(mr_tree_at(list, k), "index", -1), leader,
+                              (Election){names[k].topic, mr_number_or(names[k].index, -1), leader,
                                          node->id},
                               false);
         }
@@ -126,7 +124,7 @@ void elections_desire(const Mover *mover, MrDesired *out) {
                 return;
         mr_strings_add(cluster->arena, &out->probes.items[0].also, "leaders");
         out->probes.items[0].is_waited_for |=
-                kafka_view(cluster) && !mr_tree_get(kafka_view(cluster), "leaders");
+                !cluster->view->error && !cluster->view->leaders.displaced.items;
         /* A plan must not have an election twice. */
         for (size_t i = 0; !mover->elects && i < cluster->n_nodes; i++)
                 if (out->health.items[i].is_ready && !replicas_have(demoted, cluster->nodes[i].id))

@@ -63,7 +63,7 @@ static const char *follow_internal(Job *job, MrPair topic, const char *last) {
         const KafkaCluster *cluster = job->cluster;
         int64_t brokers = count_targets(cluster), factor = configured_factor(cluster, topic.value),
                 wanted = factor < brokers ? factor : brokers,
-                seen = mr_tree_get_int(layout_seen(cluster, "partitions", "factors"), topic.key, 0);
+                seen = mr_number_or(MR_GET(cluster->view->partitions.factors, topic.key).n, 0);
         const char *now = mr_arena_strf(cluster->arena, "%" PRId64 "/%" PRId64, factor, brokers);
         bool is_short = seen > 0 && seen < wanted;
 
@@ -75,7 +75,7 @@ static const char *follow_internal(Job *job, MrPair topic, const char *last) {
                                       "%s has fewer replicas than %s asks for; to add them, give "
                                       "it a KafkaTopic with replicas: %" PRId64,
                                       topic.key, topic.value, wanted);
-                return last || kafka_view(cluster) ? now : NULL;
+                return last || !cluster->view->error ? now : NULL;
         }
         /* A view also counts the replicas that a batch is still adding. */
         if (!is_short && !job->has_batch)

@@ -5,8 +5,12 @@
 #include "plugins/kafka/cluster/volumes.h"
 #include "plugins/kafka/health/faults.h"
 
-const MrTree *layout_seen(const KafkaCluster *cluster, const char *part, const char *key) {
-        return key ? mr_tree_get(mr_tree_get(kafka_view(cluster), part), key) : NULL;
+Replicas replicas_of(Ids ids, MrArena *arena) {
+        Replicas replicas = {mr_arena_new_array(arena, int32_t, ids.n + 1)};
+
+        MR_EACH (id, ids)
+                replicas.ids[replicas.n++] = (int32_t) mr_number_or(*id, -1);
+        return replicas;
 }
 
 /* Anything but a number ends the text. */
@@ -81,15 +85,14 @@ static void read_sizes(const Layout *layout, int64_t broker, const char *topic, 
 }
 
 static void read_writes(const KafkaCluster *cluster, RebalancePartition *partition) {
-        int64_t writes = mr_tree_get_int(layout_seen(cluster, "writes", partition->topic),
-                                         kafka_id_text(cluster, partition->index), 0);
+        int64_t writes = mr_tree_get_int(mr_tree_get(cluster->view->writes, partition->topic),
+                                         ID_KEY(partition->index), 0);
 
         partition->writes = writes < LAYOUT_BYTES_MAX ? writes : LAYOUT_BYTES_MAX;
 }
 
 bool layout_read(const KafkaCluster *cluster, Layout *ret) {
-        const MrTree *topics = mr_tree_get(kafka_view(cluster), "replicas"),
-                     *disks = mr_tree_get(kafka_view(cluster), "disks");
+        const MrTree *topics = cluster->view->replicas;
         Layout layout = {};
 
         if (!topics)
@@ -98,16 +101,16 @@ bool layout_read(const KafkaCluster *cluster, Layout *ret) {
         layout.partitions = mr_arena_new_array(cluster->arena, RebalancePartition, layout.n + 1);
         layout.states = mr_arena_new_array(cluster->arena, PartitionState, layout.n + 1);
         read_partitions(topics, cluster->arena, &layout);
-        for (size_t i = 0; i < mr_tree_size(disks); i++) {
-                const MrTree *sizes = mr_tree_get(mr_tree_at(disks, i), "sizes");
+        MR_EACH (disks, cluster->view->disks) {
+                const MrTree *sizes = disks->sum.sizes;
                 int64_t id;
-                if (mr_parse_int(mr_tree_key(disks, i), &id) < 0)
+                if (mr_parse_int(disks->key, &id) < 0)
                         continue;
                 for (size_t k = 0; k < mr_tree_size(sizes); k++)
                         read_sizes(&layout, id, mr_tree_key(sizes, k),
                                    mr_tree_string(mr_tree_at(sizes, k)));
         }
-        for (size_t i = 0; mr_tree_get(kafka_view(cluster), "writes") && i < layout.n; i++)
+        for (size_t i = 0; cluster->view->writes && i < layout.n; i++)
                 read_writes(cluster, &layout.partitions[i]);
         layout.disks = mr_arena_new_array(cluster->arena, BrokerDisks, cluster->n_nodes + 1);
         *ret = layout;
@@ -116,11 +119,11 @@ bool layout_read(const KafkaCluster *cluster, Layout *ret) {
 
 /* Kafka does not list a broker that is down. */
 static const char *rack_of(const KafkaCluster *cluster, const KafkaNode *node) {
-        const MrTree *seen = layout_seen(cluster, "brokers", kafka_id_text(cluster, node->id));
+        SeenBroker seen = MR_GET(cluster->view->brokers, ID_KEY(node->id));
         const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
 
-        return seen || !fact ? mr_tree_get_string(seen, "rack")
-                             : mr_tree_get_string(mr_node_told(fact), "broker.rack");
+        return seen.key || !fact ? seen.rack
+                                 : mr_tree_get_string(mr_node_told(fact), "broker.rack");
 }
 
 /* A replica must fit on one volume, and one that the spec has dropped takes none. */
@@ -138,21 +141,20 @@ static void limit_to_volumes(const BrokerDisks *volumes, RebalanceBroker *broker
 
 RebalanceBroker layout_broker(const KafkaCluster *cluster, const Layout *layout,
                               const KafkaNode *node) {
-        const MrTree *disks = layout_seen(cluster, "disks", kafka_id_text(cluster, node->id));
-        int64_t usable = mr_tree_get_int(disks, "usable", -1);
+        SeenDisks disks = MR_GET(cluster->view->disks, ID_KEY(node->id));
+        int64_t usable = mr_number_or(disks.sum.usable, -1);
         RebalanceBroker broker = {
                 .id = (int32_t) node->id,
                 .rack = rack_of(cluster, node),
-                .capacity = mr_tree_get_int(disks, "total", 0),
-                .is_closed = mr_tree_get_int(disks, "open", 0) == 0 ||
-                             faults_is_offline(cluster, node, -1),
+                .capacity = mr_number_or(disks.sum.total, 0),
+                .is_closed = disks.sum.n_open == 0 || faults_is_offline(cluster, node, -1),
         };
 
         if (usable < 0)
                 return broker;
         /* A limit of 0 would be none. */
         broker.limit = disk_room(&(Disk){.usable = usable}) + 1;
-        if (mr_tree_size(mr_tree_get(disks, "dirs")) > 1)
+        if (disks.dirs.n > 1)
                 limit_to_volumes(layout_disks(cluster, layout, node), &broker);
         for (size_t i = 0; i < layout->n; i++)
                 if (replicas_have(layout->partitions[i].replicas, node->id))
@@ -192,8 +194,7 @@ static bool is_in_spec(const KafkaNode *node, int64_t id) {
 
 BrokerDisks *layout_disks(const KafkaCluster *cluster, const Layout *layout,
                           const KafkaNode *node) {
-        const MrTree *seen = layout_seen(cluster, "disks", kafka_id_text(cluster, node->id)),
-                     *dirs = mr_tree_get(seen, "dirs");
+        SeenDisks seen = MR_GET(cluster->view->disks, ID_KEY(node->id));
         BrokerDisks *broker = &layout->disks[node - cluster->nodes];
         size_t n = 0;
 
@@ -201,26 +202,23 @@ BrokerDisks *layout_disks(const KafkaCluster *cluster, const Layout *layout,
                 return broker;
         _cleanup_(mr_arena_freep) MrArena *scratch = mr_arena_new();
         DiskReplica *all = mr_arena_new_array(scratch, DiskReplica, layout->n + 1);
-        broker->disks = mr_arena_new_array(cluster->arena, Disk, mr_tree_size(dirs) + 1);
-        for (size_t i = 0; i < mr_tree_size(dirs); i++) {
-                const MrTree *dir = mr_tree_at(dirs, i);
-                int32_t id = (int32_t) volume_of_path(node, mr_tree_key(dirs, i));
+        broker->disks = mr_arena_new_array(cluster->arena, Disk, seen.dirs.n + 1);
+        MR_EACH (dir, seen.dirs) {
+                int32_t id = (int32_t) volume_of_path(node, dir->key);
                 if (id < 0 || disk_find(broker, id))
                         continue;
                 broker->disks[broker->n_disks++] = (Disk){
                         .id = id,
-                        .path = mr_tree_key(dirs, i),
-                        .capacity = mr_tree_get_int(dir, "total", 0),
-                        .usable = mr_tree_get_int(dir, "usable", -1),
+                        .path = dir->key,
+                        .capacity = mr_number_or(dir->total, 0),
+                        .usable = mr_number_or(dir->usable, -1),
                         .is_offline = faults_is_offline(cluster, node, id),
-                        .is_closed = !mr_tree_get(dir, "open") || !is_in_spec(node, id),
+                        .is_closed = dir->n_open == 0 || !is_in_spec(node, id),
                 };
-                read_volume(layout, mr_tree_get(mr_tree_size(dirs) > 1 ? dir : seen, "sizes"), id,
-                            false, all);
+                read_volume(layout, seen.dirs.n > 1 ? dir->sizes : seen.sum.sizes, id, false, all);
         }
         for (size_t i = 0; i < broker->n_disks; i++)
-                read_volume(layout,
-                            mr_tree_get(mr_tree_get(dirs, broker->disks[i].path), "futures"),
+                read_volume(layout, MR_GET(seen.dirs, broker->disks[i].path).futures,
                             broker->disks[i].id, true, all);
         for (size_t i = 0; i < layout->n; i++)
                 if (all[i].partition && replicas_have(all[i].partition->replicas, node->id))

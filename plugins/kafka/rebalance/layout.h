@@ -32,5 +32,4 @@ RebalanceBroker layout_broker(const KafkaCluster *cluster, const Layout *layout,
                               const KafkaNode *node);
 /* The JBOD volumes of a broker and their replicas. They are read at the first call. */
 BrokerDisks *layout_disks(const KafkaCluster *cluster, const Layout *layout, const KafkaNode *node);
-/* view[part][key], or NULL. */
-const MrTree *layout_seen(const KafkaCluster *cluster, const char *part, const char *key);
+Replicas replicas_of(Ids ids, MrArena *arena);

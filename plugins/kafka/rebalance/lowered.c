@@ -16,8 +16,8 @@ MrTree *lowered_offline(const Layout *layout) {
 
 /* A value from another client stays. */
 static bool is_in_force(const Mover *mover, const char *topic, const MrTree *option) {
-        const char *seen = mr_tree_get_string(layout_seen(mover->cluster, "topic_options", topic),
-                                              MINIMUM_OPTION);
+        const char *seen = mr_tree_get_string(
+                mr_tree_get(mover->cluster->view->topic_options, topic), MINIMUM_OPTION);
 
         return seen && mr_streq(seen, mr_tree_get_string(option, "value")) &&
                !mr_streq(seen, mr_tree_get_string(option, "before"));

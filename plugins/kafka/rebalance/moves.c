@@ -136,8 +136,7 @@ static const char *find_unready(const Mover *mover, const MrHealth *health) {
                         continue;
                 if (!health->items[i].is_ready)
                         return mr_arena_strf(cluster->arena, "%s is not ready", node->name);
-                if (node->is_broker &&
-                    !layout_seen(cluster, "disks", kafka_id_text(cluster, node->id)))
+                if (node->is_broker && !MR_FIND(cluster->view->disks, ID_KEY(node->id)))
                         return mr_arena_strf(cluster->arena, "%s does not report its disks",
                                              node->name);
         }
@@ -159,15 +158,15 @@ static void count_bytes(const Purpose *purpose, const Job *job) {
 
 /* Returns what the purpose waits for, or NULL if the record has changed. */
 static const char *try_purpose(const Purpose *purpose, Job *job) {
-        const MrTree *others = mr_tree_get(kafka_view(job->cluster), "reassignments");
+        const ClusterView *view = job->cluster->view;
         _cleanup_(mr_tree_freep) MrTree *notes = mr_tree_copy(job->notes);
         Mover *mover = job->mover;
 
         if (mover->unready)
                 return mover->unready;
-        if (mr_tree_size(others) > 0)
+        if (view->reassignments.n > 0)
                 return mr_arena_strf(job->cluster->arena, "another reassignment of %s ends first",
-                                     mr_tree_key(others, 0));
+                                     view->reassignments.items[0].key);
         mover->rate = 0;
         mover->moves_per_broker = 0;
         job->obstacle = purpose->plan(job);
@@ -216,10 +215,9 @@ static void begin_batch(Mover *mover, Job *jobs) {
 
 /* A partition that only gains replicas lists them from the start of its move. */
 static bool is_unfinished(const Mover *mover, Move move) {
-        return move.partition &&
-               (!replicas_equal(move.partition->replicas, move.to) ||
-                mr_tree_get(layout_seen(mover->cluster, "reassignments", move.partition->topic),
-                            kafka_id_text(mover->cluster, move.partition->index)));
+        return move.partition && (!replicas_equal(move.partition->replicas, move.to) ||
+                                  view_reassignment(mover->cluster->view, move.partition->topic,
+                                                    move.partition->index));
 }
 
 static bool keeps_batch(const Purpose *purpose, const Job *job) {
@@ -237,10 +235,10 @@ static void advance(Mover *mover, Job *jobs) {
         bool is_kept = false;
 
         /* The view of an earlier preview may have the partitions, but not the volumes. */
-        if (!mover->layout.partitions || (mover->cluster->needs_log_dirs &&
-                                          !mr_tree_get(kafka_view(mover->cluster), "log_dirs"))) {
+        if (!mover->layout.partitions ||
+            (mover->cluster->needs_log_dirs && !mover->cluster->view->log_dirs.items)) {
                 procedure->activity = "reading the sizes of partitions";
-                procedure->lacks_view = kafka_view(mover->cluster);
+                procedure->lacks_view = !mover->cluster->view->error;
                 return;
         }
         if (procedure->phase == BATCH_PLANNING)
@@ -258,7 +256,7 @@ static void advance(Mover *mover, Job *jobs) {
 static void begin_or_end(const Mover *mover, bool is_wanted) {
         MrProcedure *procedure = mover->procedure;
 
-        if (!procedure->kind && !procedure->foreign && is_wanted && kafka_view(mover->cluster)) {
+        if (!procedure->kind && !procedure->foreign && is_wanted && !mover->cluster->view->error) {
                 procedure->kind = &moves_kind;
                 procedure->data = mr_parts_own(mover->parts, mr_tree_new_map());
                 mr_procedure_enter(procedure, BATCH_PLANNING, mover->cluster->facts);

@@ -368,7 +368,7 @@ static const char *add_disks(const Job *job, const RebalanceSpec *spec, Draft *d
 static bool has_writes(Job *job) {
         mr_strings_add(job->cluster->arena, &job->out->probes.items[0].also, "writes");
         job->waits = "the writes of partitions are being estimated";
-        return mr_tree_get(kafka_view(job->cluster), "writes");
+        return job->cluster->view->writes;
 }
 
 const MrTree *proposal_make(Job *job, const char *key, const RebalanceSpec *spec) {

@@ -41,9 +41,8 @@ static MrTree *due_on(const Mover *mover, MrTree *due, Arrival arrival, const Di
 
 /* The free bytes after the arrival. A new batch leaves a part to producers. */
 static int64_t left_on(const Mover *mover, MrTree *due, Arrival arrival, const Disk *disk) {
-        const MrTree *all =
-                layout_seen(mover->cluster, "disks", kafka_id_text(mover->cluster, arrival.broker));
-        int64_t usable = disk ? disk->usable : mr_tree_get_int(all, "usable", -1);
+        SeenDisk all = MR_GET(mover->cluster->view->disks, ID_KEY(arrival.broker)).sum;
+        int64_t usable = disk ? disk->usable : mr_number_or(all.usable, -1);
 
         if (usable < 0 || (disk && mover->procedure->phase == BATCH_PLANNING))
                 usable = disk_room(&(Disk){.usable = usable});

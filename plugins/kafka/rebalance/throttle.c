@@ -28,7 +28,7 @@ static MrTree *batch_of(const Mover *mover) {
 /* --- topics */
 
 static const char *option_of(const Mover *mover, const char *topic, const char *key) {
-        return mr_tree_get_string(layout_seen(mover->cluster, "topic_options", topic), key);
+        return mr_tree_get_string(mr_tree_get(mover->cluster->view->topic_options, topic), key);
 }
 
 static MrTree *need_option(const Mover *mover, const char *topic, const char *key) {
@@ -63,7 +63,7 @@ bool throttle_lowers(const Mover *mover, const RebalancePartition *partition, Re
         if (to.n == partition->replicas.n && replicas_added(to, partition->replicas) == 0)
                 return false;
         return (int64_t) partition->replicas.n <
-               mr_tree_int(layout_seen(mover->cluster, "minimums", partition->topic), 1);
+               mr_tree_get_int(mover->cluster->view->minimums, partition->topic, 1);
 }
 
 static void lower_minimum(const Mover *mover, const RebalancePartition *partition) {
@@ -100,7 +100,7 @@ static bool write_option(const Mover *mover, const char *topic, const char *key,
                 mr_tree_get(mr_tree_get(mr_tree_get(batch_of(mover), "topics"), topic), key);
         const char *seen = option_of(mover, topic, key), *value = mr_tree_get_string(option, to);
 
-        if (!layout_seen(mover->cluster, "minimums", topic) ||
+        if (!mr_tree_get(mover->cluster->view->minimums, topic) ||
             !mr_streq(seen, mr_tree_get_string(option, from)) || mr_streq(seen, value))
                 return true;
         batch_write(mover, mr_arena_strf(mover->cluster->arena, "topic/%s", topic), key, seen,
@@ -120,8 +120,7 @@ static bool is_recovering(const Mover *mover, const char *topic) {
                         if (replicas_have(move.partition->replicas, *id) &&
                             !replicas_have(layout_state(&mover->layout, move.partition)->in_sync,
                                            *id) &&
-                            layout_seen(mover->cluster, "brokers",
-                                        kafka_id_text(mover->cluster, *id)))
+                            view_lists_broker(mover->cluster->view, *id))
                                 return true;
         }
         return false;
@@ -197,7 +196,7 @@ static bool has_users_rate(const Mover *mover) {
 
 /* A cluster-wide rate takes the place of millrace's default. Kafka 3.8 ignores such a rate. */
 static ForeignRate shared_rate(const Mover *mover) {
-        const MrTree *shared = layout_seen(mover->cluster, "overrides", "");
+        const MrTree *shared = view_tree(mover->cluster->view->overrides, "");
 
         if (has_users_rate(mover) || !kafka_version_is_at_least(mover->cluster->version, 3, 9))
                 return (ForeignRate){};
@@ -216,8 +215,8 @@ static void claim_rates(const Mover *mover, Replicas brokers) {
                 return;
         for (size_t i = 0; i < brokers.n; i++) {
                 const char *id = kafka_id_text(cluster, brokers.ids[i]);
-                if (layout_seen(cluster, "configs", id) &&
-                    mr_tree_size(layout_seen(cluster, "rates", id)) == 0)
+                if (view_tree(cluster->view->configs, id) &&
+                    mr_tree_size(view_tree(cluster->view->rates, id)) == 0)
                         mr_tree_set_bool(mr_tree_need_map(batch_of(mover), "rates"), id, true);
         }
 }
@@ -230,8 +229,8 @@ static void claim_disk_rates(const Mover *mover) {
         for (size_t i = 0; i < mr_tree_size(disk_batch(mover)); i++) {
                 const char *id = kafka_id_text(
                         cluster, mr_tree_get_int(mr_tree_at(disk_batch(mover), i), "broker", -1));
-                if (layout_seen(cluster, "configs", id) &&
-                    mr_tree_size(layout_seen(cluster, "disk_rates", id)) == 0)
+                if (view_tree(cluster->view->configs, id) &&
+                    mr_tree_size(view_tree(cluster->view->disk_rates, id)) == 0)
                         mr_tree_set_bool(mr_tree_need_map(batch_of(mover), "rates"), id, true);
         }
 }
@@ -239,18 +238,16 @@ static void claim_disk_rates(const Mover *mover) {
 /* A direct change of a replication factor leaves its rates if another move ran at its end. A batch
  * begins while nothing moves, so it takes them over. */
 static void claim_leftovers(const Mover *mover) {
-        const MrTree *all = mr_tree_get(kafka_view(mover->cluster), "rates");
-
-        for (size_t i = 0; i < mr_tree_size(all); i++) {
-                const MrTree *rates = mr_tree_at(all, i);
+        MR_EACH (broker, mover->cluster->view->rates) {
+                const MrTree *rates = broker->tree;
                 size_t n = 0;
                 for (size_t k = 0; k < MR_ELEMENTS(rate_keys); k++) {
                         const char *rate = mr_tree_get_string(rates, rate_keys[k]);
                         n += rate && mr_ends_with(rate, DIRECT_MARK);
                 }
-                if (n > 0 && n == mr_tree_size(rates) && *mr_tree_key(all, i))
-                        mr_tree_set_bool(mr_tree_need_map(batch_of(mover), "rates"),
-                                         mr_tree_key(all, i), true);
+                if (n > 0 && n == mr_tree_size(rates) && *broker->key)
+                        mr_tree_set_bool(mr_tree_need_map(batch_of(mover), "rates"), broker->key,
+                                         true);
         }
 }
 
@@ -297,15 +294,15 @@ void throttle_adapt(const Mover *mover) {
 }
 
 ForeignRate throttle_foreign(const Mover *mover) {
-        const MrTree *all = mr_tree_get(kafka_view(mover->cluster),
-                                        disk_batch(mover) ? "disk_rates" : "rates"),
-                     *ours = mr_tree_get(batch_of(mover), "rates");
+        const ClusterView *view = mover->cluster->view;
+        const SeenTrees all = disk_batch(mover) ? view->disk_rates : view->rates;
+        const MrTree *ours = mr_tree_get(batch_of(mover), "rates");
 
-        for (size_t i = 0; i < mr_tree_size(all); i++)
-                if (*mr_tree_key(all, i) && mr_tree_size(mr_tree_at(all, i)) > 0 &&
-                    !mr_tree_get(ours, mr_tree_key(all, i)))
-                        return foreign_rate(mr_tree_at(all, i), mr_tree_key(mr_tree_at(all, i), 0),
-                                            mr_tree_key(all, i));
+        MR_EACH (broker, all)
+                if (*broker->key && mr_tree_size(broker->tree) > 0 &&
+                    !mr_tree_get(ours, broker->key))
+                        return foreign_rate(broker->tree, mr_tree_key(broker->tree, 0),
+                                            broker->key);
         return mr_tree_size(ours) > 0 ? (ForeignRate){} : shared_rate(mover);
 }
 
@@ -332,11 +329,12 @@ static bool write_rates(const Mover *mover, const char *rate) {
 
         for (size_t i = 0; i < mr_tree_size(brokers); i++) {
                 const char *id = mr_tree_key(brokers, i);
-                if (!layout_seen(cluster, "configs", id)) {
+                if (!view_tree(cluster->view->configs, id)) {
                         is_done &= !is_awaited(mover, id);
                         continue;
                 }
-                const MrTree *rates = layout_seen(cluster, of_disks ? "disk_rates" : "rates", id);
+                const MrTree *rates =
+                        view_tree(of_disks ? cluster->view->disk_rates : cluster->view->rates, id);
                 for (size_t k = 0; k < (of_disks ? 1 : MR_ELEMENTS(rate_keys)); k++) {
                         const char *key = of_disks ? DISK_RATE : rate_keys[k],
                                    *seen = mr_tree_get_string(rates, key);

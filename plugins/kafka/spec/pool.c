@@ -3,6 +3,7 @@
 #include "plugins/kafka/kafka.h"
 
 #include "plugins/common/nodes/pools.h"
+#include "plugins/kafka/cluster/view.h"
 #include "str.h"
 
 static const MrField pool_fields[] = {
@@ -81,7 +82,7 @@ int pool_status(const MrResource *resource, const PoolSpec *spec, const MrFacts 
                 MrTree *status, MrError *err _unused_) {
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
         const char *cluster = mr_pairs_get(&resource->labels, CLUSTER_LABEL);
-        const char *id = mr_tree_get_string(mr_facts_view(facts, "kafka"), "cluster_id");
+        const char *id = view_read(mr_facts_view(facts, KAFKA_PROBE), arena)->cluster_id;
         int64_t n = 0;
 
         if (!cluster)

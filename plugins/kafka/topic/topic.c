@@ -192,12 +192,12 @@ static const char *minimum_is_held(const Topic *topic, const TopicMerge *merge) 
         MinimumWrite write = {
                 topic->name,
                 value,
-                topic->fact.found,
-                mr_tree_get_string(kafka ? mr_tree_get(kafka->tree, "status") : NULL,
-                                   "kafkaMetadataVersion"),
+                .metadata_version = mr_tree_get_string(
+                        kafka ? mr_tree_get(kafka->tree, "status") : NULL, "kafkaMetadataVersion"),
                 .is_users = !mr_streq(value, mr_pairs_get(&merge->agreed, MINIMUM_OPTION)),
                 .is_standalone = !kafka,
         };
+        mr_fact_read(outage_fields, topic->fact.found, &write.outages);
         return minimum_waits(write, topic->facts, topic->out->parts);
 }
 

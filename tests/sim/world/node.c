@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "ensemble.h"
+#include "kafka/view/view.h"
 #include "messages/kafka.h"
 #include "migration.h"
 #include "sdk/str.h"
@@ -436,7 +437,9 @@ static MrTree *see_log_dirs(const SimNode *node) {
 }
 
 MrTree *sim_see_kafka(Sim *sim) {
-        MrTree *view = mr_tree_new_map(), *partitions = mr_tree_need_map(view, "partitions");
+        MrTree *view = mr_tree_new_map(),
+               *partitions =
+                       mr_tree_set(view, "partitions", kafka_view_partitions(NULL, NULL, NULL));
         size_t n = count_brokers(sim, false), in_sync = count_brokers(sim, true), n_open = 0;
         int controller = -1;
 

@@ -1,4 +1,4 @@
-test_support_sources += rebalance_planner_sources + files(
+test_support_sources += kafka_view_sources + rebalance_planner_sources + files(
   'operand-fixture.c',
   'operand-world.c',
 )

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "kafka/view/view.h"
 #include "str.h"
 
 static void refused(void *userdata _unused_, const char *path, const MrError *err) {
@@ -98,7 +99,15 @@ void world_see_host(World *world, const char *json) {
 }
 
 void world_see_view(World *world, const char *probe, const char *json) {
-        facts_set_view(world->facts, probe, keep(world, json));
+        MrTree *view = keep(world, json);
+        const MrTree *partitions = mr_tree_get(view, "partitions");
+
+        /* A case names only what differs from a cluster without topics. A null removes a part. */
+        if (partitions)
+                mr_tree_set(
+                        view, "partitions",
+                        mr_tree_merge_patch(kafka_view_partitions(NULL, NULL, NULL), partitions));
+        facts_set_view(world->facts, probe, view);
 }
 
 #define JOINED_MAX 64U

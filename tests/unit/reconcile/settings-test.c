@@ -45,7 +45,8 @@ static World world(const char *view) {
 }
 
 static void want(World *w, const char *scope, const char *key, const char *value) {
-        kafka_add_setting(w->facts, (KafkaSetting){scope, key, value}, w->parts);
+        kafka_add_setting(view_read(w->view, mr_parts_arena(w->parts)),
+                          (KafkaSetting){scope, key, value}, w->parts);
 }
 
 static const char *value_of(const MrManifest *manifest) {
@@ -162,9 +163,9 @@ static void a_key_that_is_listed_once_it_is_set(void **state _unused_) {
         _cleanup_world_ w = world(VIEW);
         KafkaSetting late = {"broker/0", "late", "5", .may_be_unlisted = true};
 
-        kafka_add_setting(w.facts, late, w.parts);
+        kafka_add_setting(view_read(w.view, mr_parts_arena(w.parts)), late, w.parts);
         late.scope = "broker/7";
-        kafka_add_setting(w.facts, late, w.parts);
+        kafka_add_setting(view_read(w.view, mr_parts_arena(w.parts)), late, w.parts);
         lower(&w);
         assert_int_equal(mr_manifests_size(w.wanted), 1);
         assert_string_equal(mr_manifests_at(w.wanted, 0)->name, "broker/0/late");

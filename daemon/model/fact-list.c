@@ -36,3 +36,13 @@ void *mr_index_need(MrArena *arena, MrList *index, size_t size, const char *key)
         *(const char **) element = key;
         return element;
 }
+
+void mr_index_drop(MrList *index, size_t size, const char *key) {
+        char *element = mr_index_find(*index, size, key);
+
+        if (!element)
+                return;
+        index->n--;
+        memmove(element, element + size,
+                index->n * size - (size_t) (element - (char *) index->items));
+}

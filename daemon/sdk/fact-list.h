@@ -46,6 +46,8 @@ void mr_fact_read_all(const MrFactField *fields, const MrTree *map, MrArena *are
 #define MR_NEED(arena, index, name)                                                                \
         ((__typeof__((index).items)) mr_index_need((arena), &(index).list, sizeof(*(index).items), \
                                                    (name)))
+/* Removes the element if it exists. That moves those after it. */
+#define MR_DROP(index, name) mr_index_drop(&(index).list, sizeof(*(index).items), (name))
 /* Adds a zeroed element to a short list. That moves all elements. */
 #define MR_APPEND(arena, all)                                                                      \
         ((__typeof__((all).items)) mr_list_insert((arena), &(all).list, sizeof(*(all).items),      \
@@ -53,4 +55,5 @@ void mr_fact_read_all(const MrFactField *fields, const MrTree *map, MrArena *are
 
 void *mr_index_find(MrList index, size_t size, const char *key);
 void *mr_index_need(MrArena *arena, MrList *index, size_t size, const char *key);
+void mr_index_drop(MrList *index, size_t size, const char *key);
 void *mr_list_insert(MrArena *arena, MrList *list, size_t size, size_t at);

@@ -25,6 +25,15 @@ static const MrPhase phases[] = {
 
 const MrProcedureKind migration_kind = {"Migration", 1, phases};
 
+/* Released versions have stored these keys, so they never change. */
+const MrFactField migration_record_fields[] = {
+        MR_FACT("clusterId", MigrationRecord, cluster_id),
+        MR_FACT("kafkaVersion", MigrationRecord, kafka_version),
+        MR_FACT("elected", MigrationRecord, elected),
+        MR_FACT("metadata", MigrationRecord, metadata),
+        {},
+};
+
 MetadataMode migration_mode(const MrTree *settings) {
         if (mr_tree_get(settings, MIGRATION_FLAG))
                 return MODE_BOTH;
@@ -89,14 +98,14 @@ static void read_record(Migration *m, const MrResource *resource, const MrFacts 
                         MrArena *arena) {
         _cleanup_(mr_parts_freep) MrParts *parts = mr_parts_new();
         MrProcedure procedure = mr_procedure_read(&migration_kind, resource, facts, parts);
-        const char *id = mr_tree_get_string(procedure.data, "clusterId"),
-                   *version = mr_tree_get_string(procedure.data, "kafkaVersion");
+        MigrationRecord record;
 
+        mr_fact_read(migration_record_fields, procedure.data, &record);
         m->recorded = procedure.kind ? (MigrationPhase) procedure.phase : MIGRATION_NONE;
-        if (id && mr_matches(id, CLUSTER_ID_PATTERN))
-                m->cluster_id = mr_arena_strdup(arena, id);
-        if (version && !m->version)
-                m->version = mr_arena_strdup(arena, version);
+        if (record.cluster_id && mr_matches(record.cluster_id, CLUSTER_ID_PATTERN))
+                m->cluster_id = mr_arena_strdup(arena, record.cluster_id);
+        if (record.kafka_version && !m->version)
+                m->version = mr_arena_strdup(arena, record.kafka_version);
 }
 
 /* --- the phase */

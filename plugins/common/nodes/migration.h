@@ -4,6 +4,7 @@
  * agree. The record of the procedure names the phase. A status can be lost or restored, so the
  * settings of the nodes overrule a record that does not fit them. */
 
+#include "fact-table.h"
 #include "procedure.h"
 
 #define MIGRATION_FLAG "zookeeper.metadata.migration.enable"
@@ -45,7 +46,15 @@ typedef struct Migration {
         const char *zookeeper_node, *unseen_node, *zookeeper_claim, *kraft_claim; /* one, or NULL */
 } Migration;
 
+/* The data of the procedure. */
+typedef struct MigrationRecord {
+        const char *cluster_id, *kafka_version;
+        MrNumber elected;       /* when a rollback saw a broker as the controller */
+        const MrTree *metadata; /* {KIND: {NAME: DIGEST}}, as listed before the phase began */
+} MigrationRecord;
+
 extern const MrProcedureKind migration_kind;
+extern const MrFactField migration_record_fields[];
 
 Migration migration_of(const MrResource *resource, const MrFacts *facts, MrArena *arena);
 bool migration_wants_zookeeper(const Migration *migration, const MrResource *resource);

@@ -1,11 +1,7 @@
 #pragma once
 
 /* The migration from ZooKeeper to KRaft. The phase gives each node a mode, and ordinary rolls do
- * the rest. In the data of the record:
- *
- *      clusterId, kafkaVersion
- *      elected                                 when a rollback saw a broker as the controller
- *      metadata: {KIND: {NAME: DIGEST}}        as listed before the phase began */
+ * the rest. */
 
 #include "plugins/kafka/cluster/cluster.h"
 

@@ -17,6 +17,7 @@ typedef struct Run {
         const Migration *migration;
         MrDesired *out;
         MrProcedure *procedure;
+        MigrationRecord *record;
         const char *asked; /* the annotation, or "" */
 } Run;
 
@@ -117,7 +118,6 @@ static const char *compare_and_enter(const Run *run, MigrationPhase next) {
         MetadataList listed = metadata_list(run->cluster, run->out);
         const char *waits = listed.waits;
         bool turns_back = next == MIGRATION_REVERTING_BROKERS;
-        MrTree *data = run->procedure->data;
 
         if (waits && !listed.error)
                 return waits;
@@ -127,14 +127,14 @@ static const char *compare_and_enter(const Run *run, MigrationPhase next) {
                 return mr_arena_strf(run->cluster->arena, "the reassignment of %s ends first",
                                      listed.moving);
         waits = turns_back ? NULL
-                           : metadata_compare(run->cluster, mr_tree_get(data, "metadata"),
-                                              listed.digests);
+                           : metadata_compare(run->cluster, run->record->metadata, listed.digests);
         waits = waits ? ask_user(run, waits) : enter(run, next);
         if (waits)
                 return waits;
         /* The wait for the user is no step, and may take weeks. */
-        mr_tree_set(data, "metadata",
-                    metadata_summary(next == MIGRATION_AWAITING_APPROVAL ? NULL : listed.digests));
+        run->record->metadata = mr_parts_own(
+                run->out->parts,
+                metadata_summary(next == MIGRATION_AWAITING_APPROVAL ? NULL : listed.digests));
         return NULL;
 }
 
@@ -145,8 +145,8 @@ static const char *check(const Run *run) {
 
         if (waits || !id || !mr_matches(id, CLUSTER_ID_PATTERN))
                 return waits ?: "the brokers report no valid cluster id";
-        mr_tree_set_string(run->procedure->data, "clusterId", id);
-        mr_tree_set_string(run->procedure->data, "kafkaVersion", cluster->version->name);
+        run->record->cluster_id = id;
+        run->record->kafka_version = cluster->version->name;
         return compare_and_enter(run, MIGRATION_STARTING_CONTROLLERS);
 }
 
@@ -221,7 +221,7 @@ static const char *revert_brokers(const Run *run) {
 static const char *await_new_controller(const Run *run) {
         const KafkaCluster *cluster = run->cluster;
         int64_t now = mr_facts_now(cluster->facts),
-                elected = mr_tree_get_int(run->procedure->data, "elected", now);
+                elected = mr_number_or(run->record->elected, now);
         const char *waits = znodes_await_election(cluster);
         bool is_needed = false;
 
@@ -230,7 +230,7 @@ static const char *await_new_controller(const Run *run) {
                              look_node_runs(cluster, &cluster->nodes[i]);
         if (!is_needed || waits)
                 return is_needed ? waits : NULL;
-        mr_tree_set_int(run->procedure->data, "elected", elected);
+        run->record->elected = mr_number(elected);
         return elected <= now && elected > now - ANNOUNCEMENT_SEC
                        ? "the new controller is telling the brokers"
                        : NULL;
@@ -408,15 +408,19 @@ static bool may_begin(const Run *run, bool is_new) {
         return !obstacle;
 }
 
+static void set_data(const Run *run, MigrationRecord record) {
+        run->procedure->data =
+                mr_parts_own(run->out->parts,
+                             mr_fact_write(migration_record_fields, &record, mr_tree_new_map()));
+}
+
 /* Records the first phase, or the one that the nodes are in. */
 static void record_phase(const Run *run) {
         const KafkaCluster *cluster = run->cluster;
         MrProcedure *procedure = run->procedure;
 
         procedure->kind = &migration_kind;
-        procedure->data = mr_parts_own(run->out->parts, mr_tree_new_map());
-        mr_tree_set_string(procedure->data, "clusterId", run->migration->cluster_id);
-        mr_tree_set_string(procedure->data, "kafkaVersion", cluster->version->name);
+        set_data(run, (MigrationRecord){run->migration->cluster_id, cluster->version->name});
         mr_procedure_enter(procedure,
                            run->migration->is_active ? run->migration->phase : MIGRATION_CHECKING,
                            cluster->facts);
@@ -426,8 +430,10 @@ static void record_phase(const Run *run) {
 void migration_desire(const KafkaCluster *cluster, MrDesired *out) {
         const Migration *m = &cluster->migration;
         MrProcedure *procedure = &out->procedure;
-        Run run = {cluster, m, out, procedure,
-                   mr_pairs_get(&cluster->resource->annotations, KRAFT_ANNOTATION) ?: ""};
+        MigrationRecord record = {};
+        Run run = {cluster, m,
+                   out,     procedure,
+                   &record, mr_pairs_get(&cluster->resource->annotations, KRAFT_ANNOTATION) ?: ""};
 
         if (cluster->resource->is_deleted)
                 return;
@@ -442,7 +448,9 @@ void migration_desire(const KafkaCluster *cluster, MrDesired *out) {
         migration_probe_controllers(cluster, out);
         if (!procedure->kind || m->phase != m->recorded)
                 return record_phase(&run);
+        mr_fact_read(migration_record_fields, procedure->data, &record);
         const char *waits = advance(&run), *activity = steps[procedure->phase].activity;
+        set_data(&run, record);
         procedure->activity =
                 waits ? mr_arena_strf(cluster->arena, "%s: %s", activity, waits) : activity;
         if (procedure->is_blocked)

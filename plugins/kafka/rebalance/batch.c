@@ -27,15 +27,6 @@
 #define RESTART_SEC 120
 #define REORDER_SEC 30
 
-const MrPhase batch_phases[] = {
-        [BATCH_PLANNING] = {"Planning"},
-        [BATCH_THROTTLING] = {"Throttling", .locks = true},
-        [BATCH_MOVING] = {"Moving", .locks = true},
-        [BATCH_CANCELLING] = {"Cancelling", .locks = true},
-        [BATCH_CLEANING] = {"Cleaning"},
-        {},
-};
-
 static void enter(Mover *mover, BatchPhase phase) {
         mr_procedure_enter(mover->procedure, phase, mover->cluster->facts);
 }
@@ -69,13 +60,13 @@ static const char *reason_of(const Mover *mover) {
                 [BATCH_CLEANING] = "clean up after",
         };
         size_t phase = mover->procedure->phase,
-               n = batch_size(mover) + mr_tree_size(disk_batch(mover));
+               n = batch_size(mover) + mover->record->batch.disks.n;
 
         if (n == 0 || phase == BATCH_PLANNING)
                 return NULL;
         return mr_arena_strf(mover->cluster->arena, "%s the move of %zu partition%s%s",
                              verbs[phase], n, n == 1 ? "" : "s",
-                             disk_batch(mover) ? " between volumes" : "");
+                             batch_is_of_disks(mover) ? " between volumes" : "");
 }
 
 void batch_write(const Mover *mover, const char *scope, const char *key, const char *seen,
@@ -90,39 +81,25 @@ void batch_write(const Mover *mover, const char *scope, const char *key, const c
 
 /* --- the record */
 
-static MrTree *list_of(Replicas replicas) {
-        MrTree *list = mr_tree_new_list();
+static Ids ids_of(Replicas replicas, MrArena *arena) {
+        Ids ids = {.items = mr_arena_new_array(arena, MrNumber, replicas.n + 1)};
 
-        for (size_t i = 0; i < replicas.n; i++)
-                mr_tree_append(list, mr_tree_new_int(replicas.ids[i]));
-        return list;
-}
-
-static Replicas replicas_at(const Mover *mover, const MrTree *map, const char *key) {
-        const MrTree *list = mr_tree_get(map, key);
-        Replicas replicas = {.n = mr_tree_size(list)};
-
-        replicas.ids = mr_arena_new_array(mover->cluster->arena, int32_t, replicas.n + 1);
-        for (size_t i = 0; i < replicas.n; i++)
-                replicas.ids[i] = (int32_t) mr_tree_int(mr_tree_at(list, i), -1);
-        return replicas;
-}
-
-static const MrTree *moves_of(const Mover *mover) {
-        return mr_tree_get(mr_tree_get(mover->procedure->data, "batch"), "moves");
+        for (; ids.n < replicas.n; ids.n++)
+                ids.items[ids.n] = mr_number(replicas.ids[ids.n]);
+        return ids;
 }
 
 size_t batch_size(const Mover *mover) {
-        return mr_tree_size(moves_of(mover));
+        return mover->record->batch.moves.n;
 }
 
 Move batch_move(const Mover *mover, size_t i) {
-        const MrTree *entry = mr_tree_at(moves_of(mover), i);
+        const MoveRecord *entry = &mover->record->batch.moves.items[i];
+        MrArena *arena = mover->cluster->arena;
 
-        return (Move){layout_find(&mover->layout, mr_tree_get_string(entry, "topic"),
-                                  mr_tree_get_int(entry, "partition", -1)),
-                      replicas_at(mover, entry, "from"), replicas_at(mover, entry, "to"),
-                      mr_tree_get(entry, "volumes")};
+        return (Move){layout_find(&mover->layout, entry->topic, mr_number_or(entry->partition, -1)),
+                      replicas_of(entry->from, arena), replicas_of(entry->to, arena),
+                      entry->volumes};
 }
 
 /* --- choosing a batch */
@@ -165,19 +142,17 @@ static void add_if_room(Mover *mover, const RebalancePartition *partition, MrTre
         Replicas from = partition->replicas, to = partition->target;
         int64_t most = mover->moves_per_broker > 0 ? mover->moves_per_broker * LARGE_COST
                                                    : BROKER_COST_MAX;
-        _cleanup_(mr_tree_freep) MrTree *entry = mr_tree_new_map();
+        MoveRecord entry = {partition->topic, mr_number(partition->index)};
+        MrArena *arena = mover->cluster->arena;
 
         if (charge(costs, from, to, 0) + cost > most || charge(costs, to, from, 0) + cost > most ||
-            !room_reserve(mover, (Move){partition, from, to}, due, entry))
+            !room_reserve(mover, (Move){partition, from, to}, due, &entry))
                 return;
         (void) charge(costs, from, to, cost);
         (void) charge(costs, to, from, cost);
-        MrTree *batch = mr_tree_need_map(mover->procedure->data, "batch");
-        mr_tree_set_string(entry, "topic", partition->topic);
-        mr_tree_set_int(entry, "partition", partition->index);
-        mr_tree_set(entry, "from", list_of(from));
-        mr_tree_set(entry, "to", list_of(to));
-        mr_tree_append(mr_tree_need_list(batch, "moves"), TAKE(entry));
+        entry.from = ids_of(from, arena);
+        entry.to = ids_of(to, arena);
+        *MR_APPEND(arena, mover->record->batch.moves) = entry;
         throttle_record(mover, partition);
 }
 
@@ -208,7 +183,7 @@ const char *batch_begin(Mover *mover) {
                         }
                 }
         const char *left_out = batch_size(mover) == 0 ? disk_batch_record(mover) : NULL;
-        if (batch_size(mover) > 0 || disk_batch(mover)) {
+        if (batch_size(mover) > 0 || batch_is_of_disks(mover)) {
                 throttle_adapt(mover);
                 enter(mover, BATCH_THROTTLING);
                 return NULL;
@@ -253,11 +228,12 @@ static bool may_start(const Mover *mover, Move move) {
 }
 
 static const char *text_of(const Mover *mover, Replicas replicas) {
-        _cleanup_(mr_tree_freep) MrTree *list = list_of(replicas);
+
         _cleanup_buf_ MrBuf text = {};
 
-        mr_json_write(list, 0, &text);
-        return mr_arena_strdup(mover->cluster->arena, mr_buf_text(&text));
+        for (size_t i = 0; i < replicas.n; i++)
+                mr_buf_printf(&text, "%s%" PRId32, i > 0 ? "," : "", replicas.ids[i]);
+        return mr_arena_strf(mover->cluster->arena, "[%s]", mr_buf_text(&text));
 }
 
 static void reassign(const Mover *mover, Move move, bool cancels) {
@@ -273,7 +249,7 @@ static void reassign(const Mover *mover, Move move, bool cancels) {
 static void throttle(Mover *mover) {
         if (!throttle_set(mover))
                 return;
-        mr_tree_set_bool(mr_tree_get(mover->procedure->data, "batch"), "seen", true);
+        mover->record->batch.is_seen = true;
         enter(mover, BATCH_MOVING);
 }
 
@@ -378,7 +354,7 @@ static bool restore_orders(const Mover *mover) {
 
 static void clean(Mover *mover) {
         MrProcedure *procedure = mover->procedure;
-        int64_t sec = mr_tree_find(procedure->data, "batch.seen", false) ? SETTLE_SEC : UNSEEN_SEC;
+        int64_t sec = mover->record->batch.is_seen ? SETTLE_SEC : UNSEEN_SEC;
         bool is_ordered = restore_orders(mover);
 
         procedure->activity = is_ordered ? "removing the throttles of a batch"
@@ -387,9 +363,9 @@ static void clean(Mover *mover) {
         if (!throttle_remove(mover) || mover->elects || !is_ordered ||
             (phase_sec(mover) >= 0 && phase_sec(mover) < sec))
                 return;
-        mr_tree_set_int(procedure->data, "moved", procedure->bytes_done);
+        mover->record->moved = mr_number(procedure->bytes_done);
         lowered_keep(mover);
-        mr_tree_remove(procedure->data, "batch");
+        mover->record->batch = (BatchRecord){};
         enter(mover, BATCH_PLANNING);
 }
 

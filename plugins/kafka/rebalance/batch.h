@@ -2,34 +2,16 @@
 
 /* Carries out moves in batches, as phases of a procedure. The procedure's own code plans, and this
  * module does the rest. Between two batches Kafka has no throttle of ours. For minimums, see
- * lowered.h.
- *
- * In the data of the record:
- *
- *      batch: {moves: [{topic, partition, from, to, volumes}],      see room.h
- *              topics: {TOPIC: {OPTION: {value, before}}},
- *              rates: {ID: true},     brokers whose throttle rates are ours
- *              backlog: {bytes, since, growth},      see limits_watch()
- *              seen: true}            a view has shown all of these settings
- *      rate, rateSince                bytes per second, and when that last changed
- *      moved                          bytes of earlier batches */
+ * lowered.h. */
 
 #include "layout.h"
-
-typedef enum BatchPhase {
-        BATCH_PLANNING, /* there is no batch */
-        BATCH_THROTTLING,
-        BATCH_MOVING,
-        BATCH_CANCELLING,
-        BATCH_CLEANING,
-} BatchPhase;
-
-extern const MrPhase batch_phases[];
+#include "record.h"
 
 typedef struct Mover {
         const KafkaCluster *cluster;
         MrProcedure *procedure;
         MrParts *parts;
+        MovesRecord *record; /* it becomes the data of the procedure at the end of the pass */
         Layout layout;
         MrInts emptied;      /* ids of the brokers that the current request empties */
         const char *unready; /* why no move may start now, or NULL */
@@ -42,7 +24,7 @@ typedef struct Mover {
 typedef struct Move {
         const RebalancePartition *partition; /* NULL: it was deleted */
         Replicas from, to;
-        const MrTree *volumes; /* see room.h; may be NULL */
+        SeenNumbers volumes; /* see room.h */
 } Move;
 
 /* Begins a batch with some of the planned partitions. If none can move now, returns why. */

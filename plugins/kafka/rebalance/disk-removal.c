@@ -67,14 +67,13 @@ static void record_summary(const Job *job) {
                                       mr_size_text(cluster->arena, bytes_of(job, node)),
                                       node->name);
         }
-        if (n_volumes == mr_tree_get_int(job->notes, "volumes", 0))
+        if (n_volumes == mr_number_or(job->notes->volumes, 0))
                 return;
-        mr_tree_set_int(job->notes, "volumes", n_volumes);
-        mr_tree_set_string(
-                job->notes, "summary",
+        job->notes->volumes = mr_number(n_volumes);
+        job->notes->summary =
                 mr_arena_strf(cluster->arena, "the volume removal moves %s to other volumes: %s%s",
                               mr_size_text(cluster->arena, bytes_left(job)), mr_buf_text(&text),
-                              n > NAMED_MAX ? " and more on other brokers" : ""));
+                              n > NAMED_MAX ? " and more on other brokers" : "");
 }
 
 /* A new volume is in use after a restart. */
@@ -130,7 +129,7 @@ static bool keeps(const Job *job _unused_, Move move _unused_) {
 }
 
 static void warn(const Job *job) {
-        const char *summary = mr_tree_get_string(job->notes, "summary");
+        const char *summary = job->notes ? job->notes->summary : NULL;
 
         if (job->obstacle)
                 mr_parts_block(job->mover->parts, REASON, "%s", job->obstacle);

@@ -33,22 +33,21 @@ BrokerDisks *disks_of(const Mover *mover, int64_t broker) {
                        : mr_arena_new_array(mover->cluster->arena, BrokerDisks, 1);
 }
 
-const MrTree *disk_batch(const Mover *mover) {
-        return mr_tree_get(mr_tree_get(mover->procedure->data, "batch"), "disks");
+bool batch_is_of_disks(const Mover *mover) {
+        return mover->record->batch.disks.items;
 }
 
-static DiskMove move_at(const Mover *mover, size_t i) {
-        const MrTree *entry = mr_tree_at(disk_batch(mover), i);
-        int64_t id = mr_tree_get_int(entry, "broker", -1);
+static DiskMove move_of(const Mover *mover, const DiskMoveRecord *entry) {
+        int64_t id = mr_number_or(entry->broker, -1);
         const BrokerDisks *broker = disks_of(mover, id);
 
         return (DiskMove){
                 node_of(mover->cluster, id),
                 broker,
-                disk_replica(broker, layout_find(&mover->layout, mr_tree_get_string(entry, "topic"),
-                                                 mr_tree_get_int(entry, "partition", -1))),
-                mr_tree_get_int(entry, "from", NO_VOLUME),
-                mr_tree_get_int(entry, "to", NO_VOLUME),
+                disk_replica(broker, layout_find(&mover->layout, entry->topic,
+                                                 mr_number_or(entry->partition, -1))),
+                mr_number_or(entry->from, NO_VOLUME),
+                mr_number_or(entry->to, NO_VOLUME),
         };
 }
 
@@ -60,8 +59,8 @@ static bool is_unfinished(DiskMove move) {
 static int64_t bytes_due(const Mover *mover, const BrokerDisks *broker, int64_t volume) {
         int64_t bytes = 0;
 
-        for (size_t i = 0; i < mr_tree_size(disk_batch(mover)); i++) {
-                DiskMove move = move_at(mover, i);
+        MR_EACH (entry, mover->record->batch.disks) {
+                DiskMove move = move_of(mover, entry);
                 if (move.broker == broker && move.to == volume && is_unfinished(move))
                         bytes += move.replica->bytes - move.replica->copied;
         }
@@ -69,14 +68,13 @@ static int64_t bytes_due(const Mover *mover, const BrokerDisks *broker, int64_t 
 }
 
 static void record(const Mover *mover, const KafkaNode *node, const DiskReplica *replica) {
-        MrTree *batch = mr_tree_need_map(mover->procedure->data, "batch"),
-               *entry = mr_tree_append(mr_tree_need_list(batch, "disks"), mr_tree_new_map());
-
-        mr_tree_set_string(entry, "topic", replica->partition->topic);
-        mr_tree_set_int(entry, "partition", replica->partition->index);
-        mr_tree_set_int(entry, "broker", node->id);
-        mr_tree_set_int(entry, "from", replica->volume);
-        mr_tree_set_int(entry, "to", replica->target);
+        *MR_APPEND(mover->cluster->arena, mover->record->batch.disks) = (DiskMoveRecord){
+                .topic = replica->partition->topic,
+                .partition = mr_number(replica->partition->index),
+                .broker = mr_number(node->id),
+                .from = mr_number(replica->volume),
+                .to = mr_number(replica->target),
+        };
 }
 
 static const char *record_broker(const Mover *mover, const KafkaNode *node,
@@ -86,7 +84,7 @@ static const char *record_broker(const Mover *mover, const KafkaNode *node,
         int64_t bytes = 0;
 
         for (size_t i = 0; i < broker->n_replicas && bytes < BROKER_BYTES_MAX &&
-                           mr_tree_size(disk_batch(mover)) < MOVES_MAX;
+                           mover->record->batch.disks.n < MOVES_MAX;
              i++) {
                 const DiskReplica *replica = &broker->replicas[i];
                 const Disk *to = disk_find(broker, replica->target);
@@ -118,8 +116,8 @@ const char *disk_batch_record(const Mover *mover) {
 
 /* Kafka takes a full disk offline, with all replicas on it. So a copy ends before that. */
 bool disk_batch_keeps(const Mover *mover, bool is_wanted) {
-        for (size_t i = 0; i < mr_tree_size(disk_batch(mover)); i++) {
-                DiskMove move = move_at(mover, i);
+        MR_EACH (entry, mover->record->batch.disks) {
+                DiskMove move = move_of(mover, entry);
                 const Disk *to = disk_find(move.broker, move.to);
                 if (is_unfinished(move) &&
                     (!is_wanted || !to || to->is_closed ||
@@ -175,14 +173,14 @@ static bool follow(const Mover *mover, DiskMove move, bool cancels) {
 size_t disk_batch_follow(const Mover *mover, bool cancels) {
         size_t n = 0;
 
-        for (size_t i = 0; i < mr_tree_size(disk_batch(mover)); i++)
-                n += follow(mover, move_at(mover, i), cancels);
+        MR_EACH (entry, mover->record->batch.disks)
+                n += follow(mover, move_of(mover, entry), cancels);
         return n;
 }
 
 void disk_batch_note_cancel(const Mover *mover, MrTree *status) {
-        for (size_t i = 0; i < mr_tree_size(disk_batch(mover)); i++) {
-                DiskMove move = move_at(mover, i);
+        MR_EACH (entry, mover->record->batch.disks) {
+                DiskMove move = move_of(mover, entry);
                 if (move.replica && move.replica->future != NO_VOLUME &&
                     (move.replica->future == move.to || move.replica->future == move.from))
                         faults_note_cancelled_copy(mover->cluster, move.node, status);
@@ -196,8 +194,8 @@ const char *disk_batch_stall(const Mover *mover) {
 
         if (mr_facts_now(mover->cluster->facts) - mover->procedure->since < STALL_SEC)
                 return NULL;
-        for (size_t i = 0; i < mr_tree_size(disk_batch(mover)); i++) {
-                DiskMove move = move_at(mover, i);
+        MR_EACH (entry, mover->record->batch.disks) {
+                DiskMove move = move_of(mover, entry);
                 if (!is_unfinished(move) || move.replica->future != move.to)
                         continue;
                 if (move.replica->bytes - move.replica->copied <= LAG_BYTES)
@@ -215,8 +213,8 @@ const char *disk_batch_stall(const Mover *mover) {
 int64_t disk_batch_count(const Mover *mover) {
         int64_t copied = 0;
 
-        for (size_t i = 0; i < mr_tree_size(disk_batch(mover)); i++) {
-                DiskMove move = move_at(mover, i);
+        MR_EACH (entry, mover->record->batch.disks) {
+                DiskMove move = move_of(mover, entry);
                 if (!move.replica)
                         continue;
                 copied += is_unfinished(move) ? move.replica->copied : move.replica->bytes;

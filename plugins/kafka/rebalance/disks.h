@@ -1,9 +1,7 @@
 #pragma once
 
 /* Moves between the volumes of one broker. A purpose sets the `target` of replicas, and
- * batch_begin() takes them. Such a batch has no other moves, and this in its record:
- *
- *      disks: [{topic, partition, broker, from, to}]      `from` and `to` are ids of volumes */
+ * batch_begin() takes them. Such a batch has no other moves. */
 
 #include "batch.h"
 
@@ -11,8 +9,8 @@
  * storage and has answered. */
 BrokerDisks *disks_of(const Mover *mover, int64_t broker);
 
-/* The list in the record. NULL: the batch is of another kind. */
-const MrTree *disk_batch(const Mover *mover);
+/* Whether the current batch is of this kind. */
+bool batch_is_of_disks(const Mover *mover);
 /* Records some of the planned moves. Returns why one was left out, or NULL. */
 const char *disk_batch_record(const Mover *mover);
 /* False if a move is unfinished, and it is not wanted or its target can no longer take it. */

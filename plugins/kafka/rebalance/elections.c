@@ -66,14 +66,14 @@ bool elections_end_batch(const Mover *mover) {
 
 bool elections_end_proposal(Job *job) {
         const Mover *mover = job->mover;
-        int64_t since = mr_tree_get_int(job->notes, "electing", mr_facts_now(job->cluster->facts));
+        int64_t since = mr_number_or(job->notes->electing, mr_facts_now(job->cluster->facts));
         size_t n = 0;
 
         for (size_t i = 0; i < mover->layout.n && n < ELECTIONS_MAX; i++)
                 n += is_within(mover, since, PROPOSAL_SEC) &&
                      elect_if_displaced(mover, &mover->layout.partitions[i]);
         if (n > 0) {
-                mr_tree_set_int(job->notes, "electing", since);
+                job->notes->electing = mr_number(since);
                 job->waits = "the preferred leaders are being elected";
         }
         return n > 0;

@@ -18,16 +18,38 @@ static const MrPair internal_topics[] = {
         {"__share_group_state", "share.coordinator.state.topic.replication.factor"},
 };
 
-/* Job.own is a map: topic → request. That of an internal topic has `at_least`. */
-static const MrTree *request_for(const Job *job, const char *topic) {
-        return mr_tree_get(job->own, topic);
+/* --- requests */
+
+static const MrFactField request_fields[] = {
+        MR_FACT("topic", FactorRequest, topic),
+        MR_FACT("replicas", FactorRequest, replicas),
+        MR_FACT("rate", FactorRequest, rate),
+        MR_FACT("at_least", FactorRequest, is_minimum),
+        {},
+};
+
+MrTree *factor_request_tree(FactorRequest request) {
+        return mr_fact_write(request_fields, &request, mr_tree_new_map());
+}
+
+static FactorRequest request_read(const MrTree *tree) {
+        FactorRequest request = {};
+
+        if (tree)
+                mr_fact_read(request_fields, tree, &request);
+        return request;
+}
+
+/* Job.own is a map: topic → request. The result has no topic if there is none. */
+static FactorRequest request_for(const Job *job, const char *topic) {
+        return request_read(mr_tree_get(job->own, topic));
 }
 
 static size_t factor_of(const Job *job, const RebalancePartition *partition) {
-        const MrTree *request = request_for(job, partition->topic);
-        int64_t n = mr_tree_get_int(request, "replicas", 0);
+        FactorRequest request = request_for(job, partition->topic);
+        int64_t n = mr_number_or(request.replicas, 0);
 
-        return n < 1 || (mr_tree_get(request, "at_least") && (size_t) n < partition->replicas.n)
+        return n < 1 || (request.is_minimum && (size_t) n < partition->replicas.n)
                        ? partition->replicas.n
                        : (size_t) n;
 }
@@ -67,7 +89,7 @@ static const char *follow_internal(Job *job, MrPair topic, const char *last) {
         const char *now = mr_arena_strf(cluster->arena, "%" PRId64 "/%" PRId64, factor, brokers);
         bool is_short = seen > 0 && seen < wanted;
 
-        if (request_for(job, topic.key))
+        if (request_for(job, topic.key).topic)
                 return now;
         if (!has_grown(last, factor, brokers)) {
                 if (is_short)
@@ -80,9 +102,9 @@ static const char *follow_internal(Job *job, MrPair topic, const char *last) {
         /* A view also counts the replicas that a batch is still adding. */
         if (!is_short && !job->has_batch)
                 return seen > 0 ? now : last;
-        MrTree *request = mr_tree_need_map(job->own, topic.key);
-        mr_tree_set_int(request, "replicas", wanted);
-        mr_tree_set_bool(request, "at_least", true);
+        mr_tree_set(job->own, topic.key,
+                    factor_request_tree(
+                            (FactorRequest){topic.key, mr_number(wanted), .is_minimum = true}));
         return last;
 }
 
@@ -90,8 +112,7 @@ static const char *follow_internal(Job *job, MrPair topic, const char *last) {
 
 /* A broker has one rate for all topics, so the lowest counts. */
 static void limit_rate(const Job *job, const RebalancePartition *partition) {
-        int64_t rate =
-                partition ? mr_tree_get_int(request_for(job, partition->topic), "rate", 0) : 0;
+        int64_t rate = partition ? mr_number_or(request_for(job, partition->topic).rate, 0) : 0;
 
         if (rate > 0 && (job->mover->rate == 0 || rate < job->mover->rate))
                 job->mover->rate = rate;
@@ -102,8 +123,8 @@ static void limit_batch(const Job *job) {
         for (size_t i = 0; i < batch_size(job->mover); i++) {
                 const RebalancePartition *partition = batch_move(job->mover, i).partition;
                 limit_rate(job, partition);
-                if (partition && !request_for(job, partition->topic))
-                        job->mover->rate = mr_tree_get_int(job->mover->procedure->data, "rate", 0);
+                if (partition && !request_for(job, partition->topic).topic)
+                        job->mover->rate = mr_number_or(job->mover->record->rate, 0);
         }
 }
 
@@ -114,7 +135,7 @@ static bool wants(Job *job) {
 
         job->own = mr_parts_own(job->out->parts, mr_tree_new_map());
         for (size_t i = 0; i < mr_tree_size(requests); i++) {
-                const char *topic = mr_tree_get_string(mr_tree_at(requests, i), "topic");
+                const char *topic = request_read(mr_tree_at(requests, i)).topic;
                 if (topic)
                         mr_tree_set(job->own, topic, mr_tree_copy(mr_tree_at(requests, i)));
         }
@@ -154,7 +175,7 @@ static const char *lack_text(const Job *job, const RebalancePartition *partition
 static const char *plan(Job *job) {
         Rebalance input = moves_input(job->mover, leaving_brokers(job->cluster));
         RebalancePartition *end = input.partitions + input.n_partitions;
-        MrTree *lacks = mr_tree_set(job->notes, "lacks", mr_tree_new_map());
+        MrTree *lacks = mr_parts_own(job->out->parts, mr_tree_new_map());
         bool moves_any = false;
 
         /* The planner allocates by the factor, so a huge one is cut to one that still fails. */
@@ -174,18 +195,20 @@ static const char *plan(Job *job) {
         }
         while (mr_tree_size(lacks) > LACKS_MAX)
                 mr_tree_remove_at(lacks, mr_tree_size(lacks) - 1);
+        job->notes->lacks = lacks;
         return moves_any ? NULL : mr_tree_string(mr_tree_at(lacks, 0));
 }
 
 /* A new daemon lacks the requests at first, and must not throw away what has been copied. */
 static bool keeps(const Job *job, Move move) {
-        const MrTree *request = request_for(job, move.partition->topic);
+        FactorRequest request = request_for(job, move.partition->topic);
 
         for (size_t i = 0; i < move.to.n; i++)
                 if (!replicas_have(move.from, move.to.ids[i]) &&
                     !moves_is_target(job->cluster, move.to.ids[i]))
                         return false;
-        return request ? mr_tree_get_int(request, "replicas", 0) == (int64_t) move.to.n
+        return request.topic
+                       ? mr_number_or(request.replicas, 0) == (int64_t) move.to.n
                        : job->mover->procedure->phase == BATCH_MOVING && move.to.n > move.from.n;
 }
 
@@ -199,7 +222,7 @@ static int64_t bytes_left(const Job *job) {
                 const PartitionState *state = &layout->states[i];
                 size_t factor = factor_of(job, partition);
                 for (size_t k = 0;
-                     request_for(job, partition->topic) && k < factor && factor <= most; k++)
+                     request_for(job, partition->topic).topic && k < factor && factor <= most; k++)
                         if (k >= partition->replicas.n)
                                 bytes += partition->bytes;
                         else if (!replicas_have(state->in_sync, partition->replicas.ids[k]))
@@ -215,12 +238,10 @@ static void report(const Job *job) {
                 return;
         if (job->obstacle)
                 mr_parts_warn(job->out->parts, "Replication", "%s", job->obstacle);
-        if (!job->mover->layout.partitions ||
-            mr_streq(unready, mr_tree_get_string(job->notes, "unready")))
+        if (!job->mover->layout.partitions || mr_streq(unready, job->notes->unready))
                 return;
-        mr_tree_remove(job->notes, "unready");
-        mr_tree_set_string(job->notes, "unready", unready);
-        mr_tree_set_int(job->notes, "unreadySince", mr_facts_now(job->cluster->facts));
+        job->notes->unready = unready;
+        job->notes->unready_since = mr_number(mr_facts_now(job->cluster->facts));
 }
 
 const Purpose factor_purpose = {FACTOR_PURPOSE, wants, plan, keeps, bytes_left, report};

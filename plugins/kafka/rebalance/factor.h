@@ -1,15 +1,21 @@
 #pragma once
 
-/* Changes replication factors: those that KafkaTopics request, and those of Kafka's own topics.
- *
- * A request:  {topic, replicas, rate}
- * Its notes:  lacks: {TOPIC: why it cannot change}
- *             unready, unreadySince    what keeps all moves from starting */
+/* Changes replication factors: those that KafkaTopics request, and those of Kafka's own topics. */
 
 #include "moves.h"
 
 #define FACTOR_PURPOSE "change of replication factors"
 /* A field of the status. See follow_internal(). */
 #define FACTOR_STATUS_KEY "internalTopics"
+
+/* What a KafkaTopic asks of its cluster. */
+typedef struct FactorRequest {
+        const char *topic;
+        MrNumber replicas, rate;
+        bool is_minimum; /* a partition with more replicas keeps them */
+} FactorRequest;
+
+/* The caller frees it. */
+MrTree *factor_request_tree(FactorRequest request);
 
 extern const Purpose factor_purpose;

@@ -89,7 +89,7 @@ static const char *rate_text(MrArena *arena, int64_t rate) {
 
 const char *limits_rate_text(const Mover *mover) {
         MrArena *arena = mover->cluster->arena;
-        const char *own = rate_text(arena, mr_tree_get_int(mover->procedure->data, "rate", 0));
+        const char *own = rate_text(arena, mr_number_or(mover->record->rate, 0));
         ForeignRate other = throttle_foreign(mover);
 
         if (!other.option)
@@ -118,34 +118,29 @@ static int64_t backlog_of(const Mover *mover) {
 }
 
 /* Returns by how many bytes a second the backlog grew between the last two samples. */
-static int64_t sample_growth(const Mover *mover, MrTree *batch) {
-        const MrTree *last = mr_tree_get(batch, "backlog");
+static int64_t sample_growth(const Mover *mover, Backlog *last) {
         int64_t now = mr_facts_now(mover->cluster->facts), bytes = backlog_of(mover),
-                since = mr_tree_get_int(last, "since", 0),
-                before = mr_tree_get_int(last, "bytes", 0);
+                since = mr_number_or(last->since, 0), before = mr_number_or(last->bytes, 0);
         bool has_sample = since > 0 && since <= now && before > 0;
 
         if (has_sample && now - since < WATCH_SEC)
-                return mr_tree_get_int(last, "growth", 0);
+                return mr_number_or(last->growth, 0);
         if (bytes == 0) {
-                mr_tree_remove(batch, "backlog");
+                *last = (Backlog){};
                 return 0;
         }
         int64_t growth = has_sample ? (bytes - before) / (now - since) : 0;
-        MrTree *sample = mr_tree_need_map(batch, "backlog");
-        mr_tree_set_int(sample, "bytes", bytes);
-        mr_tree_set_int(sample, "since", now);
-        mr_tree_set_int(sample, "growth", growth);
+        *last = (Backlog){mr_number(bytes), mr_number(now), mr_number(growth)};
         return growth;
 }
 
 void limits_watch(const Mover *mover) {
-        MrTree *batch = mr_tree_get(mover->procedure->data, "batch");
+        Backlog *last = &mover->record->batch.backlog;
 
         /* The throttle is not what stops a copy to a broker that is down. */
         if (mover->unready)
-                return mr_tree_remove(batch, "backlog");
-        if (sample_growth(mover, batch) > 0)
+                *last = (Backlog){};
+        else if (sample_growth(mover, last) > 0)
                 mr_parts_warn(mover->parts, LIMITS_REASON,
                               "producers write faster than the partitions are copied %s; the move "
                               "does not end, and restarts wait for it; raise that throttle",

@@ -15,40 +15,35 @@ MrTree *lowered_offline(const Layout *layout) {
 }
 
 /* A value from another client stays. */
-static bool is_in_force(const Mover *mover, const char *topic, const MrTree *option) {
+static bool is_in_force(const Mover *mover, const char *topic, OptionRecord option) {
         const char *seen = mr_tree_get_string(
                 mr_tree_get(mover->cluster->view->topic_options, topic), MINIMUM_OPTION);
 
-        return seen && mr_streq(seen, mr_tree_get_string(option, "value")) &&
-               !mr_streq(seen, mr_tree_get_string(option, "before"));
+        return seen && mr_streq(seen, option.value) && !mr_streq(seen, option.before);
 }
 
 void lowered_keep(const Mover *mover) {
-        MrTree *data = mover->procedure->data;
-        const MrTree *topics = mr_tree_find(data, "batch.topics", false);
-
-        for (size_t i = 0; i < mr_tree_size(topics); i++) {
-                const MrTree *option = mr_tree_get(mr_tree_at(topics, i), MINIMUM_OPTION);
-                if (is_in_force(mover, mr_tree_key(topics, i), option))
-                        mr_tree_set(mr_tree_need_map(data, "lowered"), mr_tree_key(topics, i),
-                                    mr_tree_copy(option));
+        MR_EACH (topic, mover->record->batch.topics) {
+                OptionRecord option = MR_GET(topic->options, MINIMUM_OPTION);
+                if (is_in_force(mover, topic->key, option))
+                        *MR_NEED(mover->cluster->arena, mover->record->lowered, topic->key) =
+                                (OptionRecord){topic->key, option.value, option.before};
         }
 }
 
 bool lowered_remain(const Mover *mover) {
-        return mr_tree_size(mr_tree_get(mover->procedure->data, "lowered")) > 0;
+        return mover->record->lowered.n > 0;
 }
 
 bool lowered_restore(const Mover *mover) {
         _cleanup_(mr_tree_freep) MrTree *offline = lowered_offline(&mover->layout);
-        MrTree *all = mr_tree_get(mover->procedure->data, "lowered");
         bool is_done = true;
 
-        for (size_t i = mr_tree_type(all) == MR_TREE_MAP ? mr_tree_size(all) : 0; i-- > 0;) {
-                const char *topic = mr_tree_key(all, i),
-                           *value = mr_tree_get_string(mr_tree_at(all, i), "value");
-                if (!is_in_force(mover, topic, mr_tree_at(all, i))) {
-                        mr_tree_remove_at(all, i);
+        for (size_t i = mover->record->lowered.n; i-- > 0;) {
+                OptionRecord option = mover->record->lowered.items[i];
+                const char *topic = option.key, *value = option.value;
+                if (!is_in_force(mover, topic, option)) {
+                        MR_DROP(mover->record->lowered, topic);
                 } else if (mr_tree_get(offline, topic)) {
                         mr_parts_block(mover->parts, "EligibleLeaders",
                                        MINIMUM_OPTION
@@ -57,8 +52,7 @@ bool lowered_restore(const Mover *mover) {
                                        topic, value, topic, mr_tree_get_int(offline, topic, -1));
                 } else {
                         batch_write(mover, mr_arena_strf(mover->cluster->arena, "topic/%s", topic),
-                                    MINIMUM_OPTION, value,
-                                    mr_tree_get_string(mr_tree_at(all, i), "before"));
+                                    MINIMUM_OPTION, value, option.before);
                         is_done = false;
                 }
         }

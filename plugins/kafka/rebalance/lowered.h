@@ -2,9 +2,7 @@
 
 /* The minimums that batches have lowered. None is written while its topic has an offline partition;
  * see config/minimum.h. A broker may never return, so one that cannot be restored outlasts its
- * batch in the data of the record, and other moves go on:
- *
- *      lowered: {TOPIC: {value, before}} */
+ * batch in the data of the record, and other moves go on. */
 
 #include "batch.h"
 

@@ -1,4 +1,4 @@
-# Tests link with the planner directly.
+# Tests link with the planner and the record directly.
 rebalance_planner_sources = files(
   'disk-planner.c',
   'leader-writes.c',
@@ -7,6 +7,7 @@ rebalance_planner_sources = files(
   'move-text.c',
   'packing.c',
   'planner.c',
+  'record.c',
   'shares.c',
   'spread.c',
 )

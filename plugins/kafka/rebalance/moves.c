@@ -14,8 +14,6 @@
 
 #define NAMED_MAX 10
 
-static const MrProcedureKind moves_kind = {"Moves", 1, batch_phases};
-
 /* The most urgent comes first. */
 static const Purpose *const purposes[] = {
         &demotion_purpose,     &factor_purpose,   &scale_down_purpose,
@@ -25,10 +23,10 @@ static const Purpose *const purposes[] = {
 #define N_PURPOSES MR_ELEMENTS(purposes)
 
 bool moves_throttle(const KafkaCluster *cluster, int64_t id) {
-        const MrTree *record = mr_facts_stored(cluster->facts, MR_PROCEDURE_KEY);
+        _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
+        MovesRecord record = moves_record_stored(cluster->facts, arena);
 
-        return mr_tree_get(mr_tree_find(record, "data.batch.rates", false),
-                           kafka_id_text(cluster, id));
+        return MR_FIND(record.batch.rates, ID_KEY(id));
 }
 
 /* --- for purposes */
@@ -144,12 +142,12 @@ static const char *find_unready(const Mover *mover, const MrHealth *health) {
 }
 
 static bool is_current(const Mover *mover, const Purpose *purpose) {
-        return mr_streq(mr_tree_get_string(mover->procedure->data, "purpose"), purpose->name);
+        return mr_streq(mover->record->purpose, purpose->name);
 }
 
 static void count_bytes(const Purpose *purpose, const Job *job) {
         MrProcedure *procedure = job->mover->procedure;
-        int64_t moved = mr_tree_get_int(procedure->data, "moved", 0);
+        int64_t moved = mr_number_or(job->mover->record->moved, 0);
 
         procedure->bytes_done =
                 is_current(job->mover, purpose) && moved > 0 && moved < INT64_MAX / 2 ? moved : 0;
@@ -159,7 +157,7 @@ static void count_bytes(const Purpose *purpose, const Job *job) {
 /* Returns what the purpose waits for, or NULL if the record has changed. */
 static const char *try_purpose(const Purpose *purpose, Job *job) {
         const ClusterView *view = job->cluster->view;
-        _cleanup_(mr_tree_freep) MrTree *notes = mr_tree_copy(job->notes);
+        _cleanup_(mr_tree_freep) MrTree *before = moves_record_tree(job->mover->record);
         Mover *mover = job->mover;
 
         if (mover->unready)
@@ -170,7 +168,8 @@ static const char *try_purpose(const Purpose *purpose, Job *job) {
         mover->rate = 0;
         mover->moves_per_broker = 0;
         job->obstacle = purpose->plan(job);
-        if (job->obstacle || !mr_tree_equal(notes, job->notes))
+        _cleanup_(mr_tree_freep) MrTree *after = moves_record_tree(mover->record);
+        if (job->obstacle || !mr_tree_equal(before, after))
                 return job->obstacle;
         if (job->waits)
                 return job->waits;
@@ -178,8 +177,8 @@ static const char *try_purpose(const Purpose *purpose, Job *job) {
                 return "it is paused; remove the annotation " MR_PROCEDURE_ANNOTATION;
         const char *waits = batch_begin(mover);
         if (!waits && !is_current(mover, purpose)) {
-                mr_tree_set_string(mover->procedure->data, "purpose", purpose->name);
-                mr_tree_remove(mover->procedure->data, "moved");
+                mover->record->purpose = purpose->name;
+                mover->record->moved = (MrNumber){};
         }
         return waits;
 }
@@ -258,7 +257,6 @@ static void begin_or_end(const Mover *mover, bool is_wanted) {
 
         if (!procedure->kind && !procedure->foreign && is_wanted && !mover->cluster->view->error) {
                 procedure->kind = &moves_kind;
-                procedure->data = mr_parts_own(mover->parts, mr_tree_new_map());
                 mr_procedure_enter(procedure, BATCH_PLANNING, mover->cluster->facts);
         }
         if (procedure->kind == &moves_kind && procedure->phase == BATCH_PLANNING && !is_wanted &&
@@ -276,15 +274,15 @@ static void open_notes(const Purpose *purpose, Job *job) {
         if (procedure->kind != &moves_kind)
                 job->is_wanted = false;
         else if (job->is_wanted)
-                job->notes =
-                        mr_tree_need_map(mr_tree_need_map(procedure->data, "notes"), purpose->name);
+                (void) MR_NEED(job->cluster->arena, job->mover->record->notes, purpose->name);
         else
-                mr_tree_remove(mr_tree_need_map(procedure->data, "notes"), purpose->name);
+                MR_DROP(job->mover->record->notes, purpose->name);
 }
 
 void moves_desire(const KafkaCluster *cluster, MrDesired *out) {
         MrProcedure *procedure = &out->procedure;
-        Mover mover = {cluster, procedure, out->parts};
+        MovesRecord record = {};
+        Mover mover = {cluster, procedure, out->parts, &record};
         Job jobs[N_PURPOSES];
         bool is_wanted = false;
 
@@ -295,6 +293,8 @@ void moves_desire(const KafkaCluster *cluster, MrDesired *out) {
         if (!procedure->data)
                 *procedure = mr_procedure_read(&moves_kind, cluster->resource, cluster->facts,
                                                out->parts);
+        if (procedure->kind == &moves_kind)
+                record = moves_record_read(procedure->data, cluster->arena);
         bool has_layout = layout_read(cluster, &mover.layout);
         for (size_t i = 0; i < N_PURPOSES; i++) {
                 jobs[i] = (Job){cluster, &mover, out};
@@ -316,6 +316,9 @@ void moves_desire(const KafkaCluster *cluster, MrDesired *out) {
         begin_or_end(&mover, is_wanted);
         for (size_t i = 0; i < N_PURPOSES; i++)
                 open_notes(purposes[i], &jobs[i]);
+        /* Notes move while others are added. */
+        for (size_t i = 0; i < N_PURPOSES; i++)
+                jobs[i].notes = jobs[i].is_wanted ? MR_FIND(record.notes, purposes[i]->name) : NULL;
         if (procedure->kind == &moves_kind) {
                 mr_strings_add(cluster->arena, &out->probes.items[0].also, "replicas");
                 advance(&mover, jobs);
@@ -326,4 +329,6 @@ void moves_desire(const KafkaCluster *cluster, MrDesired *out) {
         for (size_t i = 0; i < N_PURPOSES; i++)
                 if (purposes[i]->report)
                         purposes[i]->report(&jobs[i]);
+        if (procedure->kind == &moves_kind)
+                procedure->data = mr_parts_own(out->parts, moves_record_tree(&record));
 }

@@ -2,12 +2,7 @@
 
 /* The one procedure that moves replicas. Each reason to move them is a Purpose, with a row in the
  * table of moves.c. A batch serves one purpose: the first that can move something. So a purpose
- * that is stuck does not hold back the others.
- *
- * In the data of the record, beside that of batch.h:
- *
- *      purpose: NAME           of the current or last batch
- *      notes: {NAME: {…}}      see Job.notes */
+ * that is stuck does not hold back the others. */
 
 #include "batch.h"
 
@@ -19,9 +14,9 @@ typedef struct Job {
         Mover *mover;
         MrDesired *out;
         void *own; /* for the purpose; from the cluster's arena */
-        /* A map in the record, which lasts while the purpose is wanted. It is NULL in wants() and
+        /* They are in the record, and last while the purpose is wanted. NULL in wants() and
          * for an unwanted purpose. A change by plan() is saved before a batch begins. */
-        MrTree *notes;
+        Notes *notes;
         bool is_wanted;       /* it has work, and the procedure runs */
         bool has_batch;       /* the current batch is its own */
         const char *obstacle; /* what plan() returned in this pass */

@@ -166,6 +166,6 @@ Replay proposal_replay(Job *job, const MrTree *proposal) {
                 job->waits = "its result is being recorded";
         job->mover->elects = !stale && !has_work && elections_end_proposal(job);
         if (stale || has_work)
-                mr_tree_remove(job->notes, "electing");
+                job->notes->electing = (MrNumber){};
         return (Replay){stale, !stale && !has_work && !job->mover->elects};
 }

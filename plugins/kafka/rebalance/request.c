@@ -136,8 +136,7 @@ static MrTaskReport *read_task(const Job *job, const MrResource *resource) {
 
 static bool is_noted(const Job *job, const MrTaskReport *task) {
         return mr_streq(session_of(task),
-                        mr_tree_string(mr_tree_find(job->mover->procedure->data,
-                                                    "notes.rebalance.session", false)));
+                        MR_GET(job->mover->record->notes, request_purpose.name).session);
 }
 
 /* A proposal waits for moves that would make it stale. */
@@ -214,8 +213,8 @@ static const char *plan(Job *job) {
         MrTaskReport *task = job->own;
 
         if (!is_noted(job, task)) {
-                mr_tree_set_string(job->notes, "session", session_of(task));
-                mr_tree_remove(job->notes, "electing");
+                job->notes->session = mr_arena_strdup(job->cluster->arena, session_of(task));
+                job->notes->electing = (MrNumber){};
         } else if (is_in(task, PENDING)) {
                 propose(job, task);
         } else {

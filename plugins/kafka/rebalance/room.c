@@ -81,7 +81,7 @@ static const Disk *choose(const Mover *mover, MrTree *due, Arrival arrival) {
         return best;
 }
 
-bool room_reserve(const Mover *mover, Move move, MrTree *due, MrTree *entry) {
+bool room_reserve(const Mover *mover, Move move, MrTree *due, MoveRecord *entry) {
         Arrival arrival;
 
         for (int books = 0; books < 2; books++)
@@ -95,19 +95,18 @@ bool room_reserve(const Mover *mover, Move move, MrTree *due, MrTree *entry) {
                         if (books)
                                 book(mover, due, arrival, disk);
                         if (books && disk)
-                                mr_tree_set_int(mr_tree_need_map(entry, "volumes"),
-                                                kafka_id_text(mover->cluster, arrival.broker),
-                                                disk->id);
+                                MR_NEED(mover->cluster->arena, entry->volumes,
+                                        kafka_id_text(mover->cluster, arrival.broker))
+                                        ->n = mr_number(disk->id);
                 }
         return true;
 }
 
 /* --- a batch under way */
 
-static const Disk *chosen_disk(const Mover *mover, Move move, Arrival arrival) {
+static const Disk *chosen_disk(Move move, Arrival arrival) {
         return disk_find(arrival.disks,
-                         mr_tree_get_int(move.volumes,
-                                         kafka_id_text(mover->cluster, arrival.broker), NO_VOLUME));
+                         mr_number_or(MR_GET(move.volumes, ID_KEY(arrival.broker)).n, NO_VOLUME));
 }
 
 /* A broker forgets the chosen volume when it restarts, so the replica's real place counts. */
@@ -122,7 +121,7 @@ bool room_suffices(const Mover *mover) {
                                 continue;
                         const DiskReplica *replica = disk_replica(arrival.disks, move.partition);
                         const Disk *disk = replica ? disk_find(arrival.disks, replica->volume)
-                                                   : chosen_disk(mover, move, arrival);
+                                                   : chosen_disk(move, arrival);
                         if ((disk && disk->is_offline) || left_on(mover, due, arrival, disk) < 0)
                                 return false;
                         book(mover, due, arrival, disk);
@@ -140,9 +139,8 @@ void room_announce(const Mover *mover, Move move) {
         Arrival arrival;
 
         for (size_t i = 0; i < move.to.n && strlen(name) <= NAMEABLE_MAX; i++) {
-                const Disk *disk = arrival_at(mover, move, i, &arrival)
-                                           ? chosen_disk(mover, move, arrival)
-                                           : NULL;
+                const Disk *disk =
+                        arrival_at(mover, move, i, &arrival) ? chosen_disk(move, arrival) : NULL;
                 if (disk)
                         batch_write(mover,
                                     mr_arena_strf(arena, "directory/%" PRId32, arrival.broker),

@@ -159,18 +159,19 @@ static const char *summarize(const Job *job) {
 /* The summary is made again only for other targets, so that its warning does not change with each
  * batch. */
 static void record_summary(const Job *job, const Rebalance *planned) {
-        MrTree *data = job->notes;
-        _cleanup_(mr_tree_freep) MrTree *targets = mr_tree_new_list();
+        const KafkaCluster *cluster = job->cluster;
+        Notes *notes = job->notes;
+        Ids targets = {.items = mr_arena_new_array(cluster->arena, MrNumber, cluster->n_nodes + 1)};
 
-        for (size_t i = 0; i < job->cluster->n_nodes; i++)
-                if (moves_is_target(job->cluster, job->cluster->nodes[i].id))
-                        mr_tree_append(targets, mr_tree_new_int(job->cluster->nodes[i].id));
-        if (mr_tree_equal(targets, mr_tree_get(data, "targets")))
+        for (size_t i = 0; i < cluster->n_nodes; i++)
+                if (moves_is_target(cluster, cluster->nodes[i].id))
+                        targets.items[targets.n++] = mr_number(cluster->nodes[i].id);
+        if (notes->targets.items && replicas_equal(replicas_of(targets, cluster->arena),
+                                                   replicas_of(notes->targets, cluster->arena)))
                 return;
-        mr_tree_set(data, "targets", TAKE(targets));
-        mr_tree_set_string(data, "summary", summarize(job));
-        mr_tree_remove(data, "weakness");
-        mr_tree_set_string(data, "weakness", moves_weakness(planned, job->cluster->arena));
+        notes->targets = targets;
+        notes->summary = summarize(job);
+        notes->weakness = moves_weakness(planned, cluster->arena);
 }
 
 /* Each batch has a plan of its own, so new topics are included. */
@@ -233,7 +234,7 @@ static void warn_of_node(const Job *job, const KafkaNode *node) {
 }
 
 static void warn(const Job *job) {
-        const char *summary = mr_tree_get_string(job->notes, "summary");
+        const char *summary = job->notes ? job->notes->summary : NULL;
         const ScaleDown *s = job->own;
 
         if (job->is_wanted)
@@ -242,9 +243,8 @@ static void warn(const Job *job) {
                 warn_of_node(job, &job->cluster->nodes[i]);
         if (summary && !job->obstacle)
                 mr_parts_warn(job->mover->parts, REASON, "%s", summary);
-        if (mr_tree_get(job->notes, "weakness") && !job->obstacle)
-                mr_parts_warn(job->mover->parts, UNEVEN_RACKS, "%s",
-                              mr_tree_get_string(job->notes, "weakness"));
+        if (job->notes && job->notes->weakness && !job->obstacle)
+                mr_parts_warn(job->mover->parts, UNEVEN_RACKS, "%s", job->notes->weakness);
 }
 
 /* A cordon can keep topics from being created, so it waits for a plan that works. */

@@ -82,7 +82,7 @@ static const char *key_of(const Job *job) {
         const RebalanceSpec *template = auto_template(job->cluster, ADD);
 
         return mr_arena_strf(
-                job->cluster->arena, "%" PRId64 " %s", mr_tree_get_int(job->notes, "planned", 0),
+                job->cluster->arena, "%" PRId64 " %s", job->notes ? mr_number_or(job->notes->planned, 0) : 0,
                 template && template->excluded_topics ? template->excluded_topics : limits_excluded_topics(job->cluster) ?: "");
 }
 
@@ -94,8 +94,8 @@ static const char *plan(Job *job) {
 
         if (!template && template_name(cluster, ADD))
                 return "its template is missing";
-        if (!mr_tree_get(job->notes, "planned")) {
-                mr_tree_set_int(job->notes, "planned", mr_facts_now(cluster->facts));
+        if (!job->notes->planned.is_known) {
+                job->notes->planned = mr_number(mr_facts_now(cluster->facts));
                 return NULL;
         }
         spec.mode = MODE_ADD_BROKERS;
@@ -109,7 +109,7 @@ static const char *plan(Job *job) {
         Replay replay = proposal_replay(job, mr_tree_get(made, "proposal"));
         proposal_limit(job, template);
         if (replay.stale || (replay.is_done && mr_tree_find(made, "proposal.partial", false)))
-                mr_tree_remove(job->notes, "planned");
+                job->notes->planned = (MrNumber){};
         else if (replay.is_done)
                 s->added.n = 0;
         return NULL;

@@ -21,9 +21,10 @@
 static const char *const rate_keys[] = {"leader.replication.throttled.rate",
                                         "follower.replication.throttled.rate"};
 
-static MrTree *batch_of(const Mover *mover) {
-        return mr_tree_get(mover->procedure->data, "batch");
-}
+typedef enum Direction {
+        SET,
+        RESTORE,
+} Direction;
 
 /* --- topics */
 
@@ -31,29 +32,29 @@ static const char *option_of(const Mover *mover, const char *topic, const char *
         return mr_tree_get_string(mr_tree_get(mover->cluster->view->topic_options, topic), key);
 }
 
-static MrTree *need_option(const Mover *mover, const char *topic, const char *key) {
-        MrTree *options = mr_tree_need_map(mr_tree_need_map(batch_of(mover), "topics"), topic);
+static OptionRecord *need_option(const Mover *mover, const char *topic, const char *key) {
+        MrArena *arena = mover->cluster->arena;
+        TopicRecord *record = MR_NEED(arena, mover->record->batch.topics, topic);
+        OptionRecord *option = MR_FIND(record->options, key);
 
-        if (!mr_tree_get(options, key)) {
-                MrTree *option = mr_tree_need_map(options, key);
-                mr_tree_set_string(option, "before", option_of(mover, topic, key));
-                mr_tree_set_string(option, "value", option_of(mover, topic, key));
+        if (!option) {
+                option = MR_NEED(arena, record->options, key);
+                option->before = option->value = option_of(mover, topic, key);
         }
-        return mr_tree_get(options, key);
+        return option;
 }
 
 static void list_replica(const Mover *mover, const RebalancePartition *partition, const char *key,
                          int32_t id) {
-        MrTree *option = need_option(mover, partition->topic, key);
-        const char *list = mr_tree_get_string(option, "value");
+        OptionRecord *option = need_option(mover, partition->topic, key);
+        const char *list = option->value;
         _cleanup_free_ char *all = mr_strf(",%s,", list ? list : ""),
                             *pair = mr_strf(",%" PRId32 ":%" PRId32 ",", partition->index, id);
 
         if (mr_streq(list, "*") || strstr(all, pair))
                 return;
-        _cleanup_free_ char *longer = mr_strf(
-                "%s%" PRId32 ":%" PRId32, mr_is_empty(list) ? "" : all + 1, partition->index, id);
-        mr_tree_set_string(option, "value", longer);
+        option->value = mr_arena_strf(mover->cluster->arena, "%s%" PRId32 ":%" PRId32,
+                                      mr_is_empty(list) ? "" : all + 1, partition->index, id);
 }
 
 /* Kafka caps the minimum at the number of replicas, and counts those that are still being added. So
@@ -79,8 +80,7 @@ static void lower_minimum(const Mover *mover, const RebalancePartition *partitio
                         n = (int64_t) other->replicas.n < n ? (int64_t) other->replicas.n : n;
                 else if ((int64_t) other->replicas.n > n)
                         return;
-        mr_tree_set_string(need_option(mover, partition->topic, MINIMUM), "value",
-                           kafka_id_text(mover->cluster, n));
+        need_option(mover, partition->topic, MINIMUM)->value = kafka_id_text(mover->cluster, n);
 }
 
 /* Any old replica may become the source of the copy. */
@@ -93,15 +93,19 @@ void throttle_record(const Mover *mover, const RebalancePartition *partition) {
                         list_replica(mover, partition, FOLLOWERS, partition->target.ids[i]);
 }
 
-/* `from` and `to` are "before" and "value", in either order. Returns true if nothing is left. */
-static bool write_option(const Mover *mover, const char *topic, const char *key, const char *from,
-                         const char *to) {
-        const MrTree *option =
-                mr_tree_get(mr_tree_get(mr_tree_get(batch_of(mover), "topics"), topic), key);
-        const char *seen = option_of(mover, topic, key), *value = mr_tree_get_string(option, to);
+/* Returns true if nothing is left. */
+static bool write_option(const Mover *mover, const char *topic, const char *key,
+                         Direction direction) {
+        const OptionRecord *option = moves_record_option(mover->record, topic, key);
 
-        if (!mr_tree_get(mover->cluster->view->minimums, topic) ||
-            !mr_streq(seen, mr_tree_get_string(option, from)) || mr_streq(seen, value))
+        if (!option)
+                return true;
+        const char *seen = option_of(mover, topic, key),
+                   *from = direction == SET ? option->before : option->value,
+                   *value = direction == SET ? option->value : option->before;
+
+        if (!mr_tree_get(mover->cluster->view->minimums, topic) || !mr_streq(seen, from) ||
+            mr_streq(seen, value))
                 return true;
         batch_write(mover, mr_arena_strf(mover->cluster->arena, "topic/%s", topic), key, seen,
                     value);
@@ -126,19 +130,18 @@ static bool is_recovering(const Mover *mover, const char *topic) {
         return false;
 }
 
-static bool write_options(const Mover *mover, const char *from, const char *to) {
+static bool write_options(const Mover *mover, Direction direction) {
         _cleanup_(mr_tree_freep) MrTree *offline = lowered_offline(&mover->layout);
-        const MrTree *topics = mr_tree_get(batch_of(mover), "topics");
         bool is_done = true;
 
-        for (size_t i = 0; i < mr_tree_size(topics); i++) {
-                const char *topic = mr_tree_key(topics, i);
+        MR_EACH (record, mover->record->batch.topics) {
+                const char *topic = record->key;
                 is_done &= mr_tree_get(offline, topic) ||
-                           write_option(mover, topic, MINIMUM, from, to);
-                is_done &= write_option(mover, topic, FOLLOWERS, from, to);
+                           write_option(mover, topic, MINIMUM, direction);
+                is_done &= write_option(mover, topic, FOLLOWERS, direction);
                 is_done &= mover->unready && is_recovering(mover, topic)
-                                   ? write_option(mover, topic, LEADERS, "value", "before")
-                                   : write_option(mover, topic, LEADERS, from, to);
+                                   ? write_option(mover, topic, LEADERS, RESTORE)
+                                   : write_option(mover, topic, LEADERS, direction);
         }
         return is_done;
 }
@@ -156,28 +159,27 @@ bool throttle_is_held(const Mover *mover) {
 }
 
 void throttle_yield(const Mover *mover) {
-        const MrTree *topics = mr_tree_get(batch_of(mover), "topics");
 
-        for (size_t i = 0; i < mr_tree_size(topics); i++)
-                if (is_recovering(mover, mr_tree_key(topics, i)))
-                        (void) write_option(mover, mr_tree_key(topics, i), LEADERS, "value",
-                                            "before");
+        MR_EACH (record, mover->record->batch.topics)
+                if (is_recovering(mover, record->key))
+                        (void) write_option(mover, record->key, LEADERS, RESTORE);
 }
 
 const MrTree *throttle_hide(const MrFacts *facts, const char *topic, const MrTree *found,
                             MrParts *parts) {
         const char *seen = mr_tree_get_string(mr_tree_get(found, "config"), MINIMUM);
-        _cleanup_(mr_tree_freep) MrTree *record = seen ? mr_procedure_stored(facts) : NULL;
-        const MrTree *option = mr_tree_get(
-                mr_tree_get(mr_tree_find(record, "data.batch.topics", false), topic), MINIMUM);
 
-        option = option ?: mr_tree_get(mr_tree_find(record, "data.lowered", false), topic);
-        if (!option || !mr_streq(seen, mr_tree_get_string(option, "value")))
+        if (!seen)
+                return found;
+        MovesRecord record = moves_record_stored(facts, mr_parts_arena(parts));
+        const OptionRecord *option =
+                moves_record_option(&record, topic, MINIMUM) ?: MR_FIND(record.lowered, topic);
+        if (!option || !mr_streq(seen, option->value))
                 return found;
         MrTree *copy = mr_parts_own(parts, mr_tree_copy(found)),
                *config = mr_tree_get(copy, "config");
         mr_tree_remove(config, MINIMUM);
-        mr_tree_set_string(config, MINIMUM, mr_tree_get_string(option, "before"));
+        mr_tree_set_string(config, MINIMUM, option->before);
         return copy;
 }
 
@@ -200,12 +202,16 @@ static ForeignRate shared_rate(const Mover *mover) {
 
         if (has_users_rate(mover) || !kafka_version_is_at_least(mover->cluster->version, 3, 9))
                 return (ForeignRate){};
-        if (disk_batch(mover))
+        if (batch_is_of_disks(mover))
                 return foreign_rate(shared, DISK_RATE, "");
         ForeignRate leader = foreign_rate(shared, rate_keys[0], ""),
                     follower = foreign_rate(shared, rate_keys[1], "");
         return !follower.option || (leader.option && leader.rate <= follower.rate) ? leader
                                                                                    : follower;
+}
+
+static void claim(const Mover *mover, const char *id) {
+        MR_NEED(mover->cluster->arena, mover->record->batch.rates, id)->is = mr_truth(true);
 }
 
 static void claim_rates(const Mover *mover, Replicas brokers) {
@@ -217,7 +223,7 @@ static void claim_rates(const Mover *mover, Replicas brokers) {
                 const char *id = kafka_id_text(cluster, brokers.ids[i]);
                 if (view_tree(cluster->view->configs, id) &&
                     mr_tree_size(view_tree(cluster->view->rates, id)) == 0)
-                        mr_tree_set_bool(mr_tree_need_map(batch_of(mover), "rates"), id, true);
+                        claim(mover, id);
         }
 }
 
@@ -226,12 +232,11 @@ static void claim_disk_rates(const Mover *mover) {
 
         if (shared_rate(mover).option)
                 return;
-        for (size_t i = 0; i < mr_tree_size(disk_batch(mover)); i++) {
-                const char *id = kafka_id_text(
-                        cluster, mr_tree_get_int(mr_tree_at(disk_batch(mover), i), "broker", -1));
+        MR_EACH (move, mover->record->batch.disks) {
+                const char *id = kafka_id_text(cluster, mr_number_or(move->broker, -1));
                 if (view_tree(cluster->view->configs, id) &&
                     mr_tree_size(view_tree(cluster->view->disk_rates, id)) == 0)
-                        mr_tree_set_bool(mr_tree_need_map(batch_of(mover), "rates"), id, true);
+                        claim(mover, id);
         }
 }
 
@@ -246,19 +251,18 @@ static void claim_leftovers(const Mover *mover) {
                         n += rate && mr_ends_with(rate, DIRECT_MARK);
                 }
                 if (n > 0 && n == mr_tree_size(rates) && *broker->key)
-                        mr_tree_set_bool(mr_tree_need_map(batch_of(mover), "rates"), broker->key,
-                                         true);
+                        claim(mover, broker->key);
         }
 }
 
 /* A node is unready when one of its replicas falls out of sync. A user's rate is the upper limit.
  */
 static int64_t next_rate(const Mover *mover, int64_t first, int64_t rate) {
-        int64_t since = mr_tree_get_int(mover->procedure->data, "rateSince", 0),
+        int64_t since = mr_number_or(mover->record->rate_since, 0),
                 most = has_users_rate(mover) ? first : first * RATE_RANGE;
 
         if (rate < first / RATE_RANGE || rate > most ||
-            first != mr_tree_get_int(mover->procedure->data, "firstRate", first))
+            first != mr_number_or(mover->record->first_rate, first))
                 return first;
         if (mover->procedure->phase != BATCH_MOVING ||
             since > mr_facts_now(mover->cluster->facts) - ADAPT_SEC)
@@ -269,23 +273,22 @@ static int64_t next_rate(const Mover *mover, int64_t first, int64_t rate) {
 }
 
 void throttle_adapt(const Mover *mover) {
-        MrTree *data = mover->procedure->data;
         uint64_t asked = mover->rate > 0
                                  ? (uint64_t) mover->rate
                                  : policy_throttle(&(KafkaPolicy){}, mover->cluster->resource);
         int64_t first = asked == 0 || asked > THROTTLE_UNLIMITED ? THROTTLE_UNLIMITED
                         : asked < RATE_MIN                       ? RATE_MIN
                                                                  : (int64_t) asked,
-                last = mr_tree_get_int(data, "rate", 0), rate = next_rate(mover, first, last);
+                last = mr_number_or(mover->record->rate, 0), rate = next_rate(mover, first, last);
 
-        mr_tree_set_int(data, "firstRate", first);
-        if (disk_batch(mover))
+        mover->record->first_rate = mr_number(first);
+        if (batch_is_of_disks(mover))
                 claim_disk_rates(mover);
         else if (mover->procedure->phase == BATCH_PLANNING)
                 claim_leftovers(mover);
         if (rate != last) {
-                mr_tree_set_int(data, "rate", rate);
-                mr_tree_set_int(data, "rateSince", mr_facts_now(mover->cluster->facts));
+                mover->record->rate = mr_number(rate);
+                mover->record->rate_since = mr_number(mr_facts_now(mover->cluster->facts));
         }
         for (size_t i = 0; i < batch_size(mover); i++) {
                 claim_rates(mover, batch_move(mover, i).from);
@@ -295,15 +298,15 @@ void throttle_adapt(const Mover *mover) {
 
 ForeignRate throttle_foreign(const Mover *mover) {
         const ClusterView *view = mover->cluster->view;
-        const SeenTrees all = disk_batch(mover) ? view->disk_rates : view->rates;
-        const MrTree *ours = mr_tree_get(batch_of(mover), "rates");
+        const SeenTrees all = batch_is_of_disks(mover) ? view->disk_rates : view->rates;
+        const BatchRecord *batch = &mover->record->batch;
 
         MR_EACH (broker, all)
                 if (*broker->key && mr_tree_size(broker->tree) > 0 &&
-                    !mr_tree_get(ours, broker->key))
+                    !MR_FIND(batch->rates, broker->key))
                         return foreign_rate(broker->tree, mr_tree_key(broker->tree, 0),
                                             broker->key);
-        return mr_tree_size(ours) > 0 ? (ForeignRate){} : shared_rate(mover);
+        return batch->rates.n > 0 ? (ForeignRate){} : shared_rate(mover);
 }
 
 /* Only a broker itself takes a change of its options, so one that is down is waited for. */
@@ -323,12 +326,11 @@ static bool is_awaited(const Mover *mover, const char *id) {
 }
 
 static bool write_rates(const Mover *mover, const char *rate) {
-        const MrTree *brokers = mr_tree_get(batch_of(mover), "rates");
         const KafkaCluster *cluster = mover->cluster;
-        bool is_done = true, of_disks = disk_batch(mover);
+        bool is_done = true, of_disks = batch_is_of_disks(mover);
 
-        for (size_t i = 0; i < mr_tree_size(brokers); i++) {
-                const char *id = mr_tree_key(brokers, i);
+        MR_EACH (broker, mover->record->batch.rates) {
+                const char *id = broker->key;
                 if (!view_tree(cluster->view->configs, id)) {
                         is_done &= !is_awaited(mover, id);
                         continue;
@@ -350,14 +352,14 @@ static bool write_rates(const Mover *mover, const char *rate) {
 
 bool throttle_set(const Mover *mover) {
         /* An even number never ends in DIRECT_MARK. */
-        int64_t rate = mr_tree_get_int(mover->procedure->data, "rate", THROTTLE_UNLIMITED) / 2 * 2;
+        int64_t rate = mr_number_or(mover->record->rate, THROTTLE_UNLIMITED) / 2 * 2;
         bool has_rates = write_rates(mover, kafka_id_text(mover->cluster, rate));
 
-        return write_options(mover, "before", "value") && has_rates;
+        return write_options(mover, SET) && has_rates;
 }
 
 bool throttle_remove(const Mover *mover) {
         bool lacks_rates = write_rates(mover, NULL);
 
-        return write_options(mover, "value", "before") && lacks_rates;
+        return write_options(mover, RESTORE) && lacks_rates;
 }

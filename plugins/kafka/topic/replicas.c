@@ -22,20 +22,23 @@ bool topic_is_in_procedure(const MrTree *status) {
                         SESSION);
 }
 
-static const MrTree *notes_of(const MrTree *record) {
-        return mr_tree_get(mr_tree_find(record, "data.notes", false), FACTOR_PURPOSE);
+static bool has_move(const MovesRecord *record, const char *topic) {
+        MR_EACH (move, record->batch.moves)
+                if (mr_streq(move->topic, topic))
+                        return true;
+        return false;
 }
 
-static bool has_procedure(const ReplicasChange *change, const MrTree *record) {
-        const MrTree *notes = notes_of(record);
+static bool has_procedure(const ReplicasChange *change, const MovesRecord *record) {
+        Notes notes = MR_GET(record->notes, FACTOR_PURPOSE);
 
         /* Nothing may move during other work, such as a migration. */
-        if (record && !mr_streq(mr_tree_get_string(record, "kind"), "Moves"))
+        if (mr_facts_stored(change->facts, MR_PROCEDURE_KEY) &&
+            !mr_procedure_data(change->facts, &moves_kind))
                 return true;
         return change->policy->kafka && !mr_facts_remembered(change->facts, MR_PROCEDURE_UNSAVED) &&
-               (!mr_tree_get(notes, "unready") ||
-                mr_tree_get_int(notes, "unreadySince", 0) >
-                        mr_facts_now(change->facts) - UNREADY_SEC);
+               (!notes.unready ||
+                mr_number_or(notes.unready_since, 0) > mr_facts_now(change->facts) - UNREADY_SEC);
 }
 
 static MrTree *report(const ReplicasChange *change, int64_t target, bool is_pending) {
@@ -82,19 +85,16 @@ static const char *follow_direct(const ReplicasChange *change, bool begins, bool
 }
 
 static void request(const ReplicasChange *change, int64_t target) {
-        MrTree *body = mr_parts_own(change->out->parts, mr_tree_new_map());
+        FactorRequest body = {change->name, mr_number(target)};
         uint64_t rate = policy_throttle(change->policy, change->resource);
 
-        mr_tree_set_string(body, "topic", change->name);
-        mr_tree_set_int(body, "replicas", target);
         if (policy_has_throttle(change->resource))
-                mr_tree_set_int(body, "rate",
-                                (int64_t) (rate == 0 || rate > RATE_MAX ? RATE_MAX : rate));
-        change->out->request = body;
+                body.rate = mr_number((int64_t) (rate == 0 || rate > RATE_MAX ? RATE_MAX : rate));
+        change->out->request = mr_parts_own(change->out->parts, factor_request_tree(body));
 }
 
 static const char *follow_procedure(const ReplicasChange *change, bool differs,
-                                    const MrTree *record) {
+                                    const MovesRecord *record) {
         const MrTree *found = change->found, *factors = mr_tree_get(found, "factors");
         MrArena *arena = mr_parts_arena(change->out->parts);
         int64_t moving = mr_tree_get_int(found, "moving", 0),
@@ -102,11 +102,10 @@ static const char *follow_procedure(const ReplicasChange *change, bool differs,
                         mr_tree_find(change->old, "replicasChange.targetReplicas", false), 0),
                 target = mr_tree_int(mr_tree_find(change->resource->tree, "spec.replicas", false),
                                      last);
-        const char *lack = mr_tree_get_string(mr_tree_get(notes_of(record), "lacks"), change->name),
-                   *purpose = mr_tree_string(mr_tree_find(record, "data.purpose", false));
-        bool is_in_batch = mr_streq(purpose, FACTOR_PURPOSE) &&
-                           mr_tree_element(mr_tree_find(record, "data.batch.moves", false), "topic",
-                                           change->name);
+        const char *lack =
+                mr_tree_get_string(MR_GET(record->notes, FACTOR_PURPOSE).lacks, change->name);
+        bool is_in_batch =
+                mr_streq(record->purpose, FACTOR_PURPOSE) && has_move(record, change->name);
 
         if (!differs && !factors && !is_in_batch)
                 return NULL;
@@ -121,7 +120,7 @@ static const char *follow_procedure(const ReplicasChange *change, bool differs,
         request(change, target);
         if (is_pending)
                 return lack ? mr_arena_strdup(arena, lack)
-                       : mr_tree_find(record, "data.batch", false)
+                       : moves_record_has_batch(record)
                                ? "the cluster is moving partitions, and its current batch ends "
                                  "first"
                                : "its Kafka moves the replicas in their turn; see the status and "
@@ -141,10 +140,10 @@ const char *topic_change_replicas(const ReplicasChange *change) {
         /* A reassignment that another tool began keeps its throttle: only ours is in the status. */
         if (!change->found || (!differs && !has_begun))
                 return NULL;
-        const MrTree *record = mr_facts_stored(change->facts, MR_PROCEDURE_KEY);
-        bool has_batch = mr_tree_find(record, "data.batch", false);
+        MovesRecord record = moves_record_stored(change->facts, mr_parts_arena(change->out->parts));
+        bool has_batch = moves_record_has_batch(&record);
         if ((has_begun && !topic_is_in_procedure(change->old)) ||
-            (differs && !has_batch && !has_procedure(change, record)))
+            (differs && !has_batch && !has_procedure(change, &record)))
                 return follow_direct(change, differs, has_batch);
-        return follow_procedure(change, differs, record);
+        return follow_procedure(change, differs, &record);
 }

@@ -79,7 +79,8 @@ static void program_end(Program *program, const MrError *err, const MrTree *tree
         sd_event_exit(program->event, 0);
 }
 
-static void on_reply(const MrError *err, const MrTree *response, void *userdata) {
+static void on_reply(const MrError *err, int64_t code _unused_, const MrTree *response,
+                     void *userdata) {
         program_end(userdata, err, response);
 }
 

@@ -28,9 +28,10 @@ static void on_result(void *userdata, MrTree *take_result) {
         waiter->is_done = true;
 }
 
-static void on_reply(const MrError *err, const MrTree *response, void *userdata) {
+static void on_reply(const MrError *err, int64_t code, const MrTree *response, void *userdata) {
         Waiter *waiter = userdata;
 
+        waiter->admin->code = code;
         if (err)
                 waiter->r = mr_fail(waiter->err, err->kind, err->path, "%s", err->message);
         on_result(waiter, response ? mr_tree_copy(response) : NULL);

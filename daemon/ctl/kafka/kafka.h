@@ -30,6 +30,7 @@ struct Admin {
         const Option *unfinished; /* see CommandLine */
         sd_event *event;
         KafkaClient *client;
+        int64_t code;                        /* of the last admin_call(); see KafkaFailure */
         MrBuf pem[_ADMIN_PEM_MAX], password; /* of the client; empty if unused */
         MrTree *rows;
         MrTree *problems; /* failures that did not stop the command */

@@ -103,8 +103,8 @@ static int add_operation(MrTree *entry, const char *key, const char *text, MrErr
         return 0;
 }
 
-static int check_altered(const MrTree *response, MrError *err) {
-        return kafka_error_check_in(mr_tree_at(mr_tree_get(response, "entries"), 0), err);
+static int check_altered(const MrTree *response, KafkaFailure *failure) {
+        return kafka_failure_check(mr_tree_at(mr_tree_get(response, "entries"), 0), failure);
 }
 
 int admin_quotas_alter(Admin *admin, MrError *err) {

@@ -135,15 +135,16 @@ static int plan(Reset *reset, const char *id, MrError *err) {
         return 0;
 }
 
-static int check_coordinator(const MrTree *response, MrError *err) {
-        return kafka_error_check_in(mr_tree_find(response, "coordinators[0]", false), err);
+static int check_coordinator(const MrTree *response, KafkaFailure *failure) {
+        return kafka_failure_check(mr_tree_find(response, "coordinators[0]", false), failure);
 }
 
-static int check_commits(const MrTree *response, MrError *err) {
+static int check_commits(const MrTree *response, KafkaFailure *failure) {
         TREE_EACH_IN (topic, response, "topics")
                 TREE_EACH_IN (partition, topic, "partitions")
                         if (kafka_error_code(partition) != KAFKA_OK)
-                                return mr_error_within(err, kafka_error_check_in(partition, err),
+                                return mr_error_within(&failure->err,
+                                                       kafka_failure_check(partition, failure),
                                                        "%s", mr_tree_get_string(topic, "name"));
         return 0;
 }
@@ -171,7 +172,8 @@ static int commit_once(Reset *reset, MrError *err) {
 static int commit(Reset *reset, MrError *err) {
         int r = commit_once(reset, err);
 
-        for (size_t i = 0; r == -EAGAIN && kafka_error_is_answer(err) && i < COMMIT_TRIES; i++) {
+        for (size_t i = 0; r == -EAGAIN && reset->admin->code != KAFKA_OK && i < COMMIT_TRIES;
+             i++) {
                 if (i == 0)
                         fputs("Waiting for the group's coordinator.\n", reset->admin->ctl->errors);
                 mr_error_done(err);

@@ -55,7 +55,7 @@ static void client_wake(KafkaClient *client) {
 static void call_release(KafkaCall *call) {
         sd_event_source_disable_unref(call->timer);
         mr_tree_free(call->body);
-        mr_error_done(&call->last);
+        kafka_failure_done(&call->last);
         free(call);
 }
 
@@ -83,9 +83,10 @@ KafkaCall *kafka_call_cancel(KafkaCall *call) {
         return NULL;
 }
 
-static void call_complete(KafkaCall *call, const MrError *err, const MrTree *response) {
+static void call_complete(KafkaCall *call, const MrError *err, int64_t code,
+                          const MrTree *response) {
         call_detach(call);
-        call->request.reply(err, response, call->request.userdata);
+        call->request.reply(err, code, response, call->request.userdata);
         call_release(call);
 }
 
@@ -107,7 +108,7 @@ KafkaClient *kafka_client_free(KafkaClient *client) {
                 _cleanup_error_ MrError err = MR_ERROR_INIT;
                 (void) mr_fail(&err, MR_TRANSIENT, NULL, "the client was closed");
                 /* A completed call has left the list: NOLINTNEXTLINE(clang-analyzer-unix.Malloc) */
-                call_complete(client->calls[0], &err, NULL);
+                call_complete(client->calls[0], &err, KAFKA_OK, NULL);
         }
         for (size_t i = 0; i < client->n_peers; i++)
                 peer_close(client->peers[i], NULL);
@@ -148,9 +149,10 @@ static Peer *client_find_nameless(const KafkaClient *client, const char *host, u
         return NULL;
 }
 
-static void call_retry(KafkaCall *call, const MrError *err) {
-        mr_error_done(&call->last);
-        (void) mr_fail(&call->last, err->kind, err->path, "%s", err->message);
+static void call_retry(KafkaCall *call, const MrError *err, int64_t code) {
+        kafka_failure_done(&call->last);
+        call->last.code = code;
+        (void) mr_fail(&call->last.err, err->kind, err->path, "%s", err->message);
         call->state = CALL_NEW;
         call->peer = NULL;
         call->connection = NULL;
@@ -164,7 +166,7 @@ static void peer_disconnect(Peer *peer, const KafkaConnection *connection, const
         for (size_t i = 0; i < client->n_calls; i++) {
                 KafkaCall *call = client->calls[i];
                 if (call->peer == peer && (!connection || call->connection == connection))
-                        call_retry(call, err);
+                        call_retry(call, err, KAFKA_OK);
         }
         peer_close(peer, connection);
 }
@@ -211,18 +213,18 @@ static void client_learn(KafkaClient *client, const MrTree *cluster) {
 }
 
 /* The controller has moved: its new place is looked up once. */
-static bool call_lost_controller(KafkaCall *call, const MrError *err) {
-        if (call->request.target != KAFKA_CONTROLLER || err->kind != MR_CONFLICT ||
+static bool call_lost_controller(KafkaCall *call, const KafkaFailure *failure) {
+        if (call->request.target != KAFKA_CONTROLLER || failure->err.kind != MR_CONFLICT ||
             call->has_refreshed)
                 return false;
         call->client->controller_id = -1;
-        call_retry(call, err);
+        call_retry(call, &failure->err, failure->code);
         return true;
 }
 
 static void call_answered(KafkaCall *call, const MrTree *response) {
         KafkaClient *client = call->client;
-        _cleanup_error_ MrError err = MR_ERROR_INIT;
+        _cleanup_(kafka_failure_done) KafkaFailure failure = {};
 
         /* Reads stay with one broker: another one may have an older copy of the metadata. */
         for (size_t i = 0; call->request.target == KAFKA_ANY && i < client->n_peers; i++)
@@ -230,12 +232,12 @@ static void call_answered(KafkaCall *call, const MrTree *response) {
                         client->preferred = i;
         call->peer = NULL;
         call->connection = NULL;
-        int r = response ? call->request.check(response, &err) : 0;
-        if (r < 0 && call_lost_controller(call, &err))
+        int r = response ? call->request.check(response, &failure) : 0;
+        if (r < 0 && call_lost_controller(call, &failure))
                 return;
         if (r >= 0 && response && call->request.api == KAFKA_DESCRIBE_CLUSTER)
                 client_learn(client, response);
-        call_complete(call, r < 0 ? &err : NULL, r < 0 ? NULL : response);
+        call_complete(call, r < 0 ? &failure.err : NULL, failure.code, r < 0 ? NULL : response);
 }
 
 /* A broker that accepted the connection is up, so a request for it gets one more try. */
@@ -244,7 +246,7 @@ static void call_broken(KafkaCall *call, const MrError *err) {
                 call->was_cut_off = true;
                 call->has_connected = false;
         }
-        call_retry(call, err);
+        call_retry(call, err, KAFKA_OK);
 }
 
 static void on_reply(const MrError *err, const MrTree *response, void *userdata) {
@@ -255,7 +257,7 @@ static void on_reply(const MrError *err, const MrTree *response, void *userdata)
         if (!err)
                 call_answered(call, response);
         else if (err->kind == MR_INVALID)
-                call_complete(call, err, NULL);
+                call_complete(call, err, KAFKA_OK, NULL);
         else
                 call_broken(call, err);
         client_leave(client);
@@ -268,7 +270,7 @@ static void call_ask(KafkaCall *call, Peer *peer) {
         int r = peer_connection(peer, call->request.conversation, &call->connection, &err);
         call->has_connected |= r < 0 || !kafka_connection_is_ready(call->connection);
         if (r < 0)
-                return call_retry(call, &err);
+                return call_retry(call, &err, KAFKA_OK);
         call->peer = peer;
         call->state = CALL_ASKED;
         kafka_connection_ask(call->connection,
@@ -283,10 +285,10 @@ static void call_ask(KafkaCall *call, Peer *peer) {
 static void call_give_up(KafkaCall *call) {
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 
-        if (!call->last.message)
-                (void) mr_fail(&call->last, MR_TRANSIENT, NULL, "no broker's address is known");
-        mr_error_move(&err, &call->last);
-        call_complete(call, &err, NULL);
+        if (!call->last.err.message)
+                (void) mr_fail(&call->last.err, MR_TRANSIENT, NULL, "no broker's address is known");
+        mr_error_move(&err, &call->last.err);
+        call_complete(call, &err, call->last.code, NULL);
 }
 
 static void call_ask_any(KafkaCall *call) {
@@ -297,7 +299,7 @@ static void call_ask_any(KafkaCall *call) {
         call_ask(call, client->peers[(client->preferred + call->n_tried) % client->n_peers]);
 }
 
-static void on_map(const MrError *err, const MrTree *response, void *userdata) {
+static void on_map(const MrError *err, int64_t code, const MrTree *response, void *userdata) {
         KafkaClient *client = userdata;
 
         (void) response;
@@ -306,7 +308,7 @@ static void on_map(const MrError *err, const MrTree *response, void *userdata) {
                 if (call->state != CALL_WAITS_FOR_MAP)
                         continue;
                 if (err)
-                        call_retry(call, err);
+                        call_retry(call, err, code);
                 call->state = CALL_NEW;
         }
         if (err)
@@ -336,8 +338,8 @@ static void call_ask_node(KafkaCall *call, int32_t node_id) {
                 return call_ask(call, peer);
         if (!peer && !call->has_refreshed)
                 return call_wait_for_map(call);
-        if (!peer && !call->last.message)
-                (void) mr_fail(&call->last, MR_TRANSIENT, NULL, "broker %d is not registered",
+        if (!peer && !call->last.err.message)
+                (void) mr_fail(&call->last.err, MR_TRANSIENT, NULL, "broker %d is not registered",
                                node_id);
         call_give_up(call);
 }
@@ -359,8 +361,9 @@ static void call_ask_controller(KafkaCall *call) {
                 return call_ask_node(call, client->controller_id);
         if (!call->has_refreshed)
                 return call_wait_for_map(call);
-        if (!call->last.message)
-                (void) mr_fail(&call->last, MR_TRANSIENT, NULL, "the cluster has no controller");
+        if (!call->last.err.message)
+                (void) mr_fail(&call->last.err, MR_TRANSIENT, NULL,
+                               "the cluster has no controller");
         call_give_up(call);
 }
 
@@ -406,8 +409,8 @@ static int on_call_timeout(sd_event_source *source, uint64_t usec, void *userdat
         (void) source;
         (void) usec;
         client_enter(client);
-        if (call->last.message)
-                mr_error_move(&err, &call->last);
+        if (call->last.err.message)
+                mr_error_move(&err, &call->last.err);
         else
                 (void) mr_fail_errno(&err, ETIMEDOUT, peer ? peer->host : NULL, "no answer to %s",
                                      kafka_message(call->request.api)->name);
@@ -417,7 +420,7 @@ static int on_call_timeout(sd_event_source *source, uint64_t usec, void *userdat
                 client->preferred = (client->preferred + 1) % client->n_peers;
         if (peer)
                 peer_disconnect(peer, connection, &err);
-        call_complete(call, &err, NULL);
+        call_complete(call, &err, call->last.code, NULL);
         client_leave(client);
         return 0;
 }
@@ -428,7 +431,7 @@ KafkaCall *kafka_client_call(KafkaClient *client, const KafkaRequest *request) {
 
         *call = (KafkaCall){.client = client, .request = *request, .body = request->take_body};
         call->request.take_body = NULL;
-        call->request.check = request->check ? request->check : kafka_error_check_in;
+        call->request.check = request->check ? request->check : kafka_failure_check;
         MR_GROW(client->calls, client->n_calls, client->n_calls_allocated);
         client->calls[client->n_calls++] = call;
         /* Without a timer the connection's own deadlines still end the call. */
@@ -438,7 +441,7 @@ KafkaCall *kafka_client_call(KafkaClient *client, const KafkaRequest *request) {
         return call;
 }
 
-KafkaCall *kafka_client_watch(KafkaClient *client, KafkaReply reply, void *userdata) {
+KafkaCall *kafka_client_watch(KafkaClient *client, KafkaCallReply reply, void *userdata) {
         KafkaCall *call =
                 kafka_client_call(client, &(KafkaRequest){.reply = reply, .userdata = userdata});
 

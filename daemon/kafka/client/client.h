@@ -4,6 +4,7 @@
  * connections open, and routes each request. */
 
 #include "kafka/client/connection.h"
+#include "kafka/wire/errors.h"
 
 typedef struct KafkaClient KafkaClient;
 typedef struct KafkaCall KafkaCall;
@@ -38,6 +39,10 @@ sd_event *kafka_client_event(const KafkaClient *client);
 /* A map that lives as long as the client, for writes that reads do not show yet. */
 MrTree *kafka_client_unseen(KafkaClient *client);
 
+/* As KafkaReply, with the code of a KafkaFailure. */
+typedef void (*KafkaCallReply)(const MrError *err, int64_t code, const MrTree *response,
+                               void *userdata);
+
 typedef struct KafkaRequest {
         KafkaApi api;
         int32_t target;        /* a node id, KAFKA_ANY or KAFKA_CONTROLLER */
@@ -45,14 +50,14 @@ typedef struct KafkaRequest {
         bool is_optional;      /* a broker that does not know the request is no error: both NULL */
         uint64_t timeout_usec; /* in all; 0: 15 seconds */
         /* Finds the errors inside a response; NULL: the field error_code and error_message */
-        int (*check)(const MrTree *response, MrError *err);
+        int (*check)(const MrTree *response, KafkaFailure *failure);
         const CodecFilter *filter; /* static; may be NULL */
         /* Requests of different conversations never wait for each other. NULL is one as well. */
         const void *conversation;
         /* For KAFKA_CONTROLLER: looks it up again, and replaces old connections, so that the answer
          * is one that a new client would get. */
         bool starts_afresh;
-        KafkaReply reply;
+        KafkaCallReply reply;
         void *userdata;
 } KafkaRequest;
 
@@ -60,6 +65,6 @@ typedef struct KafkaRequest {
  * from the loop and ends the call. */
 KafkaCall *kafka_client_call(KafkaClient *client, const KafkaRequest *request);
 /* A call that sends nothing. Its only reply is the error when the client is freed. */
-KafkaCall *kafka_client_watch(KafkaClient *client, KafkaReply reply, void *userdata);
+KafkaCall *kafka_client_watch(KafkaClient *client, KafkaCallReply reply, void *userdata);
 /* No reply. Takes and returns NULL. */
 KafkaCall *kafka_call_cancel(KafkaCall *call);

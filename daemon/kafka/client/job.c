@@ -41,7 +41,8 @@ static int on_timer(sd_event_source *source _unused_, uint64_t usec _unused_, vo
         return 0;
 }
 
-static void on_client_freed(const MrError *err, const MrTree *response _unused_, void *userdata) {
+static void on_client_freed(const MrError *err, int64_t code _unused_,
+                            const MrTree *response _unused_, void *userdata) {
         KafkaJob *job = userdata;
 
         job->watch = NULL;
@@ -82,15 +83,15 @@ void kafka_job_release(KafkaJob *job) {
                 job_wake(job);
 }
 
-static void on_reply(const MrError *err, const MrTree *response, void *userdata) {
+static void on_reply(const MrError *err, int64_t code, const MrTree *response, void *userdata) {
         _cleanup_free_ KafkaJobCall *call = userdata;
         KafkaJobCall **link = &call->job->calls;
 
         while (*link != call)
                 link = &(*link)->next;
         *link = call->next;
-        call->answered(call->job,
-                       &(KafkaAnswer){err, call->body, response, call->target, call->context});
+        call->answered(call->job, &(KafkaAnswer){err, call->body, response, call->target,
+                                                 call->context, code});
         mr_tree_free(call->body);
         kafka_job_release(call->job);
 }

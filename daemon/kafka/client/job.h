@@ -13,12 +13,13 @@ typedef struct KafkaStage {
         const void *argument;
 } KafkaStage;
 
-/* `request` is the body that was sent. The rest is as for KafkaReply. */
+/* `request` is the body that was sent. The rest is as for KafkaCallReply. */
 typedef struct KafkaAnswer {
         const MrError *err;
         const MrTree *request, *response;
         int32_t target;
         const void *context;
+        int64_t code;
 } KafkaAnswer;
 
 typedef void (*KafkaAnswered)(KafkaJob *job, const KafkaAnswer *answer);

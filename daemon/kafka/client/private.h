@@ -39,7 +39,7 @@ struct KafkaCall {
         bool has_connected; /* a connection was opened for it, so the next failure counts */
         bool has_refreshed; /* the map was asked for on its behalf */
         bool was_cut_off;   /* a working connection broke under it */
-        MrError last;       /* why the last peer did not do */
+        KafkaFailure last;  /* why the last peer did not do */
         sd_event_source *timer;
 };
 

@@ -83,8 +83,7 @@ static void keep_rules(KafkaEntities *operation, const char *principal, const Mr
 }
 
 static void on_described(KafkaJob *job, const KafkaAnswer *answer) {
-        if (kafka_error_is(answer->err, KAFKA_SECURITY_DISABLED) ||
-            entities_kind_failed(job, answer->err))
+        if (answer->code == KAFKA_SECURITY_DISABLED || entities_kind_failed(job, answer->err))
                 return;
         TREE_EACH_IN (resource, answer->response, "resources")
                 TREE_EACH (rules, resource)

@@ -22,7 +22,7 @@ static void on_written(KafkaJob *job, const KafkaAnswer *answer) {
         KafkaEntities *operation = job->owner;
         size_t first = operation->batch_start;
 
-        if (answer->err && kafka_error_is_answer(answer->err) && job->cursor - first > 1) {
+        if (answer->code != KAFKA_OK && job->cursor - first > 1) {
                 mr_tree_set_bool(operation->notes, wanted(operation->current[first], "scope"),
                                  true);
                 job->cursor = first;

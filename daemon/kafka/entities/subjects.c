@@ -12,12 +12,12 @@
 #define TIMEOUT_MS 15000
 
 /* The first error of the response or of any entry in its lists. */
-static int check_all(const MrTree *response, MrError *err) {
-        int r = kafka_error_check_in(response, err);
+static int check_all(const MrTree *response, KafkaFailure *failure) {
+        int r = kafka_failure_check(response, failure);
 
         TREE_EACH (list, response)
                 for (size_t i = 0; r >= 0 && i < mr_tree_size(list); i++)
-                        r = kafka_error_check_in(mr_tree_at(list, i), err);
+                        r = kafka_failure_check(mr_tree_at(list, i), failure);
         return r;
 }
 
@@ -141,8 +141,8 @@ static int explain_feature(int r, MrError *err) {
                        before.message, (int) n, at + strlen(". Controller "));
 }
 
-static int check_features(const MrTree *response, MrError *err) {
-        return explain_feature(check_all(response, err), err);
+static int check_features(const MrTree *response, KafkaFailure *failure) {
+        return explain_feature(check_all(response, failure), &failure->err);
 }
 
 static KafkaRequest alter_features(const char *broker _unused_, const MrTree *changes) {
@@ -162,14 +162,15 @@ static KafkaRequest alter_features(const char *broker _unused_, const MrTree *ch
 /* --- voters */
 
 /* A partition with an error has zeros in its other fields, which would look like leader 0. */
-static int check_quorum(const MrTree *response, MrError *err) {
+static int check_quorum(const MrTree *response, KafkaFailure *failure) {
         const MrTree *topic = mr_tree_at(mr_tree_get(response, "topics"), 0);
         const MrTree *partition = mr_tree_at(mr_tree_get(topic, "partitions"), 0);
 
-        int r = kafka_error_check_in(response, err);
+        int r = kafka_failure_check(response, failure);
         if (r >= 0 && !partition)
-                r = mr_fail(err, MR_TRANSIENT, NULL, "the broker does not report the quorum");
-        return r < 0 ? r : kafka_error_check_in(partition, err);
+                r = mr_fail(&failure->err, MR_TRANSIENT, NULL,
+                            "the broker does not report the quorum");
+        return r < 0 ? r : kafka_failure_check(partition, failure);
 }
 
 KafkaRequest kafka_quorum_request(void) {
@@ -242,10 +243,10 @@ static void keep_registrations(const MrTree *response, const char *broker _unuse
 }
 
 /* Kafka 3 does not list fenced brokers, so one may be unregistered twice. */
-static int check_unregistered(const MrTree *response, MrError *err) {
+static int check_unregistered(const MrTree *response, KafkaFailure *failure) {
         return kafka_error_code(response) == KAFKA_NOT_REGISTERED
                        ? 0
-                       : kafka_error_check_in(response, err);
+                       : kafka_failure_check(response, failure);
 }
 
 /* The key is "3" for a broker and "controller-3" for a controller. */
@@ -293,13 +294,13 @@ static KafkaRequest describe_reassignments(const char *broker _unused_) {
 }
 
 /* A move may end just before it is cancelled. */
-static int check_reassignments(const MrTree *response, MrError *err) {
-        int r = kafka_error_check_in(response, err);
+static int check_reassignments(const MrTree *response, KafkaFailure *failure) {
+        int r = kafka_failure_check(response, failure);
 
         TREE_EACH_IN (topic, response, "responses")
                 TREE_EACH_IN (partition, topic, "partitions")
                         if (r >= 0 && kafka_error_code(partition) != KAFKA_NO_REASSIGNMENT)
-                                r = kafka_error_check_in(partition, err);
+                                r = kafka_failure_check(partition, failure);
         return r;
 }
 
@@ -336,13 +337,13 @@ static KafkaRequest elect_survivors(const char *name, const MrTree *changes) {
 }
 
 /* A broker that does not have the replica yet says so, but creates it in that directory later. */
-static int check_directories(const MrTree *response, MrError *err) {
+static int check_directories(const MrTree *response, KafkaFailure *failure) {
         int r = 0;
 
         TREE_EACH_IN (topic, response, "results")
                 TREE_EACH_IN (partition, topic, "partitions")
                         if (r >= 0 && kafka_error_code(partition) != KAFKA_REPLICA_NOT_AVAILABLE)
-                                r = kafka_error_check_in(partition, err);
+                                r = kafka_failure_check(partition, failure);
         return r;
 }
 

@@ -39,12 +39,12 @@ static void on_answer(KafkaJob *job, const KafkaAnswer *answer) {
                          answer->err);
 }
 
-static int check_read(const MrTree *response, MrError *err) {
-        return kafka_error_check_in(mr_tree_at(mr_tree_get(response, "results"), 0), err);
+static int check_read(const MrTree *response, KafkaFailure *failure) {
+        return kafka_failure_check(mr_tree_at(mr_tree_get(response, "results"), 0), failure);
 }
 
-static int check_written(const MrTree *response, MrError *err) {
-        return kafka_error_check_in(mr_tree_at(mr_tree_get(response, "responses"), 0), err);
+static int check_written(const MrTree *response, KafkaFailure *failure) {
+        return kafka_failure_check(mr_tree_at(mr_tree_get(response, "responses"), 0), failure);
 }
 
 static void on_rates_read(KafkaJob *job, const KafkaAnswer *answer) {

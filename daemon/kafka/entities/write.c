@@ -8,11 +8,11 @@
 #define TIMEOUT_USEC ((KAFKA_WRITE_TIMEOUT_MS + 5000ULL) * 1000)
 
 /* With ZooKeeper a former controller reports its state in each result, not at the top. */
-static int check_controller(const MrTree *response, MrError *err) {
+static int check_controller(const MrTree *response, KafkaFailure *failure) {
         TREE_EACH (list, response)
                 if (kafka_error_code(mr_tree_at(list, 0)) == KAFKA_NOT_CONTROLLER)
-                        return kafka_error_check_in(mr_tree_at(list, 0), err);
-        return kafka_error_check_in(response, err);
+                        return kafka_failure_check(mr_tree_at(list, 0), failure);
+        return kafka_failure_check(response, failure);
 }
 
 /* Kafka refuses some requests as a whole, for their size or for one entry. It then repeats the same
@@ -83,7 +83,7 @@ static void on_written(KafkaJob *job, const KafkaAnswer *answer) {
         if (!is_refused && operation->batch_max > 0)
                 operation->batch_max = n + n / 2 + 1;
         /* Further batches would each wait for the same timeout. */
-        if (err && !is_refused && !kafka_error_is_answer(err))
+        if (err && !is_refused && answer->code == KAFKA_OK)
                 (void) mr_fail(&operation->unreachable, err->kind, err->path, "%s", err->message);
         take_results(operation, write, answer);
 }

@@ -47,7 +47,7 @@ bool survey_call_failed(KafkaSurvey *survey, const KafkaAnswer *answer) {
         if (!answer->err)
                 return false;
         note_problem(survey, answer->err);
-        if (!kafka_error_is_answer(answer->err) && answer->err->kind != MR_INVALID)
+        if (answer->code == KAFKA_OK && answer->err->kind != MR_INVALID)
                 mr_tree_set(survey->silent, NUMBER_KEY(answer->target), NULL);
         return true;
 }

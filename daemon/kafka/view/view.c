@@ -87,11 +87,11 @@ static void count_partitions(KafkaJob *job) {
 
 /* Without a topic's minimum any broker would seem free to stop, so an error fails the whole view.
  * Only a topic that was just deleted may be missing. */
-static int check_minimums(const MrTree *response, MrError *err) {
+static int check_minimums(const MrTree *response, KafkaFailure *failure) {
         TREE_EACH_IN (result, response, "results")
                 if (kafka_error_code(result) != KAFKA_OK &&
                     kafka_error_code(result) != KAFKA_UNKNOWN_TOPIC)
-                        return kafka_error_check_in(result, err);
+                        return kafka_failure_check(result, failure);
         return 0;
 }
 
@@ -243,17 +243,18 @@ static void ask_controllers(KafkaJob *job) {
 }
 
 /* A broker that has just started knows nothing yet. That is not an empty cluster. */
-static int check_metadata(const MrTree *response, MrError *err) {
+static int check_metadata(const MrTree *response, KafkaFailure *failure) {
         const MrTree *topics = mr_tree_get(response, "topics");
 
-        int r = kafka_error_check_in(response, err);
+        int r = kafka_failure_check(response, failure);
         if (r >= 0 && mr_tree_size(mr_tree_get(response, "brokers")) == 0)
-                r = mr_fail(err, MR_TRANSIENT, NULL, "no broker is registered with the cluster");
+                r = mr_fail(&failure->err, MR_TRANSIENT, NULL,
+                            "no broker is registered with the cluster");
         for (size_t i = 0; r >= 0 && i < mr_tree_size(topics); i++) {
                 const MrTree *topic = mr_tree_at(topics, i);
                 if (mr_tree_get_int(topic, "error_code", 0) != KAFKA_UNKNOWN_TOPIC)
-                        r = mr_error_within(err, kafka_error_check_in(topic, err), "%s",
-                                            mr_tree_get_string(topic, "name"));
+                        r = mr_error_within(&failure->err, kafka_failure_check(topic, failure),
+                                            "%s", mr_tree_get_string(topic, "name"));
         }
         return r;
 }

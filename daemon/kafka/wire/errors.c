@@ -2,8 +2,6 @@
 
 #include "sdk/str.h"
 
-#define ANSWERS "the broker answers "
-
 typedef struct ErrorRow {
         int16_t code;
         MrErrorKind kind;
@@ -90,9 +88,9 @@ int kafka_error_check(int64_t code, const char *message, MrError *err) {
 
         if (code == KAFKA_OK)
                 return 0;
-        return mr_fail(err, row ? row->kind : MR_TRANSIENT, NULL, ANSWERS "%s (%lld)%s%s",
-                       kafka_error_name(code), (long long) code, mr_is_empty(message) ? "" : ": ",
-                       mr_is_empty(message) ? "" : message);
+        return mr_fail(err, row ? row->kind : MR_TRANSIENT, NULL,
+                       "the broker answers %s (%lld)%s%s", kafka_error_name(code), (long long) code,
+                       mr_is_empty(message) ? "" : ": ", mr_is_empty(message) ? "" : message);
 }
 
 int kafka_error_check_in(const MrTree *map, MrError *err) {
@@ -100,17 +98,17 @@ int kafka_error_check_in(const MrTree *map, MrError *err) {
                                  mr_tree_get_string(map, "error_message"), err);
 }
 
-bool kafka_error_is_answer(const MrError *err) {
-        return err->message && mr_starts_with(err->message, ANSWERS);
-}
-
-bool kafka_error_is(const MrError *err, int64_t code) {
-        _cleanup_error_ MrError wanted = MR_ERROR_INIT;
-
-        return err && err->message && kafka_error_check(code, NULL, &wanted) < 0 &&
-               mr_starts_with(err->message, wanted.message);
-}
-
 int64_t kafka_error_code(const MrTree *map) {
         return mr_tree_get_int(map, "error_code", KAFKA_OK);
+}
+
+int kafka_failure_check(const MrTree *map, KafkaFailure *failure) {
+        if (!failure->err.message)
+                failure->code = kafka_error_code(map);
+        return kafka_error_check_in(map, &failure->err);
+}
+
+void kafka_failure_done(KafkaFailure *failure) {
+        mr_error_done(&failure->err);
+        failure->code = KAFKA_OK;
 }

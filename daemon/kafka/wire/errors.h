@@ -36,8 +36,15 @@ const char *kafka_error_name(int64_t code);
 int kafka_error_check(int64_t code, const char *message, MrError *err) _must_check_;
 /* The same from the fields error_code and error_message of a map. */
 int kafka_error_check_in(const MrTree *map, MrError *err) _must_check_;
-/* Whether the error is a broker's answer, as opposed to a failure to reach it. */
-bool kafka_error_is_answer(const MrError *err);
-bool kafka_error_is(const MrError *err, int64_t code);
 /* The field error_code of a map; KAFKA_OK if it has none. */
 int64_t kafka_error_code(const MrTree *map);
+
+/* The failure of a request. `code` is KAFKA_OK unless a broker has answered it with an error. */
+typedef struct KafkaFailure {
+        MrError err;
+        int64_t code;
+} KafkaFailure;
+
+/* Like kafka_error_check_in(), and keeps the code. */
+int kafka_failure_check(const MrTree *map, KafkaFailure *failure) _must_check_;
+void kafka_failure_done(KafkaFailure *failure);

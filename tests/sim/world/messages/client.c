@@ -17,7 +17,7 @@ struct KafkaCall {
         KafkaRequest request;
         bool is_watch;
         MrTree *response;
-        MrError error;
+        KafkaFailure failure;
 };
 
 struct KafkaClient {
@@ -72,7 +72,7 @@ KafkaClient *kafka_client_free(KafkaClient *client) {
         while (client->calls) {
                 const KafkaRequest request = client->calls->request;
                 kafka_call_cancel(client->calls);
-                request.reply(&err, NULL, request.userdata);
+                request.reply(&err, KAFKA_OK, NULL, request.userdata);
         }
         mr_tree_free(client->addresses);
         mr_tree_free(client->unseen);
@@ -102,10 +102,11 @@ static int decode(KafkaCall *call, const MrTree *response) {
         const CodecForm form = kafka_message_form(message, message->newest);
         _cleanup_buf_ MrBuf bytes = {};
 
-        int r = codec_encode(message->response, form, response, &bytes, &call->error);
+        int r = codec_encode(message->response, form, response, &bytes, &call->failure.err);
         return r < 0 ? r
                      : codec_decode_filtered(message->response, form, call->request.filter,
-                                             bytes.data, bytes.size, &call->response, &call->error);
+                                             bytes.data, bytes.size, &call->response,
+                                             &call->failure.err);
 }
 
 /* Returns how long the answer takes. */
@@ -122,7 +123,7 @@ static uint64_t answer(Sim *sim, KafkaCall *call) {
                              kafka_message(request->api)->name);
         if (!process || (!read && (!write || !process->cluster->leader)) ||
             sim_chance(sim, sim->look_fails)) {
-                (void) mr_fail(&call->error, MR_TRANSIENT, NULL, "no broker answers");
+                (void) mr_fail(&call->failure.err, MR_TRANSIENT, NULL, "no broker answers");
                 return process ? TIMEOUT_USEC : 0;
         }
         if (request->api == KAFKA_DESCRIBE_QUORUM && process->uses_zookeeper)
@@ -131,8 +132,8 @@ static uint64_t answer(Sim *sim, KafkaCall *call) {
                 &(SimRequest){sim->kafka, process, process->cluster, request->take_body, response});
         if (decode(call, response) < 0)
                 sim_violated(sim, "the simulated Kafka gives a malformed %s: %s",
-                             kafka_message(request->api)->name, mr_error_text(&call->error));
-        else if ((request->check ?: kafka_error_check_in)(call->response, &call->error) < 0)
+                             kafka_message(request->api)->name, mr_error_text(&call->failure.err));
+        else if ((request->check ?: kafka_failure_check)(call->response, &call->failure) < 0)
                 call->response = mr_tree_free(call->response);
         return 0;
 }
@@ -142,10 +143,10 @@ static void reply(Sim *sim _unused_, void *data) {
 
         if (call->client) {
                 unlink_call(call);
-                call->request.reply(call->error.message ? &call->error : NULL, call->response,
-                                    call->request.userdata);
+                call->request.reply(call->failure.err.message ? &call->failure.err : NULL,
+                                    call->failure.code, call->response, call->request.userdata);
         }
-        mr_error_done(&call->error);
+        mr_error_done(&call->failure.err);
         mr_tree_free(call->request.take_body);
         mr_tree_free(call->response);
         free(call);
@@ -172,7 +173,7 @@ KafkaCall *kafka_client_call(KafkaClient *client, const KafkaRequest *request) {
         return call;
 }
 
-KafkaCall *kafka_client_watch(KafkaClient *client, KafkaReply done, void *userdata) {
+KafkaCall *kafka_client_watch(KafkaClient *client, KafkaCallReply done, void *userdata) {
         return add_call(client, (KafkaCall){.request = {.reply = done, .userdata = userdata},
                                             .is_watch = true});
 }

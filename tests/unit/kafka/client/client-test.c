@@ -34,6 +34,7 @@ struct World {
         unsigned n_replies;
         bool frees_client;
         MrErrorKind kind;
+        int64_t code;
         char *error;
         char *answer; /* the rack field of the answer's first broker says who answered */
 };
@@ -84,18 +85,17 @@ static MrTree *handle(FakeBroker *broker, KafkaApi api, const MrTree *request, v
         return api == KAFKA_ALTER_USER_SCRAM_CREDENTIALS ? alter(node) : describe(node);
 }
 
-static int check_results(const MrTree *response, MrError *err) {
+static int check_results(const MrTree *response, KafkaFailure *failure) {
         const MrTree *result = mr_tree_at(mr_tree_get(response, "results"), 0);
 
-        if (mr_tree_get_int(result, "error_code", 0) == 41)
-                return mr_fail(err, MR_CONFLICT, NULL, "not the controller");
-        return 0;
+        return kafka_failure_check(result, failure);
 }
 
-static void on_reply(const MrError *err, const MrTree *response, void *userdata) {
+static void on_reply(const MrError *err, int64_t code, const MrTree *response, void *userdata) {
         World *world = userdata;
 
         world->n_replies++;
+        world->code = code;
         world->kind = err ? err->kind : MR_OK;
         free(world->error);
         world->error = err ? mr_error_text(err) : NULL;

@@ -32,4 +32,5 @@ unit_tests += [
   'plugins/rebalance/balance',
   'plugins/rebalance/disk-planner',
   'plugins/rebalance/planner',
+  'plugins/view',
 ]

@@ -367,6 +367,19 @@ static void cancelled_calls_stay_silent(void **state) {
         assert_int_equal(world->n_replies, 1);
 }
 
+static void only_the_answer_of_a_broker_has_an_error_code(void **state) {
+        World *world = *state;
+
+        call(world, KAFKA_ALTER_USER_SCRAM_CREDENTIALS, 1, 0);
+        run(world, 1);
+        assert_int_equal(world->code, KAFKA_NOT_CONTROLLER);
+        stop_node(world, 1);
+        call(world, KAFKA_ALTER_USER_SCRAM_CREDENTIALS, 1, 0);
+        run(world, 1);
+        assert_non_null(world->error);
+        assert_int_equal(world->code, KAFKA_OK);
+}
+
 static void freed_inside_a_reply_the_others_get_an_error(void **state) {
         World *world = *state;
 
@@ -404,6 +417,7 @@ int main(void) {
                 TEST(bad_bytes_end_the_connection),
                 TEST(an_optional_request_may_be_unknown),
                 TEST(cancelled_calls_stay_silent),
+                TEST(only_the_answer_of_a_broker_has_an_error_code),
                 TEST(freed_inside_a_reply_the_others_get_an_error),
                 TEST(freed_before_anything_happens),
         };

@@ -53,13 +53,18 @@ bool host_unit_state_has_failed(const HostUnitState *state) {
                (mr_streq(state->active, "activating") && state->restarts > 0);
 }
 
+/* systemd keeps the launcher's last status after the process has ended. */
+static const char *status_of(const HostUnitState *state) {
+        bool is_stale = mr_streq(state->status, "running") && !mr_streq(state->active, "active");
+
+        return state->status && !is_stale ? state->status : "";
+}
+
 static char *failure_message(const HostUnitState *state, const char *unit, const char *cause) {
         bool was_killed = state->exit_code == CLD_KILLED || state->exit_code == CLD_DUMPED;
         const char *what = mr_streq(state->active, "failed") ? "it failed" : "it starts again",
-                   *why = cause                        ? cause
-                          : mr_is_empty(state->status) ? NULL
-                                                       : state->status,
-                   *lead = !why    ? ""
+                   *why = cause ? cause : status_of(state),
+                   *lead = !*why   ? ""
                            : cause ? ": "
                                    : ", last words: ";
 
@@ -67,12 +72,11 @@ static char *failure_message(const HostUnitState *state, const char *unit, const
                 return mr_strf("%s (%s)%s%s; see: journalctl -u %s", what, state->result,
                                cause ? lead : "", cause ? cause : "", unit);
         return mr_strf("%s (%s, %s %d)%s%s; see: journalctl -u %s", what, state->result,
-                       was_killed ? "signal" : "status", state->exit_status, lead, why ? why : "",
-                       unit);
+                       was_killed ? "signal" : "status", state->exit_status, lead, why, unit);
 }
 
 char *host_unit_state_message(const HostUnitState *state, const char *unit, const char *cause) {
-        const char *status = state->status ? state->status : "";
+        const char *status = status_of(state);
 
         if (state->is_queued)
                 return mr_strdup(

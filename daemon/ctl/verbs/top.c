@@ -1,6 +1,7 @@
 /* millctl top: the traffic of a cluster. The daemon reads it only while somebody asks. */
 
 #include <inttypes.h>
+#include <string.h>
 #include <sys/ioctl.h>
 #include <unistd.h>
 
@@ -8,6 +9,7 @@
 #include "ctl/table.h"
 #include "sdk/procedure.h"
 #include "sdk/str.h"
+#include "sdk/verdict.h"
 
 #define PATIENCE_SEC 120
 #define CLEAR_SCREEN "\033[H\033[2J"
@@ -76,6 +78,7 @@ static const struct {
 
 typedef struct Top {
         const char *section; /* NULL: all */
+        const MrKind *kind;
         const char *cluster;
         bool is_live; /* it redraws a terminal */
 } Top;
@@ -111,10 +114,25 @@ static size_t rows_that_fit(Ctl *ctl, const Top *top, const MrTree *report) {
 
         if (!top->is_live || ioctl(fileno(ctl->out), TIOCGWINSZ, &size) < 0 || size.ws_row == 0)
                 return top->section ? SIZE_MAX : 10;
-        int64_t lines = size.ws_row - 4;
+        int64_t lines = size.ws_row - 5;
         if (!top->section)
                 lines = (lines - 5 - (int64_t) mr_tree_size(mr_tree_get(report, "brokers"))) / 2;
         return lines > 3 ? (size_t) lines : 3;
+}
+
+/* Kafka does not list a broker that is down, so the tables alone would look healthy. */
+static void print_verdict(Ctl *ctl, const Top *top) {
+        _cleanup_free_ char *target = api_target(top->kind, api_namespace(ctl), top->cluster);
+        _cleanup_(mr_tree_freep) MrTree *cluster = NULL;
+        _cleanup_error_ MrError err = MR_ERROR_INIT;
+
+        if (api_get(ctl, target, &cluster, &err) < 0)
+                return;
+        const MrTree *verdict = mr_tree_get(mr_tree_get(cluster, "status"), MR_VERDICT_KEY);
+        const char *state = mr_tree_get_string(verdict, "state");
+        if (state && !mr_streq(state, "Healthy"))
+                fprintf(ctl->errors, "%s: %s\n", state,
+                        mr_tree_get_string(verdict, "message") ?: "");
 }
 
 static void print_report(Ctl *ctl, const Top *top, const MrTree *report) {
@@ -136,6 +154,7 @@ static void print_report(Ctl *ctl, const Top *top, const MrTree *report) {
                 print_section(ctl, report, i, i == 0 ? SIZE_MAX : rows_that_fit(ctl, top, report));
         }
         (void) fflush(ctl->out);
+        print_verdict(ctl, top);
         if (problem)
                 fprintf(ctl->errors, "millctl: the reading is incomplete: %s\n",
                         as_text(arena, problem));
@@ -191,7 +210,6 @@ int verb_top(Ctl *ctl) {
         Top top = {.is_live = !options->output && isatty(fileno(ctl->out))};
         _cleanup_error_ MrError err = MR_ERROR_INIT;
         _cleanup_free_ char *only = NULL;
-        const MrKind *kind;
 
         for (size_t i = 0; options->n_arguments > 0 && i < MR_ELEMENTS(sections); i++)
                 if (mr_streq(options->arguments[0], sections[i].name))
@@ -201,11 +219,13 @@ int verb_top(Ctl *ctl) {
                 return ctl_misused(ctl, "name brokers, topics or groups, and then one cluster");
         if (options->output && !mr_streq(options->output, "json"))
                 return ctl_misused(ctl, "the only format is json");
-        if (ctl_kind(ctl, "kafka", &kind, &err) < 0 ||
-            (options->n_arguments == first && find_cluster(ctl, kind, &only, &err) < 0))
+        if (ctl_kind(ctl, "kafka", &top.kind, &err) < 0 ||
+            (options->n_arguments == first && find_cluster(ctl, top.kind, &only, &err) < 0))
                 return ctl_fail(ctl, &err);
         top.cluster = only ? only : options->arguments[first];
+        if (mr_starts_with(top.cluster, "kafka/"))
+                top.cluster += strlen("kafka/");
         _cleanup_free_ char *target =
-                api_own_target(api_namespace(ctl), kind->plural, top.cluster, "traffic");
+                api_own_target(api_namespace(ctl), top.kind->plural, top.cluster, "traffic");
         return follow(ctl, &top, target);
 }

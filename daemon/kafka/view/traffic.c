@@ -237,6 +237,17 @@ static void add_history(KafkaTraffic *traffic, MrTree *report) {
         mr_tree_set(report, "history", mr_tree_copy(traffic->history));
 }
 
+/* No request fails for such a partition, but the sums lack its size and lag. */
+static void note_offline(const Tally *tally, MrTree *report) {
+        int64_t n = mr_tree_get_int(mr_tree_get(tally->brokers, "-1"), "leaders", 0);
+
+        if (n == 0)
+                return;
+        _cleanup_free_ char *text = mr_strf("%" PRId64 " %s no leader", n,
+                                            n == 1 ? "partition has" : "partitions have");
+        mr_tree_set_string(report, "problem", text);
+}
+
 MrTree *kafka_traffic_add(KafkaTraffic *traffic, const MrTree *survey, int64_t time_sec) {
         _cleanup_(mr_tree_freep) MrTree *brokers = mr_tree_new_map();
         int64_t now_ms = mr_tree_get_int(survey, "sized_ms", 0);
@@ -260,6 +271,7 @@ MrTree *kafka_traffic_add(KafkaTraffic *traffic, const MrTree *survey, int64_t t
         mr_tree_set(report, "topics", kafka_traffic_top(topics, "bytesPerSecond", ROWS_MAX));
         mr_tree_set(report, "groups", kafka_traffic_top(groups, "lag", ROWS_MAX));
         add_history(traffic, report);
+        note_offline(&tally, report);
         mr_tree_set_int(total, "topics", (int64_t) mr_tree_size(topics));
         mr_tree_set_int(total, "groups", (int64_t) mr_tree_size(groups));
         if (tally.span_ms == 0)

@@ -96,6 +96,7 @@ static void top_waits_for_rates_and_prints_tables(void **state) {
         assert_says(fixture->errors, "has 2 Kafka clusters; name one");
         assert_int_equal(type(fixture, "top groups c"), CTL_OK);
         assert_null(strstr(fixture->out, "BROKER"));
+        assert_int_equal(type(fixture, "top kafka/c"), CTL_OK);
         assert_int_equal(type(fixture, "top down"), CTL_FAILED);
         assert_says(fixture->errors, "no broker runs");
         assert_int_equal(type(fixture, "top c down"), CTL_USAGE);

@@ -80,6 +80,15 @@ export const creating = {
     await sees(frame.getByRole("alert"), "exists already");
   },
 
+  async "Create refuses a topic that a client has made since the plan"({ frame }) {
+    await showPlan(frame, { Name: "salaries" });
+    millctl("kafka", "topics", "create", "salaries");
+    await frame.getByRole("row", { name: "salaries" }).waitFor();
+    await press(frame, "Create");
+    await sees(frame.getByRole("alert"), "salaries exists already");
+    assert.deepEqual(names("kafkatopics"), ["orders-eu"]);
+  },
+
   async "a new user's downloaded settings log Kafka's own client in with a password"(session) {
     const { frame, tab } = session;
     await tab("Users");
@@ -89,7 +98,7 @@ export const creating = {
     await showPlan(frame, { Name: "ann" });
     await press(frame, "Create");
     await sees(frame.getByRole("row", { name: "ann" }), /^Ready$/);
-    assert.equal(await topicsSeenBy("ann", "tls", session), "Orders_EU");
+    assert.equal(await topicsSeenBy("ann", "tls", session), "Orders_EU\nsalaries");
   },
 
   async "a new user with a certificate sees only the topics that the form named"(session) {
@@ -100,7 +109,6 @@ export const creating = {
     spec.kafka.authorization = { type: "simple", superUsers: ["ANONYMOUS"] };
     spec.kafka.jvmOptions = { "-Xmx": "256m", "-XX": { TieredStopAtLevel: "1" } };
     spec.kafka.config["offsets.topic.num.partitions"] = 1;
-    millctl("kafka", "topics", "create", "salaries");
     apply([{ apiVersion, kind, metadata: { name: "shop" }, spec }]);
     millctl("wait", "kafka/shop", "--timeout=10m");
     await press(frame, "Create a user");

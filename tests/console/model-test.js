@@ -85,11 +85,15 @@ test("a new cluster fits the hosts that take nodes, and the releases that all of
 });
 
 test("a new cluster of five nodes keeps three copies, and a new resource avoids names that are taken", () => {
-  const [pool, { spec }] = newCluster({ name: "k", nodes: "5", disk: "1" }, ["main"]);
+  const [pool, { spec }] = newCluster({ name: "k", nodes: "5", disk: "1" }, [{ metadata: { name: "main" } }]);
   assert.deepEqual([spec.kafka.config["default.replication.factor"], spec.kafka.config["min.insync.replicas"]], [3, 2]);
   assert.equal(pool.metadata.name, "k-main");
   const topic = newTopic({ metadata }, { name: "a_B" }, ["a-b"]);
   assert.deepEqual([topic.metadata.name, topic.spec.topicName], ["a-b-2", "a_B"]);
+});
+
+test("a new cluster does not take the node pools of a deleted one", () => {
+  assert.throws(() => newCluster({ name: "k", nodes: "1", disk: "1" }, [{ metadata }]), /left node pools behind: a\./);
 });
 
 test("a text in YAML stays a text", () => {

@@ -105,4 +105,19 @@ export const working = {
     await sees(frame, "1 host can take nodes: h1.");
     assert.equal(await frame.getByRole("combobox", { name: "Kafka release" }).inputValue(), "4.3.1");
   },
+
+  async "without a broker, topics are shown as offline and the form creates none"({ frame, tab, shot }) {
+    await press(frame, "Cancel");
+    millctl("hold", "shop-main-0");
+    on("h1", "systemctl", "stop", "kafka@shop-main-0");
+    await tab("Topics");
+    await sees(frame, "This list may be incomplete");
+    await sees(frame.getByRole("row", { name: TOPIC }), /^Offline$/);
+    await press(frame, "Create a topic");
+    await fill(frame, { Name: "salaries" });
+    await press(frame, "Show plan");
+    await sees(frame, "The name may be taken");
+    await shot("no-broker");
+    assert.match(on("h1", "sh", "-c", "millctl top 2>&1 || true"), /^Offline: no broker runs/m);
+  },
 };

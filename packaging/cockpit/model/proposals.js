@@ -35,8 +35,14 @@ export function whatFits(hosts, distributions) {
   return { names, releases: releases.sort(compareText).reverse(), sizes: [3, 5, 1].filter(size => size <= room) };
 }
 
-/** The pool comes first, because a Kafka without one is an error. @type {(choices: Choices, pools: string[]) => Proposal[]} */
+/** The pool comes first, because a Kafka without one is an error. @type {(choices: Choices, pools: Resource[]) => Proposal[]} */
 export function newCluster({ name, release, nodes, disk, login }, pools) {
+  // Pools outlast their Kafka. They would join the new one, with their data.
+  const own = pools.filter(pool => pool.metadata.labels?.["strimzi.io/cluster"] === name).map(pool => pool.metadata.name);
+  if (own.length > 0) {
+    throw new Error(`The cluster ${name} exists, or has left node pools behind: ${own.join(", ")}. Choose another name. ` +
+      "To bring a deleted cluster back, use millctl apply.");
+  }
   const copies = Math.min(Number(nodes), 3);
   const inSync = Math.min(copies, 2);
   const listener = login === "none" ? { name: "plain", port: 9092, type: "internal", tls: false }
@@ -50,7 +56,7 @@ export function newCluster({ name, release, nodes, disk, login }, pools) {
   };
   const storage = { type: "persistent-claim", size: `${Number(disk)}Gi` };
   return [
-    proposal("KafkaNodePool", pools.includes("main") ? `${name}-main` : "main", "default", name,
+    proposal("KafkaNodePool", pools.some(pool => pool.metadata.name === "main") ? `${name}-main` : "main", "default", name,
       { replicas: Number(nodes), roles: ["controller", "broker"], storage }),
     proposal("Kafka", name, "default", undefined, { kafka: { version: release, listeners: [listener], config } }),
   ];

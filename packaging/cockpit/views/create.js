@@ -47,16 +47,17 @@ const plan = (attempt, propose) => carryOut(attempt, async () => {
   attempt.plans = (await retryOn(503, preview)).items;
 });
 
-/** @type {(attempt: Attempt, close: Creation["close"]) => Promise<void>} */
-const create = (attempt, close) => carryOut(attempt, async () => {
+/** @type {(attempt: Attempt, check: () => unknown, close: Creation["close"]) => Promise<void>} */
+const create = (attempt, check, close) => carryOut(attempt, async () => {
   // A name may have been taken since the plan. That must not leave a pool behind.
+  check();
   await rehearse(attempt.resources);
   for (const resource of attempt.resources) await post(resource);
   close(attempt.resources);
 });
 
-/** @type {(attempt: Attempt | undefined, close: Creation["close"]) => Content} */
-function outcome(attempt, close) {
+/** @type {(attempt: Attempt | undefined, confirm: (attempt: Attempt) => void) => Content} */
+function outcome(attempt, confirm) {
   if (!attempt) return note("Choose Show plan to see the YAML and the steps. That changes nothing yet.");
   const { plans, error, isBusy } = attempt;
   if (error) return notice("bad", "This cannot be created", error);
@@ -64,7 +65,7 @@ function outcome(attempt, close) {
   return [
     plans.map(previewOf),
     plans.every(one => !one.error) && h("p", {},
-      button("Create", () => create(attempt, close), { class: "primary", "aria-disabled": String(Boolean(isBusy)) })),
+      button("Create", () => confirm(attempt), { class: "primary", "aria-disabled": String(Boolean(isBusy)) })),
   ];
 }
 
@@ -84,5 +85,6 @@ export function creation({ title, fields, propose, close }, ...intro) {
         button("Cancel", () => close([]), { class: "link" }),
       ]),
       attempt?.resources[0] && h("pre", { role: "group", "aria-label": "YAML" }, attempt.resources.map(yaml).join("---\n"))),
-    card("Plan", h("div", { class: "stack", "aria-live": "polite" }, outcome(attempt, close))));
+    card("Plan", h("div", { class: "stack", "aria-live": "polite" },
+      outcome(attempt, planned => create(planned, () => propose(choices), close)))));
 }

@@ -56,7 +56,7 @@ function choose(hosts, distributions, pools) {
   return creation({
     title: "New cluster",
     fields: () => fields(releases, sizes),
-    propose: choices => newCluster(choices, pools.map(pool => pool.metadata.name)),
+    propose: choices => newCluster(choices, pools),
     close,
   }, hosts.length > 0 && note(`${count(names.length, "host")} can take nodes: ${names.join(", ")}.`));
 }

@@ -11,6 +11,7 @@ import { creation } from "./create.js";
 import { LOGINS, NAME } from "./new-cluster.js";
 
 /** @import { Content } from "../lib/dom.js" */
+/** @import { Live } from "../lib/live.js" */
 /** @import { Choices } from "../model/proposals.js" */
 /** @import { Resource } from "../model/types.js" */
 /** @import { Field } from "../widgets/form.js" */
@@ -41,12 +42,16 @@ function topicFields(cluster, { cleanup }) {
   ];
 }
 
-/** `found` are the topics in Kafka. @type {(cluster: Resource, found?: { name: string }[]) => Content} */
-export const topicCreation = (cluster, found = []) => offer("topic", close => {
+/**
+ * A resource would take over a topic that exists, and added partitions cannot be removed. So the name must be known to be free.
+ * @type {(cluster: Resource, topics: Live<{ name: string }[]>) => Content}
+ */
+export const topicCreation = (cluster, { data, error }) => offer("topic", close => {
   const resources = watch(listPath("kafkatopics", cluster.metadata.namespace)).data ?? [];
   /** @param {Choices} choices */
   const propose = choices => {
-    if (found.some(topic => topic.name === choices.name)) throw new Error(`The topic ${choices.name} exists already.`);
+    if (data?.some(topic => topic.name === choices.name)) throw new Error(`The topic ${choices.name} exists already.`);
+    if (!data || error) throw new Error("The name may be taken: the list of topics is incomplete. Try again when Kafka answers.");
     return [newTopic(cluster, choices, resources.map(one => one.metadata.name))];
   };
   return creation({ title: "New topic", fields: entered => topicFields(cluster, entered), propose, close });

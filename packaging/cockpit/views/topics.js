@@ -24,7 +24,9 @@ function join(found, resources, states) {
   const byName = new Map(found.map(topic => [topic.name, { ...topic, verdict: states && topicVerdict(states, topic.name) }]));
   const managed = resources.map(resource => {
     const name = resource.spec?.topicName ?? resource.metadata.name;
-    return { ...byName.get(name), name, resource };
+    // Kafka lists nothing during an outage. A resource with an id has a topic there.
+    const verdict = states && resource.status?.topicId ? topicVerdict(states, name) : undefined;
+    return { verdict, ...byName.get(name), name, resource };
   });
   for (const { name } of managed) byName.delete(name);
   return [...managed, ...byName.values()];
@@ -62,7 +64,7 @@ export function topics(cluster, item) {
   /** @type {(topic: Topic) => string} */
   const key = topic => topic.resource?.metadata.uid ?? topic.name;
   const error = found.error ?? resources.error ?? states.error;
-  return [topicCreation(cluster, found.data), card("Topics", loaded({ data, error }, rows => table("topics", rows, key, [
+  return [topicCreation(cluster, { data, error }), card("Topics", loaded({ data, error }, rows => table("topics", rows, key, [
     { title: "Name", value: topic => topic.name, show: ({ name }) => h("a", { href: linkTo(cluster, "topics", name) }, name) },
     { title: "Verdict", value: ({ verdict }) => verdict?.label, show: ({ verdict }) => verdict ? state(verdict) : "–" },
     { title: "Partitions", value: topic => topic.partitions, isNumber: true },

@@ -43,6 +43,10 @@ export const watching = {
       assert.match(millctl("get", "kafkatopics"), /^orders .* RedundancyLost\nsingle .* Offline$/m);
       assert.match(millctl("describe", "kafka", "shop"), /^Kafka default\/shop {2}not ready.*\n.* verdict +Offline: .* single/);
       assert.match(millctl("describe", "kafkatopic", "single"), / verdict +Offline$/m);
+      await until(() => json("top").problem === "1 partition has no leader");
+      await follow(frame, "single");
+      await sees(frame, "A partition has no leader. Read the others");
+      await tab("Topics");
     });
     await sees(row("single"), /^Healthy$/);
     millctl("delete", "kafkatopic", "single");

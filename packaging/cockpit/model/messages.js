@@ -12,10 +12,13 @@ import { spawnKafka } from "../lib/api.js";
 const MESSAGES_MAX = 1000;
 const LETTERS_MAX = 8_000_000;
 
-/** @type {(cluster: Resource, topic: string, partitions: number, end: AbortSignal) => Promise<Sample>} */
+/** @type {(cluster: Resource, topic: string, partitions: { leader?: number }[], end: AbortSignal) => Promise<Sample>} */
 export async function newestMessages(cluster, topic, partitions, end) {
   // The last offset may be the marker of a transaction, so at least two are read.
-  const depth = Math.max(2, Math.min(20, Math.floor(MESSAGES_MAX / partitions)));
+  const depth = Math.max(2, Math.min(20, Math.floor(MESSAGES_MAX / partitions.length)));
+  // millctl would wait for the leader, and then fail before it reads anything.
+  if (partitions.some(({ leader }) => leader === undefined))
+    return { rows: [], depth, problem: "A partition has no leader. Read the others with millctl kafka consume --partition." };
   const process = spawnKafka(cluster, ["consume", "--from", `-${depth}`, "--max", `${MESSAGES_MAX + 1}`], [topic]);
   const stop = () => process.close("cancelled");
   let text = "";

@@ -29,8 +29,8 @@ function inSync(row) {
 const partitionTable = rows => table("partitions", rows, row => String(row.partition), [
   { title: "Partition", value: row => String(row.partition) },
   { title: "Leader", value: row => `${row.leader ?? "None"}`, show: row => row.leader ?? state({ tone: "bad", label: "None" }) },
-  { title: "Replicas", value: row => row.replicas.join(", ") },
-  { title: "In sync", value: row => row.inSync.join(", "), show: inSync },
+  { title: "Replicas on brokers", value: row => row.replicas.join(", ") },
+  { title: "In sync on brokers", value: row => row.inSync.join(", "), show: inSync },
   { title: "First offset", value: row => row.start, isNumber: true },
   { title: "End offset", value: row => row.end, isNumber: true },
 ]);
@@ -62,7 +62,7 @@ const messageTable = rows => table("messages", rows, row => `${row.partition}/${
   { title: "Value", value: row => row.value ?? undefined, show: row => payload(row.value, row.valueBase64) },
 ], -1);
 
-/** They are read once, so that they hold still. @type {(cluster: Resource, name: string, partitions: number) => Content} */
+/** They are read once, so that they hold still. @type {(cluster: Resource, name: string, partitions: Part[]) => Content} */
 function messages(cluster, name, partitions) {
   const view = local(`messages of ${name}`, () => ({ round: 0 }));
   const live = local(`messages of ${name} ${view.round}`, end => {
@@ -95,6 +95,6 @@ export function topicPage(cluster, name) {
       n > 0 && h("div", { class: "row" }, states && state(topicVerdict(states, name)),
         note([count(n, "partition"), size(cluster, name)].filter(Boolean).join(" · "))),
       loaded(partitions, partitionTable)),
-    n > 0 && [rowTraffic(cluster, "topics", name), readers(cluster, name), messages(cluster, name, n)],
+    n > 0 && [rowTraffic(cluster, "topics", name), readers(cluster, name), messages(cluster, name, partitions.data ?? [])],
   ];
 }

@@ -65,6 +65,7 @@ export const creating = {
 
   async "a topic is created after its plan, also with a name that a resource cannot have"({ frame, card, tab, shot }) {
     await tab("Topics");
+    await until(async () => /^Topics\s+No topics were found/.test(await card("Topics").innerText()));
     await press(frame, "Create a topic");
     await showPlan(frame, { "Name": "Orders_EU", "Partitions": "2", "Retention in days": "2" });
     await sees(card("Plan"), "Orders_EU");

@@ -259,7 +259,7 @@ static void print_warnings(Ctl *ctl, const MrTree *status) {
 static void print_kept(Ctl *ctl, const MrTree *kept) {
         if (mr_tree_size(kept) == 0)
                 return;
-        fputs("\nKept storage; 'millctl discard NODE' deletes it\n", ctl->out);
+        fputs("\nKept storage; 'millctl delete-data NODE' deletes it\n", ctl->out);
         nodes_print_kept(ctl, kept, "  ");
 }
 

@@ -300,6 +300,6 @@ const char *gates_empty_start(const PlanInput *input, Plan *plan, const MrNodeWa
         if (mr_record_get(input->facts, MR_RECORD_RENEW, wanted->ns, wanted->node))
                 return NULL;
         return mr_arena_strf(plan_arena(plan),
-                             "%s; if they are lost too, 'millctl renew %s' starts it anyway",
+                             "%s; if they are lost too, 'millctl start-empty %s' starts it anyway",
                              health->empty_waits, wanted->node);
 }

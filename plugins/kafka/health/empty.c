@@ -123,8 +123,9 @@ static const char *without_view(Gate *gate, const char *why) {
         if (gate->is_renewed && !*others)
                 return NULL;
         if (!gate->is_asked)
-                return mr_arena_strf(arena, "%s; 'millctl discard %s' offers to give its data up",
-                                     why, gate->node->name);
+                return mr_arena_strf(arena,
+                                     "%s; 'millctl delete-data %s' offers to give its data up", why,
+                                     gate->node->name);
         return ask_user(gate, mr_arena_strf(arena, "all, %s", others),
                         mr_arena_strf(arena,
                                       "%s; if %s starts empty, every message of its partitions can "

@@ -34,7 +34,7 @@ static void describe_draws_a_tree(void **state) {
                 "   `- c-kafka-0  starting\n",
                 "reason       recovering logs\n",
                 "kafka@c-kafka-0.service, 2 automatic restarts\n",
-                "\nKept storage; 'millctl discard NODE' deletes it\n  NODE ",
+                "\nKept storage; 'millctl delete-data NODE' deletes it\n  NODE ",
                 "\n  c-kafka-2   data-c-kafka-2   1Gi    Kafka/default/c\n",
                 "\nWarnings\n  OneHost: no high availability\n",
                 "\nNext steps\n  restart  c-kafka-0: heap 1g -> 2g\n",

@@ -58,13 +58,13 @@ def effect(line):
 
 
 def options(command):
-    rows = re.findall(r"^ +(?:(-\w), )?(--[\w-]+)( [A-Z])?", millctl(f"{command} --help").stdout, re.M)
+    rows = re.findall(r"^ +(?:(-\w), )?(--[\w-]+)( [A-Z])?", millctl(f"{command} --help").stdout, re.MULTILINE)
     return [name + " 1" * bool(value) for *names, value in rows for name in names if name]
 
 
 def record():
-    commands = re.findall(r"^  (\w+)", millctl("help").stdout, re.M)
-    commands += [f"kafka {words}" for words in re.findall(r"^  ([a-z][a-z-]+(?: [a-z]+)?)", millctl("kafka --help").stdout, re.M)]
+    commands = re.findall(r"^  (\w+)", millctl("help").stdout, re.MULTILINE)
+    commands += [f"kafka {words}" for words in re.findall(r"^  ([a-z][a-z-]+(?: [a-z]+)?)", millctl("kafka --help").stdout, re.MULTILINE)]
     facts = {f"help {command}": options(command) for command in commands}
     facts["host commands"] = millctl("completion host").stdout.split()
     facts |= {f"run {line.strip()}": effect(line) for line in LINES.split(";")}
@@ -98,7 +98,7 @@ def new_names():
                         ("delete kafka c", "delete kafka c --yes"), ("discard", "list retained"), ("hold", "list holds"),
                         ("kubeconfig", "list kubeconfigs")]:
         assert (effect(new), millctl(new).stdout) == (effect(former), millctl(former).stdout) and effect(new)[0] == 0, new
-    assert not re.search(r"^ *(renew|discard|recover|takeover) ", millctl("help").stdout + millctl("help host").stdout, re.M)
+    assert not re.search(r"^ *(renew|discard|recover|takeover) ", millctl("help").stdout + millctl("help host").stdout, re.MULTILINE)
 
 
 def previews():

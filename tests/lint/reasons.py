@@ -34,8 +34,8 @@ def macros(text):
 
 def positions(text):
     """Maps each function or struct to the position of its `reason`."""
-    lists = re.findall(r"^[#\w][\w *]*?\b(\w+)\(([^()]*)\)", text, re.M)
-    lists += re.findall(r"^typedef struct (\w+) \{([^{}]*)\}", text, re.M)
+    lists = re.findall(r"^[#\w][\w *]*?\b(\w+)\(([^()]*)\)", text, re.MULTILINE)
+    lists += re.findall(r"^typedef struct (\w+) \{([^{}]*)\}", text, re.MULTILINE)
     found = {name: i for name, items in lists if name not in UNSHOWN
              for i, item in enumerate(re.split("[,;]", items)) if re.search(r"\breason\b", item)}
     for name, own, function, passed in re.findall(r"#define (\w+)\((.*?)\.\.\.\)[\s\\]+(\w+)\((.*)__VA_ARGS__", text):
@@ -51,14 +51,14 @@ def expressions(text, sinks):
     for array in re.finditer(r"\b(\w+) \w+\[\] = \{", text):
         for row in arguments(text, array.end()) if array[1] in sinks else []:
             yield from arguments(row, row.find("{") + 1)[sinks[array[1]]:][:1]
-    yield from re.findall(r"^const char \*status_activity\([^;]*?\{$(.*?)^}", text, re.M | re.S)
+    yield from re.findall(r"^const char \*status_activity\([^;]*?\{$(.*?)^}", text, re.MULTILINE | re.DOTALL)
     for store in re.finditer(r'\breason =(?!=)|->condition =(?!=)|"reason",|->warning =\s*\(MrPair\)\{', text):
         yield from arguments(text, store.end())[:1]
     yield from re.findall(r"#define (\w*REASON\w*)", text)
 
 
 def main():
-    texts = {path: re.sub(rf"({LITERAL})|/\*.*?\*/", lambda found: found[1] or "", Path(path).read_text(), flags=re.S)
+    texts = {path: re.sub(rf"({LITERAL})|/\*.*?\*/", lambda found: found[1] or "", Path(path).read_text(), flags=re.DOTALL)
              for path in sys.argv[1:]}
     headers = "\n".join(text for path, text in texts.items() if path.endswith(".h"))
     shared_macros, shared_sinks, reasons = macros(headers), positions(headers), {}

@@ -32,7 +32,8 @@ struct MrParts {
         MrTree *findings; /* among the trees; NULL: none */
         Asked *asked;
         MrPairs inspections, restarts;
-        MrTree *losses; /* among the trees; NULL: none */
+        MrPairs verdicts; /* claim → why it stays, or "" */
+        MrTree *losses;   /* among the trees; NULL: none */
         MrEmptyStart *empty_starts;
         size_t n_empty_starts, allocated_empty_starts;
 };
@@ -160,6 +161,18 @@ const MrTree *mr_parts_losses(const MrParts *parts) {
 void mr_parts_inspect(MrParts *parts, const char *claim, const char *like_node) {
         mr_pairs_set(parts->arena, &parts->inspections, mr_arena_strdup(parts->arena, claim),
                      mr_arena_strdup(parts->arena, like_node));
+}
+
+void mr_parts_judge_claim(MrParts *parts, const char *claim, const char *waits) {
+        mr_pairs_set(parts->arena, &parts->verdicts, mr_arena_strdup(parts->arena, claim),
+                     waits ?: "");
+}
+
+MrClaimVerdict mr_parts_claim_verdict(const MrParts *parts, const char *claim) {
+        const char *waits = parts ? mr_pairs_get(&parts->verdicts, claim) : NULL;
+
+        return (MrClaimVerdict){.is_given = waits != NULL,
+                                .waits = mr_is_empty(waits) ? NULL : waits};
 }
 
 const MrPairs *mr_parts_inspections(const MrParts *parts) {

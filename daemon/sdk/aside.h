@@ -11,6 +11,17 @@ void mr_parts_inspect(MrParts *parts, const char *claim, const char *like_node);
 /* Claim → node. */
 const MrPairs *mr_parts_inspections(const MrParts *parts);
 
+/* The operand's decision on a claim that it no longer wants. */
+typedef struct MrClaimVerdict {
+        bool is_given;     /* false: the claim goes with its node */
+        const char *waits; /* why it must stay; NULL: it may be deleted */
+} MrClaimVerdict;
+
+/* `waits` must outlive the parts. It may be the result of mr_approval_wait(). */
+void mr_parts_judge_claim(MrParts *parts, const char *claim, const char *waits);
+/* `parts` may be NULL. */
+MrClaimVerdict mr_parts_claim_verdict(const MrParts *parts, const char *claim);
+
 /* A host fact: the list of the data that is set aside. Each map has id, name, ns, claim, cluster,
  * role, identity, since, until and path, and may have used, device and host. With `with_cluster` it
  * went with its deleted cluster, whose claims all have this id. */

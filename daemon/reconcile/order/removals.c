@@ -1,5 +1,6 @@
 /* Orders removals. An object is removed only when nothing needs it. */
 
+#include "aside.h"
 #include "claim-fact.h"
 #include "gates.h"
 #include "order.h"
@@ -87,32 +88,35 @@ void order_add_removal(Order *order, const Change *change, const char *waits, bo
                               });
 }
 
-/* An operand may judge a claim like a node, in an entry of its health with the claim's name. */
-static const MrNodeHealth *health_of_claim(const Order *order, const Change *change) {
-        return mr_claim_fact(order->input->facts, change->found->name).is_seen
-                       ? gates_health(order->input, change->found->name)
-                       : NULL;
+/* An operand of version 0.2 gives its verdict in an entry of its health with the claim's name. */
+static MrClaimVerdict verdict_on(const Order *order, const char *claim) {
+        if (!mr_claim_fact(order->input->facts, claim).is_seen)
+                return (MrClaimVerdict){};
+        const MrNodeHealth *health = gates_health(order->input, claim);
+        return health ? (MrClaimVerdict){true, health->may_lose_data ? NULL : health->only_here}
+                      : mr_parts_claim_verdict(order->input->parts, claim);
 }
 
 static void plan_removal(Order *order, const Change *change, const char *first) {
-        const MrNodeHealth *claim = health_of_claim(order, change);
+        MrClaimVerdict verdict = verdict_on(order, change->found->name);
         /* A claim outlasts its node, of which the operand then says nothing. */
-        bool is_leftover = !order->input->is_deleted && change->node &&
-                           !mr_manifests_find_node(order->input->wanted, change->node) &&
-                           (!claim || gates_state(order->input, change->node) != MR_NODE_ABSENT);
+        bool is_leftover =
+                !order->input->is_deleted && change->node &&
+                !mr_manifests_find_node(order->input->wanted, change->node) &&
+                (!verdict.is_given || gates_state(order->input, change->node) != MR_NODE_ABSENT);
         const char *waits = is_leftover ? leftover_waits(order, change->node) : NULL,
                    *who = who_needs(order, change);
 
         if (!waits && is_needed(order, change))
                 waits = plan_waitf(order->plan, (Wait){WAIT_STEP, "InUse", change->node},
                                    "%s uses it until it restarts", change->node);
-        if (!waits && claim && !claim->may_lose_data)
-                waits = claim->only_here;
+        if (!waits)
+                waits = verdict.waits;
         if (!waits && who)
                 waits = gates_after(order->plan, who, "restarts");
         if (!waits && first)
                 waits = gates_after(order->plan, first, "ends");
-        order_add_removal(order, change, waits, is_leftover || claim);
+        order_add_removal(order, change, waits, is_leftover || verdict.is_given);
 }
 
 /* A platform that cannot set a claim's data aside yet does not remove it. A node that would give

@@ -273,13 +273,8 @@ void claims_judge(KafkaCluster *cluster, MrDesired *out) {
         MrPairs claims =
                 storage_claims(cluster->arena, cluster->facts,
                                mr_arena_strf(cluster->arena, "%s-", cluster->resource->name));
-        MrNodeHealth *items =
-                mr_arena_new_array(cluster->arena, MrNodeHealth, out->health.n + claims.n + 1);
         const char *discarded = follow_annotation(cluster, out, &claims, stored);
 
-        for (size_t i = 0; i < out->health.n; i++)
-                items[i] = out->health.items[i];
-        out->health.items = items;
         for (size_t i = 0; i < claims.n; i++) {
                 Claim c = claim_of(cluster, out, &claims.items[i]);
                 if (is_specified(&c) || !needs_verdict(&c))
@@ -288,13 +283,7 @@ void claims_judge(KafkaCluster *cluster, MrDesired *out) {
                 c.was_kept = is_kept_state(mr_tree_get_string(stored, c.name)) && !is_used(&c);
                 if (c.was_kept)
                         mr_tree_set_string(mr_tree_need_map(out->status, STATUS_KEY), c.name, KEPT);
-                const char *why = judge(&c);
-                items[out->health.n++] = (MrNodeHealth){
-                        .node = mr_arena_strdup(cluster->arena, c.name),
-                        .is_ready = true,
-                        .may_lose_data = !why,
-                        .only_here = why,
-                };
+                mr_parts_judge_claim(out->parts, c.name, judge(&c));
         }
         carry_unseen(cluster, out, stored);
         warn_of_set_aside(cluster, out->parts);

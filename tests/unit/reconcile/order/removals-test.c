@@ -152,6 +152,25 @@ static void storage_in_use_waits_for_its_node(void **state _unused_) {
         assert_plan(w, "update unit a, restart a, remove volume data-1-a");
 }
 
+static void an_older_operand_keeps_a_claim_through_its_health(void **state _unused_) {
+        _cleanup_world_ *w = running("");
+        MrTree *claims = w->trees[w->n_trees++] = mr_tree_new_map();
+
+        mr_tree_need_map(claims, "default/data-1-a");
+        facts_set_claims(w->facts, "default", claims);
+        mr_manifests_add(w->found, (MrManifest){.kind = "Volume",
+                                                .ns = "default",
+                                                .name = "data-1-a",
+                                                .node = "a",
+                                                .owner = OWNER,
+                                                .body = body_of("old")});
+        w->health[1] =
+                (MrNodeHealth){.node = "data-1-a", .is_ready = true, .only_here = "it has data"};
+        assert_plan(w, "remove volume data-1-a?");
+        w->health[1].may_lose_data = true;
+        assert_plan(w, "remove volume data-1-a");
+}
+
 static void what_a_wanted_node_no_longer_needs_goes(void **state _unused_) {
         _cleanup_world_ *w = running("");
 
@@ -304,6 +323,7 @@ int main(void) {
                 cmocka_unit_test(a_node_that_is_to_give_its_data_up_stays_down_for_a_while),
                 cmocka_unit_test(a_failed_pod_is_stopped_before_its_data_goes),
                 cmocka_unit_test(storage_in_use_waits_for_its_node),
+                cmocka_unit_test(an_older_operand_keeps_a_claim_through_its_health),
                 cmocka_unit_test(what_a_wanted_node_no_longer_needs_goes),
                 cmocka_unit_test(files_go_after_the_process_that_uses_them),
                 cmocka_unit_test(what_others_own_is_left_alone),

@@ -179,3 +179,10 @@ MrTree *mr_fact_write(const MrFactField *fields, const void *fact, MrTree *map) 
         }
         return map;
 }
+
+const char *mr_fact_key(const MrFactField *fields, size_t offset) {
+        for (const MrFactField *field = fields; field->key; field++)
+                if (field->offset == offset)
+                        return field->key;
+        mr_abort("The member at offset %zu of a fact has no row.", offset);
+}

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "facts-private.h"
+#include "node-fact.h"
 #include "owner.h"
 #include "str.h"
 #include "strays.h"
@@ -15,6 +16,55 @@ static const char *const state_names[_MR_NODE_STATE_MAX] = {
         [MR_NODE_STOPPING] = "stopping", [MR_NODE_FAILED] = "failed",
         [MR_NODE_HELD] = "held",         [MR_NODE_UNKNOWN] = "unknown",
 };
+
+const MrFactField mr_node_fields[] = {
+        MR_FACT_ENUM("state", MrObservedNode, fact.state, state_names, .unknown = MR_NODE_UNKNOWN),
+        MR_FACT("since", MrObservedNode, fact.since, .is_vital = true),
+        MR_FACT("message", MrObservedNode, fact.message),
+        MR_FACT("fingerprint", MrObservedNode, fact.fingerprint, .is_vital = true),
+        MR_FACT("settings", MrObservedNode, fact.settings, .is_vital = true),
+        MR_FACT("address", MrObservedNode, fact.address, .is_vital = true),
+        MR_FACT("machine", MrObservedNode, fact.machine),
+        MR_FACT("host", MrObservedNode, fact.host),
+        MR_FACT("learned", MrObservedNode, fact.learned),
+        MR_FACT("where", MrObservedNode, fact.where),
+        MR_FACT("restarts", MrObservedNode, fact.restarts),
+        MR_FACT("pid", MrObservedNode, fact.pid),
+        MR_FACT("owner", MrObservedNode, fact.owner, .is_vital = true),
+        MR_FACT("role", MrObservedNode, fact.role, .is_vital = true),
+        MR_FACT("version", MrObservedNode, fact.version, .is_vital = true),
+        MR_FACT("applied", MrObservedNode, fact.applied, .is_vital = true),
+        MR_FACT("order", MrObservedNode, fact.order),
+        MR_FACT("unresized", MrObservedNode, fact.unresized),
+        MR_FACT("object", MrObservedNode, fact.object),
+        MR_FACT("moved", MrObservedNode, fact.moved),
+        MR_FACT("cached", MrObservedNode, fact.is_cached),
+        MR_FACT("run", MrObservedNode, run),
+        MR_FACT("started", MrObservedNode, started_with),
+        {},
+};
+
+MrObservedNode mr_node_read(const MrTree *map) {
+        MrObservedNode node = {.is_seen = map != NULL};
+
+        if (map)
+                mr_fact_read(mr_node_fields, map, &node);
+        if (node.fact.state == MR_NODE_UNKNOWN && !node.fact.message)
+                node.fact.message = "the platform reports no state that this millraced knows";
+        return node;
+}
+
+MrTree *mr_node_write(const MrObservedNode *node) {
+        return mr_fact_write(mr_node_fields, node, mr_tree_new_map());
+}
+
+void mr_node_count_as(MrTree *map, const char *fingerprint) {
+        MrObservedNode node = mr_node_read(map);
+
+        if (!node.started_with)
+                mr_tree_set_string(map, MR_NODE_KEY(started_with), node.fact.fingerprint);
+        mr_tree_set_string(map, MR_NODE_KEY(fact.fingerprint), fingerprint);
+}
 
 const char *mr_node_state_name(MrNodeState state) {
         return state_names[state];
@@ -46,32 +96,11 @@ void facts_add_node(MrFacts *facts, const char *node, const MrTree *observed) {
 }
 
 static MrNodeFact decode(const MrFacts *facts, const char *name, const MrTree *observed) {
-        int state = mr_node_state_from_name(mr_tree_get_string(observed, "state"));
+        MrNodeFact fact = mr_node_read(observed).fact;
 
-        return (MrNodeFact){
-                .node = name,
-                .state = state < 0 ? MR_NODE_ABSENT : (MrNodeState) state,
-                .since = mr_tree_get_int(observed, "since", 0),
-                .message = mr_tree_get_string(observed, "message"),
-                .fingerprint = mr_tree_get_string(observed, "fingerprint"),
-                .settings = mr_tree_get(observed, "settings"),
-                .address = mr_tree_get_string(observed, "address"),
-                .machine = mr_tree_get_string(observed, "machine"),
-                .host = mr_tree_get_string(observed, "host"),
-                .learned = mr_tree_get(observed, "learned"),
-                .where = mr_tree_get_string(observed, "where"),
-                .restarts = mr_tree_get_int(observed, "restarts", 0),
-                .pid = mr_tree_get_int(observed, "pid", 0),
-                .owner = mr_owner_read(facts->arena, mr_tree_get_string(observed, "owner")),
-                .role = mr_tree_get_string(observed, "role"),
-                .version = mr_tree_get_string(observed, "version"),
-                .unresized = mr_tree_get_string(observed, "unresized"),
-                .object = mr_tree_get(observed, "object"),
-                .is_cached = mr_tree_get_bool(observed, "cached", false),
-                .moved = mr_tree_get_int(observed, "moved", 0),
-                .applied = mr_tree_get(observed, "applied"),
-                .order = (int) mr_tree_get_int(observed, "order", 0),
-        };
+        fact.node = name;
+        fact.owner = mr_owner_read(facts->arena, fact.owner);
+        return fact;
 }
 
 const MrNodeFact *mr_facts_node_at(const MrFacts *facts, size_t i) {

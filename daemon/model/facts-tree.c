@@ -13,36 +13,6 @@ const MrResource *facts_resource_at(const MrFacts *facts, size_t i) {
         return i < facts->resources.n ? facts->resources.items[i] : NULL;
 }
 
-/* The map facts_add_node() reads. */
-static MrTree *tree_of_node(const MrNodeFact *node) {
-        MrTree *map = mr_tree_new_map();
-
-        mr_tree_set_string(map, "state", mr_node_state_name(node->state));
-        mr_tree_set_int(map, "since", node->since);
-        mr_tree_set_string(map, "message", node->message);
-        mr_tree_set_string(map, "fingerprint", node->fingerprint);
-        mr_tree_set(map, "settings", node->settings ? mr_tree_copy(node->settings) : NULL);
-        mr_tree_set_string(map, "address", node->address);
-        mr_tree_set_string(map, "machine", node->machine);
-        mr_tree_set_string(map, "host", node->host);
-        mr_tree_set(map, "learned", node->learned ? mr_tree_copy(node->learned) : NULL);
-        mr_tree_set_string(map, "where", node->where);
-        mr_tree_set_int(map, "restarts", node->restarts);
-        mr_tree_set_int(map, "pid", node->pid);
-        mr_tree_set_string(map, "owner", node->owner);
-        mr_tree_set_string(map, "role", node->role);
-        mr_tree_set_string(map, "version", node->version);
-        mr_tree_set_string(map, "unresized", node->unresized);
-        if (node->object)
-                mr_tree_set(map, "object", mr_tree_copy(node->object));
-        mr_tree_set(map, "applied", node->applied ? mr_tree_copy(node->applied) : NULL);
-        mr_tree_set_int(map, "order", node->order);
-        mr_tree_set_int(map, "moved", node->moved);
-        if (node->is_cached)
-                mr_tree_set_bool(map, "cached", true);
-        return map;
-}
-
 MrTree *facts_to_tree(const MrFacts *facts) {
         MrTree *tree = mr_tree_new_map();
 
@@ -58,7 +28,7 @@ MrTree *facts_to_tree(const MrFacts *facts) {
                                    mr_facts_remembered(facts, mr_tree_key(facts->stored, i)));
         MrTree *nodes = mr_tree_need_list(tree, "nodes");
         for (size_t i = 0; i < facts->n_nodes; i++) {
-                MrTree *node = mr_tree_append(nodes, tree_of_node(mr_facts_node_at(facts, i)));
+                MrTree *node = mr_tree_append(nodes, mr_tree_copy(facts->nodes[i].observed));
                 mr_tree_set_string(node, "name", facts->nodes[i].name);
         }
         mr_tree_set(tree, "claims", facts->claims ? mr_tree_copy(facts->claims) : NULL);

@@ -85,3 +85,6 @@ void mr_fact_read(const MrFactField *fields, const MrTree *map, void *fact);
 /* Adds the known members to `map`, and returns it. Trees are shared, so they must not change
  * afterwards. */
 MrTree *mr_fact_write(const MrFactField *fields, const void *fact, MrTree *map);
+/* The key of the member at this offset, which must have a row. It is for a producer that updates
+ * a map in place, and for a scan that reads one member of many facts. */
+const char *mr_fact_key(const MrFactField *fields, size_t offset);

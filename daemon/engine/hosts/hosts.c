@@ -54,7 +54,8 @@ static int add_traits(const Hosts *hosts, MrTree *machines, const MrPairs *homes
                 mr_tree_remove(mr_tree_at(machines, i), "traits");
         RECORD_EACH (one, all) {
                 const char *host = mr_tree_get_string(
-                        mr_tree_get(observer_last(hosts->observer)->nodes, one->id), "host");
+                        mr_tree_get(observer_last(hosts->observer)->nodes, one->id),
+                        MR_NODE_KEY(fact.host));
                 MrTree *machine = host                        ? mr_tree_get(machines, host)
                                   : is_wanted(hosts, one->id) ? machine_of(machines, homes, one->id)
                                                               : NULL;
@@ -126,9 +127,8 @@ static const char *first_running(const Hosts *hosts, const MrTree *machine) {
         const MrTree *nodes = mr_tree_get(machine, "nodes");
 
         for (size_t i = 0; i < mr_tree_size(nodes); i++) {
-                const MrTree *node =
-                        mr_tree_get(observer_last(hosts->observer)->nodes, mr_tree_key(nodes, i));
-                if (gates_is_up(mr_node_state_from_name(mr_tree_get_string(node, "state"))))
+                MrObservedNode node = observer_node_by_key(hosts->observer, mr_tree_key(nodes, i));
+                if (gates_is_up(node.fact.state))
                         return mr_tree_key(nodes, i);
         }
         return NULL;

@@ -22,9 +22,8 @@ static TrackedList owners_on(const Hosts *hosts, const char *machine) {
         TrackedList owners = {};
 
         for (size_t i = 0; i < mr_tree_size(nodes); i++) {
-                const char *key = mr_tree_get_string(
-                        mr_tree_get(observer_last(hosts->observer)->nodes, mr_tree_key(nodes, i)),
-                        "owner");
+                const char *key =
+                        observer_node_by_key(hosts->observer, mr_tree_key(nodes, i)).fact.owner;
                 Tracked *owner = key ? tracked_list_find(cache_resources(hosts->cache), key) : NULL;
                 if (owner && !tracked_list_find(&owners, key))
                         tracked_list_add(&owners, owner);
@@ -105,9 +104,9 @@ void hosts_add_stop_waits(const Hosts *hosts, const char *machine, MrTree *waits
                         const char *node = mr_tree_get_string(step, "node");
                         if (!mr_streq(mr_tree_get_string(step, "verb"), "stop"))
                                 continue;
-                        const MrTree *seen = observer_node(
+                        MrObservedNode seen = observer_node(
                                 hosts->observer, mr_tree_get_string(step, "namespace"), node);
-                        if (mr_streq(mr_tree_get_string(seen, "host"), machine))
+                        if (mr_streq(seen.fact.host, machine))
                                 mr_tree_set_string(waits, node, mr_tree_get_string(step, "waits"));
                 }
         free(owners.items);

@@ -97,7 +97,7 @@ int engine_move(Engine *engine, const char *ns, const char *node, const char *ho
         if (!machine || mr_tree_get_bool(machine, "unlisted", false))
                 return mr_fail(err, MR_INVALID, NULL,
                                "there is no Host %.64s; see 'millctl get hosts'", host);
-        if (!observer_node(engine->observer, ns, node))
+        if (!observer_has_node(engine->observer, ns, node))
                 return mr_fail(err, MR_INVALID, NULL, "there is no node %.64s in namespace %s",
                                node, ns);
         return requests_submit(engine->requests, MR_RECORD_MOVE, ns, node, host, err);

@@ -221,7 +221,17 @@ MrTree *observer_machines(const Observer *observer) {
         return mr_tree_get(observer->observation.host, "machines");
 }
 
-const MrTree *observer_node(const Observer *observer, const char *ns, const char *node) {
+MrObservedNode observer_node_by_key(const Observer *observer, const char *key) {
+        return mr_node_read(mr_tree_get(observer->observation.nodes, key));
+}
+
+MrObservedNode observer_node(const Observer *observer, const char *ns, const char *node) {
+        _cleanup_free_ char *name = mr_strf("%s/%s", ns, node);
+
+        return observer_node_by_key(observer, name);
+}
+
+bool observer_has_node(const Observer *observer, const char *ns, const char *node) {
         _cleanup_free_ char *name = mr_strf("%s/%s", ns, node);
 
         return mr_tree_get(observer->observation.nodes, name);

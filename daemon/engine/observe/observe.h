@@ -8,6 +8,7 @@
 
 #include "claim-fact.h"
 #include "engine/args.h"
+#include "node-fact.h"
 
 typedef struct Observer Observer;
 
@@ -46,8 +47,11 @@ MrPlatform *observer_platform(const Observer *observer);
 const MrObservation *observer_last(const Observer *observer);
 /* Map: name → facts of the machine. NULL on a platform without Hosts. */
 MrTree *observer_machines(const Observer *observer);
-/* The last observation of a node, or NULL if it is absent. */
-const MrTree *observer_node(const Observer *observer, const char *ns, const char *node);
+/* The last observation of a node. `key` is "NS/NODE". */
+MrObservedNode observer_node_by_key(const Observer *observer, const char *key);
+MrObservedNode observer_node(const Observer *observer, const char *ns, const char *node);
+/* Decodes nothing, so a pass may ask it about all clusters. */
+bool observer_has_node(const Observer *observer, const char *ns, const char *node);
 /* The last observation of a claim. */
 MrClaimFact observer_claim(const Observer *observer, const char *ns, const char *claim);
 /* Iterates over the claims with data of this resource. Start with *cursor 0. */

@@ -20,7 +20,7 @@ static bool has_node_without_owner(const NodeRecords *records, const MrResource 
 
         for (size_t i = mr_tree_place(nodes, prefix);
              i < mr_tree_size(nodes) && mr_starts_with(mr_tree_key(nodes, i), prefix); i++)
-                if (!mr_tree_get_string(mr_tree_at(nodes, i), "owner"))
+                if (!mr_node_read(mr_tree_at(nodes, i)).fact.owner)
                         return true;
         return false;
 }
@@ -73,11 +73,11 @@ static const char *unseen_node(const NodeRecords *records, const MrResource *res
 
         for (size_t i = mr_tree_place(nodes, prefix);
              i < mr_tree_size(nodes) && mr_starts_with(mr_tree_key(nodes, i), prefix); i++) {
-                const MrTree *node = mr_tree_at(nodes, i);
-                const char *owner = mr_tree_get_string(node, "owner");
-                if (mr_node_state_from_name(mr_tree_get_string(node, "state")) == MR_NODE_UNKNOWN &&
+                MrObservedNode node = mr_node_read(mr_tree_at(nodes, i));
+                const char *owner = node.fact.owner;
+                if (node.fact.state == MR_NODE_UNKNOWN &&
                     (!owner || mr_streq(owner, desire->owner)))
-                        return mr_tree_get_string(node, "message");
+                        return node.fact.message;
         }
         return NULL;
 }

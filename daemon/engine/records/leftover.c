@@ -20,7 +20,7 @@ int records_is_gone(const NodeRecords *records, const char *ns, const char *node
         if (observer_seen(records->observer) == 0)
                 return mr_fail(err, MR_TRANSIENT, NULL,
                                "the storage of %s has not been observed yet; try again", node);
-        if (observer_node(records->observer, ns, node))
+        if (observer_has_node(records->observer, ns, node))
                 return 0;
         TRACKED_EACH (tracked, cache_resources(records->cache)) {
                 if (may_have_unknown_nodes(tracked, ns))

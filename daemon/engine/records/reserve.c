@@ -35,12 +35,12 @@ static int refuse(const char *node, const char *name, MrClaimFact fullest, MrErr
 /* A disk with room keeps its reserve, which it might not get back. */
 static int choose(NodeRecords *records, const char *ns, const char *node, MrManifests *out,
                   MrError *err) {
-        const MrTree *claims = observer_last(records->observer)->claims,
-                     *seen = observer_node(records->observer, ns, node);
+        const MrTree *claims = observer_last(records->observer)->claims;
+        MrObservedNode seen = observer_node(records->observer, ns, node);
         MrClaimFact fullest = {};
         const char *fullest_name = NULL;
 
-        if (!seen)
+        if (!seen.is_seen)
                 return mr_fail(err, MR_INVALID, NULL,
                                "namespace %s has no node %.100s; 'millctl describe' lists them", ns,
                                node);
@@ -56,9 +56,7 @@ static int choose(NodeRecords *records, const char *ns, const char *node, MrMani
                 if (mr_space_fill(claim.space) >= MR_FILL_NEARLY_FULL &&
                     mr_number_or(claim.reserve, 0) > 0)
                         add_reserve(claim,
-                                    (MrManifest){.ns = ns,
-                                                 .name = name,
-                                                 .machine = mr_tree_get_string(seen, "host")},
+                                    (MrManifest){.ns = ns, .name = name, .machine = seen.fact.host},
                                     out);
         }
         return mr_manifests_size(out) > 0 ? 0 : refuse(node, fullest_name, fullest, err);

@@ -9,9 +9,6 @@
 
 #define VERSION_KEY "version"
 
-/* The fingerprint that a node really started with, kept next to the adopted one. */
-#define STARTED_KEY "started"
-
 /* Two builds of one version may generate different output, too. */
 static char *own_version(void) {
         return mr_strf(MILLRACE_VERSION "+%s", build_id());
@@ -70,10 +67,8 @@ void records_end_upgrade(NodeRecords *records) {
         (void) store_remember(records->args->store, VERSION_KEY, own, NULL);
 }
 
-static const char *started_with(const MrTree *node) {
-        const char *started = mr_tree_get_string(node, STARTED_KEY);
-
-        return started ? started : mr_tree_get_string(node, "fingerprint");
+static const char *started_with(MrObservedNode node) {
+        return node.started_with ?: node.fact.fingerprint;
 }
 
 /* If the platform can store the fingerprint, this repeats until an observation shows it. */
@@ -83,8 +78,7 @@ static void count_as(NodeRecords *records, const char *name, const char *fingerp
         size_t n = strcspn(name, "/");
         _cleanup_free_ char *ns = mr_strndup(name, n);
 
-        mr_tree_set_string(node, STARTED_KEY, started_with(node));
-        mr_tree_set_string(node, "fingerprint", fingerprint);
+        mr_node_count_as(node, fingerprint);
         if (ops->count_as)
                 ops->count_as(observer_platform(records->observer), ns, name + n + 1, fingerprint);
 }
@@ -95,8 +89,7 @@ void records_count_nodes(NodeRecords *records) {
 
         (void) store_records(records->args->store, (RecordQuery){MR_RECORD_COUNTS}, &all, NULL);
         RECORD_EACH (one, all) {
-                const char *runs =
-                        started_with(mr_tree_get(observer_last(records->observer)->nodes, one->id));
+                const char *runs = started_with(observer_node_by_key(records->observer, one->id));
                 if (runs && mr_starts_with(one->value, runs) && one->value[strlen(runs)] == ' ')
                         count_as(records, one->id, one->value + strlen(runs) + 1);
         }
@@ -109,9 +102,9 @@ static int inherit_node(NodeRecords *records, const MrNodeWanted *wanted, const 
 
         if (!fact || !fact->fingerprint || mr_streq(fact->fingerprint, wanted->fingerprint))
                 return 0;
-        _cleanup_free_ char *text = mr_strf(
-                "%s %s", started_with(mr_tree_get(observer_last(records->observer)->nodes, name)),
-                wanted->fingerprint);
+        _cleanup_free_ char *text =
+                mr_strf("%s %s", started_with(observer_node_by_key(records->observer, name)),
+                        wanted->fingerprint);
         int r = store_record_set(records->args->store, MR_RECORD_COUNTS, wanted->ns, wanted->node,
                                  text, err);
         if (r < 0)

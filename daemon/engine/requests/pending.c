@@ -30,7 +30,7 @@ void requests_forget(Tracked *tracked) {
 
 /* Identifies the node's pod, which changes with each restart. NULL: no pod. */
 static const char *run_of(const Requests *requests, const char *ns, const char *node) {
-        return mr_tree_get_string(observer_node(requests->observer, ns, node), "run");
+        return observer_node(requests->observer, ns, node).run;
 }
 
 static const MrTree *find(const MrTree *list, const char *action, const char *node) {

@@ -50,10 +50,10 @@ static char *key_of(const Trigger *trigger, const char *annotation) {
 static int discard(const Trigger *trigger, MrError *err) {
         static const char reason[] = "the annotation " ANNOTATION_DISCARD;
         Requests *requests = trigger->requests;
-        const MrTree *node = observer_node(requests->observer, trigger->ns, trigger->node);
+        MrObservedNode node = observer_node(requests->observer, trigger->ns, trigger->node);
 
         int r = requests_discard(requests, trigger->ns, trigger->node, reason, err);
-        if (r < 0 || mr_streq(mr_tree_get_string(node, "state"), "running"))
+        if (r < 0 || node.fact.state == MR_NODE_RUNNING)
                 return r;
         r = records_has_data(requests->records, trigger->ns, trigger->node, true, err);
         return r <= 0 ? r
@@ -110,11 +110,10 @@ static void withdraw_removed(Requests *requests, MrTree *take_list) {
                 const MrTree *old = mr_tree_at(requests->pod_requests, i);
                 const char *ns = mr_tree_get_string(old, "ns"),
                            *name = mr_tree_get_string(old, "node");
-                const MrTree *node = observer_node(requests->observer, ns, name);
+                MrObservedNode node = observer_node(requests->observer, ns, name);
                 if (!mr_tree_element(take_list, "key", mr_tree_get_string(old, "key")) &&
-                    mr_streq(mr_tree_get_string(node, "run"), mr_tree_get_string(old, "uid")) &&
-                    !mr_streq(mr_tree_get_string(node, "state"),
-                              mr_node_state_name(MR_NODE_STOPPING)))
+                    mr_streq(node.run, mr_tree_get_string(old, "uid")) &&
+                    node.fact.state != MR_NODE_STOPPING)
                         (void) requests_withdraw_annotation(
                                 requests, mr_tree_get_string(old, "annotation"), ns, name, NULL);
         }

@@ -301,7 +301,7 @@ static MrTree *unknown_owners(const Review *review) {
         MrTree *owners = mr_tree_new_map();
 
         for (size_t i = 0; i < mr_tree_size(nodes); i++) {
-                const char *owner = mr_tree_get_string(mr_tree_at(nodes, i), "owner");
+                const char *owner = mr_node_read(mr_tree_at(nodes, i)).fact.owner;
                 if (owner && !cache_get_key(review->cache, owner))
                         mr_tree_set(owners, owner, NULL);
         }

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "node-fact.h"
 #include "observe.h"
 #include "state.h"
 
@@ -69,37 +70,41 @@ static const char *refusal_of(const Seen *seen, const char *ns, const char *set)
         return message;
 }
 
+/* What only a pod can tell. */
+static MrNodeFact fact_of_pod(const Seen *seen, const Object *set, const Object *pod) {
+        return (MrNodeFact){
+                .fingerprint = running_fingerprint(seen, set, pod),
+                .since = mr_tree_get_int(pod->state, "since", 0),
+                .restarts = mr_tree_get_int(pod->state, "restarts", 0),
+                .moved = mr_tree_get_int(pod->state, "moved", 0),
+                .message = mr_tree_get_string(pod->state, "message"),
+                .address = mr_tree_get_string(pod->state, "address"),
+                .machine = mr_tree_get_string(pod->state, "machine"),
+                .version = mr_tree_get_string(pod->state, "version"),
+                .unresized = mr_tree_get_string(pod->state, "unresized"),
+                .learned = mr_tree_get(pod->state, "learned"),
+                .settings = mr_tree_get(pod->state, "settings"),
+                .object = mr_tree_get(pod->state, "object"),
+        };
+}
+
 /* Either `set` or `pod` may be NULL. */
 static void add_node(Seen *seen, const char *ns, const char *name, const Object *set,
                      const Object *pod) {
         const Object *any = set ? set : pod;
-        MrTree *node = mr_tree_set(seen->out->nodes, seen_key(seen, ns, name), mr_tree_new_map());
+        MrNodeFact fact = pod ? fact_of_pod(seen, set, pod)
+                              : (MrNodeFact){.message = refusal_of(seen, ns, name)};
 
-        mr_tree_set_string(node, "state", mr_node_state_name(node_state(set, pod)));
-        mr_tree_set_string(node, "owner", seen_owner_of(seen, any, name));
-        copy_field(node, "role", any->state, "role");
-        copy_field(node, "order", any->state, "order");
-        mr_tree_set_string(node, "where", mr_arena_strf(seen->arena, "pod %s-0", name));
-        if (set)
-                copy_field(node, "applied", set->state, "settings");
-        if (!pod) {
-                mr_tree_set_string(node, "message", refusal_of(seen, ns, name));
-                return;
-        }
-        mr_tree_set_string(node, "run", pod->uid);
-        copy_field(node, "since", pod->state, "since");
-        copy_field(node, "message", pod->state, "message");
-        copy_field(node, "restarts", pod->state, "restarts");
-        copy_field(node, "address", pod->state, "address");
-        copy_field(node, "machine", pod->state, "machine");
-        copy_field(node, "moved", pod->state, "moved");
-        copy_field(node, "learned", pod->state, "learned");
-        copy_field(node, "settings", pod->state, "settings");
-        copy_field(node, "version", pod->state, "version");
-        copy_field(node, "unresized", pod->state, "unresized");
-        mr_tree_set_string(node, "fingerprint", running_fingerprint(seen, set, pod));
-        mr_tree_set(node, "object", mr_tree_share(mr_tree_get(pod->state, "object")));
-        add_pod(seen, name, pod);
+        fact.state = node_state(set, pod);
+        fact.owner = seen_owner_of(seen, any, name);
+        fact.role = mr_tree_get_string(any->state, "role");
+        fact.order = (int) mr_tree_get_int(any->state, "order", 0);
+        fact.where = mr_arena_strf(seen->arena, "pod %s-0", name);
+        fact.applied = set ? mr_tree_get(set->state, "settings") : NULL;
+        mr_tree_set(seen->out->nodes, seen_key(seen, ns, name),
+                    mr_node_write(&(MrObservedNode){.fact = fact, .run = pod ? pod->uid : NULL}));
+        if (pod)
+                add_pod(seen, name, pod);
 }
 
 /* Admission writes a digest, or for a missing tag its place in the project's repository. */

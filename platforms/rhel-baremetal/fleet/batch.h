@@ -18,5 +18,9 @@ MrTree *batch_of_actions(const MrAction *actions, size_t n, int64_t protocol);
 int protocol_agree(const MrTree *observed, int64_t *ret, MrError *err) _must_check_;
 /* Fails if the reply lacks a section. */
 int answer_check(const MrTree *observed, MrError *err) _must_check_;
-/* `observed` is consumed. */
+/* Converts all of a reply but its nodes. */
+int answer_objects(const MrTree *observed, MrObservation *ret, MrError *err) _must_check_;
+/* Converts one node of a reply, and returns its "NS/NODE". NULL beyond the last. */
+const char *answer_node(MrArena *arena, const MrTree *observed, size_t i, MrNodeFact *ret);
+/* Both, for a single host. `observed` is consumed. */
 int observation_of_host(MrTree *take_observed, MrObservation *ret, MrError *err) _must_check_;

@@ -7,6 +7,7 @@
 #include "aside.h"
 #include "batch.h"
 #include "claim-fact.h"
+#include "node-fact.h"
 #include "rhel-baremetal/names.h"
 #include "str.h"
 
@@ -162,7 +163,7 @@ static int64_t heap_of(const MrTree *options) {
 }
 
 /* Records the room that a node takes on its machine. */
-static void add_resident(const Merge *merge, const char *key, const MrTree *node) {
+static void add_resident(const Merge *merge, const char *key, const char *role) {
         const char *slash = strchr(key, '/');
         const char *ns = mr_arena_strndup(merge->arena, key, (size_t) (slash - key));
         const MrManifest *unit =
@@ -172,66 +173,63 @@ static void add_resident(const Merge *merge, const char *key, const MrTree *node
         MrTree *resident = mr_tree_need_map(mr_tree_get(merge->facts, "nodes"), key);
         int64_t request = mr_tree_get_int(properties, "memory_request", 0);
 
-        mr_tree_set_string(resident, "role", mr_tree_get_string(node, "role"));
+        mr_tree_set_string(resident, "role", role);
         mr_tree_set_int(resident, "memory",
                         request > 0 ? request : heap_of(mr_tree_get(properties, "jvm_options")));
 }
 
-static void set_unknown(MrTree *node, int64_t since, const char *why) {
-        mr_tree_set_string(node, "state", mr_node_state_name(MR_NODE_UNKNOWN));
-        mr_tree_set_int(node, "since", since);
-        mr_tree_set_string(node, "message", why);
+static void set_unknown(MrNodeFact *node, int64_t since, const char *why) {
+        node->state = MR_NODE_UNKNOWN;
+        node->since = since;
+        node->message = why;
 }
 
 /* hostd advises commands for its own machine, and the user is on the daemon's. */
-static void redirect_advice(const Merge *merge, const char *key, MrTree *node) {
-        const char *message = mr_tree_get_string(node, "message"), *name = strchr(key, '/') + 1,
+static void redirect_advice(const Merge *merge, const char *key, MrNodeFact *node) {
+        const char *message = node->message, *name = strchr(key, '/') + 1,
                    *journal = message ? strstr(message, "; see: journalctl -u ") : NULL;
         const int n_ns = mr_starts_with(key, "default/") ? 0 : (int) (name - key - 1);
 
         if (journal)
-                mr_tree_set_string(node, "message",
-                                   mr_arena_strf(merge->arena, "%.*s; see: millctl logs %s%s%.*s",
-                                                 (int) (journal - message), message, name,
-                                                 n_ns > 0 ? " -n " : "", n_ns, key));
+                node->message = mr_arena_strf(merge->arena, "%.*s; see: millctl logs %s%s%.*s",
+                                              (int) (journal - message), message, name,
+                                              n_ns > 0 ? " -n " : "", n_ns, key);
         else if (message && strstr(message, "; see: "))
-                mr_tree_set_string(node, "message",
-                                   mr_arena_strf(merge->arena, "%s, on host %s", message,
-                                                 merge->machine->name));
+                node->message = mr_arena_strf(merge->arena, "%s, on host %s", message,
+                                              merge->machine->name);
 }
 
-static void merge_node(const Merge *merge, const char *key, const MrTree *seen) {
+static void merge_node(const Merge *merge, const char *key, MrNodeFact node) {
         const Machine *machine = merge->machine;
-        MrTree *node =
-                mr_tree_set(merge->out->nodes, key, seen ? mr_tree_copy(seen) : mr_tree_new_map());
-        int64_t since = mr_tree_get_int(node, "since", 0);
 
-        mr_tree_set_string(node, "host", machine->name);
-        mr_tree_set_string(node, "address", mr_tree_get_string(merge->facts, "address"));
-        if (machine->is_cached)
-                mr_tree_set_bool(node, "cached", true);
+        node.host = machine->name;
+        node.address = mr_tree_get_string(merge->facts, "address") ?: node.address;
+        node.is_cached = machine->is_cached;
         if (!machine->is_local)
-                redirect_advice(merge, key, node);
+                redirect_advice(merge, key, &node);
         if (machine->offline)
-                set_unknown(node, machine->offline_since,
+                set_unknown(&node, machine->offline_since,
                             mr_arena_strf(merge->arena, "host %s is offline: %s", machine->name,
                                           machine->offline));
-        else if (since > 0)
-                mr_tree_set_int(node, "since", since - machine->clock_sec);
-        add_resident(merge, key, node);
+        else if (node.since > 0)
+                node.since -= machine->clock_sec;
+        mr_tree_set(merge->out->nodes, key, mr_node_write(&(MrObservedNode){.fact = node}));
+        add_resident(merge, key, node.role);
 }
 
 /* Neither copy is touched until an administrator has removed one. */
 static void note_twin(const Merge *merge, const char *key) {
-        MrTree *first = mr_tree_get(merge->out->nodes, key);
+        MrObservedNode first = mr_node_read(mr_tree_get(merge->out->nodes, key));
 
         mr_tree_set_bool(merge->twins, key, true);
-        if (first && !merge->machine->offline && !mr_tree_get(merge->facts, "replaced_by"))
-                set_unknown(first, 0,
-                            mr_arena_strf(merge->arena,
-                                          "it exists on the hosts %s and %s; remove its unit and "
-                                          "storage from one of them",
-                                          mr_tree_get_string(first, "host"), merge->machine->name));
+        if (!first.is_seen || merge->machine->offline || mr_tree_get(merge->facts, "replaced_by"))
+                return;
+        set_unknown(&first.fact, 0,
+                    mr_arena_strf(merge->arena,
+                                  "it exists on the hosts %s and %s; remove its unit and "
+                                  "storage from one of them",
+                                  first.fact.host, merge->machine->name));
+        mr_tree_set(merge->out->nodes, key, mr_node_write(&first));
 }
 
 /* A successor gets the claims of a node before it gets the unit. */
@@ -249,21 +247,22 @@ static void note_twins_of_claims(const Merge *merge) {
 }
 
 static void add_nodes(const Merge *merge) {
-        const MrTree *nodes = merge->part.nodes,
+        const MrTree *answer = merge->machine->answer,
                      *listed = mr_tree_find(merge->machine->document, "status.nodes", false);
+        const char *key;
+        MrNodeFact node;
 
         note_twins_of_claims(merge);
-        for (size_t i = 0; i < mr_tree_size(nodes); i++) {
-                const char *key = mr_tree_key(nodes, i);
+        for (size_t i = 0; (key = answer_node(merge->arena, answer, i, &node)); i++) {
                 if (mr_tree_get(merge->out->nodes, key))
                         note_twin(merge, key);
                 if (!mr_tree_get(merge->twins, key))
-                        merge_node(merge, key, mr_tree_at(nodes, i));
+                        merge_node(merge, key, node);
         }
-        for (size_t i = 0; !nodes && i < mr_tree_size(listed); i++) {
-                const char *key = mr_tree_string(mr_tree_at(listed, i));
+        for (size_t i = 0; !answer && i < mr_tree_size(listed); i++) {
+                key = mr_tree_string(mr_tree_at(listed, i));
                 if (key && strchr(key, '/') && !mr_tree_get(merge->out->nodes, key))
-                        merge_node(merge, key, NULL);
+                        merge_node(merge, key, (MrNodeFact){.state = MR_NODE_UNKNOWN});
         }
 }
 
@@ -322,8 +321,7 @@ static void add_machine(MrArena *arena, Machine machine, const char *successor,
         _cleanup_error_ MrError err = {};
         Merge merge = {.arena = arena, .machine = &machine, .twins = twins, .out = out};
 
-        if (machine.answer &&
-            observation_of_host(mr_tree_share(machine.answer), &merge.part, &err) < 0) {
+        if (machine.answer && answer_objects(machine.answer, &merge.part, &err) < 0) {
                 machine.answer = NULL;
                 machine.offline = err.message;
         }

@@ -6,6 +6,7 @@
 
 #include "aside.h"
 #include "claim-fact.h"
+#include "node-fact.h"
 #include "owner.h"
 #include "rhel-baremetal/lower/lower.h"
 #include "rhel-baremetal/names.h"
@@ -74,45 +75,47 @@ static void add_unit(Seen *seen, const MrTree *instance, const char *ns, const c
                                            });
 }
 
-static void add_node(Seen *seen, const MrTree *instance, const char *name, const char *key,
-                     const char *owner) {
-        static const char *const copied[] = {"state", "since", "message", "restarts", "pid"};
-        const MrTree *running = mr_tree_get(instance, "running"), *host = seen->out->host,
-                     *unit = mr_tree_get(instance, "unit");
-        const char *address = mr_tree_get_string(host, "address");
-        MrTree *node = mr_tree_need_map(seen->out->nodes, key);
+const char *answer_node(MrArena *arena, const MrTree *observed, size_t i, MrNodeFact *ret) {
+        const MrTree *instances = mr_tree_get(observed, "instances"),
+                     *instance = mr_tree_at(instances, i),
+                     *running = mr_tree_get(instance, "running"),
+                     *unit = mr_tree_get(instance, "unit"), *host = mr_tree_get(observed, "host");
+        const char *class = mr_tree_get_string(instance, "class"), *ns, *node;
+        int state = mr_node_state_from_name(mr_tree_get_string(instance, "state"));
 
-        for (size_t i = 0; i < MR_ELEMENTS(copied); i++) {
-                const MrTree *value = mr_tree_get(instance, copied[i]);
-                if (value)
-                        mr_tree_set(node, copied[i], mr_tree_copy(value));
-        }
-        mr_tree_set_string(node, "fingerprint", mr_tree_get_string(running, "fingerprint"));
-        if (mr_tree_get(running, "settings"))
-                mr_tree_set(node, "settings", mr_tree_share(mr_tree_get(running, "settings")));
-        mr_tree_set_string(node, "address", address ? address : mr_tree_get_string(host, "fqdn"));
-        mr_tree_set_string(node, "where",
-                           mr_arena_strf(seen->arena, "%s@%s.service",
-                                         mr_tree_get_string(instance, "class"), name));
-        mr_tree_set_string(node, "owner", owner);
-        mr_tree_set_string(node, "role", mr_tree_get_string(instance, "class"));
-        mr_tree_set_string(node, "version", mr_tree_get_string(running, "version"));
-        mr_tree_set_int(node, "order", mr_tree_get_int(unit, "order", 0));
-        if (mr_tree_get(unit, "settings"))
-                mr_tree_set(node, "applied", mr_tree_share(mr_tree_get(unit, "settings")));
-        const MrTree *port = mr_tree_at(mr_tree_get(unit, "ready_ports"), 0);
-        if (port)
-                mr_tree_set(mr_tree_need_map(seen->out->host, "first_ports"), key,
-                            mr_tree_copy(port));
+        if (!instance)
+                return NULL;
+        *ret = (MrNodeFact){
+                .state = state < 0 ? MR_NODE_UNKNOWN : (MrNodeState) state,
+                .since = mr_tree_get_int(instance, "since", 0),
+                .message = mr_tree_get_string(instance, "message"),
+                .restarts = mr_tree_get_int(instance, "restarts", 0),
+                .pid = mr_tree_get_int(instance, "pid", 0),
+                .fingerprint = mr_tree_get_string(running, "fingerprint"),
+                .settings = mr_tree_get(running, "settings"),
+                .version = mr_tree_get_string(running, "version"),
+                .address = mr_tree_get_string(host, "address") ?: mr_tree_get_string(host, "fqdn"),
+                .where = mr_arena_strf(arena, "%s@%s.service", class, mr_tree_key(instances, i)),
+                .owner = owner_of(&(Seen){.arena = arena, .observed = observed}, instance),
+                .role = class,
+                .order = (int) mr_tree_get_int(unit, "order", 0),
+                .applied = mr_tree_get(unit, "settings"),
+        };
+        instance_split(arena, mr_tree_key(instances, i), &ns, &node);
+        return mr_arena_strf(arena, "%s/%s", ns, node);
 }
 
 static void add_instance(Seen *seen, const char *name, const MrTree *instance) {
         const char *ns, *node, *owner = owner_of(seen, instance);
+        const MrTree *port =
+                mr_tree_at(mr_tree_get(mr_tree_get(instance, "unit"), "ready_ports"), 0);
 
         instance_split(seen->arena, name, &ns, &node);
         add_files(seen, instance, ns, node, owner);
         add_unit(seen, instance, ns, node, owner);
-        add_node(seen, instance, name, mr_arena_strf(seen->arena, "%s/%s", ns, node), owner);
+        if (port)
+                mr_tree_set(mr_tree_need_map(seen->out->host, "first_ports"),
+                            mr_arena_strf(seen->arena, "%s/%s", ns, node), mr_tree_copy(port));
 }
 
 /* The node whose unit, or whose running process, has the claim among its volumes; NULL: none. */
@@ -330,8 +333,7 @@ int answer_check(const MrTree *observed, MrError *err) {
         return 0;
 }
 
-int observation_of_host(MrTree *take_observed, MrObservation *ret, MrError *err) {
-        _cleanup_(mr_tree_freep) MrTree *observed = take_observed;
+int answer_objects(const MrTree *observed, MrObservation *ret, MrError *err) {
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
         const MrTree *instances = mr_tree_get(observed, "instances"),
                      *claims = mr_tree_get(observed, "claims");
@@ -354,4 +356,16 @@ int observation_of_host(MrTree *take_observed, MrObservation *ret, MrError *err)
         add_artifacts(&seen);
         add_set_aside(&seen);
         return 0;
+}
+
+int observation_of_host(MrTree *take_observed, MrObservation *ret, MrError *err) {
+        _cleanup_(mr_tree_freep) MrTree *observed = take_observed;
+        _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
+        MrObservedNode node = {};
+        const char *key;
+        int r = answer_objects(observed, ret, err);
+
+        for (size_t i = 0; r >= 0 && (key = answer_node(arena, observed, i, &node.fact)); i++)
+                mr_tree_set(ret->nodes, key, mr_node_write(&node));
+        return r;
 }

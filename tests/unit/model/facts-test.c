@@ -102,7 +102,7 @@ static void nodes_as_they_were_observed(void **state _unused_) {
         assert_string_equal(node->where, "u");
         assert_int_equal(node->restarts, 2);
         assert_int_equal(node->pid, 3);
-        assert_int_equal(mr_facts_node(facts, "o")->state, MR_NODE_ABSENT);
+        assert_int_equal(mr_facts_node(facts, "o")->state, MR_NODE_UNKNOWN);
         assert_null(mr_facts_node(facts, "p"));
         assert_non_null(mr_facts_node_at(facts, 1));
         assert_null(mr_facts_node_at(facts, 2));

@@ -64,7 +64,7 @@ bool engine_is_removed(Engine *engine, const char *ns, const char *node);
 /* What hostd.yaml lists on each host: maps {host, software, version, state}. Without Host resources
  * they have no `host`. */
 int engine_list_distributions(Engine *engine, MrTree **ret, MrError *err) _must_check_;
-/* The data that is set aside: the maps of MR_ASIDE_FACT, each with its `node`. */
+/* The data that is set aside: the maps of MrEnvironment.aside, each with its `node`. */
 int engine_list_aside(Engine *engine, const char *ns, MrTree **ret, MrError *err) _must_check_;
 /* Brings back what `name` stands for: an id, a deleted cluster, a node or a claim. After a
  * successful call `done` is called once, with {items}. */

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "environment.h"
 #include "facts.h"
 #include "part.h"
 
@@ -49,5 +50,6 @@ struct MrFacts {
         size_t first_claim; /* of the namespace */
         SeenClaims *decoded;
         const MrTree *host;
+        MrEnvironment environment;
         struct CertificateMemo *memo;
 };

@@ -219,10 +219,6 @@ void facts_take_system(MrFacts *facts, MrTree *take_view) {
         facts_set_view(facts, MR_SYSTEM_VIEW, take_view);
 }
 
-void facts_set_host(MrFacts *facts, const MrTree *host) {
-        facts->host = host;
-}
-
 void facts_remember(MrFacts *facts, const char *key, const char *value) {
         mr_pairs_set(facts->arena, &facts->remembered, mr_arena_strdup(facts->arena, key),
                      mr_arena_strdup(facts->arena, value));
@@ -366,16 +362,6 @@ MrEntityFact mr_facts_entity(const MrFacts *facts, const char *kind, const char 
         return (MrEntityFact){.found = mr_tree_get(entity, "found"),
                               .unknown = mr_tree_get_string(entity ? entity : view, "unknown"),
                               .owner = mr_tree_get_string(entity, "owner")};
-}
-
-const MrTree *mr_facts_host(const MrFacts *facts) {
-        return facts->host;
-}
-
-const char *mr_facts_domain(const MrFacts *facts) {
-        const char *domain = mr_tree_get_string(facts->host, "domain");
-
-        return domain ? domain : "cluster.local";
 }
 
 void facts_set_certificate_memo(MrFacts *facts, struct CertificateMemo *memo) {

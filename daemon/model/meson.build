@@ -11,6 +11,7 @@ library_sources += files(
   'fact-list.c',
   'fact-table.c',
   'facts-claims.c',
+  'facts-environment.c',
   'facts-nodes.c',
   'facts-stored.c',
   'facts-tree.c',

@@ -3,6 +3,7 @@
 /* Only what the disk shows to be empty is deleted unasked. A platform either sets other data aside
  * when it removes a claim, or it reads the claim first. MrClaimFact says which. */
 
+#include "claim-fact.h"
 #include "part.h"
 
 /* Asks the platform to read a claim that no process uses, with the settings of a wanted node. Ask
@@ -22,12 +23,19 @@ void mr_parts_judge_claim(MrParts *parts, const char *claim, const char *waits);
 /* `parts` may be NULL. */
 MrClaimVerdict mr_parts_claim_verdict(const MrParts *parts, const char *claim);
 
-/* A host fact: the list of the data that is set aside. Each map has id, name, ns, claim, cluster,
- * role, identity, since, until and path, and may have used, device and host. With `with_cluster` it
- * went with its deleted cluster, whose claims all have this id. */
-#define MR_ASIDE_FACT "aside"
-/* A host fact: true if the list may lack some. */
-#define MR_ASIDE_UNKNOWN_FACT "aside_unknown"
+/* An entry of MrEnvironment.aside. The API shows its map, which also has name, ns, cluster, role
+ * and path, and may have used, device and host. */
+typedef struct MrSetAside {
+        MrIdentity identity;
+        const char *id;
+        const char *claim;
+        bool with_cluster; /* it went with its deleted cluster, whose claims all have this id */
+        MrNumber since;
+        MrNumber until;
+} MrSetAside;
+
+MrSetAside mr_aside_read(const MrTree *map);
+
 /* The kind of a manifest whose body is such a map. Creating it restores the claim, and removing it
  * purges the data. */
 #define MR_ASIDE_KIND "SetAside"

@@ -87,14 +87,14 @@ const MrNodeFact *mr_facts_node_at(const MrFacts *facts, size_t i);
 const MrNodeFact *mr_facts_next_node(const MrFacts *facts, const char *cluster, size_t *cursor);
 /* What a probe found, NULL while nothing is known; see operand.h. */
 const MrTree *mr_facts_view(const MrFacts *facts, const char *probe);
-/* The observed claim, or NULL if it does not exist. The map holds its identity (cluster_id,
+/* For plugins of 0.2; use mr_claim_fact(). NULL, or a map with the identity (cluster_id,
  * node_id, role, quorum, directory_id), its provisioning (requested storage_class, assigned class,
  * selector, ephemeral, size), its path in the process (directory) and its user (node). Flags say
  * that it once held data (prepared), lost the data (lost), or never had a disk (blank). */
 const MrTree *mr_facts_claim(const MrFacts *facts, const char *claim);
 /* Iterates over the claims of the namespace. Start with *cursor 0. Returns NULL at the end. */
 const MrTree *mr_facts_next_claim(const MrFacts *facts, size_t *cursor, const char **ret_name);
-/* A map that describes the host or cluster:
+/* For plugins of 0.2, and a platform's own members; use mr_environment(). The map has:
  * - addresses, memory, cpus, domain
  * - labels: a map; absent if nodes may run on different machines
  * - distributions: maps of software, version, state, message, libs and extra_jars (jar names)

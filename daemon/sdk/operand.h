@@ -47,7 +47,7 @@ typedef struct MrProbes {
 } MrProbes;
 
 /* A node's health, as its operand derives it from facts and views. An entry with the name of a
- * claim says whether that claim may be deleted. */
+ * claim is the form of mr_parts_judge_claim() for plugins of 0.2. */
 typedef struct MrNodeHealth {
         const char *node;       /* NULL: the resource as a whole lacks something */
         bool is_ready;          /* does its work: registered, in sync, in quorum */

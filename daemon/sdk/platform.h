@@ -22,11 +22,11 @@ typedef enum MrAskTarget {
 /* What a platform saw. */
 typedef struct MrObservation {
         MrManifests *found; /* owned by the receiver of the callback */
-        /* map "NS/NODE" → {state, since, message, fingerprint, settings, address, where, restarts,
-         * pid, owner, role, version, applied, moved, run: which pod it is} */
+        /* map "NS/NODE" → see mr_node_write(). The tables of fact-table.h spell the keys of
+         * this map and the next two. */
         MrTree *nodes;
-        MrTree *claims; /* map "NS/CLAIM" → see mr_facts_claim() */
-        MrTree *host;   /* map; see mr_facts_host() */
+        MrTree *claims; /* map "NS/CLAIM" → see mr_claim_write() */
+        MrTree *host;   /* map; see environment.h */
         MrTree *asks; /* objects with request annotations: list of maps {kind, ns, name, uid, node,
                          annotations, target: an MrAskTarget}; may be NULL */
         /* Map: namespace that cannot be observed → reason. Its data may be stale, and no steps run

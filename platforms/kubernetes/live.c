@@ -60,7 +60,7 @@ static void note_unreadable(MrPlatform *platform, MrTree *host) {
         }
         mr_tree_free(platform->unreadable);
         platform->unreadable = all;
-        mr_tree_set(host, MR_UNREADABLE_FACT, mr_tree_share(all));
+        mr_tree_set(host, MR_ENVIRONMENT_KEY(unreadable), mr_tree_share(all));
 }
 
 static void take_last(const MrPlatform *platform, MrObservation *ret) {
@@ -86,7 +86,7 @@ static int on_look(sd_event_source *source, void *userdata) {
         else if (r > 0) {
                 take_last(platform, &observation);
                 observation_update(&platform->cache, platform->host, &observation);
-                mr_tree_set_bool(observation.host, BINDS_FACT, may_bind(platform));
+                mr_tree_set_bool(observation.host, KUBE_KEY(binds), may_bind(platform));
                 note_unreadable(platform, observation.host);
                 observation.unseen = TAKE(unseen);
                 platform->has_observed = true;

@@ -73,12 +73,12 @@ static int check_images(const MrTree *images, MrError *err) {
 
 static void set_switches(const Settings *settings, MrTree *host) {
         if (!settings->has_policies)
-                mr_tree_set_bool(host, "network_policies", false);
+                mr_tree_set_bool(host, KUBE_KEY(network_policies), false);
         if (!settings->has_budgets)
-                mr_tree_set_bool(host, "disruption_budgets", false);
-        mr_tree_set_string(host, "image_pull_policy", settings->pull_policy);
+                mr_tree_set_bool(host, KUBE_KEY(disruption_budgets), false);
+        mr_tree_set_string(host, KUBE_KEY(image_pull_policy), settings->pull_policy);
         for (size_t i = 0; i < settings->pull_secrets.n; i++)
-                mr_tree_append(mr_tree_need_list(host, "image_pull_secrets"),
+                mr_tree_append(mr_tree_need_list(host, KUBE_KEY(image_pull_secrets)),
                                mr_tree_new_string(settings->pull_secrets.items[i]));
 }
 
@@ -92,13 +92,13 @@ static int read_config(const MrTree *config, MrTree *ret_host, MrError *err) {
         if (r < 0)
                 return mr_error_within(err, r, "platform_config");
         if (settings.images)
-                mr_tree_set(ret_host, "images", mr_tree_copy(settings.images));
-        mr_tree_set_string(ret_host, "launcher_image", settings.launcher_image);
-        mr_tree_set_string(ret_host, "builder_image", settings.builder_image);
-        mr_tree_set_string(ret_host, "fetch_image", settings.fetch_image);
-        mr_tree_set_string(ret_host, "domain", settings.domain);
+                mr_tree_set(ret_host, MR_ENVIRONMENT_KEY(images), mr_tree_copy(settings.images));
+        mr_tree_set_string(ret_host, KUBE_KEY(launcher_image), settings.launcher_image);
+        mr_tree_set_string(ret_host, KUBE_KEY(builder_image), settings.builder_image);
+        mr_tree_set_string(ret_host, KUBE_KEY(fetch_image), settings.fetch_image);
+        mr_tree_set_string(ret_host, MR_ENVIRONMENT_KEY(domain), settings.domain);
         set_switches(&settings, ret_host);
-        mr_tree_need_map(ret_host, "services");
+        mr_tree_need_map(ret_host, MR_ENVIRONMENT_KEY(services));
         return 0;
 }
 

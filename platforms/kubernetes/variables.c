@@ -46,7 +46,7 @@ static int read_images(const char *name, const char *software, const char *text,
                        MrError *err) {
         if (!text[strspn(text, " \t\r\n")])
                 return 0;
-        MrTree *images = mr_tree_need_map(ret_host, "images");
+        MrTree *images = mr_tree_need_map(ret_host, MR_ENVIRONMENT_KEY(images));
         return read_list(name, text, mr_tree_need_map(images, software), err);
 }
 
@@ -118,8 +118,8 @@ void variable_note_release(MrTree *host, const char *major, const char *minor) {
 
         if (first <= 0)
                 return;
-        mr_tree_set_bool(host, RELEASE_FACT, first > 1 || second >= 35);
-        mr_tree_set_bool(host, RESIZES_FACT, first > 1 || second >= 33);
+        mr_tree_set_bool(host, KUBE_KEY(tells_labels), first > 1 || second >= 35);
+        mr_tree_set_bool(host, KUBE_KEY(resizes), first > 1 || second >= 33);
 }
 
 /* Parses the lines "major=1" and "minor=34". */
@@ -136,24 +136,33 @@ static int read_release(const char *name, const char *key _unused_, const char *
         return 0;
 }
 
+static int read_domain(const char *name, const char *key _unused_, const char *text,
+                       MrTree *ret_host, MrError *err) {
+        return read_text(name, MR_ENVIRONMENT_KEY(domain), text, ret_host, err);
+}
+
+#define MEMBER(name) offsetof(KubeEnvironment, name)
+
 static const struct {
-        const char *name, *key; /* key: the host fact */
+        const char *name;
+        size_t member; /* of KubeEnvironment; 0 also if `read` needs no key */
         int (*read)(const char *name, const char *key, const char *text, MrTree *ret_host,
                     MrError *err);
 } variables[] = {
-        {"MILLRACE_LAUNCHER_IMAGE", "launcher_image", read_text},
-        {MR_VARIABLE_PREFIX "DEFAULT_BUILDAH_IMAGE", "builder_image", read_text},
-        {MR_VARIABLE_PREFIX "DEFAULT_MAVEN_BUILDER", "fetch_image", read_text},
-        {MR_VARIABLE_PREFIX "NETWORK_POLICY_GENERATION", "network_policies", read_switch},
-        {MR_VARIABLE_PREFIX "POD_DISRUPTION_BUDGET_GENERATION", "disruption_budgets", read_switch},
-        {MR_VARIABLE_PREFIX "IMAGE_PULL_POLICY", "image_pull_policy", read_policy},
-        {MR_VARIABLE_PREFIX "IMAGE_PULL_SECRETS", "image_pull_secrets", read_names},
-        {MR_VARIABLE_PREFIX "LABELS_EXCLUSION_PATTERN", EXCLUSION_FACT, read_text},
-        {MR_VARIABLE_PREFIX "KUBERNETES_VERSION", NULL, read_release},
-        {"KUBERNETES_SERVICE_DNS_DOMAIN", "domain", read_text},
-        {"HTTP_PROXY", "proxies", read_proxy},
-        {"HTTPS_PROXY", "proxies", read_proxy},
-        {"NO_PROXY", "proxies", read_proxy},
+        {"MILLRACE_LAUNCHER_IMAGE", MEMBER(launcher_image), read_text},
+        {MR_VARIABLE_PREFIX "DEFAULT_BUILDAH_IMAGE", MEMBER(builder_image), read_text},
+        {MR_VARIABLE_PREFIX "DEFAULT_MAVEN_BUILDER", MEMBER(fetch_image), read_text},
+        {MR_VARIABLE_PREFIX "NETWORK_POLICY_GENERATION", MEMBER(network_policies), read_switch},
+        {MR_VARIABLE_PREFIX "POD_DISRUPTION_BUDGET_GENERATION", MEMBER(disruption_budgets),
+         read_switch},
+        {MR_VARIABLE_PREFIX "IMAGE_PULL_POLICY", MEMBER(image_pull_policy), read_policy},
+        {MR_VARIABLE_PREFIX "IMAGE_PULL_SECRETS", MEMBER(image_pull_secrets), read_names},
+        {MR_VARIABLE_PREFIX "LABELS_EXCLUSION_PATTERN", MEMBER(labels_exclusion), read_text},
+        {MR_VARIABLE_PREFIX "KUBERNETES_VERSION", 0, read_release},
+        {"KUBERNETES_SERVICE_DNS_DOMAIN", 0, read_domain},
+        {"HTTP_PROXY", MEMBER(proxies), read_proxy},
+        {"HTTPS_PROXY", MEMBER(proxies), read_proxy},
+        {"NO_PROXY", MEMBER(proxies), read_proxy},
 };
 
 int variable_read(const char *variable, MrTree *ret_host, MrError *err) {
@@ -165,6 +174,8 @@ int variable_read(const char *variable, MrTree *ret_host, MrError *err) {
                 return 0;
         for (size_t i = 0; i < MR_ELEMENTS(variables); i++)
                 if (mr_streq(name, variables[i].name))
-                        return variables[i].read(name, variables[i].key, sign + 1, ret_host, err);
+                        return variables[i].read(
+                                name, mr_fact_key(kube_environment_fields, variables[i].member),
+                                sign + 1, ret_host, err);
         return software ? read_images(name, software, sign + 1, ret_host, err) : 0;
 }

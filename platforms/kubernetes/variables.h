@@ -17,5 +17,4 @@ int variable_switch(const char *name, const char *text, MrError *err) _must_chec
 MrTree *variable_names(const char *text);
 
 /* Sets the facts that depend on the Kubernetes version, such as "1" and "34+". */
-#define RELEASE_FACT "tells_labels"
 void variable_note_release(MrTree *host, const char *major, const char *minor);

@@ -2,14 +2,14 @@
 
 #include <string.h>
 
+#include "environment.h"
 #include "str.h"
 
 /* NULL for a node with an address of its own, such as a pod. Settings never have that one. */
 static const char *address_of_machine(const MrFacts *facts, const MrNodeFact *fact) {
-        const MrTree *host = mr_facts_host(facts);
-        bool is_shared = fact->host ||
-                         mr_streq(fact->address, mr_tree_get_string(host, "address")) ||
-                         mr_streq(fact->address, mr_tree_get_string(host, "fqdn"));
+        const MrMachine *host = &mr_environment(facts)->host;
+        bool is_shared = fact->host || mr_streq(fact->address, host->address) ||
+                         mr_streq(fact->address, host->fqdn);
 
         return is_shared ? fact->address : NULL;
 }

@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "environment.h"
 #include "plugins/common/nodes/cluster.h"
 #include "str.h"
 
@@ -106,8 +107,7 @@ const KafkaVersion *kafka_version(const char *name, bool with_zookeeper) {
 const KafkaVersion *kafka_version_wanted(const char *name, bool with_zookeeper,
                                          const MrFacts *facts) {
         const KafkaVersion *version = kafka_version(name, with_zookeeper), *newest = version;
-        const MrTree *images =
-                mr_tree_get(mr_tree_get(mr_facts_host(facts), "images"), CLUSTER_SOFTWARE);
+        const MrTree *images = mr_tree_get(mr_environment(facts)->images, CLUSTER_SOFTWARE);
 
         if (name || mr_tree_get(images, version->name))
                 return version;

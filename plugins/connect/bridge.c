@@ -5,6 +5,8 @@
 
 #include <inttypes.h>
 
+#include "environment.h"
+
 #define SOFTWARE "kafka-bridge"
 #define USUAL_VERSION "1.1.0"
 #define IMAGE "quay.io/strimzi/kafka-bridge:" USUAL_VERSION
@@ -34,15 +36,17 @@ static void set(Bridge *bridge, const char *key, const char *value) {
 
 /* The spec has no version, so a host runs the last distribution that its configuration lists. */
 static void choose_software(Workers *workers) {
-        const MrTree *list = mr_tree_get(mr_facts_host(workers->facts), "distributions");
+        const MrTree *list = mr_environment(workers->facts)->host.distributions;
 
         workers->software = java_is_in_container(workers->facts) ? IMAGE_SOFTWARE : SOFTWARE;
         workers->version = USUAL_VERSION;
         workers->image = IMAGE;
         workers->log_library = LOG_LOG4J2;
-        for (size_t i = 0; i < mr_tree_size(list); i++)
-                if (mr_streq(mr_tree_get_string(mr_tree_at(list, i), "software"), SOFTWARE))
-                        workers->version = mr_tree_get_string(mr_tree_at(list, i), "version");
+        for (size_t i = 0; i < mr_tree_size(list); i++) {
+                MrDistribution one = mr_distribution_read(mr_tree_at(list, i));
+                if (mr_streq(one.software, SOFTWARE))
+                        workers->version = one.version;
+        }
 }
 
 static const char *describe_port(MrArena *arena, int64_t port, bool is_https) {

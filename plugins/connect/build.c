@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "artifacts.h"
+#include "environment.h"
 #include "tags.h"
 
 #define SHA512_DIGITS 128
@@ -105,7 +106,7 @@ static void set_output(const Workers *workers, const BuildOutput *output, MrImag
 static const char *take_request(const Workers *workers, MrDesired *ret) {
         const char *asked = mr_pairs_get(&workers->resource->annotations, REBUILD_ANNOTATION);
         const MrTree *record = mr_tree_get(
-                mr_tree_get(mr_facts_host(workers->facts), MR_BUILDS_FACT),
+                mr_environment(workers->facts)->builds,
                 mr_arena_strf(workers->arena, "%s/%s", workers->resource->ns, workers->group));
 
         if (mr_is_empty(asked) || mr_streq(asked, "false"))

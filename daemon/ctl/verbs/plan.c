@@ -7,6 +7,7 @@
 #include "ctl/ctl-api.h"
 #include "ctl/fresh.h"
 #include "ctl/names.h"
+#include "environment.h"
 #include "reconcile/offline.h"
 #include "reconcile/report/summary.h"
 #include "sdk/alloc.h"
@@ -59,7 +60,7 @@ static int plan_documents(Ctl *ctl, const Registry *registry, const Documents *d
                             .host = host};
         int r = read_settings(platform, host, err);
         if (args.format == OFFLINE_MANIFESTS)
-                mr_tree_set_bool(host, "is_printed", true);
+                mr_tree_set_bool(host, MR_ENVIRONMENT_KEY(is_printed), true);
         if (r >= 0)
                 r = offline_plan(&args, &out, warnings, err);
         ctl_print_warnings(ctl, NULL, warnings);

@@ -401,7 +401,7 @@ static bool awaits_all_machines(Applier *applier, Tracked *tracked, const Plan *
         if (!needs_all)
                 return false;
         observer_refresh(applier->observer);
-        if (!mr_tree_get(observer_last(applier->observer)->host, "cached"))
+        if (!observer_environment(applier->observer)->is_cached)
                 return false;
         workqueue_add(tracked, WORK_OBSERVE, "a step needs a new answer from every machine");
         return true;

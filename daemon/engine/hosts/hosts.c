@@ -29,7 +29,7 @@ static MrTree *machine_of(MrTree *machines, const MrPairs *homes, const char *no
         const char *name = mr_pairs_get(homes, node);
 
         for (size_t i = 0; !name && i < mr_tree_size(machines); i++)
-                if (mr_tree_get_bool(mr_tree_at(machines, i), "local", false))
+                if (mr_tree_get_bool(mr_tree_at(machines, i), MR_MACHINE_KEY(is_local), false))
                         return mr_tree_at(machines, i);
         return name ? mr_tree_get(machines, name) : NULL;
 }
@@ -51,7 +51,7 @@ static int add_traits(const Hosts *hosts, MrTree *machines, const MrPairs *homes
 
         int r = store_records(hosts->args->store, (RecordQuery){MR_RECORD_TRAITS}, &all, err);
         for (size_t i = 0; i < mr_tree_size(machines); i++)
-                mr_tree_remove(mr_tree_at(machines, i), "traits");
+                mr_tree_remove(mr_tree_at(machines, i), MR_MACHINE_KEY(traits));
         RECORD_EACH (one, all) {
                 const char *host = mr_tree_get_string(
                         mr_tree_get(observer_last(hosts->observer)->nodes, one->id),
@@ -60,10 +60,18 @@ static int add_traits(const Hosts *hosts, MrTree *machines, const MrPairs *homes
                                   : is_wanted(hosts, one->id) ? machine_of(machines, homes, one->id)
                                                               : NULL;
                 if (machine)
-                        mr_tree_set_string(mr_tree_need_map(machine, "traits"), one->id,
-                                           one->value);
+                        mr_tree_set_string(mr_tree_need_map(machine, MR_MACHINE_KEY(traits)),
+                                           one->id, one->value);
         }
         return r;
+}
+
+/* The map itself stays, because decoded facts borrow it. */
+static void clear_ports(MrTree *machine) {
+        MrTree *ports = mr_tree_need_map(machine, MR_MACHINE_KEY(taken_ports));
+
+        for (size_t i = mr_tree_size(ports); i-- > 0;)
+                mr_tree_remove_at(ports, i);
 }
 
 int hosts_add_taken(Hosts *hosts, MrError *err) {
@@ -80,9 +88,9 @@ int hosts_add_taken(Hosts *hosts, MrError *err) {
         RECORD_EACH (home, stored)
                 mr_pairs_set(stored.arena, &homes, home->id,
                              mr_home_record_read(stored.arena, home->value).machine);
-        mr_tree_set(host, "taken_ports", mr_tree_new_map());
+        clear_ports(host);
         for (size_t i = 0; i < mr_tree_size(machines); i++)
-                mr_tree_set(mr_tree_at(machines, i), "taken_ports", mr_tree_new_map());
+                clear_ports(mr_tree_at(machines, i));
         RECORD_EACH (port, ports) {
                 _cleanup_free_ char *node =
                         mr_strndup(port->id, (size_t) (strrchr(port->id, '/') - port->id));
@@ -90,41 +98,41 @@ int hosts_add_taken(Hosts *hosts, MrError *err) {
                         mr_strf("%" PRId64, mr_port_record_read(port->value).allocated);
                 MrTree *facts = machines ? machine_of(machines, &homes, node) : host;
                 if (facts)
-                        mr_tree_set_string(mr_tree_get(facts, "taken_ports"), number, port->id);
+                        mr_tree_set_string(mr_tree_get(facts, MR_MACHINE_KEY(taken_ports)), number,
+                                           port->id);
         }
         return machines ? add_traits(hosts, machines, &homes, err) : 0;
 }
 
 /* --- status */
 
-static char *clock_text(const MrTree *machine) {
-        int64_t sec = mr_tree_get_int(machine, "clock_sec", 0);
+static char *clock_text(MrMachine machine) {
+        int64_t sec = mr_number_or(machine.clock_sec, 0);
 
-        if (!mr_tree_get(machine, "clock_sec"))
+        if (!machine.clock_sec.is_known)
                 return NULL;
         return sec == 0 ? mr_strdup("ok") : mr_strf("%+" PRId64 "s", sec);
 }
 
-static MrTree *status_of(const MrTree *machine) {
-        const MrTree *nodes = mr_tree_get(machine, "nodes");
+static MrTree *status_of(MrMachine machine) {
+        const MrTree *nodes = machine.nodes;
         _cleanup_free_ char *clock = clock_text(machine);
         MrTree *status = mr_tree_new_map(), *names = mr_tree_need_list(status, "nodes");
 
         for (size_t i = 0; i < mr_tree_size(nodes); i++)
                 mr_tree_append(names, mr_tree_new_string(mr_tree_key(nodes, i)));
         mr_tree_set_int(status, "nodeCount", (int64_t) mr_tree_size(nodes));
-        mr_tree_set_string(status, "address", mr_tree_get_string(machine, "address"));
-        mr_tree_set_string(status, "zone",
-                           mr_tree_get_string(mr_tree_get(machine, "labels"), MR_ZONE_LABEL));
+        mr_tree_set_string(status, "address", machine.address);
+        mr_tree_set_string(status, "zone", mr_tree_get_string(machine.labels, MR_ZONE_LABEL));
         mr_tree_set_string(status, "clock", clock);
-        mr_tree_set_string(status, "version", mr_tree_get_string(machine, "package"));
-        mr_tree_set_string(status, "build", mr_tree_get_string(machine, "build"));
+        mr_tree_set_string(status, "version", machine.package);
+        mr_tree_set_string(status, "build", machine.build);
         return status;
 }
 
 /* The first node of the machine that is not stopped, or NULL. */
-static const char *first_running(const Hosts *hosts, const MrTree *machine) {
-        const MrTree *nodes = mr_tree_get(machine, "nodes");
+static const char *first_running(const Hosts *hosts, MrMachine machine) {
+        const MrTree *nodes = machine.nodes;
 
         for (size_t i = 0; i < mr_tree_size(nodes); i++) {
                 MrObservedNode node = observer_node_by_key(hosts->observer, mr_tree_key(nodes, i));
@@ -139,11 +147,10 @@ typedef struct State {
         const char *message; /* why it takes no nodes; NULL: it is ready */
 } State;
 
-static State state_of(const Hosts *hosts, const MrResource *host, const MrTree *machine,
+static State state_of(const Hosts *hosts, const MrResource *host, MrMachine machine,
                       MrArena *arena) {
-        const MrTree *problem = mr_tree_at(mr_tree_get(machine, "problems"), 0);
-        const char *successor = mr_tree_get_string(machine, "replaced_by"),
-                   *running = first_running(hosts, machine);
+        const MrTree *problem = mr_tree_at(machine.problems, 0);
+        const char *successor = machine.replaced_by, *running = first_running(hosts, machine);
 
         if (host->is_deleted)
                 return (State){HOST_DELETING,
@@ -154,10 +161,10 @@ static State state_of(const Hosts *hosts, const MrResource *host, const MrTree *
                                mr_arena_strf(arena,
                                              "%s replaces it; 'millctl host remove %s' deletes it",
                                              successor, host->name)};
-        if (mr_tree_get(machine, "offline"))
-                return (State){HOST_OFFLINE, mr_tree_get_string(machine, "offline")};
-        const bool is_maintained = mr_tree_get_bool(machine, "maintenance", false);
-        if (is_maintained || mr_tree_get_bool(machine, "drain", false))
+        if (machine.offline)
+                return (State){HOST_OFFLINE, machine.offline};
+        const bool is_maintained = machine.is_in_maintenance;
+        if (is_maintained || machine.is_drained)
                 return running ? (State){HOST_DRAINING,
                                          mr_arena_strf(arena,
                                                        "%s still runs; 'millctl plan' "
@@ -166,7 +173,7 @@ static State state_of(const Hosts *hosts, const MrResource *host, const MrTree *
                                : (State){is_maintained ? HOST_MAINTENANCE : HOST_DRAINED,
                                          "no node runs on it; 'millctl host undrain' ends that"};
         if (problem)
-                return (State){HOST_MISCONFIGURED, mr_tree_get_string(problem, "message")};
+                return (State){HOST_MISCONFIGURED, mr_problem_read(problem).message};
         return (State){HOST_ONLINE, NULL};
 }
 
@@ -181,23 +188,21 @@ static void report_outage(Hosts *hosts, Tracked *tracked, const State *state) {
                                 state->message);
                 emitter_warning(hosts->emitter, tracked, "HostOffline", text);
                 known->is_offline = true;
-        } else if (known->is_offline &&
-                   !mr_tree_get(mr_tree_get(observer_machines(hosts->observer), name), "offline")) {
+        } else if (known->is_offline && !observer_machine(hosts->observer, name).offline) {
                 log_notice(NULL, MSG_HOSTD_REACHED, "Host %s is online again.", name);
                 known->is_offline = false;
         }
 }
 
 /* Without its Host, the nodes of another machine could not be reached. */
-static bool may_be_deleted(const MrTree *machine) {
-        return mr_tree_size(mr_tree_get(machine, "nodes")) == 0 ||
-               mr_tree_get_bool(machine, "local", false);
+static bool may_be_deleted(MrMachine machine) {
+        return mr_tree_size(machine.nodes) == 0 || machine.is_local;
 }
 
 void hosts_reconcile(Hosts *hosts, Tracked *tracked) {
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
         const MrResource *host = &tracked->document->resource;
-        const MrTree *machine = mr_tree_get(observer_machines(hosts->observer), host->name);
+        MrMachine machine = observer_machine(hosts->observer, host->name);
 
         tracked_set_settled(tracked, true);
         if (host->is_deleted && may_be_deleted(machine)) {
@@ -205,13 +210,15 @@ void hosts_reconcile(Hosts *hosts, Tracked *tracked) {
                                     NULL);
                 return;
         }
-        _cleanup_(mr_tree_freep) MrTree *status = machine ? status_of(machine) : mr_tree_new_map();
-        State state = machine ? state_of(hosts, host, machine, arena)
+        _cleanup_(mr_tree_freep) MrTree *status =
+                machine.is_seen ? status_of(machine) : mr_tree_new_map();
+        State state = machine.is_seen
+                              ? state_of(hosts, host, machine, arena)
                               : (State){"Unsupported", "this platform chooses its machines itself"};
         report_outage(hosts, tracked, &state);
         standby_report(hosts->standbys, tracked, status);
         status_report_state(hosts->reporter, tracked, status, state.reason, state.message);
-        if (!mr_tree_get(machine, "is_late"))
+        if (!machine.is_late)
                 monitor_note_fresh(hosts->monitor, tracked, NULL, NULL);
         hosts_inhibit(hosts, host->name);
 }

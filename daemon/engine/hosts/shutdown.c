@@ -17,13 +17,13 @@ static const MrTree *stops_of(const Tracked *owner) {
 
 /* The resources with a node on the machine. The caller frees `items`. */
 static TrackedList owners_on(const Hosts *hosts, const char *machine) {
-        const MrTree *nodes =
-                mr_tree_get(mr_tree_get(observer_machines(hosts->observer), machine), "nodes");
+        const MrTree *nodes = observer_machine(hosts->observer, machine).nodes;
         TrackedList owners = {};
 
         for (size_t i = 0; i < mr_tree_size(nodes); i++) {
-                const char *key =
-                        observer_node_by_key(hosts->observer, mr_tree_key(nodes, i)).fact.owner;
+                const char *key = mr_tree_get_string(
+                        mr_tree_get(observer_last(hosts->observer)->nodes, mr_tree_key(nodes, i)),
+                        MR_NODE_KEY(fact.owner));
                 Tracked *owner = key ? tracked_list_find(cache_resources(hosts->cache), key) : NULL;
                 if (owner && !tracked_list_find(&owners, key))
                         tracked_list_add(&owners, owner);
@@ -53,9 +53,7 @@ static bool depends_on_own_machine(const Hosts *hosts, const Tracked *owner, con
         if (!mr_tree_get_bool(mr_tree_get(stops, machine), "serves", false))
                 return false;
         for (size_t i = 0; i < mr_tree_size(stops); i++)
-                if (mr_tree_get_bool(
-                            mr_tree_get(observer_machines(hosts->observer), mr_tree_key(stops, i)),
-                            "local", false))
+                if (observer_machine(hosts->observer, mr_tree_key(stops, i)).is_local)
                         return !mr_streq(mr_tree_key(stops, i), machine);
         return false;
 }
@@ -130,7 +128,7 @@ static void add_verdict(Hosts *hosts, Tracked *owner, const char *machine, uint6
 int hosts_ok_to_stop(Hosts *hosts, const char *kind, const char *ns, const char *name,
                      uint64_t since, MrTree **ret, MrError *err) {
         Tracked *host = cache_get(hosts->cache, kind, ns, name);
-        const MrTree *machine = mr_tree_get(observer_machines(hosts->observer), name);
+        MrMachine machine = observer_machine(hosts->observer, name);
 
         if (!host || !host->document || !host->document->resource.kind->is_machine ||
             !hosts->args->platform->platform->set_machines)
@@ -143,7 +141,7 @@ int hosts_ok_to_stop(Hosts *hosts, const char *kind, const char *ns, const char 
         mr_tree_set_string(*ret, "pending", monitor_need_fresh(hosts->monitor, host, since));
         mr_tree_need_list(*ret, "breaks");
         MrTree *waits = mr_tree_need_list(*ret, "waits");
-        if (mr_tree_get(machine, "offline"))
+        if (machine.offline)
                 mr_tree_append(waits, mr_tree_new_string("the host is offline, so the state of "
                                                          "its nodes is unknown"));
         TrackedList owners = owners_on(hosts, name);

@@ -66,12 +66,12 @@ static const char *control_directory(const Standbys *standbys) {
         return chosen ? chosen : CONTROL_DIRECTORY;
 }
 
-static const MrTree *machine_of(const Standby *standby) {
-        return mr_tree_get(observer_machines(standby->standbys->observer), standby->name);
+static MrMachine machine_of(const Standby *standby) {
+        return observer_machine(standby->standbys->observer, standby->name);
 }
 
 static bool is_remote(const Standby *standby) {
-        return standby->key && !mr_tree_get_bool(machine_of(standby), "local", false);
+        return standby->key && !machine_of(standby).is_local;
 }
 
 static void schedule(Standby *standby, uint64_t usec) {
@@ -175,7 +175,7 @@ static int begin_copy(Standby *standby, MrError *err) {
         const EngineArgs *args = standby->standbys->args;
         uint64_t begun = now_usec();
 
-        if (mr_tree_get(machine_of(standby), "offline"))
+        if (machine_of(standby).offline)
                 return mr_fail(err, MR_TRANSIENT, NULL, "the host is offline");
         int r = store_backup_all(args->store, err);
         if (r < 0)
@@ -212,7 +212,7 @@ static int on_due(sd_event_source *source _unused_, uint64_t usec _unused_, void
 static int on_work(sd_event_source *source _unused_, void *userdata) {
         Standby *standby = userdata;
 
-        if (standby->is_pending || !machine_of(standby) || !is_remote(standby) ||
+        if (standby->is_pending || !machine_of(standby).is_seen || !is_remote(standby) ||
             (!standby->is_outdated &&
              standby->changes == store_changes(standby->standbys->args->store)))
                 return 0;

@@ -89,12 +89,12 @@ int engine_free_reserve(Engine *engine, const char *ns, const char *node, MrAnsw
 }
 
 int engine_move(Engine *engine, const char *ns, const char *node, const char *host, MrError *err) {
-        const MrTree *machine = mr_tree_get(observer_machines(engine->observer), host);
+        MrMachine machine = observer_machine(engine->observer, host);
 
         if (observer_seen(engine->observer) == 0)
                 return mr_fail(err, MR_TRANSIENT, NULL,
                                "the hosts have not been observed yet; try again");
-        if (!machine || mr_tree_get_bool(machine, "unlisted", false))
+        if (!machine.is_seen || machine.is_unlisted)
                 return mr_fail(err, MR_INVALID, NULL,
                                "there is no Host %.64s; see 'millctl get hosts'", host);
         if (!observer_has_node(engine->observer, ns, node))

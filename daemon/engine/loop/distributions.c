@@ -5,16 +5,14 @@
 
 #define FRESH_USEC (10 * UINT64_C(1000000))
 
-static void add_host(const MrTree *facts, const char *name, MrTree *list) {
-        static const char *const fields[] = {"software", "version", "state"};
-        const MrTree *all = mr_tree_get(facts, "distributions");
-
+static void add_host(const MrTree *all, const char *name, MrTree *list) {
         for (size_t i = 0; i < mr_tree_size(all); i++) {
+                MrDistribution one = mr_distribution_read(mr_tree_at(all, i));
                 MrTree *item = mr_tree_append(list, mr_tree_new_map());
                 mr_tree_set_string(item, "host", name);
-                for (size_t j = 0; j < MR_ELEMENTS(fields); j++)
-                        mr_tree_set_string(item, fields[j],
-                                           mr_tree_get_string(mr_tree_at(all, i), fields[j]));
+                mr_tree_set_string(item, "software", one.software);
+                mr_tree_set_string(item, "version", one.version);
+                mr_tree_set_string(item, "state", one.state);
         }
 }
 
@@ -33,8 +31,9 @@ int engine_list_distributions(Engine *engine, MrTree **ret, MrError *err) {
         }
         *ret = mr_tree_new_list();
         if (!machines)
-                add_host(observer_last(engine->observer)->host, NULL, *ret);
+                add_host(observer_environment(engine->observer)->host.distributions, NULL, *ret);
         for (size_t i = 0; i < mr_tree_size(machines); i++)
-                add_host(mr_tree_at(machines, i), mr_tree_key(machines, i), *ret);
+                add_host(mr_machine_read(mr_tree_at(machines, i)).distributions,
+                         mr_tree_key(machines, i), *ret);
         return 0;
 }

@@ -140,8 +140,7 @@ void engine_platform_changed(void *userdata, const char *ns, const char *name) {
 
         observer_changed(engine->observer);
         /* Data may have been purged, and its cluster is no longer there to ask. */
-        if (!ns &&
-            mr_tree_size(mr_tree_get(observer_last(engine->observer)->host, MR_ASIDE_FACT)) > 0)
+        if (!ns && mr_tree_size(observer_environment(engine->observer)->aside) > 0)
                 observer_want(engine->observer);
         workqueue_add_all(engine->queue, ns, name, WORK_OBSERVE, "the platform reported a change");
         tenants_platform_changed(engine->tenants, ns, name);

@@ -143,9 +143,9 @@ static bool reports_sockets(const Observer *observer) {
         const MrTree *machines = observer_machines(observer);
 
         for (size_t i = 0; i < mr_tree_size(machines); i++)
-                if (mr_tree_get(mr_tree_at(machines, i), "listening"))
+                if (mr_machine_read(mr_tree_at(machines, i)).listening)
                         return true;
-        return mr_tree_get(observer_last(observer)->host, "listening");
+        return observer_environment(observer)->host.listening;
 }
 
 /* A port is allocated for good, and no host reports when another program starts to listen. Clusters

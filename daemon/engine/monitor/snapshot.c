@@ -1,6 +1,7 @@
 /* What the last pass saw of each node, for describe and metrics. */
 
 #include "base/clock.h"
+#include "environment.h"
 #include "private.h"
 #include "reconcile/readiness.h"
 
@@ -100,8 +101,7 @@ static char *risk_of(const Desire *desire, const MrFacts *facts) {
 static void add_placement(MrTree *tree, const Desire *desire, const MrFacts *facts) {
         const MrStrings *hints = mr_manifests_hints(desire->wanted);
 
-        if (!mr_tree_get(mr_facts_host(facts), "machines") ||
-            mr_manifests_nodes(desire->wanted) == 0)
+        if (!mr_environment(facts)->machines || mr_manifests_nodes(desire->wanted) == 0)
                 return;
         _cleanup_free_ char *risk = risk_of(desire, facts);
         mr_tree_set_string(tree, "survival", risk ? risk : "it survives the loss of any one host");

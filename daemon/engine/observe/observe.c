@@ -18,7 +18,8 @@ struct Observer {
         void *userdata;
         MrPlatform *platform;
         MrObservation observation;
-        uint64_t begun, seen; /* the last observation that began, and the last complete one */
+        MrEnvironment environment; /* of that observation */
+        uint64_t begun, seen;      /* the last observation that began, and the last complete one */
         uint64_t begun_usec, observed_usec; /* when these two began */
         uint64_t wanted;                    /* see observer_want() */
         bool is_observing;
@@ -145,6 +146,7 @@ static void on_observed(void *userdata, int r, const MrError *err, MrObservation
         note_unseen(observer, observation);
         mr_observation_done(&observer->observation);
         observer->observation = *observation;
+        observer->environment = mr_environment_read(observation->host);
         observer->seen = observer->begun;
         observer->observed_usec = observer->begun_usec;
         observer->observed(observer->userdata, is_first);
@@ -217,8 +219,16 @@ const MrObservation *observer_last(const Observer *observer) {
         return &observer->observation;
 }
 
+const MrEnvironment *observer_environment(const Observer *observer) {
+        return &observer->environment;
+}
+
+MrMachine observer_machine(const Observer *observer, const char *name) {
+        return mr_machine_read(mr_tree_get(observer->environment.machines, name));
+}
+
 MrTree *observer_machines(const Observer *observer) {
-        return mr_tree_get(observer->observation.host, "machines");
+        return mr_tree_get(observer->observation.host, MR_ENVIRONMENT_KEY(machines));
 }
 
 MrObservedNode observer_node_by_key(const Observer *observer, const char *key) {

@@ -8,6 +8,7 @@
 
 #include "claim-fact.h"
 #include "engine/args.h"
+#include "environment.h"
 #include "node-fact.h"
 
 typedef struct Observer Observer;
@@ -45,6 +46,9 @@ uint64_t observer_since_usec(const Observer *observer);
 bool observer_has_status(const Observer *observer, const MrResource *resource);
 MrPlatform *observer_platform(const Observer *observer);
 const MrObservation *observer_last(const Observer *observer);
+/* Never NULL. It is decoded once for each observation. */
+const MrEnvironment *observer_environment(const Observer *observer);
+MrMachine observer_machine(const Observer *observer, const char *name);
 /* Map: name → facts of the machine. NULL on a platform without Hosts. */
 MrTree *observer_machines(const Observer *observer);
 /* The last observation of a node. `key` is "NS/NODE". */

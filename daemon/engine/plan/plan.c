@@ -2,6 +2,7 @@
 
 #include <assert.h>
 
+#include "environment.h"
 #include "model/annotations.h"
 #include "model/file-grace.h"
 #include "private.h"
@@ -101,8 +102,7 @@ int planner_plan(Planner *planner, Tracked *tracked, MrFacts *facts, Desire **re
         r = plan_make(&input, ret_plan, err);
         if (r >= 0)
                 keep_data_and_keys(planner, resource, *ret_plan);
-        if (r >= 0 && !tracked->tenant && !tracked->instead &&
-            mr_tree_get(mr_facts_host(facts), "machines"))
+        if (r >= 0 && !tracked->tenant && !tracked->instead && mr_environment(facts)->machines)
                 hosts_note_stops(planner->hosts, tracked,
                                  machine_stops(&input, (*ret_desire)->parts, *ret_plan));
         if (r >= 0)

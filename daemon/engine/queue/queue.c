@@ -207,7 +207,7 @@ static const char *own_wait(const WorkItem *item) {
 /* The observation has only an old answer of one of its machines. The platform reports when that
  * machine has answered or is offline. */
 static bool has_late_machine(const WorkQueue *queue, const Tracked *tracked) {
-        return mr_tree_get(mr_tree_get(observer_last(queue->observer)->host, "late"), tracked->key);
+        return mr_tree_get(observer_environment(queue->observer)->late, tracked->key);
 }
 
 static Tracked *first_tenant(const WorkQueue *queue) {

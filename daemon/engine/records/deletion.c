@@ -52,15 +52,15 @@ static bool has_claim_of_role(const NodeRecords *records, const Tracked *tracked
 }
 
 static bool may_hide_objects(const NodeRecords *records, const Tracked *tracked,
-                             const Desire *desire, const MrTree *problem) {
+                             const Desire *desire, MrProblem problem) {
         const MrResource *resource = &tracked->document->resource;
-        const char *entry = mr_tree_get_string(problem, "entry");
+        const char *entry = problem.entry;
 
         if (mr_streq(entry, STORAGE_CLASSES))
                 return misses_claim(records, resource->ns, desire) ||
                        has_node_without_owner(records, resource);
         if (mr_streq(entry, "classes"))
-                return has_claim_of_role(records, tracked, mr_tree_get_string(problem, "name"));
+                return has_claim_of_role(records, tracked, problem.name);
         return !mr_streq(entry, "distributions");
 }
 
@@ -98,18 +98,19 @@ static void forget_homes(NodeRecords *records, const char *ns, const Desire *des
 int records_end_deletion(NodeRecords *records, Tracked *tracked, const Desire *desire,
                          MrError *err) {
         const MrResource *resource = &tracked->document->resource;
-        const MrTree *problems = mr_tree_get(observer_last(records->observer)->host, "problems");
+        const MrTree *problems = observer_environment(records->observer)->host.problems;
         const char *unseen = unseen_node(records, resource, desire);
 
         assert(resource->is_deleted && observer_seen(records->observer) > 0);
         if (unseen)
                 return mr_fail(err, MR_TRANSIENT, NULL, "the deletion waits: %s", unseen);
         for (size_t i = 0; i < mr_tree_size(problems); i++)
-                if (may_hide_objects(records, tracked, desire, mr_tree_at(problems, i)))
+                if (may_hide_objects(records, tracked, desire,
+                                     mr_problem_read(mr_tree_at(problems, i))))
                         return mr_fail(err, MR_TRANSIENT, NULL,
                                        "the deletion waits, because the host may have objects of "
                                        "it that cannot be observed: %s",
-                                       mr_tree_get_string(mr_tree_at(problems, i), "message"));
+                                       mr_problem_read(mr_tree_at(problems, i)).message);
         log_notice(NULL, MSG_RESOURCE_DELETED, "%s is deleted; kept storage is not removed.",
                    tracked->key);
         tracked->snapshot = mr_tree_free(tracked->snapshot);

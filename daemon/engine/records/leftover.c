@@ -180,7 +180,8 @@ void records_observe_again(NodeRecords *records, const char *why) {
 }
 
 static void forget_aside(NodeRecords *records, const MrTree *purged) {
-        MrTree *all = mr_tree_get(observer_last(records->observer)->host, MR_ASIDE_FACT);
+        MrTree *all =
+                mr_tree_get(observer_last(records->observer)->host, MR_ENVIRONMENT_KEY(aside));
 
         for (size_t i = mr_tree_size(all); i-- > 0;)
                 if (mr_tree_equal(mr_tree_get(mr_tree_at(all, i), "name"),

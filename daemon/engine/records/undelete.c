@@ -13,7 +13,7 @@ static const char *text(const MrTree *entry, const char *key) {
 }
 
 int records_list_aside(NodeRecords *records, const char *ns, MrTree **ret, MrError *err) {
-        const MrTree *all = mr_tree_get(observer_last(records->observer)->host, MR_ASIDE_FACT);
+        const MrTree *all = observer_environment(records->observer)->aside;
 
         if (observer_seen(records->observer) == 0)
                 return mr_fail(err, MR_TRANSIENT, NULL,

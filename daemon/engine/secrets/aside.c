@@ -24,7 +24,7 @@ void aside_id(const MrResource *resource, char ret[ASIDE_ID_MAX]) {
 }
 
 static const MrTree *entries(const SecretSync *secrets) {
-        return mr_tree_get(observer_last(secrets->observer)->host, MR_ASIDE_FACT);
+        return observer_environment(secrets->observer)->aside;
 }
 
 /* The result is an empty map if there is no such record. */
@@ -108,17 +108,16 @@ static bool has_authority(const SecretSync *secrets, const char *id, const char 
 
 const char *aside_id_lacking(const SecretSync *secrets, const char *owner, const char *ns,
                              const char *name) {
-        const MrTree *newest = NULL;
+        MrSetAside newest = {};
 
         for (size_t i = 0; i < mr_tree_size(entries(secrets)); i++) {
-                const MrTree *entry = mr_tree_at(entries(secrets), i);
-                if (mr_tree_get(entry, "with_cluster") &&
-                    mr_streq(mr_tree_get_string(entry, "cluster"), mr_owner_short(owner)) &&
-                    mr_tree_get_int(entry, "since", 0) >= mr_tree_get_int(newest, "since", 0) &&
-                    !has_authority(secrets, mr_tree_get_string(entry, "id"), ns, name))
+                MrSetAside entry = mr_aside_read(mr_tree_at(entries(secrets), i));
+                if (entry.with_cluster && mr_streq(entry.identity.cluster, mr_owner_short(owner)) &&
+                    mr_number_or(entry.since, 0) >= mr_number_or(newest.since, 0) &&
+                    !has_authority(secrets, entry.id, ns, name))
                         newest = entry;
         }
-        return mr_tree_get_string(newest, "id");
+        return newest.id;
 }
 
 int aside_keep_authority(SecretSync *secrets, const char *id, const char *owner, const char *ns,
@@ -187,17 +186,18 @@ static void drop(SecretSync *secrets, const char *id, const MrTree *record) {
 }
 
 static void tidy_one(SecretSync *secrets, const char *id, MrTree *record, bool is_purged) {
-        const MrTree *entry = mr_tree_element(entries(secrets), "id", id);
+        MrSetAside entry = mr_aside_read(mr_tree_element(entries(secrets), "id", id));
         const char *owner = mr_tree_get_string(record, "owner");
         const Tracked *tracked = owner ? cache_get_key(secrets->cache, owner) : NULL;
         int64_t until = mr_tree_get_int(record, "until", 0);
 
-        if (entry && mr_tree_get_int(entry, "until", 0) - SLACK_SEC > until) {
-                mr_tree_set_int(record, "until", mr_tree_get_int(entry, "until", 0));
+        if (entry.id && mr_number_or(entry.until, 0) - SLACK_SEC > until) {
+                mr_tree_set_int(record, "until", mr_number_or(entry.until, 0));
                 (void) record_write(secrets, id, record, NULL);
         }
-        if (entry || (tracked && (!tracked->document || tracked->document->resource.is_deleted)) ||
-            mr_tree_get(observer_last(secrets->observer)->host, MR_ASIDE_UNKNOWN_FACT))
+        if (entry.id ||
+            (tracked && (!tracked->document || tracked->document->resource.is_deleted)) ||
+            observer_environment(secrets->observer)->is_aside_partial)
                 return;
         if (is_purged || now_realtime_sec() + SLACK_SEC >= until)
                 drop(secrets, id, record);

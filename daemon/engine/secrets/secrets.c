@@ -226,9 +226,9 @@ static bool may_have_storage(const SecretSync *secrets, const char *owner) {
         if (observer_next_claim(secrets->observer, owner, &cursor, &claim))
                 return true;
         for (size_t i = 0; i < mr_tree_size(machines); i++)
-                if (mr_tree_get(mr_tree_at(machines, i), "offline"))
+                if (mr_machine_read(mr_tree_at(machines, i)).offline)
                         return true;
-        return mr_tree_size(mr_tree_get(observer_last(secrets->observer)->host, "problems")) > 0;
+        return mr_tree_size(observer_environment(secrets->observer)->host.problems) > 0;
 }
 
 void secret_sync_drop_authorities(SecretSync *secrets, const char *ns, const char *owner) {

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "claim.h"
+#include "environment.h"
 #include "model/facts.h"
 #include "model/manifests.h"
 #include "reconcile/identity.h"
@@ -15,7 +16,7 @@
 
 /* Whether the platform has copies of the secrets, which a restore can bring back one by one. */
 static bool has_copies(const MrFacts *facts) {
-        return mr_tree_get_bool(mr_facts_host(facts), "live", false);
+        return mr_environment(facts)->stores_secrets;
 }
 
 static const MrCertificate *authority_at(const Desire *desire, size_t i) {

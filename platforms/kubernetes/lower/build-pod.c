@@ -83,16 +83,14 @@ static void add_push_secret(const BuildJob *job, MrTree *spec, MrTree *container
 
 /* Buildah needs the default capabilities of a container, so this drops none. */
 static MrTree *add_container(const BuildJob *job, MrTree *spec) {
-        const MrTree *host = mr_facts_host(job->lowering->facts);
-        const char *image = mr_tree_get_string(host, "builder_image");
+        const char *image = job->lowering->kube.builder_image;
         MrTree *container =
                 mr_tree_append(mr_tree_need_list(spec, "containers"), mr_tree_new_map());
         MrTree *arguments = mr_tree_need_list(container, "args");
 
         mr_tree_set_string(container, "name", job->name);
         mr_tree_set_string(container, "image", image ? image : BUILDER_IMAGE);
-        mr_tree_set_string(container, "imagePullPolicy",
-                           mr_tree_get_string(host, "image_pull_policy"));
+        mr_tree_set_string(container, "imagePullPolicy", job->lowering->kube.image_pull_policy);
         mr_tree_set_string(container, "terminationMessagePolicy", "FallbackToLogsOnError");
         mr_tree_append(arguments, mr_tree_new_string("/bin/bash"));
         mr_tree_append(arguments, mr_tree_new_string("-ec"));
@@ -112,7 +110,7 @@ static void allow_mounts(const BuildJob *job, MrTree *body, const MrTree *contai
             mr_tree_get(mr_tree_get(spec, "securityContext"), "appArmorProfile") ||
             mr_tree_get(mr_tree_get(container, "securityContext"), "appArmorProfile"))
                 return;
-        if (mr_tree_get_bool(mr_facts_host(job->lowering->facts), RESIZES_FACT, false))
+        if (job->lowering->kube.resizes.yes)
                 mr_tree_set_string(mr_tree_need_map(mr_tree_need_map(spec, "securityContext"),
                                                     "appArmorProfile"),
                                    "type", "Unconfined");

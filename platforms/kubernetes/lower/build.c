@@ -38,7 +38,7 @@ static void annotate(MrTree *body, const char *key, const char *value) {
 
 /* A record or a run; see observe/build.c. */
 static const MrTree *seen(const Lowering *lowering, const char *name) {
-        return mr_tree_get(mr_tree_get(mr_facts_host(lowering->facts), MR_BUILDS_FACT),
+        return mr_tree_get(mr_environment(lowering->facts)->builds,
                            mr_arena_strf(lowering->arena, "%s/%s", lowering->ns, name));
 }
 

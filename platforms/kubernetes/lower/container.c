@@ -39,8 +39,7 @@ static MrTree *container_new(const Lowering *lowering, const char *name, const c
 
         mr_tree_set_string(container, "name", name);
         mr_tree_set_string(container, "image", image);
-        mr_tree_set_string(container, "imagePullPolicy",
-                           mr_tree_get_string(mr_facts_host(lowering->facts), "image_pull_policy"));
+        mr_tree_set_string(container, "imagePullPolicy", lowering->kube.image_pull_policy);
         mr_tree_set(container, "securityContext", security());
         return container;
 }
@@ -64,7 +63,7 @@ static void apply_asked(MrTree *container, const MrTree *asked) {
 }
 
 MrPairs lower_proxies(const Lowering *lowering, const MrWorkload *workload) {
-        const MrTree *proxies = mr_tree_get(mr_facts_host(lowering->facts), "proxies");
+        const MrTree *proxies = lowering->kube.proxies;
         MrPairs ret = {};
 
         for (size_t i = 0; i < mr_tree_size(proxies); i++)
@@ -157,7 +156,7 @@ static void set_probes(const MrWorkload *workload, MrTree *container) {
 }
 
 static const char *launcher_image(const Lowering *lowering) {
-        const char *image = mr_tree_get_string(mr_facts_host(lowering->facts), "launcher_image");
+        const char *image = lowering->kube.launcher_image;
 
         return image ? image : LAUNCHER_IMAGE;
 }
@@ -207,8 +206,7 @@ static void set_mounts(const Lowering *lowering, const MrWorkload *workload, MrT
 }
 
 static const MrTree *images_of(const Lowering *lowering, const MrWorkload *workload) {
-        return mr_tree_get(mr_tree_get(mr_facts_host(lowering->facts), "images"),
-                           workload->software);
+        return mr_tree_get(mr_environment(lowering->facts)->images, workload->software);
 }
 
 /* If the settings list images of a software, unlisted versions are rejected. */

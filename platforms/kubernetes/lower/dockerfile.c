@@ -211,7 +211,7 @@ static void put_artifact(MrArena *arena, const MrTree *artifact, int64_t place, 
 const char *lower_dockerfile(const BuildJob *job, MrTree *logins) {
         MrArena *arena = job->lowering->arena;
         const MrTree *list = mr_tree_get(job->artifacts->set, "artifacts");
-        const char *image = mr_tree_get_string(mr_facts_host(job->lowering->facts), "fetch_image");
+        const char *image = job->lowering->kube.fetch_image;
         _cleanup_(mr_tree_freep) MrTree *places = mr_tree_new_map();
         _cleanup_buf_ MrBuf text = {};
 

@@ -44,7 +44,7 @@ static int64_t least_available(const Lowering *lowering, const MrGuard *guard) {
 }
 
 void lower_guard(Lowering *lowering, const MrGuard *guard) {
-        if (!mr_tree_get_bool(mr_facts_host(lowering->facts), "disruption_budgets", true))
+        if (lowering->kube.disruption_budgets.no)
                 return;
         MrTree *body = object_new(lowering, "policy/v1", "PodDisruptionBudget", guard->group,
                                   &guard->tags);

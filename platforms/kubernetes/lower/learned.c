@@ -15,8 +15,7 @@
 /* Before 1.35 the variable is still declared, and the fetched value overrides it. So the main
  * container does not change when Kubernetes is upgraded. */
 static Learned with_api_fallback(const Lowering *lowering, Learned learned) {
-        if (mr_starts_with(learned.field, POD_LABELS) &&
-            !mr_tree_get_bool(mr_facts_host(lowering->facts), "tells_labels", true))
+        if (mr_starts_with(learned.field, POD_LABELS) && lowering->kube.tells_labels.no)
                 learned.asked = mr_arena_strf(lowering->arena, "label:%s", learned.label);
         return learned;
 }

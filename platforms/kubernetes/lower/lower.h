@@ -14,6 +14,7 @@
  *
  * The body of a manifest is the object itself. */
 
+#include "environment.h"
 #include "facts.h"
 #include "manifest.h"
 #include "platform.h"
@@ -62,17 +63,6 @@ enum {
         RANK_POD, /* after the set, which a rejected resize falls back to */
 };
 
-/* Host fact: whether pods can be resized in place. */
-#define RESIZES_FACT "resizes"
-/* Host fact: whether we may create ClusterRoleBindings. */
-#define BINDS_FACT "binds"
-/* Host fact, a map: "NS/NAME" of an ImageStream → {local, repository, tags: tag → image}. */
-#define STREAMS_FACT "streams"
-/* Host fact, a map: "NS/NODE" → see lower_seen_set(). */
-#define SETS_FACT "sets"
-/* Host fact, a map: kind → the apiVersion for owner references. See observe/discovery.h. */
-#define PREFERRED_FACT "preferred"
-
 /* The manifest kind of a Secret in the cluster. "Secret" means one in the core's store. */
 #define SECRET_OBJECT MR_SECRET_COPY
 
@@ -105,6 +95,7 @@ typedef struct Lowering {
         const char *ns;
         const MrParts *parts;
         const MrFacts *facts;
+        KubeEnvironment kube;
         MrManifests *out;
         MrArena *arena;             /* of out */
         const struct Place *places; /* see place_get() */
@@ -174,7 +165,7 @@ int kubernetes_follow(MrPlatform *platform, const char *referrer, const MrString
 void kubernetes_tell(MrPlatform *platform, const MrEvent *event);
 void kubernetes_count_as(MrPlatform *platform, const char *ns, const char *node,
                          const char *fingerprint);
-/* settings.c: turns settings and variables into host facts; see mr_facts_host(). */
+/* settings.c: turns settings and variables into host facts; see environment.h. */
 int kubernetes_settings(const MrPlatformOps *ops, const MrTree *config, MrTree *ret_host,
                         MrError *err);
 /* The watched namespaces (a list) and the resource selector (a map). NULL means all. The
@@ -280,11 +271,9 @@ void lower_reach_service(const Lowering *lowering, const MrService *service,
                          const MrServicePort *port, Reached *ret);
 /* Describes a bootstrap address that is not assigned yet, or returns NULL. */
 const char *lower_awaited(const Lowering *lowering);
-/* The entry of an object in the host fact `kinds`, or NULL. */
-const MrTree *lower_seen(const Lowering *lowering, const char *kinds, const char *name);
-/* The observed Service: {host, port, class, families}, and what we requested: {asked_class,
- * asked_families, asked_policy, recorded}. NULL if it does not exist. */
-const MrTree *lower_seen_service(const Lowering *lowering, const char *service);
+/* `all` is the services, routes or tlsroutes of the environment. */
+KubeService lower_seen(const Lowering *lowering, const MrTree *all, const char *name);
+KubeService lower_seen_service(const Lowering *lowering, const char *service);
 int64_t inner_port(const MrEndpoint *endpoint);
 const char *lower_pod_address(const Lowering *lowering, const MrWorkload *workload);
 /* place.c */

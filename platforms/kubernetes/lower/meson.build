@@ -3,6 +3,7 @@ kubernetes_sources += files(
   'build.c',
   'container.c',
   'dockerfile.c',
+  'environment.c',
   'files.c',
   'guard.c',
   'join.c',

@@ -82,7 +82,7 @@ static Common common_of(const char *kind) {
 /* Printed manifests may be applied by hand, and the garbage collector deletes objects whose owner
  * does not exist. Only a resource read from the API server has a real uid. */
 static bool has_object(const Lowering *lowering, const MrResource *owner) {
-        return !mr_tree_get_bool(mr_facts_host(lowering->facts), "is_printed", false) ||
+        return !mr_environment(lowering->facts)->is_printed ||
                mr_tree_get_string(mr_tree_get(owner->tree, "metadata"), "uid");
 }
 
@@ -95,8 +95,7 @@ static void set_owner(const Lowering *lowering, MrTree *metadata, const MrTags *
                 return;
         MrTree *entry =
                 mr_tree_append(mr_tree_need_list(metadata, "ownerReferences"), mr_tree_new_map());
-        const char *preferred = mr_tree_get_string(
-                mr_tree_get(mr_facts_host(lowering->facts), PREFERRED_FACT), owner->kind->name);
+        const char *preferred = mr_tree_get_string(lowering->kube.preferred, owner->kind->name);
         mr_tree_set_string(entry, "apiVersion", preferred ? preferred : owner->api_version);
         mr_tree_set_string(entry, "kind", owner->kind->name);
         mr_tree_set_string(entry, "name", owner->name);

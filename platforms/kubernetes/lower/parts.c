@@ -45,6 +45,7 @@ Lowering lowering_of(const Flavor *flavor, const char *ns, const MrParts *parts,
                 .ns = ns,
                 .parts = parts,
                 .facts = facts,
+                .kube = kube_environment(facts),
                 .out = out,
                 .arena = mr_manifests_arena(out),
         };

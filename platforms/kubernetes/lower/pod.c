@@ -207,7 +207,7 @@ static void spread(Lowering *lowering, const MrWorkload *workload, MrTree *spec)
 
 /* Default pull secrets. The user's template overrides them. */
 static void set_pull_secrets(const Lowering *lowering, MrTree *spec) {
-        const MrTree *names = mr_tree_get(mr_facts_host(lowering->facts), "image_pull_secrets");
+        const MrTree *names = lowering->kube.image_pull_secrets;
 
         for (size_t i = 0; i < mr_tree_size(names); i++) {
                 MrTree *list = mr_tree_need_list(spec, "imagePullSecrets");

@@ -34,25 +34,25 @@ static const MrService *find_service(const Lowering *lowering, const char *node,
 
 /* Routes and Services are looked up separately: they can share a name, and an old Route can outlive
  * a change of the listener type. */
-const MrTree *lower_seen(const Lowering *lowering, const char *kinds, const char *name) {
-        return mr_tree_get(mr_tree_get(mr_facts_host(lowering->facts), kinds),
-                           mr_arena_strf(lowering->arena, "%s/%s", lowering->ns, name));
+KubeService lower_seen(const Lowering *lowering, const MrTree *all, const char *name) {
+        return kube_service_read(
+                mr_tree_get(all, mr_arena_strf(lowering->arena, "%s/%s", lowering->ns, name)));
 }
 
-const MrTree *lower_seen_service(const Lowering *lowering, const char *service) {
-        return lower_seen(lowering, "services", service);
+KubeService lower_seen_service(const Lowering *lowering, const char *service) {
+        return lower_seen(lowering, mr_environment(lowering->facts)->services, service);
 }
 
 /* The port is assigned at creation, the host of a load balancer later. A NodePort Service has no
  * host; the node learns it from its machine. */
 static void reach_assigned(const Lowering *lowering, const MrService *service,
                            const MrServicePort *port, Reached *ret) {
-        const MrTree *found = lower_seen_service(lowering, service->name);
+        KubeService found = lower_seen_service(lowering, service->name);
 
-        ret->host = mr_tree_get_string(found, "host");
+        ret->host = found.host;
         ret->port = service->reach == MR_REACH_BALANCER ? port->port
                     : port->node_port > 0               ? port->node_port
-                                                        : mr_tree_get_int(found, "port", 0);
+                                                        : mr_number_or(found.port, 0);
         /* A per-node Service uses the address of that node's machine. */
         if (!ret->host && service->reach == MR_REACH_NODE_PORT && service->node)
                 ret->learned = place_address(

@@ -8,7 +8,7 @@
 #define VOLUME_DIRECTORY "/volume"
 
 const MrTree *reader_of(const Lowering *lowering, const MrVolume *volume) {
-        const MrTree *all = mr_tree_get(mr_facts_host(lowering->facts), READERS_FACT);
+        const MrTree *all = lowering->kube.readers;
 
         if (mr_tree_size(all) == 0 || volume->is_ephemeral || !volume->marker)
                 return NULL;

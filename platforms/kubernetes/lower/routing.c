@@ -21,14 +21,17 @@ static const char *kind_of(const MrService *service) {
 static Route seen_route(const Lowering *lowering, const MrService *service, const char *suffix) {
         const char *name = mr_arena_strf(lowering->arena, "%s%s", service->route, suffix);
         bool is_route = service->routing == MR_ROUTING_ROUTE;
-        const MrTree *seen = lower_seen(lowering, is_route ? "routes" : "tlsroutes", name);
+        KubeService seen = lower_seen(lowering,
+                                      is_route ? mr_environment(lowering->facts)->routes
+                                               : lowering->kube.tlsroutes,
+                                      name);
 
-        return (Route){.name = seen ? name : NULL,
-                       .host = mr_tree_get_string(seen, "named"),
-                       .asked = mr_tree_get_string(seen, is_route ? "asked" : "named"),
-                       .admitted = mr_tree_get_string(seen, "host"),
-                       .refused = mr_tree_get_string(seen, "refused"),
-                       .is_generated = mr_tree_get_bool(seen, "generated", false)};
+        return (Route){.name = seen.is_seen ? name : NULL,
+                       .host = seen.named,
+                       .asked = is_route ? seen.asked : seen.named,
+                       .admitted = seen.host,
+                       .refused = seen.refused,
+                       .is_generated = seen.is_generated};
 }
 
 /* An Ingress reports nothing about its host. */
@@ -38,8 +41,7 @@ static bool is_answered(const Lowering *lowering, const MrService *service) {
 }
 
 static const char *recorded_host(const Lowering *lowering, const MrService *service) {
-        const char *record =
-                mr_tree_get_string(lower_seen_service(lowering, service->name), "recorded");
+        const char *record = lower_seen_service(lowering, service->name).recorded;
 
         return record ? mr_below(record, kind_of(service)) : NULL;
 }

@@ -9,7 +9,7 @@
 #include "kubernetes/observe/keep.h"
 
 bool lower_is_live(const Lowering *lowering) {
-        return mr_tree_get_bool(mr_facts_host(lowering->facts), "live", false);
+        return mr_environment(lowering->facts)->stores_secrets;
 }
 
 /* Whether the user wrote this Secret. One without values only carries request annotations. */

@@ -30,9 +30,8 @@ static void set_ports(MrTree *spec, const MrService *service) {
 
 /* loadBalancerClass is immutable. Keep it, or the server would reject the whole update. */
 static const char *balancer_class(const Lowering *lowering, const MrService *service) {
-        const MrTree *found = lower_seen_service(lowering, service->name);
-        const char *wanted = mr_tree_get_string(service->options, "class"),
-                   *has = mr_tree_get_string(found, "class");
+        KubeService found = lower_seen_service(lowering, service->name);
+        const char *wanted = mr_tree_get_string(service->options, "class"), *has = found.class;
 
         if (!has || mr_streq(has, wanted ? wanted : ""))
                 return wanted;
@@ -42,7 +41,7 @@ static const char *balancer_class(const Lowering *lowering, const MrService *ser
                         "the load balancer of service %s was created without the class %s, which "
                         "cannot change; delete the service so that it is recreated",
                         service->name, wanted);
-        return mr_tree_get_string(found, "asked_class");
+        return found.asked_class;
 }
 
 /* Fields of LoadBalancer Services only. */
@@ -67,8 +66,8 @@ static const MrTree *family_option(const MrService *service, const char *key) {
  * SingleStack drops the secondary one. */
 static const char *policy_for_now(const Lowering *lowering, const char *service,
                                   const MrTree *wanted, const char *policy) {
-        const MrTree *found = lower_seen_service(lowering, service),
-                     *has = mr_tree_get(found, "families");
+        KubeService found = lower_seen_service(lowering, service);
+        const MrTree *has = found.families;
         const char *first = mr_tree_string(mr_tree_at(has, 0));
         bool is_single = policy ? mr_streq(policy, "SingleStack") : mr_tree_size(wanted) == 1;
 
@@ -79,17 +78,17 @@ static const char *policy_for_now(const Lowering *lowering, const char *service,
                           "service so that it is recreated",
                           service, first);
         /* SingleStack would drop the family that is wanted. */
-        return is_single ? mr_tree_get_string(found, "asked_policy") : policy;
+        return is_single ? found.asked_policy : policy;
 }
 
 static void set_families(const Lowering *lowering, MrTree *spec, const MrService *service) {
-        const MrTree *wanted = family_option(service, "ipFamilies"),
-                     *found = lower_seen_service(lowering, service->name);
+        const MrTree *wanted = family_option(service, "ipFamilies");
+        KubeService found = lower_seen_service(lowering, service->name);
         const char *policy = mr_tree_string(family_option(service, "ipFamilyPolicy"));
 
-        if (mr_tree_size(wanted) > 0 && mr_tree_get(found, "families")) {
+        if (mr_tree_size(wanted) > 0 && found.families) {
                 policy = policy_for_now(lowering, service->name, wanted, policy);
-                wanted = mr_tree_get(found, "asked_families");
+                wanted = found.asked_families;
         }
         mr_tree_set_string(spec, "ipFamilyPolicy", policy);
         if (mr_tree_size(wanted) > 0)

@@ -40,11 +40,6 @@ static void lower_binding(Lowering *lowering, const MrAccount *account) {
         add_shared(lowering, "ClusterRoleBinding", account->binding, body);
 }
 
-/* Whether generation of this kind is enabled. The default is yes. */
-static bool is_made(const Lowering *lowering, const char *kinds) {
-        return mr_tree_get_bool(mr_facts_host(lowering->facts), kinds, true);
-}
-
 /* The account gets a binding only if a node must query its machine. If we may not create the
  * binding, an administrator can. */
 void lower_account(Lowering *lowering, const MrAccount *account) {
@@ -53,7 +48,7 @@ void lower_account(Lowering *lowering, const MrAccount *account) {
         add_shared(lowering, "ServiceAccount", account->name, body);
         if (!account->binding || !has_asking_node(lowering, account))
                 return;
-        if (is_made(lowering, BINDS_FACT))
+        if (!lowering->kube.binds.no)
                 lower_binding(lowering, account);
         else
                 mr_manifests_warn(
@@ -86,7 +81,7 @@ static void add_access(MrTree *ingress, const MrAccess *access) {
 }
 
 void lower_firewall(Lowering *lowering, const MrFirewall *firewall) {
-        if (!is_made(lowering, "network_policies"))
+        if (lowering->kube.network_policies.no)
                 return;
         MrTree *body = object_new(lowering, "networking.k8s.io/v1", "NetworkPolicy", firewall->name,
                                   &firewall->tags);

@@ -112,8 +112,7 @@ bool sizes_may_change(const Lowering *lowering, const MrWorkload *workload, cons
         _cleanup_(mr_tree_freep) MrTree *before = sizes_read(from), *after = sizes_read(to);
         size_t n = strcspn(to, " ");
 
-        return mr_tree_get_bool(mr_facts_host(lowering->facts), RESIZES_FACT, false) &&
-               strcspn(from, " ") == n && strncmp(from, to, n) == 0 &&
+        return lowering->kube.resizes.yes && strcspn(from, " ") == n && strncmp(from, to, n) == 0 &&
                !mr_ends_with(from, UNRESIZED) && has_all(after, before) &&
                qos_class(before) == qos_class(after) &&
                (workload->heap_bytes > 0 || mr_streq(mr_tree_get_string(before, MEMORY_LIMIT),

@@ -39,7 +39,7 @@ static const char *resolve(const Lowering *lowering, const MrWorkload *workload,
                 return NULL;
         int n = (int) strcspn(whole, ":");
         const MrTree *stream =
-                mr_tree_get(mr_tree_get(mr_facts_host(lowering->facts), STREAMS_FACT),
+                mr_tree_get(lowering->kube.streams,
                             mr_arena_strf(lowering->arena, "%s/%.*s", lowering->ns, n, whole));
         if (!mr_tree_get_bool(stream, "local", false) && !resolves_all(workload))
                 return NULL;

@@ -15,7 +15,7 @@ bool tracking_inherited_before(const char *label) {
  * can go, because no label that begins with app.kubernetes.io/ is inherited anyway. */
 static int is_excluded(const Lowering *lowering, const char *label, MrError *err) {
         static const char ahead[] = "(?!part-of)";
-        const char *pattern = mr_tree_get_string(mr_facts_host(lowering->facts), EXCLUSION_FACT);
+        const char *pattern = lowering->kube.labels_exclusion;
 
         if (!pattern)
                 return 0;

@@ -5,9 +5,6 @@
 
 #include "lower.h"
 
-/* Host fact: a regular expression for more labels that are not inherited. */
-#define EXCLUSION_FACT "labels_exclusion"
-
 /* Whether objects inherit this label of their resource. */
 bool tracking_inherits(const Lowering *lowering, const char *label);
 /* The same as releases before 0.3.0 decided it. Their pods have those labels in the fingerprint. */

@@ -6,7 +6,6 @@
 
 #include "claim.h"
 #include "kubernetes/observe/reader.h"
-#include "kubernetes/observe/terminating.h"
 #include "tracking.h"
 
 /* How long a claim may stay unbound before a warning. */
@@ -150,7 +149,7 @@ static const MrTree *selector_for_now(Lowering *lowering, const MrVolume *volume
 }
 
 const char *lower_terminating(const Lowering *lowering, const char *node) {
-        const MrTree *all = mr_tree_get(mr_facts_host(lowering->facts), TERMINATING_FACT);
+        const MrTree *all = lowering->kube.terminating;
 
         for (size_t i = 0; i < mr_tree_size(all); i++) {
                 const MrTree *entry = mr_tree_at(all, i);

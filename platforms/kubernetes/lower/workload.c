@@ -13,7 +13,7 @@
 #define NAME_MAX_OF_SET 52
 
 const MrTree *lower_seen_set(const Lowering *lowering, const char *node) {
-        const MrTree *sets = mr_tree_get(mr_facts_host(lowering->facts), SETS_FACT);
+        const MrTree *sets = lowering->kube.sets;
 
         return mr_tree_size(sets) > 0 ? mr_tree_get(sets, mr_arena_strf(lowering->arena, "%s/%s",
                                                                         lowering->ns, node))

@@ -27,7 +27,7 @@ static const char *fact_key(const Seen *seen, const ApiKind *kind, const char *n
 
 bool observe_build(Seen *seen, const ApiKind *kind, const char *ns, const char *name,
                    const Object *object) {
-        MrTree *facts = mr_tree_get(seen->out->host, MR_BUILDS_FACT);
+        MrTree *facts = mr_tree_get(seen->out->host, MR_ENVIRONMENT_KEY(builds));
         const MrTree *fact = object ? mr_tree_get(object->state, "fact") : NULL;
         const char *key = fact_key(seen, kind, ns, name);
 

@@ -6,7 +6,6 @@
 #include "artifacts.h"
 #include "observe.h"
 #include "reader.h"
-#include "terminating.h"
 
 #define CHANGES_PER_OBJECT 4
 
@@ -84,13 +83,18 @@ static void begin_anew(Cache *cache, MrObservation *observation) {
 
 /* The settings may have changed. The facts of objects are kept. */
 static void renew_host(MrObservation *observation, const MrTree *host) {
-        static const char *const kept[] = {"services",     "routes",     "tlsroutes",
-                                           MR_BUILDS_FACT, READERS_FACT, TERMINATING_FACT,
-                                           STREAMS_FACT,   SETS_FACT};
+        const char *const kept[] = {MR_ENVIRONMENT_KEY(services),
+                                    MR_ENVIRONMENT_KEY(routes),
+                                    KUBE_KEY(tlsroutes),
+                                    MR_ENVIRONMENT_KEY(builds),
+                                    KUBE_KEY(readers),
+                                    KUBE_KEY(terminating),
+                                    KUBE_KEY(streams),
+                                    KUBE_KEY(sets)};
         _cleanup_(mr_tree_freep) MrTree *old = observation->host;
 
         observation->host = host ? mr_tree_copy(host) : mr_tree_new_map();
-        mr_tree_set_bool(observation->host, "live", true);
+        mr_tree_set_bool(observation->host, MR_ENVIRONMENT_KEY(stores_secrets), true);
         for (size_t i = 0; i < MR_ELEMENTS(kept); i++)
                 mr_tree_set(observation->host, kept[i],
                             old ? mr_tree_share(mr_tree_get(old, kept[i])) : mr_tree_new_map());

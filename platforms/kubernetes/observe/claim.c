@@ -4,7 +4,6 @@
 
 #include "observe.h"
 #include "state.h"
-#include "terminating.h"
 
 static void relate(Seen *seen, const char *ns, const char *node, const char *claim) {
         mr_tree_set(mr_tree_need_map(seen->index->claims, seen_key(seen, ns, node)), claim, NULL);
@@ -121,7 +120,7 @@ static MrClaimFact missing_claim(const Seen *seen, const char *ns, const char *k
 
 /* A claim without a volume has no data to save. A pod that is ending cannot be kept. */
 static void note_terminating(Seen *seen, const char *key, const char *node, const Object *object) {
-        MrTree *all = mr_tree_get(seen->out->host, TERMINATING_FACT);
+        MrTree *all = mr_tree_get(seen->out->host, KUBE_KEY(terminating));
 
         mr_tree_remove(all, key);
         if (!node || !object->is_deleting || !mr_tree_get(object->state, "volume"))

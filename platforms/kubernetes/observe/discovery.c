@@ -40,7 +40,7 @@ static void note_stable_kinds(MrTree *host, const MrTree *answer) {
         const MrTree *resources = mr_tree_get(answer, "resources");
 
         for (size_t i = 0; i < mr_tree_size(resources); i++)
-                mr_tree_set_string(mr_tree_need_map(host, PREFERRED_FACT),
+                mr_tree_set_string(mr_tree_need_map(host, KUBE_KEY(preferred)),
                                    mr_tree_get_string(mr_tree_at(resources, i), "kind"),
                                    mr_tree_get_string(answer, "groupVersion"));
 }
@@ -96,7 +96,7 @@ int discovery_new(const DiscoveryArgs *args, Discovery **ret, MrError *err) {
         int r = timer_add_off(args->event, &discovery->again, 0, on_time, discovery);
         if (r < 0)
                 return mr_fail_errno(err, -r, NULL, "cannot set up the event loop");
-        if (!mr_tree_get(args->host, RELEASE_FACT))
+        if (!mr_tree_get(args->host, KUBE_KEY(tells_labels)))
                 add_query(discovery, "/version", note_release);
         for (const MrKind *const *kind = args->kinds; kind && *kind; kind++) {
                 _cleanup_free_ char *path = mr_strf("/apis/%s/" STABLE, (*kind)->group);

@@ -114,7 +114,7 @@ static bool may_be_resolved(const Seen *seen, const char *ns, const char *image)
 
 /* See lower_seen_set(). Most sets have no entry. `set` may be NULL. */
 static void note_set(Seen *seen, const char *ns, const char *node, const Object *set) {
-        MrTree *sets = mr_tree_get(seen->out->host, SETS_FACT);
+        MrTree *sets = mr_tree_get(seen->out->host, KUBE_KEY(sets));
         const MrTree *state = set ? set->state : NULL;
         const char *key = seen_key(seen, ns, node), *image = mr_tree_get_string(state, "image");
         _cleanup_(mr_tree_freep) MrTree *entry = mr_tree_new_map();

@@ -105,23 +105,25 @@ static MrManifest manifest_of(const Seen *seen, const Object *object) {
 
 /* Records the assigned external address and the immutable fields. */
 static void add_service(Seen *seen, const Object *object, MrTree *all) {
-        const MrTree *asked = mr_tree_get(object->body, "spec");
-        MrTree *entry = mr_tree_need_map(all, seen_key(seen, object->ns, object->name));
+        const MrTree *state = object->state, *asked = mr_tree_get(object->body, "spec");
+        const KubeService service = {
+                .host = mr_tree_get_string(state, "host"),
+                .refused = mr_tree_get_string(state, "refused"),
+                .named = mr_tree_get_string(state, "named"),
+                .class = mr_tree_get_string(state, "class"),
+                .port = mr_tree_get_number(state, "port"),
+                .is_generated = mr_tree_get_bool(state, "generated", false),
+                .families = mr_tree_get(state, "families"),
+                .asked = mr_tree_get_string(asked, "host"),
+                .recorded = mr_tree_get_string(
+                        mr_tree_get(mr_tree_get(object->body, "metadata"), "annotations"),
+                        HOST_ANNOTATION),
+                .asked_class = mr_tree_get_string(asked, "loadBalancerClass"),
+                .asked_policy = mr_tree_get_string(asked, "ipFamilyPolicy"),
+                .asked_families = mr_tree_get(asked, "ipFamilies"),
+        };
 
-        copy_field(entry, "host", object->state, "host");
-        copy_field(entry, "port", object->state, "port");
-        copy_field(entry, "refused", object->state, "refused");
-        copy_field(entry, "named", object->state, "named");
-        copy_field(entry, "generated", object->state, "generated");
-        copy_field(entry, "asked", asked, "host");
-        copy_field(entry, "recorded",
-                   mr_tree_get(mr_tree_get(object->body, "metadata"), "annotations"),
-                   HOST_ANNOTATION);
-        copy_field(entry, "class", object->state, "class");
-        copy_field(entry, "asked_class", asked, "loadBalancerClass");
-        copy_field(entry, "families", object->state, "families");
-        copy_field(entry, "asked_families", asked, "ipFamilies");
-        copy_field(entry, "asked_policy", asked, "ipFamilyPolicy");
+        mr_tree_set(all, seen_key(seen, object->ns, object->name), kube_service_write(&service));
 }
 
 static void add_asks(Seen *seen, const Object *object, const char *key) {
@@ -147,11 +149,12 @@ static void add_asks(Seen *seen, const Object *object, const char *key) {
 /* The host facts that list objects of this kind, or NULL. */
 static MrTree *services_of(const Seen *seen, const ApiKind *kind) {
         if (mr_streq(kind->manifest, "Route"))
-                return mr_tree_get(seen->out->host, "routes");
+                return mr_tree_get(seen->out->host, MR_ENVIRONMENT_KEY(routes));
         if (mr_streq(kind->manifest, "TLSRoute"))
-                return mr_tree_get(seen->out->host, "tlsroutes");
-        return mr_streq(kind->manifest, "Service") ? mr_tree_get(seen->out->host, "services")
-                                                   : NULL;
+                return mr_tree_get(seen->out->host, KUBE_KEY(tlsroutes));
+        return mr_streq(kind->manifest, "Service")
+                       ? mr_tree_get(seen->out->host, MR_ENVIRONMENT_KEY(services))
+                       : NULL;
 }
 
 void observe_object(Seen *seen, const ApiKind *kind, const char *ns, const char *name) {

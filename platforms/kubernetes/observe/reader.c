@@ -113,7 +113,7 @@ static void add_content(const Seen *seen, const Object *object, MrClaimFact *cla
 }
 
 void observe_content(Seen *seen, const char *key, const Object *object, MrClaimFact *claim) {
-        MrTree *readers = mr_tree_get(seen->out->host, READERS_FACT);
+        MrTree *readers = mr_tree_get(seen->out->host, KUBE_KEY(readers));
 
         mr_tree_remove(readers, key);
         if (object && claim->is_seen && mr_tree_get(object->state, "identity"))

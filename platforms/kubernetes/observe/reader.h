@@ -14,15 +14,12 @@
 #define READER_SUFFIX "-reader"
 /* On the pod: the uid of its claim. */
 #define READS_ANNOTATION "millrace.io/reads"
-/* Host fact, a map: "NS/CLAIM" without an identity → {uid, state, message}. The state is that of
- * the pod: missing, running, failed, done, or stale if it must go. */
-#define READERS_FACT "readers"
 
 /* lower/reader.c */
 void lower_readers(Lowering *lowering);
 /* What the claims and files of the node wait for, or NULL. Call it after lower_readers(). */
 const char *reader_awaited(const Lowering *lowering, const char *node);
-/* The claim's entry in READERS_FACT, or NULL. */
+/* The claim's entry in KubeEnvironment.readers, or NULL. */
 const MrTree *reader_of(const Lowering *lowering, const MrVolume *volume);
 /* Copies `user` and `group` if they are valid, and the user is not root. */
 void reader_copy_owner(MrTree *to, MrIdentity from);

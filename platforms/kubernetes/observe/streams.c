@@ -37,7 +37,7 @@ void state_of_stream(MrTree *state, const MrTree *stream) {
 }
 
 void observe_stream(Seen *seen, const char *ns, const char *name, const Object *object) {
-        MrTree *streams = mr_tree_get(seen->out->host, STREAMS_FACT);
+        MrTree *streams = mr_tree_get(seen->out->host, KUBE_KEY(streams));
 
         if (object)
                 mr_tree_set(streams, seen_key(seen, ns, name), mr_tree_share(object->state));

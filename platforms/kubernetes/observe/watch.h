@@ -54,7 +54,7 @@ WatchScope watch_scope(const Watch *watch);
  * forbidden namespace while another is readable. It is added with its message to the map `unseen`,
  * which may be NULL. */
 int watches_state(Watch *const *watches, size_t n, MrTree *unseen, MrError *err);
-/* The optional kinds that have failed, as MR_UNREADABLE_FACT has them. The caller frees the map. */
+/* The optional kinds that have failed, as sdk/unreadable.h has them. The caller frees the map. */
 MrTree *watches_unreadable(Watch *const *watches, size_t n);
 /* Call after a write of this kind that the server did not answer, or answered with 5xx. */
 void watches_doubt(Watch *const *watches, size_t n, const ApiKind *kind);

@@ -7,6 +7,7 @@
 #include "aside.h"
 #include "batch.h"
 #include "claim-fact.h"
+#include "environment.h"
 #include "node-fact.h"
 #include "rhel-baremetal/names.h"
 #include "str.h"
@@ -16,8 +17,9 @@ typedef struct Merge {
         MrArena *arena;
         const Machine *machine;
         MrObservation part;
-        MrTree *facts; /* its entry in "machines" */
-        MrTree *twins; /* map of its nodes, by "NS/NODE", that another machine has too */
+        MrTree *facts;   /* its entry among the machines */
+        MrMachine known; /* that entry, decoded */
+        MrTree *twins;   /* map of its nodes, by "NS/NODE", that another machine has too */
         MrObservation *out;
 } Merge;
 
@@ -47,7 +49,7 @@ static const Machine *successor_of(const Machine *machines, size_t n, const Mach
 /* The labels of the Host win over those of hostd.yaml. */
 static void add_labels(const Machine *machine, MrTree *facts) {
         const MrTree *written = mr_tree_find(machine->document, "metadata.labels", false);
-        MrTree *labels = mr_tree_need_map(facts, "labels");
+        MrTree *labels = mr_tree_need_map(facts, MR_MACHINE_KEY(labels));
 
         if (!mr_tree_get(labels, MR_HOSTNAME_LABEL))
                 mr_tree_set_string(labels, MR_HOSTNAME_LABEL, machine->name);
@@ -55,91 +57,78 @@ static void add_labels(const Machine *machine, MrTree *facts) {
                 mr_tree_set(labels, mr_tree_key(written, i), mr_tree_copy(mr_tree_at(written, i)));
 }
 
-static void add_document(const Machine *machine, MrTree *facts) {
-        static const char *const copied[] = {"drain", "maintenance", "taints", "replaces"};
-        const MrTree *spec = spec_of(machine), *status = mr_tree_get(machine->document, "status");
+/* What the Host and the daemon know of the machine. It overrides the machine's own report. */
+static MrMachine described(const Machine *machine, const char *successor) {
+        const MrTree *spec = spec_of(machine),
+                     *status = machine->answer ? NULL : mr_tree_get(machine->document, "status");
         const char *address = mr_tree_get_string(spec, "nodeAddress");
 
-        for (size_t i = 0; i < MR_ELEMENTS(copied); i++)
-                if (mr_tree_get(spec, copied[i]))
-                        mr_tree_set(facts, copied[i], mr_tree_copy(mr_tree_get(spec, copied[i])));
-        if (!machine->answer) {
-                mr_tree_set_string(facts, "address", mr_tree_get_string(status, "address"));
-                mr_tree_set_string(facts, "package", mr_tree_get_string(status, "version"));
-                mr_tree_set_string(facts, "build", mr_tree_get_string(status, "build"));
-        }
-        mr_tree_set_string(facts, "address", address);
-        /* An IPv6 address of hostd.yaml stays bare, because a change would restart its nodes. */
-        if (address && strchr(address, ':'))
-                mr_tree_set_bool(facts, "brackets", true);
-        if (!machine->document)
-                mr_tree_set_bool(facts, "unlisted", true);
-        if (mr_tree_find(machine->document, "metadata.deletionTimestamp", false))
-                mr_tree_set_bool(facts, "deleted", true);
+        return (MrMachine){
+                .address = address ?: mr_tree_get_string(status, "address"),
+                .package = mr_tree_get_string(status, "version"),
+                .build = mr_tree_get_string(status, "build"),
+                .offline = machine->offline,
+                .offline_since = {machine->offline != NULL, machine->offline_since},
+                .clock_sec = {!machine->offline, machine->clock_sec},
+                .is_late = machine->is_late,
+                .is_unlisted = !machine->document,
+                .is_deleted = mr_tree_find(machine->document, "metadata.deletionTimestamp", false),
+                .is_drained = mr_tree_get_bool(spec, "drain", false),
+                .is_in_maintenance = mr_tree_get_bool(spec, "maintenance", false),
+                /* An IPv6 address of hostd.yaml stays bare, because a change would restart its
+                   nodes. */
+                .needs_brackets = address && strchr(address, ':'),
+                .replaces = mr_tree_get_string(spec, "replaces"),
+                .replaced_by = successor,
+                .taints = mr_tree_get(spec, "taints"),
+        };
 }
 
 static MrTree *facts_of(const Merge *merge, const char *successor) {
         const Machine *machine = merge->machine;
         MrTree *facts = merge->part.host ? mr_tree_copy(merge->part.host) : mr_tree_new_map();
+        const MrMachine ours = described(machine, successor);
 
         mr_tree_remove(facts, "time");
-        mr_tree_need_map(facts, "nodes");
+        mr_tree_need_map(facts, MR_MACHINE_KEY(nodes));
         add_labels(machine, facts);
-        add_document(machine, facts);
-        mr_tree_set_bool(facts, "local", machine->is_local);
-        if (machine->is_late)
-                mr_tree_set_bool(facts, "is_late", true);
-        mr_tree_set_string(facts, "replaced_by", successor);
-        mr_tree_set_string(facts, "offline", machine->offline);
-        if (machine->offline)
-                mr_tree_set_int(facts, "offline_since", machine->offline_since);
-        else
-                mr_tree_set_int(facts, "clock_sec", machine->clock_sec);
-        return facts;
-}
-
-static bool has_distribution(const MrTree *list, const MrTree *like) {
-        for (size_t i = 0; i < mr_tree_size(list); i++) {
-                const MrTree *entry = mr_tree_at(list, i);
-                if (mr_tree_equal(mr_tree_get(entry, "software"), mr_tree_get(like, "software")) &&
-                    mr_tree_equal(mr_tree_get(entry, "version"), mr_tree_get(like, "version")))
-                        return true;
-        }
-        return false;
+        /* Also if false, so that no machine can say it of itself. */
+        mr_tree_set_bool(facts, MR_MACHINE_KEY(is_local), machine->is_local);
+        return mr_fact_write(mr_machine_fields, &ours, facts);
 }
 
 /* Operands ask which jars a distribution has, and a deletion asks for hidden objects. Neither
  * knows machines. */
 static void add_common_facts(const Merge *merge) {
-        const MrTree *distributions = mr_tree_get(merge->facts, "distributions"),
-                     *problems = mr_tree_get(merge->facts, "problems");
-        MrTree *all = mr_tree_need_list(merge->out->host, "distributions");
+        const MrTree *distributions = merge->known.distributions, *problems = merge->known.problems;
+        MrTree *all = mr_tree_need_list(merge->out->host, MR_MACHINE_KEY(distributions));
 
         for (size_t i = 0; i < mr_tree_size(distributions); i++) {
-                const MrTree *entry = mr_tree_at(distributions, i);
-                if (mr_tree_size(mr_tree_get(entry, "libs")) > 0 && !has_distribution(all, entry))
-                        mr_tree_append(all, mr_tree_copy(entry));
+                MrDistribution one = mr_distribution_read(mr_tree_at(distributions, i));
+                if (mr_tree_size(one.libs) > 0 &&
+                    !mr_distribution_find(all, one.software, one.version).is_seen)
+                        mr_tree_append(all, mr_tree_copy(mr_tree_at(distributions, i)));
         }
         for (size_t i = 0; i < mr_tree_size(problems); i++)
-                mr_tree_append(mr_tree_need_list(merge->out->host, "problems"),
+                mr_tree_append(mr_tree_need_list(merge->out->host, MR_MACHINE_KEY(problems)),
                                mr_tree_copy(mr_tree_at(problems, i)));
 }
 
 /* The core lists what is set aside on all machines. */
 static void add_aside(const Merge *merge) {
-        const MrTree *list = mr_tree_get(merge->facts, MR_ASIDE_FACT);
+        const MrTree *list = mr_tree_get(merge->facts, MR_ENVIRONMENT_KEY(aside));
         MrTree *host = merge->out->host;
 
         if (list)
-                mr_tree_need_list(host, MR_ASIDE_FACT);
+                mr_tree_need_list(host, MR_ENVIRONMENT_KEY(aside));
         for (size_t i = 0; i < mr_tree_size(list); i++)
-                mr_tree_set_string(mr_tree_append(mr_tree_get(host, MR_ASIDE_FACT),
+                mr_tree_set_string(mr_tree_append(mr_tree_get(host, MR_ENVIRONMENT_KEY(aside)),
                                                   mr_tree_copy(mr_tree_at(list, i))),
                                    "host", merge->machine->name);
         if (merge->machine->offline || merge->machine->is_late ||
-            mr_tree_get(merge->facts, MR_ASIDE_UNKNOWN_FACT))
-                mr_tree_set_bool(host, MR_ASIDE_UNKNOWN_FACT, true);
-        mr_tree_remove(merge->facts, MR_ASIDE_FACT);
+            mr_tree_get(merge->facts, MR_ENVIRONMENT_KEY(is_aside_partial)))
+                mr_tree_set_bool(host, MR_ENVIRONMENT_KEY(is_aside_partial), true);
+        mr_tree_remove(merge->facts, MR_ENVIRONMENT_KEY(aside));
 }
 
 /* --- nodes */
@@ -170,7 +159,7 @@ static void add_resident(const Merge *merge, const char *key, const char *role) 
                 merge->part.found ? mr_manifests_find(merge->part.found, "Unit", ns, slash + 1)
                                   : NULL;
         const MrTree *properties = unit ? mr_tree_get(unit->body, "properties") : NULL;
-        MrTree *resident = mr_tree_need_map(mr_tree_get(merge->facts, "nodes"), key);
+        MrTree *resident = mr_tree_need_map(mr_tree_get(merge->facts, MR_MACHINE_KEY(nodes)), key);
         int64_t request = mr_tree_get_int(properties, "memory_request", 0);
 
         mr_tree_set_string(resident, "role", role);
@@ -203,7 +192,7 @@ static void merge_node(const Merge *merge, const char *key, MrNodeFact node) {
         const Machine *machine = merge->machine;
 
         node.host = machine->name;
-        node.address = mr_tree_get_string(merge->facts, "address") ?: node.address;
+        node.address = merge->known.address ?: node.address;
         node.is_cached = machine->is_cached;
         if (!machine->is_local)
                 redirect_advice(merge, key, &node);
@@ -222,7 +211,7 @@ static void note_twin(const Merge *merge, const char *key) {
         MrObservedNode first = mr_node_read(mr_tree_get(merge->out->nodes, key));
 
         mr_tree_set_bool(merge->twins, key, true);
-        if (!first.is_seen || merge->machine->offline || mr_tree_get(merge->facts, "replaced_by"))
+        if (!first.is_seen || merge->machine->offline || merge->known.replaced_by)
                 return;
         set_unknown(&first.fact, 0,
                     mr_arena_strf(merge->arena,
@@ -236,8 +225,7 @@ static void note_twin(const Merge *merge, const char *key) {
 static void note_twins_of_claims(const Merge *merge) {
         const MrTree *claims = merge->part.claims;
 
-        for (size_t i = 0; mr_tree_get(merge->facts, "replaced_by") && i < mr_tree_size(claims);
-             i++) {
+        for (size_t i = 0; merge->known.replaced_by && i < mr_tree_size(claims); i++) {
                 const char *key = mr_tree_key(claims, i),
                            *node = mr_claim_read(mr_tree_at(claims, i)).node;
                 if (node && mr_tree_get(merge->out->claims, key))
@@ -277,7 +265,7 @@ static bool is_of_twin(const Merge *merge, const MrManifest *manifest) {
 /* A replaced host that comes back starts its old nodes. Their units are removed, and their data
  * stays. */
 static bool retire(const Merge *merge, MrManifest *manifest) {
-        if (!mr_streq(manifest->kind, "Unit") || !mr_tree_get(merge->facts, "replaced_by"))
+        if (!mr_streq(manifest->kind, "Unit") || !merge->known.replaced_by)
                 return false;
         manifest->name = name_on_machine(merge->arena, manifest->name, manifest->machine);
         return true;
@@ -290,8 +278,7 @@ static bool take_claim(const Merge *merge, const MrManifest *volume) {
         MrClaimFact other = mr_claim_read(mr_tree_get(merge->out->claims, key)),
                     claim = mr_claim_read(mr_tree_get(merge->part.claims, key));
 
-        if (other.node ||
-            (!volume->node && (other.is_seen || mr_tree_get(merge->facts, "replaced_by"))))
+        if (other.node || (!volume->node && (other.is_seen || merge->known.replaced_by)))
                 return false;
         claim.host = volume->machine;
         mr_tree_set(merge->out->claims, key, mr_claim_write(&claim));
@@ -301,7 +288,8 @@ static bool take_claim(const Merge *merge, const MrManifest *volume) {
 static void add_manifest(const Merge *merge, MrManifest manifest) {
         manifest.machine = merge->machine->name;
         if (merge->machine->is_late && manifest.owner)
-                mr_tree_set_bool(mr_tree_need_map(merge->out->host, "late"), manifest.owner, true);
+                mr_tree_set_bool(mr_tree_need_map(merge->out->host, MR_ENVIRONMENT_KEY(late)),
+                                 manifest.owner, true);
         if (is_of_twin(merge, &manifest)) {
                 if (!retire(merge, &manifest))
                         return;
@@ -325,10 +313,11 @@ static void add_machine(MrArena *arena, Machine machine, const char *successor,
                 machine.answer = NULL;
                 machine.offline = err.message;
         }
-        merge.facts = mr_tree_set(mr_tree_get(out->host, "machines"), machine.name,
-                                  facts_of(&merge, successor));
+        merge.facts = mr_tree_set(mr_tree_get(out->host, MR_ENVIRONMENT_KEY(machines)),
+                                  machine.name, facts_of(&merge, successor));
+        merge.known = mr_machine_read(merge.facts);
         if (machine.is_cached)
-                mr_tree_set_bool(out->host, "cached", true);
+                mr_tree_set_bool(out->host, MR_ENVIRONMENT_KEY(is_cached), true);
         /* What a lost host had is gone. */
         if (!machine.offline || !successor) {
                 add_common_facts(&merge);
@@ -358,7 +347,7 @@ void observation_of_machines(const Machine *machines, size_t n, MrObservation *r
                 .claims = mr_tree_new_map(),
                 .host = mr_tree_new_map(),
         };
-        mr_tree_need_map(ret->host, "machines");
+        mr_tree_need_map(ret->host, MR_ENVIRONMENT_KEY(machines));
         for (size_t i = 0; i < n; i++)
                 successors[i] = successor_of(machines, n, &machines[i]);
         for (int turn = 0; turn < _TURN_MAX; turn++)

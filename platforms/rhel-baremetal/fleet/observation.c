@@ -6,6 +6,7 @@
 
 #include "aside.h"
 #include "claim-fact.h"
+#include "environment.h"
 #include "node-fact.h"
 #include "owner.h"
 #include "rhel-baremetal/lower/lower.h"
@@ -94,7 +95,8 @@ const char *answer_node(MrArena *arena, const MrTree *observed, size_t i, MrNode
                 .fingerprint = mr_tree_get_string(running, "fingerprint"),
                 .settings = mr_tree_get(running, "settings"),
                 .version = mr_tree_get_string(running, "version"),
-                .address = mr_tree_get_string(host, "address") ?: mr_tree_get_string(host, "fqdn"),
+                .address = mr_tree_get_string(host, MR_MACHINE_KEY(address))
+                                   ?: mr_tree_get_string(host, MR_MACHINE_KEY(fqdn)),
                 .where = mr_arena_strf(arena, "%s@%s.service", class, mr_tree_key(instances, i)),
                 .owner = owner_of(&(Seen){.arena = arena, .observed = observed}, instance),
                 .role = class,
@@ -114,7 +116,7 @@ static void add_instance(Seen *seen, const char *name, const MrTree *instance) {
         add_files(seen, instance, ns, node, owner);
         add_unit(seen, instance, ns, node, owner);
         if (port)
-                mr_tree_set(mr_tree_need_map(seen->out->host, "first_ports"),
+                mr_tree_set(mr_tree_need_map(seen->out->host, MR_MACHINE_KEY(first_ports)),
                             mr_arena_strf(seen->arena, "%s/%s", ns, node), mr_tree_copy(port));
 }
 
@@ -163,8 +165,9 @@ static MrClaimFact claim_fact(const Seen *seen, const char *name, const MrTree *
                 .space = mr_space_read(mr_tree_get(record, "space")),
                 .reserve = mr_tree_get_number(record, "reserve"),
                 .kept = mr_truth(is_kept(record)),
-                .sets_aside = is_too_old(seen) ||
-                              mr_tree_get_int(seen->out->host, "set_aside_hours", 0) > 0,
+                .sets_aside =
+                        is_too_old(seen) ||
+                        mr_tree_get_int(seen->out->host, MR_MACHINE_KEY(set_aside_hours), 0) > 0,
         };
 
         /* hostd answers both questions with one look at the marker. */
@@ -236,21 +239,19 @@ static bool convert_aside(const Seen *seen, MrTree *entry) {
 
 /* A storage class with a problem may hide data. */
 static void add_set_aside(const Seen *seen) {
-        MrTree *host = seen->out->host, *list = mr_tree_get(host, MR_ASIDE_FACT);
+        MrTree *host = seen->out->host, *list = mr_tree_get(host, MR_ENVIRONMENT_KEY(aside));
 
         for (size_t i = mr_tree_type(list) == MR_TREE_LIST ? mr_tree_size(list) : 0; i-- > 0;)
                 if (!convert_aside(seen, mr_tree_at(list, i)))
                         mr_tree_remove_at(list, i);
-        if (is_too_old(seen) || mr_tree_size(mr_tree_get(host, "problems")) > 0)
-                mr_tree_set_bool(host, MR_ASIDE_UNKNOWN_FACT, true);
+        if (is_too_old(seen) || mr_tree_size(mr_tree_get(host, MR_MACHINE_KEY(problems))) > 0)
+                mr_tree_set_bool(host, MR_ENVIRONMENT_KEY(is_aside_partial), true);
 }
 
 /* Do not request a download that is running or has just failed. */
-static bool needs_no_fetch(const MrTree *entry) {
-        const char *state = mr_tree_get_string(entry, "state");
-
-        return mr_streq(state, "ready") || mr_streq(state, "fetching") ||
-               (mr_streq(state, "failed") && !mr_tree_get_bool(entry, "again", true));
+static bool needs_no_fetch(MrDistribution entry) {
+        return mr_streq(entry.state, "ready") || mr_streq(entry.state, "fetching") ||
+               (mr_streq(entry.state, "failed") && entry.may_retry.no);
 }
 
 MrManifest artifacts_manifest(const char *id) {
@@ -268,21 +269,20 @@ MrManifest artifacts_manifest(const char *id) {
 }
 
 static void add_artifacts(Seen *seen) {
-        const MrTree *sets = mr_tree_get(seen->out->host, "artifacts");
+        const MrTree *sets = mr_tree_get(seen->out->host, MR_MACHINE_KEY(artifacts));
 
         for (size_t i = 0; mr_tree_type(sets) == MR_TREE_MAP && i < mr_tree_size(sets); i++)
-                if (needs_no_fetch(mr_tree_at(sets, i)))
+                if (needs_no_fetch(mr_distribution_read(mr_tree_at(sets, i))))
                         mr_manifests_add(seen->out->found,
                                          artifacts_manifest(mr_tree_key(sets, i)));
 }
 
 static void add_distributions(Seen *seen) {
-        const MrTree *list = mr_tree_get(seen->out->host, "distributions");
+        const MrTree *list = mr_tree_get(seen->out->host, MR_MACHINE_KEY(distributions));
 
         for (size_t i = 0; i < mr_tree_size(list); i++) {
-                const MrTree *entry = mr_tree_at(list, i);
-                const char *software = mr_tree_get_string(entry, "software");
-                const char *version = mr_tree_get_string(entry, "version");
+                MrDistribution entry = mr_distribution_read(mr_tree_at(list, i));
+                const char *software = entry.software, *version = entry.version;
                 if (!software || !version || !needs_no_fetch(entry))
                         continue;
                 MrTree *body = mr_tree_new_map();

@@ -11,16 +11,15 @@
 
 /* An offline plan assumes that the host has it. */
 static bool is_missing(const Lowering *lowering, const MrWorkload *workload) {
-        return mr_tree_size(mr_tree_get(lower_distribution(lowering, workload), "libs")) > 0 &&
-               !mr_tree_get_bool(lower_home(lowering, workload->node).facts, "metrics_agent",
-                                 false);
+        return mr_tree_size(lower_distribution(lowering, workload).libs) > 0 &&
+               !lower_host(lowering, workload->node)->metrics_agent.yes;
 }
 
 /* Whether the node started before the agent arrived. `arguments` is "PORT:FILE". */
 static bool runs_without(const Lowering *lowering, const char *node, const MrTree *properties,
                          const char *arguments) {
         const MrNodeFact *fact = mr_facts_node(lowering->facts, node);
-        const MrTree *listening = lower_host_fact(lowering, node, "listening");
+        const MrTree *listening = lower_host(lowering, node)->listening;
         _cleanup_free_ char *port = mr_strndup(arguments, strcspn(arguments, ":"));
 
         return fact && fact->state == MR_NODE_RUNNING && listening &&

@@ -14,27 +14,25 @@ const char *lower_artifacts_id(const Lowering *lowering, const char *node) {
 }
 
 static bool is_too_old(const Lowering *lowering, const char *node) {
-        return lower_host_fact(lowering, node, "distributions") &&
-               !lower_host_fact(lowering, node, "artifacts");
+        return lower_host(lowering, node)->distributions && !lower_host(lowering, node)->artifacts;
 }
 
 const char *lower_artifacts_pending(const Lowering *lowering, const char *node, const char *id) {
-        const MrTree *sets = lower_host_fact(lowering, node, "artifacts");
-        const char *machine = lower_home(lowering, node).machine,
-                   *state = mr_tree_get_string(mr_tree_get(sets, id), "state"),
-                   *message = mr_tree_get_string(mr_tree_get(sets, id), "message");
+        const MrTree *sets = lower_host(lowering, node)->artifacts;
+        const char *machine = lower_home(lowering, node).machine;
+        MrDistribution set = mr_distribution_read(mr_tree_get(sets, id));
 
         if (is_too_old(lowering, node))
                 return mr_arena_strf(lowering->arena,
                                      "a newer millrace-hostd on %s, because this one cannot fetch "
                                      "artifacts; upgrade millrace there",
                                      machine ? machine : "this host");
-        if (!sets || mr_streq(state, "ready"))
+        if (!sets || mr_streq(set.state, "ready"))
                 return NULL;
         return mr_arena_strf(lowering->arena, "the set of artifacts %s, which %s%s%s",
                              name_on_machine(lowering->arena, id, machine),
-                             mr_streq(state, "failed") ? "failed" : "is not fetched yet",
-                             mr_is_empty(message) ? "" : ": ", message ? message : "");
+                             mr_streq(set.state, "failed") ? "failed" : "is not fetched yet",
+                             mr_is_empty(set.message) ? "" : ": ", set.message ?: "");
 }
 
 void lower_artifacts(Lowering *lowering, const MrWorkload *workload) {

@@ -13,19 +13,8 @@ static bool is_guarded(const MrPart *part) {
                part->endpoint.is_guarded;
 }
 
-/* The facts of the Host that runs the daemon, or NULL. */
-static const MrTree *local_host(const Lowering *lowering) {
-        const MrTree *host = mr_facts_host(lowering->facts),
-                     *machines = mr_tree_get(host, "machines");
-
-        for (size_t i = 0; i < mr_tree_size(machines); i++)
-                if (mr_tree_get_bool(mr_tree_at(machines, i), "local", false))
-                        return mr_tree_at(machines, i);
-        return NULL;
-}
-
 static bool has_machines(const Lowering *lowering) {
-        return mr_tree_get(mr_facts_host(lowering->facts), "machines");
+        return mr_environment(lowering->facts)->machines;
 }
 
 /* Pod selectors mean nothing on a host, so a listener that has them stays open to all. So does a
@@ -33,7 +22,7 @@ static bool has_machines(const Lowering *lowering) {
 static bool is_enforced(const Lowering *lowering, const MrEndpoint *endpoint,
                         const MrStrings *networks) {
         if (!endpoint->listener)
-                return !has_machines(lowering) || local_host(lowering);
+                return !has_machines(lowering) || lowering->homes.local;
         return !endpoint->has_other_peers && networks->n <= LOWER_NETWORKS_MAX;
 }
 
@@ -52,8 +41,8 @@ static int add_file(Lowering *lowering, const char *node, const char *name, cons
         return lines->size == 0 ? 0 : lower_file(lowering, &file, err);
 }
 
-static void add_addresses(MrArena *arena, const MrTree *host, MrStrings *ret) {
-        const MrTree *addresses = mr_tree_get(host, "addresses");
+static void add_addresses(MrArena *arena, const MrMachine *host, MrStrings *ret) {
+        const MrTree *addresses = host->addresses;
 
         for (size_t i = 0; i < mr_tree_size(addresses); i++) {
                 const char *address = mr_tree_string(mr_tree_at(addresses, i));
@@ -68,7 +57,8 @@ static MrStrings own_addresses(const Lowering *lowering) {
 
         if (!has_machines(lowering))
                 return ret;
-        add_addresses(lowering->arena, local_host(lowering), &ret);
+        if (lowering->homes.local)
+                add_addresses(lowering->arena, lowering->homes.local, &ret);
         for (size_t i = 0; i < lowering->homes.n; i++)
                 add_addresses(lowering->arena, lowering->homes.items[i].facts, &ret);
         return ret;
@@ -103,7 +93,7 @@ static const char *why_open(Lowering *lowering, const MrEndpoint *endpoint) {
         MrStrings networks = lower_networks(lowering->arena, &endpoint->peers);
         Home home = lower_home(lowering, endpoint->node);
 
-        if (!mr_tree_get_bool(home.facts, "packet_filter", true))
+        if (home.facts->packet_filter.no)
                 return mr_arena_strf(lowering->arena,
                                      ", because %s has no nft%s; install the package nftables",
                                      home.machine ? home.machine : "this host",

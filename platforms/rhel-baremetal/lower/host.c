@@ -4,13 +4,12 @@
 #include "rhel-baremetal/names.h"
 #include "str.h"
 
-static bool is_called(const MrTree *problem, const char *entry, const char *name) {
-        return mr_streq(mr_tree_get_string(problem, "entry"), entry) &&
-               mr_streq(mr_tree_get_string(problem, "name"), name);
+static bool is_called(MrProblem problem, const char *entry, const char *name) {
+        return mr_streq(problem.entry, entry) && mr_streq(problem.name, name);
 }
 
-static bool concerns(const MrTree *problem, const MrPart *part) {
-        if (!mr_tree_get(problem, "entry"))
+static bool concerns(MrProblem problem, const MrPart *part) {
+        if (!problem.entry)
                 return true;
         return part->kind == MR_PART_WORKLOAD
                        ? is_called(problem, "classes", part->workload.role)
@@ -26,33 +25,32 @@ int lower_check_host(const Lowering *lowering, MrError *err) {
                 Home home =
                         lower_home(lowering, part->kind == MR_PART_VOLUME ? part->volume.node
                                                                           : part->workload.node);
-                const MrTree *problems = home.waits ? NULL : mr_tree_get(home.facts, "problems");
+                const MrTree *problems = home.waits ? NULL : home.facts->problems;
                 for (size_t i = 0; i < mr_tree_size(problems); i++) {
-                        const MrTree *problem = mr_tree_at(problems, i);
+                        MrProblem problem = mr_problem_read(mr_tree_at(problems, i));
                         if (concerns(problem, part))
                                 return mr_fail(err, MR_TRANSIENT, NULL, "%s%s%s",
                                                home.machine ? home.machine : "",
-                                               home.machine ? ": " : "",
-                                               mr_tree_get_string(problem, "message"));
+                                               home.machine ? ": " : "", problem.message);
                 }
         }
         return 0;
 }
 
 const char *lower_distribution_problem(const Lowering *lowering, const MrWorkload *workload) {
-        const MrTree *problems = lower_host_fact(lowering, workload->node, "problems");
+        const MrTree *problems = lower_host(lowering, workload->node)->problems;
 
         for (size_t i = 0; i < mr_tree_size(problems); i++) {
-                const MrTree *problem = mr_tree_at(problems, i);
+                MrProblem problem = mr_problem_read(mr_tree_at(problems, i));
                 if (is_called(problem, "distributions", workload->software) &&
-                    mr_streq(mr_tree_get_string(problem, "version"), workload->version))
-                        return mr_tree_get_string(problem, "message");
+                    mr_streq(problem.version, workload->version))
+                        return problem.message;
         }
         return NULL;
 }
 
 const char *lower_mask(const Lowering *lowering, const char *node) {
-        const MrTree *masked = lower_host_fact(lowering, node, "masked");
+        const MrTree *masked = lower_host(lowering, node)->masked;
         const char *instance = instance_name(lowering->arena, lowering->ns, node);
 
         for (size_t i = 0; i < mr_tree_size(masked); i++)
@@ -68,7 +66,7 @@ static const char *time_text(int64_t seconds) {
 /* Seconds until the disk is full, or 0. */
 static int64_t time_left(const Lowering *lowering, const MrVolume *volume, const char *what,
                          const char *name) {
-        const MrTree *filling = lower_host_fact(lowering, volume->node, "filling");
+        const MrTree *filling = lower_host(lowering, volume->node)->filling;
 
         return filling ? mr_tree_get_int(filling,
                                          mr_arena_strf(lowering->arena, "%s/%s", what, name), 0)

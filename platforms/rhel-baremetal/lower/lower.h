@@ -38,8 +38,8 @@ int rhel_lower(const MrPlatformOps *ops, const char *ns, const MrParts *parts, c
 
 /* The home of a node. Without a workload of this name, the home has only the common facts. */
 Home lower_home(const Lowering *lowering, const char *node);
-/* One member of the facts of the node's host, or NULL. */
-const MrTree *lower_host_fact(const Lowering *lowering, const char *node, const char *key);
+/* The facts of the node's host. Never NULL. */
+const MrMachine *lower_host(const Lowering *lowering, const char *node);
 /* Adds an object of a node, on its machine. */
 MrManifest *lower_add(Lowering *lowering, MrManifest take_manifest);
 /* Allocates a port for every endpoint, the standard one if it is free, and stores the choice. */
@@ -53,9 +53,8 @@ int lower_text(Lowering *lowering, const char *node, const char *text, const cha
 const char *lower_address(const Lowering *lowering, const char *node);
 /* The directory with the data of a claim, as the process sees it. */
 const char *lower_claim_directory(Lowering *lowering, const MrVolume *volume);
-/* The distribution the host offers for a workload: a map of mr_facts_host().distributions, or NULL.
- */
-const MrTree *lower_distribution(const Lowering *lowering, const MrWorkload *workload);
+/* The distribution the host offers for a workload. */
+MrDistribution lower_distribution(const Lowering *lowering, const MrWorkload *workload);
 /* More networks do not fit into a node's file. */
 #define LOWER_NETWORKS_MAX 20000
 /* Resolves peers to plain networks. An entry like "!10.1.0.0/16" is an exception to the network

@@ -10,11 +10,12 @@
 Home lower_home(const Lowering *lowering, const char *node) {
         const Home *home = homes_find(&lowering->homes, node);
 
-        return home ? *home : (Home){.facts = mr_facts_host(lowering->facts), .keeps_ports = true};
+        return home ? *home
+                    : (Home){.facts = &mr_environment(lowering->facts)->host, .keeps_ports = true};
 }
 
-const MrTree *lower_host_fact(const Lowering *lowering, const char *node, const char *key) {
-        return mr_tree_get(lower_home(lowering, node).facts, key);
+const MrMachine *lower_host(const Lowering *lowering, const char *node) {
+        return lower_home(lowering, node).facts;
 }
 
 MrManifest *lower_add(Lowering *lowering, MrManifest take_manifest) {
@@ -142,7 +143,7 @@ int rhel_lower(const MrPlatformOps *ops _unused_, const char *ns, const MrParts 
                 return r;
         lower_supplied_agent(&lowering);
         /* With several machines, placement knows more. */
-        if (!mr_tree_get(mr_facts_host(facts), "machines"))
+        if (!mr_environment(facts)->machines)
                 warn_about_sharing(&lowering);
         lower_guard_warn(&lowering);
         lower_warn_of_sizes(&lowering);

@@ -31,7 +31,7 @@ static bool is_internal(const MrEndpoint *endpoint) {
  * so the first ready port of the unit shows it, even if the stored state is old or lost. */
 static int64_t diverted_offset(const Lowering *lowering, const char *node) {
         _cleanup_free_ char *key = mr_strf("%s/%s", lowering->ns, node);
-        int64_t port = mr_tree_get_int(lower_host_fact(lowering, node, "first_ports"), key, 0);
+        int64_t port = mr_tree_get_int(lower_host(lowering, node)->first_ports, key, 0);
 
         if (port < DIVERTED || port > PORT_MAX)
                 return 0;
@@ -80,7 +80,7 @@ static bool is_of_parts(const Lowering *lowering, const char *owner) {
 
 /* Our own nodes' earlier ports are reusable, because their endpoints may be gone. */
 static bool is_taken(const Lowering *lowering, const char *node, int64_t port) {
-        const MrTree *taken = lower_host_fact(lowering, node, "taken_ports");
+        const MrTree *taken = lower_host(lowering, node)->taken_ports;
         _cleanup_free_ char *text = mr_strf("%lld", (long long) port);
         const char *owner = mr_tree_get_string(taken, text);
 
@@ -172,7 +172,7 @@ static void give_at(Lowering *lowering, const Together *together, int64_t offset
 
 /* Whether a process listens on one of the ports. An older hostd reports none. */
 static bool has_listener(const Lowering *lowering, const Together *together, int64_t offset) {
-        const MrTree *listening = lower_host_fact(lowering, together->node, "listening");
+        const MrTree *listening = lower_host(lowering, together->node)->listening;
 
         PART_EACH (part, lowering->parts, MR_PART_ENDPOINT) {
                 if (!is_to_give(lowering, part, together))

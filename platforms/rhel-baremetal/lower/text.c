@@ -14,42 +14,33 @@ typedef struct Scope {
 } Scope;
 
 const char *lower_address(const Lowering *lowering, const char *node) {
-        const MrTree *host = lower_home(lowering, node).facts;
-        const char *address = mr_tree_get_string(host, "address");
+        const MrMachine *host = lower_home(lowering, node).facts;
+        const char *address = host->address;
 
         if (!address)
-                address = mr_tree_get_string(host, "fqdn");
-        return address || mr_tree_get(mr_facts_host(lowering->facts), "machines") ? address
-                                                                                  : "localhost";
+                address = host->fqdn;
+        return address || mr_environment(lowering->facts)->machines ? address : "localhost";
 }
 
 const char *lower_claim_directory(Lowering *lowering, const MrVolume *volume) {
-        const char *base =
-                mr_tree_get_string(lower_host_fact(lowering, volume->node, "storage_classes"),
-                                   storage_class_of(volume));
+        const char *base = mr_tree_get_string(lower_host(lowering, volume->node)->storage_classes,
+                                              storage_class_of(volume));
 
         return mr_arena_strf(lowering->arena, "%s/%s/data", base ? base : DATA_BASE,
                              instance_name(lowering->arena, lowering->ns, volume->claim));
 }
 
-const MrTree *lower_distribution(const Lowering *lowering, const MrWorkload *workload) {
-        const MrTree *list = lower_host_fact(lowering, workload->node, "distributions");
-
-        for (size_t i = 0; i < mr_tree_size(list); i++) {
-                const MrTree *entry = mr_tree_at(list, i);
-                if (mr_streq(mr_tree_get_string(entry, "software"), workload->software) &&
-                    mr_streq(mr_tree_get_string(entry, "version"), workload->version))
-                        return entry;
-        }
-        return NULL;
+MrDistribution lower_distribution(const Lowering *lowering, const MrWorkload *workload) {
+        return mr_distribution_find(lower_host(lowering, workload->node)->distributions,
+                                    workload->software, workload->version);
 }
 
 static int resolve_library(Scope *scope, MrBuf *out) {
         const MrPart *part = mr_parts_find_workload(scope->lowering->parts, scope->node);
         if (!part)
                 return 0;
-        const MrTree *distribution = lower_distribution(scope->lowering, &part->workload);
-        const char *directory = mr_tree_get_string(distribution, "directory");
+        MrDistribution distribution = lower_distribution(scope->lowering, &part->workload);
+        const char *directory = distribution.directory;
 
         if (directory)
                 mr_buf_printf(out, "%s/libs", directory);
@@ -68,9 +59,7 @@ static bool is_jar(const char *file, const char *name) {
                 (file[n] == '-' && file[n + 1] >= '0' && file[n + 1] <= '9'));
 }
 
-static const char *find_jar(const MrTree *distribution, const char *list, const char *name) {
-        const MrTree *jars = mr_tree_get(distribution, list);
-
+static const char *find_jar(const MrTree *jars, const char *name) {
         for (size_t i = 0; i < mr_tree_size(jars); i++)
                 if (is_jar(mr_tree_string(mr_tree_at(jars, i)), name))
                         return mr_tree_string(mr_tree_at(jars, i));
@@ -81,21 +70,21 @@ static int resolve_jar(Scope *scope, const char *name, MrBuf *out) {
         const MrPart *part = mr_parts_find_workload(scope->lowering->parts, scope->node);
         if (!part)
                 return 0;
-        const MrTree *distribution = lower_distribution(scope->lowering, &part->workload);
-        const char *jar = find_jar(distribution, "extra_jars", name);
+        MrDistribution distribution = lower_distribution(scope->lowering, &part->workload);
+        const char *jar = find_jar(distribution.extra_jars, name);
 
         if (jar) {
-                mr_buf_printf(out, "%s/%s", mr_tree_get_string(distribution, "extras"), jar);
+                mr_buf_printf(out, "%s/%s", distribution.extras, jar);
                 return 0;
         }
-        jar = find_jar(distribution, "libs", name);
+        jar = find_jar(distribution.libs, name);
         if (!jar && mr_streq(name, SUPPLIED_AGENT)) {
                 mr_buf_printf(out, SUPPLIED_AGENT_PATH);
                 return 0;
         }
         int r = resolve_library(scope, out);
         mr_buf_printf(out, jar ? "/%s" : "/%s.jar", jar ? jar : name);
-        if (jar || mr_tree_size(mr_tree_get(distribution, "libs")) == 0)
+        if (jar || mr_tree_size(distribution.libs) == 0)
                 return r;
         /* The operand saw the jar on another host. Java would not start without it. */
         const char *machine = lower_home(scope->lowering, scope->node).machine;
@@ -160,7 +149,7 @@ static int resolve_address(Scope *scope, const char *argument, MrBuf *out) {
         const char *address = lower_address(scope->lowering, node);
         if (!address)
                 return wait_for_address(scope, node, out);
-        mr_buf_printf(out, lower_host_fact(scope->lowering, node, "brackets") ? "[%s]" : "%s",
+        mr_buf_printf(out, lower_host(scope->lowering, node)->needs_brackets ? "[%s]" : "%s",
                       address);
         return 0;
 }
@@ -213,11 +202,11 @@ static int resolve(const char *what, const char *argument, MrBuf *out, void *use
         if (mr_streq(what, "with"))
                 return 0;
         if (mr_streq(what, "label") || mr_streq(what, "variable")) {
-                const MrTree *labels = lower_host_fact(lowering, scope->node, "labels");
+                const MrTree *labels = lower_host(lowering, scope->node)->labels;
                 const char *value = mr_tree_get_string(labels, argument);
                 if (value)
                         mr_buf_puts(out, value);
-                else if (!mr_facts_host(lowering->facts))
+                else if (!mr_environment(lowering->facts)->host.is_seen)
                         mr_buf_printf(out, "<label %s of the host>", argument);
                 return 0;
         }

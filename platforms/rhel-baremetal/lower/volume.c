@@ -142,7 +142,7 @@ static void warn_of_claim(Lowering *lowering, const MrVolume *volume, MrClaimFac
 
 /* Placement finds this itself where there are several hosts. An offline plan knows no host. */
 static void warn_of_unknown_class(Lowering *lowering, const MrVolume *volume) {
-        const MrTree *classes = lower_host_fact(lowering, volume->node, "storage_classes");
+        const MrTree *classes = lower_host(lowering, volume->node)->storage_classes;
         const char *class = storage_class_of(volume);
 
         if (lower_home(lowering, volume->node).waits ||
@@ -158,13 +158,13 @@ static void warn_of_unknown_class(Lowering *lowering, const MrVolume *volume) {
 
 /* All claims of a class of directories share one disk. */
 static void warn_of_class(Lowering *lowering, const MrVolume *volume, uint64_t asked) {
-        const MrTree *storage = mr_tree_get(lower_host_fact(lowering, volume->node, "storage"),
-                                            storage_class_of(volume));
+        MrSpace storage = mr_space_read(
+                mr_tree_get(lower_host(lowering, volume->node)->storage, storage_class_of(volume)));
         const char *class = lower_class_text(lowering, volume);
-        uint64_t size = (uint64_t) mr_tree_get_int(storage, "size", 0);
+        uint64_t size = (uint64_t) mr_number_or(storage.size, 0);
 
         warn_of_unknown_class(lowering, volume);
-        if (is_nearly_full(size, (uint64_t) mr_tree_get_int(storage, "free", (int64_t) size)))
+        if (is_nearly_full(size, (uint64_t) mr_number_or(storage.free, (int64_t) size)))
                 warn_of_full(lowering, volume,
                              mr_arena_strf(lowering->arena, "storage class %s", class));
         if (size > 0 && size < asked)

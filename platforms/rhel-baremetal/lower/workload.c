@@ -197,9 +197,9 @@ static void need_distribution(Lowering *lowering, const MrWorkload *workload) {
 
 /* Why the distribution is not usable yet, or NULL. An offline plan assumes that it is. */
 static const char *distribution_pending(Lowering *lowering, const MrWorkload *workload) {
-        if (!lower_host_fact(lowering, workload->node, "distributions"))
+        if (!lower_host(lowering, workload->node)->distributions)
                 return NULL;
-        const MrTree *entry = lower_distribution(lowering, workload);
+        MrDistribution entry = lower_distribution(lowering, workload);
         const char *name = name_on_machine(lowering->arena,
                                            mr_arena_strf(lowering->arena, "%s %s",
                                                          workload->software, workload->version),
@@ -207,13 +207,12 @@ static const char *distribution_pending(Lowering *lowering, const MrWorkload *wo
                    *problem = lower_distribution_problem(lowering, workload);
         if (problem)
                 return mr_arena_strf(lowering->arena, "the distribution of %s: %s", name, problem);
-        if (!entry)
+        if (!entry.is_seen)
                 return mr_arena_strf(lowering->arena,
                                      "a distribution of %s: /etc/millrace/hostd.yaml names none; "
                                      "run 'millctl install %s %s', or add it to distributions",
                                      name, workload->software, workload->version);
-        const char *state = mr_tree_get_string(entry, "state"),
-                   *message = mr_tree_get_string(entry, "message");
+        const char *state = entry.state, *message = entry.message;
         if (mr_streq(state, "ready"))
                 return NULL;
         return mr_arena_strf(lowering->arena, "the distribution of %s, which is %s%s%s", name,

@@ -7,58 +7,54 @@
 #include "rhel-baremetal/names.h"
 #include "str.h"
 
-bool homes_is_maintained(const MrTree *machine) {
-        return mr_tree_get_bool(machine, "maintenance", false) &&
-               !mr_tree_get(machine, "replaced_by");
+bool homes_is_maintained(const MrMachine *machine) {
+        return machine->is_in_maintenance && !machine->replaced_by;
 }
 
-const char *homes_why_left(MrArena *arena, const MrTree *machine) {
-        const char *successor = mr_tree_get_string(machine, "replaced_by");
+const char *homes_why_left(MrArena *arena, const MrMachine *machine) {
+        const char *successor = machine->replaced_by;
 
         if (successor)
                 return mr_arena_strf(arena, "is replaced by %s", successor);
-        return mr_tree_get_bool(machine, "drain", false) && !homes_is_maintained(machine)
-                       ? "is drained"
-                       : NULL;
+        return machine->is_drained && !homes_is_maintained(machine) ? "is drained" : NULL;
 }
 
-static const char *why_unavailable(const Housing *housing, const MrTree *machine) {
+static const char *why_unavailable(const Housing *housing, const MrMachine *machine) {
         const char *left = homes_why_left(housing->arena, machine);
         int64_t minutes =
-                (mr_facts_now(housing->facts) - mr_tree_get_int(machine, "offline_since", 0)) / 60;
+                (mr_facts_now(housing->facts) - mr_number_or(machine->offline_since, 0)) / 60;
 
         if (left)
                 return left;
         if (homes_is_maintained(machine))
                 return "is in maintenance";
-        if (mr_tree_get_bool(machine, "unlisted", false))
+        if (machine->is_unlisted)
                 return "is not a Host";
-        if (mr_tree_get_bool(machine, "deleted", false))
+        if (machine->is_deleted)
                 return "is being deleted";
-        if (mr_tree_get(machine, "offline"))
+        if (machine->offline)
                 return minutes > 0 ? mr_arena_strf(housing->arena, "is offline for %" PRId64 " min",
                                                    minutes)
                                    : "is offline";
         /* A bad entry may hide the claims that a node already has there. */
-        const MrTree *problems = mr_tree_get(machine, "problems");
+        const MrTree *problems = machine->problems;
         for (size_t i = 0; i < mr_tree_size(problems); i++)
-                if (!mr_streq(mr_tree_get_string(mr_tree_at(problems, i), "entry"),
-                              "distributions"))
+                if (!mr_streq(mr_problem_read(mr_tree_at(problems, i)).entry, "distributions"))
                         return "has an error in its hostd.yaml";
         return NULL;
 }
 
 static PlaceMachine machine_of(const Housing *housing, size_t i) {
-        const MrTree *machine = mr_tree_at(housing->machines, i);
+        const MrMachine *machine = &housing->decoded[i];
 
         return (PlaceMachine){
                 .name = mr_tree_key(housing->machines, i),
-                .labels = mr_tree_get(machine, "labels"),
-                .taints = mr_tree_get(machine, "taints"),
+                .labels = machine->labels,
+                .taints = machine->taints,
                 .unavailable = why_unavailable(housing, machine),
-                .memory = (uint64_t) mr_tree_get_int(machine, "memory", 0),
-                .storage = mr_tree_get(machine, "storage"),
-                .taken_ports = mr_tree_get(machine, "taken_ports"),
+                .memory = (uint64_t) mr_number_or(machine->memory, 0),
+                .storage = machine->storage,
+                .taken_ports = machine->taken_ports,
         };
 }
 
@@ -144,8 +140,7 @@ static void add_other(const Housing *housing, size_t at, const char *key, const 
 }
 
 static void add_others(const Housing *housing, size_t at, PlaceInput *board) {
-        const MrTree *residents = mr_tree_get(mr_tree_at(housing->machines, at), "nodes"),
-                     *traits = mr_tree_get(mr_tree_at(housing->machines, at), "traits");
+        const MrTree *residents = housing->decoded[at].nodes, *traits = housing->decoded[at].traits;
 
         for (size_t i = 0; i < mr_tree_size(residents); i++)
                 add_other(housing, at, mr_tree_key(residents, i), mr_tree_at(residents, i), board);
@@ -159,8 +154,8 @@ PlaceInput homes_board(const Housing *housing) {
         size_t most = housing->homes.n;
 
         for (size_t i = 0; i < board.n_machines; i++)
-                most += mr_tree_size(mr_tree_get(mr_tree_at(housing->machines, i), "nodes")) +
-                        mr_tree_size(mr_tree_get(mr_tree_at(housing->machines, i), "traits"));
+                most += mr_tree_size(housing->decoded[i].nodes) +
+                        mr_tree_size(housing->decoded[i].traits);
         board.machines = mr_arena_new_array(housing->arena, PlaceMachine, board.n_machines);
         board.nodes = mr_arena_new_array(housing->arena, PlaceNode, most);
         for (size_t i = 0; i < housing->homes.n; i++)

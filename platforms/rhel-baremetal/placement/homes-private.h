@@ -9,7 +9,8 @@ typedef struct Housing {
         const char *ns;
         const MrParts *parts;
         const MrFacts *facts;
-        const MrTree *machines; /* map: name → facts */
+        const MrTree *machines;   /* map by name */
+        const MrMachine *decoded; /* in the order of that map */
         MrArena *arena;
         Homes homes;
         MrTree *parsed; /* list: owns the traits that were read */
@@ -24,13 +25,15 @@ typedef struct PlaceInput {
         bool has_traits; /* those of the other nodes were read */
 } PlaceInput;
 
+/* Never NULL, but the machine may not be seen. `name` may be NULL. */
+const MrMachine *homes_machine(const Housing *housing, const char *name);
 PlaceInput homes_board(const Housing *housing);
 /* Warns of the rules of template.pod that have no effect. */
 void homes_check_rules(const Housing *housing, MrManifests *out);
 /* Whether its nodes stop, and stay where they are. */
-bool homes_is_maintained(const MrTree *machine);
+bool homes_is_maintained(const MrMachine *machine);
 /* Why the nodes of a machine should go elsewhere, as in "is drained". NULL: they may stay. */
-const char *homes_why_left(MrArena *arena, const MrTree *machine);
+const char *homes_why_left(MrArena *arena, const MrMachine *machine);
 
 /* homes-traits.c: what the placement of other resources must know of a node. */
 

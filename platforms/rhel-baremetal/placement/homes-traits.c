@@ -50,8 +50,8 @@ void traits_read(const Housing *housing, PlaceInput *board) {
         for (size_t i = housing->homes.n; !board->has_traits && i < board->n_nodes; i++) {
                 PlaceNode *node = &board->nodes[i];
                 _cleanup_free_ char *key = mr_strf("%s/%s", node->ns, node->name);
-                const char *text = mr_tree_get_string(
-                        mr_tree_get(mr_tree_get(housing->machines, node->machine), "traits"), key);
+                const char *text =
+                        mr_tree_get_string(homes_machine(housing, node->machine)->traits, key);
                 MrTree *traits = text ? mr_json_parse(text) : NULL;
                 if (traits)
                         read_node(housing->arena, mr_tree_append(housing->parsed, traits), node);

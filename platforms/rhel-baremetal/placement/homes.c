@@ -29,8 +29,20 @@ static MrHomeRecord stored_home(const Housing *housing, const Home *home) {
         return mr_home_record_read(housing->arena, stored(housing, MR_RECORD_HOME, home));
 }
 
-static const MrTree *machine_named(const Housing *housing, const char *name) {
-        return name ? mr_tree_get(housing->machines, name) : NULL;
+const MrMachine *homes_machine(const Housing *housing, const char *name) {
+        static const MrMachine unseen = {};
+
+        return name && mr_tree_get(housing->machines, name)
+                       ? &housing->decoded[mr_tree_place(housing->machines, name)]
+                       : &unseen;
+}
+
+static const MrMachine *decode_machines(MrArena *arena, const MrTree *map) {
+        MrMachine *all = mr_arena_new_array(arena, MrMachine, mr_tree_size(map));
+
+        for (size_t i = 0; i < mr_tree_size(map); i++)
+                all[i] = mr_machine_read(mr_tree_at(map, i));
+        return all;
 }
 
 /* --- where a node is */
@@ -83,14 +95,12 @@ static bool is_up(const Housing *housing, const Home *home) {
 
 /* The machine that replaces one that is offline or not a Host any more, or NULL. */
 static const char *successor_of(const Housing *housing, const char *name) {
-        const MrTree *machine = machine_named(housing, name);
+        const MrMachine *machine = homes_machine(housing, name);
 
-        if (machine && !mr_tree_get(machine, "offline"))
+        if (machine->is_seen && !machine->offline)
                 return NULL;
         for (size_t i = 0; i < mr_tree_size(housing->machines); i++)
-                if (mr_tree_at(housing->machines, i) != machine &&
-                    mr_streq(mr_tree_get_string(mr_tree_at(housing->machines, i), "replaces"),
-                             name))
+                if (&housing->decoded[i] != machine && mr_streq(housing->decoded[i].replaces, name))
                         return mr_tree_key(housing->machines, i);
         return NULL;
 }
@@ -99,24 +109,24 @@ static const char *successor_of(const Housing *housing, const char *name) {
 static const char *destination(const Housing *housing, const Home *home, const char *from) {
         const char *asked = stored(housing, MR_RECORD_MOVE, home);
 
-        return machine_named(housing, asked) && !mr_streq(asked, from)
+        return homes_machine(housing, asked)->is_seen && !mr_streq(asked, from)
                        ? asked
-                       : mr_tree_get_string(machine_named(housing, from), "replaced_by");
+                       : homes_machine(housing, from)->replaced_by;
 }
 
 /* Nothing of the node is observed, so its stored home decides. */
 static void find_absent(const Housing *housing, Home *home, const char *last) {
-        const MrTree *machine = machine_named(housing, last);
+        const MrMachine *machine = homes_machine(housing, last);
         const char *successor = successor_of(housing, last);
 
         home->machine = last;
         if (successor) {
                 home->machine = successor;
                 home->replaces_lost = true;
-        } else if (!machine) {
+        } else if (!machine->is_seen) {
                 if (!held_data(housing, home))
                         home->machine = NULL;
-        } else if (mr_tree_get(machine, "offline")) {
+        } else if (machine->offline) {
                 return;
         } else if (destination(housing, home, last)) {
                 home->machine = destination(housing, home, last);
@@ -131,11 +141,10 @@ static void find_absent(const Housing *housing, Home *home, const char *last) {
 
 /* The last answer of an offline machine may be from before the node moved from it or to it. */
 static bool may_have_left(const Housing *housing, const char *observed, const char *last) {
-        const MrTree *machine = machine_named(housing, observed);
+        const MrMachine *machine = homes_machine(housing, observed);
 
-        return mr_tree_get(machine, "offline") ||
-               (mr_streq(mr_tree_get_string(machine, "replaced_by"), last) &&
-                mr_tree_get(machine_named(housing, last), "offline"));
+        return machine->offline ||
+               (mr_streq(machine->replaced_by, last) && homes_machine(housing, last)->offline);
 }
 
 static void find(const Housing *housing, Home *home) {
@@ -172,10 +181,10 @@ static MrStrings hints_on(const Housing *housing, const PlaceInput *board) {
                            board->n_nodes);
 }
 
-static bool is_just_offline(const Housing *housing, const MrTree *machine) {
-        int64_t age = mr_facts_now(housing->facts) - mr_tree_get_int(machine, "offline_since", 0);
+static bool is_just_offline(const Housing *housing, const MrMachine *machine) {
+        int64_t age = mr_facts_now(housing->facts) - mr_number_or(machine->offline_since, 0);
 
-        return mr_tree_get(machine, "offline") && age >= 0 && age < RETURN_SEC &&
+        return machine->offline && age >= 0 && age < RETURN_SEC &&
                !homes_why_left(housing->arena, machine) && !homes_is_maintained(machine);
 }
 
@@ -183,7 +192,7 @@ static bool is_just_offline(const Housing *housing, const MrTree *machine) {
  * that has just gone offline and would improve the spread, or NULL. */
 static const char *awaited_machine(const Housing *housing, PlaceInput *board) {
         for (size_t i = 0; i < board->n_machines; i++) {
-                if (!is_just_offline(housing, mr_tree_at(housing->machines, i)))
+                if (!is_just_offline(housing, &housing->decoded[i]))
                         continue;
                 const char *why = TAKE(board->machines[i].unavailable);
                 bool is_better = hints_on(housing, board).n > 0;
@@ -295,17 +304,16 @@ static void decide_leaving(const Housing *housing, PlaceInput *board, size_t at,
 static void describe(const Housing *housing, Home *home) {
         const char *last = stored_home(housing, home).machine;
 
-        home->facts = machine_named(housing, home->machine);
-        home->keeps_ports = last ? mr_streq(last, home->machine)
-                                 : mr_tree_get_bool(home->facts, "local", false);
+        home->facts = homes_machine(housing, home->machine);
+        home->keeps_ports = last ? mr_streq(last, home->machine) : home->facts->is_local;
         home->keeps_ports |= mr_facts_node(housing->facts, home->workload->node) != NULL;
-        if (home->machine && !home->facts)
+        if (home->machine && !home->facts->is_seen)
                 home->waits =
                         mr_arena_strf(housing->arena,
                                       "its host %s is not a Host any more; add it again, or run "
                                       "'millctl host replace %s USER@HOST'",
                                       home->machine, home->machine);
-        else if (mr_tree_get(home->facts, "offline"))
+        else if (home->facts->offline)
                 home->waits = mr_arena_strf(housing->arena, "host %s is offline", home->machine);
         if (home->replaces_lost && home->machine)
                 home->placed = mr_arena_strf(housing->arena,
@@ -331,7 +339,7 @@ static void remember(const Housing *housing, Home *home, const PlaceNode *node, 
                       mr_home_record_text(housing->arena, record));
         mr_record_set(out, MR_RECORD_TRAITS, housing->ns, home->workload->node,
                       traits_text(housing->arena, node));
-        if (move && (mr_streq(move, home->machine) || !machine_named(housing, move)))
+        if (move && (mr_streq(move, home->machine) || !homes_machine(housing, move)->is_seen))
                 mr_record_set(out, MR_RECORD_MOVE, housing->ns, home->workload->node, NULL);
 }
 
@@ -365,7 +373,7 @@ static void advise(const Housing *housing, PlaceInput *board, MrManifests *out) 
                 mr_manifests_hint(out, hints.items[i]);
 }
 
-static Homes homes_of_workloads(const MrParts *parts, const MrTree *facts, MrArena *arena) {
+static Homes homes_of_workloads(const MrParts *parts, const MrMachine *facts, MrArena *arena) {
         Homes homes = {};
 
         for (size_t i = 0; i < mr_parts_size(parts); i++)
@@ -388,15 +396,19 @@ Homes homes_make(const char *ns, const MrParts *parts, const MrFacts *facts, MrM
                 .ns = ns,
                 .parts = parts,
                 .facts = facts,
-                .machines = mr_tree_get(mr_facts_host(facts), "machines"),
+                .machines = mr_environment(facts)->machines,
                 .arena = mr_manifests_arena(out),
         };
         Homes *homes = &housing.homes;
 
-        *homes = homes_of_workloads(parts, mr_facts_host(facts), housing.arena);
+        *homes = homes_of_workloads(parts, &mr_environment(facts)->host, housing.arena);
         homes_check_rules(&housing, out);
         if (!housing.machines || homes->n == 0)
                 return *homes;
+        housing.decoded = decode_machines(housing.arena, housing.machines);
+        for (size_t i = 0; !homes->local && i < mr_tree_size(housing.machines); i++)
+                if (housing.decoded[i].is_local)
+                        homes->local = &housing.decoded[i];
         for (size_t i = 0; i < homes->n; i++)
                 find(&housing, &homes->items[i]);
         PlaceInput board = homes_board(&housing);

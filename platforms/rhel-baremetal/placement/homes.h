@@ -5,15 +5,16 @@
  * A node stays where it is observed. Its home is also stored, so that it stays there while the
  * machine is offline. Only a node without a home is placed. */
 
+#include "environment.h"
 #include "facts.h"
 #include "manifest.h"
 
 typedef struct Home {
         const MrWorkload *workload;
-        const char *machine; /* NULL: there is no Host, or the node fits nowhere */
-        const MrTree *facts; /* of the machine; NULL if they are unknown */
-        const char *waits;   /* why nothing can be made there; may be NULL */
-        bool keeps_ports;    /* its stored ports are those of this machine */
+        const char *machine;    /* NULL: there is no Host, or the node fits nowhere */
+        const MrMachine *facts; /* never NULL, but it may not be seen */
+        const char *waits;      /* why nothing can be made there; may be NULL */
+        bool keeps_ports;       /* its stored ports are those of this machine */
         /* As in MrNodeWanted: */
         const char *placed, *leaves, *rests;
         bool replaces_lost;
@@ -23,6 +24,7 @@ typedef struct Home {
 typedef struct Homes {
         Home *items; /* sorted by node */
         size_t n;
+        const MrMachine *local; /* the Host that runs the daemon, or NULL */
 } Homes;
 
 /* Finds a home for each workload. Adds warnings, hints and the values to remember to `out`, whose

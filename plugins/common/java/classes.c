@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "environment.h"
 #include "java.h"
 #include "software.h"
 #include "str.h"
@@ -105,14 +106,13 @@ static bool is_supplied(const MrWorkload *workload, const char *jar) {
 
 /* Of images, only the default one is known. An offline plan assumes Apache's release on a host. */
 static bool is_missing(const MrFacts *facts, const MrWorkload *workload, const char *jar) {
-        const MrTree *host = mr_facts_host(facts);
+        const MrEnvironment *environment = mr_environment(facts);
 
         if (mr_strings_has(&workload->jars, jar) || is_supplied(workload, jar))
                 return false;
         if (java_is_in_container(facts))
-                return !workload->image &&
-                       !mr_tree_get(mr_tree_get(host, "images"), workload->software);
-        return !mr_tree_get(host, "distributions") ||
+                return !workload->image && !mr_tree_get(environment->images, workload->software);
+        return !environment->host.distributions ||
                !software_has_jar(facts, workload->software, workload->version, jar);
 }
 

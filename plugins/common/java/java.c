@@ -7,6 +7,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "environment.h"
 #include "str.h"
 #include "variables.h"
 
@@ -309,7 +310,7 @@ static void add_collector(MrArena *arena, const JavaOptions *options, MrStrings 
 }
 
 bool java_is_in_container(const MrFacts *facts) {
-        return mr_tree_get(mr_facts_host(facts), "services");
+        return mr_environment(facts)->has_services;
 }
 
 /* The JVM's default heap is a quarter of the memory. That suits a container, but not a host that

@@ -5,6 +5,7 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "environment.h"
 #include "str.h"
 
 static bool is_jar(const char *file, const char *name) {
@@ -22,31 +23,26 @@ static bool has(const MrTree *jars, const char *name) {
         return false;
 }
 
-/* Returns NULL if the distribution's content is unknown. */
-static const MrTree *distribution_of(const MrFacts *facts, const char *software,
-                                     const char *version) {
-        const MrTree *list = mr_tree_get(mr_facts_host(facts), "distributions");
+static MrDistribution distribution_of(const MrFacts *facts, const char *software,
+                                      const char *version) {
+        return mr_distribution_find(mr_environment(facts)->host.distributions, software, version);
+}
 
-        for (size_t i = 0; i < mr_tree_size(list); i++) {
-                const MrTree *entry = mr_tree_at(list, i);
-                if (mr_streq(mr_tree_get_string(entry, "software"), software) &&
-                    mr_streq(mr_tree_get_string(entry, "version"), version) &&
-                    mr_tree_size(mr_tree_get(entry, "libs")) > 0)
-                        return entry;
-        }
-        return NULL;
+static bool is_known(MrDistribution distribution) {
+        return mr_tree_size(distribution.libs) > 0;
 }
 
 bool software_has_jar(const MrFacts *facts, const char *software, const char *version,
                       const char *name) {
-        const MrTree *distribution = distribution_of(facts, software, version);
+        MrDistribution distribution = distribution_of(facts, software, version);
 
-        return !distribution || has(mr_tree_get(distribution, "libs"), name) ||
-               has(mr_tree_get(distribution, "extra_jars"), name);
+        return !is_known(distribution) || has(distribution.libs, name) ||
+               has(distribution.extra_jars, name);
 }
 
 const char *software_condition(MrArena *arena, const MrFacts *facts, const char *software,
                                const char *version, const char *name) {
-        return distribution_of(facts, software, version) ? ""
-                                                         : mr_arena_strf(arena, "@{with:%s}", name);
+        return is_known(distribution_of(facts, software, version))
+                       ? ""
+                       : mr_arena_strf(arena, "@{with:%s}", name);
 }

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "environment.h"
 #include "expand.h"
 #include "str.h"
 #include "variables.h"

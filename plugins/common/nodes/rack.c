@@ -1,5 +1,6 @@
 #include "rack.h"
 
+#include "environment.h"
 #include "str.h"
 
 static const MrEnum rack_types[] = {
@@ -54,7 +55,7 @@ static const char *label_of(const Rack *rack) {
 /* Assumes that the label exists if host labels are unknown, as in an offline plan or where nodes
  * may run on any machine. */
 static bool is_labelled(const Rack *rack, const MrFacts *facts) {
-        const MrTree *labels = mr_tree_get(mr_facts_host(facts), "labels");
+        const MrTree *labels = mr_environment(facts)->host.labels;
 
         return !labels || !mr_is_empty(mr_tree_get_string(labels, label_of(rack)));
 }

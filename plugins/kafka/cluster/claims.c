@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "claim-fact.h"
+#include "environment.h"
 #include "sdk/approval.h"
 #include "sdk/aside.h"
 #include "sdk/owner.h"
@@ -233,7 +234,7 @@ static const char *follow_annotation(KafkaCluster *cluster, MrDesired *out, cons
 
 /* The claim may be on a machine that does not answer. */
 static void carry_unseen(const KafkaCluster *cluster, MrDesired *out, const MrTree *stored) {
-        if (!mr_tree_get(mr_facts_host(cluster->facts), MR_ASIDE_UNKNOWN_FACT))
+        if (!mr_environment(cluster->facts)->is_aside_partial)
                 return;
         for (size_t i = 0; i < mr_tree_size(stored); i++)
                 if (is_kept_state(mr_tree_string(mr_tree_at(stored, i))) &&
@@ -244,20 +245,18 @@ static void carry_unseen(const KafkaCluster *cluster, MrDesired *out, const MrTr
 
 /* Nobody expects data on a claim that was emptied, and it is purged after a while. */
 static void warn_of_set_aside(const KafkaCluster *cluster, MrParts *parts) {
-        const MrTree *all = mr_tree_get(mr_facts_host(cluster->facts), MR_ASIDE_FACT);
+        const MrTree *all = mr_environment(cluster->facts)->aside;
         const char *own = mr_owner_short(mr_owner_key(cluster->arena, cluster->resource));
 
         for (size_t i = 0; i < mr_tree_size(all); i++) {
-                const MrTree *entry = mr_tree_at(all, i),
-                             *identity = mr_tree_get(entry, "identity");
-                const char *name = mr_tree_get_string(entry, "claim");
+                MrSetAside entry = mr_aside_read(mr_tree_at(all, i));
+                const char *name = entry.claim;
                 bool is_wanted = false;
                 PART_EACH (part, parts, MR_PART_VOLUME)
                         is_wanted |= mr_streq(part->volume.claim, name);
-                if (!is_wanted && !mr_tree_get(entry, "with_cluster") &&
-                    mr_streq(mr_tree_get_string(entry, "cluster"), own) &&
-                    mr_streq(mr_tree_get_string(identity, "cluster_id"), cluster->id) &&
-                    mr_streq(mr_tree_get_string(entry, "role"), "kafka"))
+                if (!is_wanted && !entry.with_cluster && mr_streq(entry.identity.cluster, own) &&
+                    mr_streq(entry.identity.cluster_id, cluster->id) &&
+                    mr_streq(entry.identity.role, "kafka"))
                         mr_parts_warn(parts, "DataSetAside",
                                       "claim %s was not empty, so its data is set aside for a "
                                       "while; see 'millctl undelete'",

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 
 #include "claim.h"
+#include "environment.h"
 #include "plugins/common/nodes/pools.h"
 
 #define REASON "NodeIdInUse"
@@ -113,7 +114,7 @@ static const char *advice(const KafkaCluster *cluster, const IdHolder *first, bo
 
         if (!has_claims)
                 return reuse;
-        if (mr_tree_get(mr_facts_host(cluster->facts), "services"))
+        if (mr_environment(cluster->facts)->has_services)
                 return mr_arena_strf(cluster->arena, "%s, or delete those claims", reuse);
         return mr_arena_strf(cluster->arena,
                              "%s, or delete those claims one by one, as with 'millctl discard %s "

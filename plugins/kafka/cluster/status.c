@@ -5,6 +5,7 @@
 
 #include <inttypes.h>
 
+#include "environment.h"
 #include "plugins/common/nodes/pools.h"
 #include "plugins/kafka/migration/migration.h"
 
@@ -65,7 +66,7 @@ static const char *add_brokers(const KafkaCluster *cluster, const Listener *list
  * used. */
 static void add_addresses(const KafkaCluster *cluster, const Listener *listener, MrTree *entry) {
         MrTree *addresses = mr_tree_need_list(entry, "addresses");
-        const char *contact = mr_tree_get(mr_facts_host(cluster->facts), "services")
+        const char *contact = mr_environment(cluster->facts)->has_services
                                       ? listener_first_contact(cluster, listener)
                                       : NULL;
         const char *port = contact ? mr_arena_strf(cluster->arena, "@{port:%s}", contact) : NULL;

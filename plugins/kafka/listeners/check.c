@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "environment.h"
 #include "template.h"
 
 #define LABEL "[a-z0-9]([-a-z0-9]*[a-z0-9])?"
@@ -26,7 +27,7 @@ static bool has_reference(const char *text) {
 /* A platform with services would refuse the object with this host, in each pass. */
 static int check_host_name(const KafkaCluster *cluster, const char *host, const char *field,
                            MrError *err) {
-        if (mr_is_empty(host) || !mr_tree_get(mr_facts_host(cluster->facts), "services") ||
+        if (mr_is_empty(host) || !mr_environment(cluster->facts)->has_services ||
             mr_matches(host, "(\\*\\.)?" LABEL "(\\." LABEL ")*"))
                 return 0;
         return mr_fail(err, MR_INVALID, field,
@@ -247,7 +248,7 @@ static void warn_of_bootstrap(const KafkaCluster *cluster, size_t i, MrParts *pa
 
         /* On a platform with services, the bootstrap service uses this port. */
         if (!bootstrap || bootstrap->node_port == MR_INT_UNSET ||
-            mr_tree_get(mr_facts_host(cluster->facts), "services"))
+            mr_environment(cluster->facts)->has_services)
                 return;
         for (size_t k = 0; k < cluster->n_nodes; k++)
                 if (cluster->nodes[k].is_broker &&

@@ -7,6 +7,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "environment.h"
 #include "template.h"
 
 /* --- names */
@@ -131,7 +132,7 @@ static const char *host_reference(MrArena *arena, const Listener *listener, cons
  * in use. */
 static bool asks_router(const KafkaCluster *cluster, const Listener *listener) {
         return (listener->type == LISTENER_ROUTE || listener->type == LISTENER_TLS_ROUTE) &&
-               mr_tree_get(mr_facts_host(cluster->facts), "routes");
+               mr_environment(cluster->facts)->routes;
 }
 
 const char *listener_host(MrArena *arena, const Listener *listener, const KafkaNode *node) {

@@ -14,7 +14,7 @@ SimWatch *sim_watch_new(const MrPlatformOps *ops) {
         watch->host = mr_tree_new_map();
         if (ops->settings(ops, NULL, watch->host, NULL) < 0)
                 abort();
-        mr_tree_set_bool(watch->host, BINDS_FACT, true);
+        mr_tree_set_bool(watch->host, KUBE_KEY(binds), true);
         return watch;
 }
 

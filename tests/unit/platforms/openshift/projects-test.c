@@ -88,8 +88,9 @@ static const MrTree *wanted_set(Project *p) {
         observation_update(&p->cache, NULL, &p->seen);
         if (p->outage)
                 mr_tree_set_string(
-                        mr_tree_need_map(mr_tree_need_map(p->seen.host, MR_UNREADABLE_FACT),
-                                         "ImageStream"),
+                        mr_tree_need_map(
+                                mr_tree_need_map(p->seen.host, MR_ENVIRONMENT_KEY(unreadable)),
+                                "ImageStream"),
                         "", p->outage);
         p->w.facts = facts_new(1, "openshift");
         p->w.out = mr_manifests_new();

@@ -264,7 +264,7 @@ static void each_quorum_needs_the_volumes_of_its_own_majority(void **state _unus
                 mr_parts_edit(w.parts, last)->workload.votes = true;
                 mr_parts_add(w.parts, (MrPart){.kind = MR_PART_VOLUME, .volume = volume});
         }
-        kube_see_host(&w, "{\"" READERS_FACT "\": {\"ns/a\": {\"state\": \"done\"}}}");
+        kube_see_host(&w, "{\"readers\": {\"ns/a\": {\"state\": \"done\"}}}");
         facts_set_claims(w.facts, "ns", claims);
         kube_must_lower(&w);
         assert_int_equal(mr_manifests_warnings(w.out), 0);

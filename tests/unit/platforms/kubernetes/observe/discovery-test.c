@@ -50,7 +50,7 @@ static void only_served_kinds_prefer_v1_and_errors_are_retried(void **state _unu
         const FakeAnswer answers[] = {{.request = GROUP, .status = "500 No"},
                                       {.request = GROUP, .body = FISHES}};
         _cleanup_(mr_tree_freep) MrTree *host = discover(answers, MR_ELEMENTS(answers));
-        const MrTree *preferred = mr_tree_get(host, PREFERRED_FACT);
+        const MrTree *preferred = mr_tree_get(host, KUBE_KEY(preferred));
 
         assert_string_equal(mr_tree_get_string(preferred, "Fish"), "example.com/v1");
         assert_null(mr_tree_get(preferred, "Crab"));
@@ -62,7 +62,7 @@ static void a_missing_or_forbidden_version_is_not_waited_for(void **state _unuse
         for (size_t i = 0; i < MR_ELEMENTS(statuses); i++) {
                 _cleanup_(mr_tree_freep) MrTree *host =
                         discover(&(FakeAnswer){.request = GROUP, .status = statuses[i]}, 1);
-                assert_null(mr_tree_get(host, PREFERRED_FACT));
+                assert_null(mr_tree_get(host, KUBE_KEY(preferred)));
         }
 }
 

@@ -125,6 +125,7 @@ static void without_a_packet_filter_that_is_told(void **state _unused_) {
         _cleanup_world_ w = world();
 
         mr_tree_set_bool(w.host, "packet_filter", false);
+        facts_set_host(w.facts, w.host);
         add(&w, "a", 2000, "10.0.0.0/8");
         assert_string_equal(peers(&w), "2000 10.0.0.0/8\n");
         assert_non_null(strstr(warning(&w), "install the package nftables"));

@@ -4,6 +4,8 @@ test_support_sources += files(
   'platform-world.c',
 )
 
+unit_tests += ['platforms/facts-hosts', 'platforms/facts-kubernetes']
+
 subdir('kubernetes')
 subdir('openshift')
 subdir('rhel-baremetal')

@@ -20,8 +20,7 @@ Workspace workspace_of(const MrResource *resource, const MrFacts *facts, MrParts
 }
 
 bool workspace_is_observed(const Workspace *space) {
-        return mr_tree_get(mr_facts_host(space->facts), "distributions") &&
-               !space->resource->is_deleted;
+        return mr_environment(space->facts)->host.distributions && !space->resource->is_deleted;
 }
 
 /* Names of objects have no '_', so different keys get different names. */

@@ -301,7 +301,7 @@ void kafka_roles_settle(KafkaCluster *cluster) {
                         leave_out(cluster, node);
                         continue;
                 }
-                if (node->joins)
+                if (node->joins && !metadata_claim(cluster, node).is_unread)
                         kafka_block(
                                 cluster, "ControllerScaling",
                                 "%s does not vote yet: it becomes a voter once it has caught up",

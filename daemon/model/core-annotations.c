@@ -3,8 +3,8 @@
 #include "annotation-table.h"
 #include "annotations.h"
 #include "approval.h"
-#include "foreign.h"
 #include "secret-notes.h"
+#include "take-over.h"
 
 const MrAnnotation core_annotations[] = {
         {MR_APPROVE_ANNOTATION, .on = MR_ON_CLUSTERS | MR_ON_TENANTS, .use = MR_ANNOTATION_ACTION,
@@ -31,9 +31,14 @@ const MrAnnotation core_annotations[] = {
         {ANNOTATION_CONFIRM, .on = MR_ON_CLUSTERS | MR_ON_TENANTS,
          .doc = "confirms or declines a deletion that waits, when many resources are deleted at "
                 "once"},
-        {MR_TAKE_OVER_ANNOTATION, .value = "stopped", .on = MR_ON_CLUSTERS,
-         .doc = "[takes it over from Strimzi](strimzi.md#taking-over-a-stopped-cluster) once its "
-                "pods are gone"},
+        {MR_TAKE_OVER_ANNOTATION, .on = MR_ON_CLUSTERS,
+         .doc = "`inspect` checks whether it can be [taken over from "
+                "Strimzi](strimzi.md#taking-over-a-stopped-cluster). "
+                "`stopped` does that once its pods are gone, and `undo` hands it back"},
+        {MR_REVERSIBLE_ANNOTATION, .use = MR_ANNOTATION_OWN,
+         .doc = "says that a cluster can still [go back to Strimzi](strimzi.md#going-back)"},
+        {MR_FOREIGN_ANNOTATION, .use = MR_ANNOTATION_OWN,
+         .doc = "marks the daemon's own copy of a resource that Strimzi runs"},
         {MR_OWNER_NOTE, .use = MR_ANNOTATION_OWN,
          .doc = "the resource that an object belongs to. Set it to [hand an object "
                 "over](safety.md#objects-that-exist-already)"},

@@ -65,7 +65,8 @@ const char *mr_foreign_obstacle(const MrKind *kind, const MrTree *cluster) {
         if (own)
                 return own;
         if (mr_is_word(tag(cluster, "annotations", ANNOTATION_PAUSE), "true"))
-                return "it is paused; remove the annotation " ANNOTATION_PAUSE;
+                return "it is paused; stop " MR_FOREIGN_OPERATOR
+                       "'s operator, then remove the annotation " ANNOTATION_PAUSE;
         return NULL;
 }
 

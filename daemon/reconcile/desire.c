@@ -10,6 +10,7 @@
 #include "owner.h"
 #include "reconcile/secrets/existing.h"
 #include "reconcile/secrets/secrets.h"
+#include "reconcile/take-over/take-over.h"
 #include "references.h"
 #include "retained.h"
 #include "str.h"
@@ -21,6 +22,7 @@ Desire *desire_free(Desire *desire) {
         desire->wanted = mr_manifests_free(desire->wanted);
         desire->found = mr_manifests_free(desire->found);
         desire->status = mr_tree_free(desire->status);
+        plan_free(desire->plan);
         mr_arena_free(desire->arena);
         free(desire);
         return NULL;
@@ -226,16 +228,34 @@ static int fill(const Registry *registry, const MrPlatformOps *platform, const D
         return 0;
 }
 
-int desire_make(const Registry *registry, const MrPlatformOps *platform, const Document *document,
-                const MrFacts *facts, const MrManifests *observed, Desire **ret, MrError *err) {
-        _cleanup_(desire_freep) Desire *desire = mr_new(Desire, 1);
+Desire *desire_new(void) {
+        Desire *desire = mr_new(Desire, 1);
 
         desire->arena = mr_arena_new();
         desire->parts = mr_parts_new();
         desire->wanted = mr_manifests_new();
         desire->found = mr_manifests_new();
         desire->status = mr_tree_new_map();
-        int r = fill(registry, platform, document, facts, observed, desire, err);
+        return desire;
+}
+
+int desire_make(const Registry *registry, const MrPlatformOps *platform, const Document *document,
+                const MrFacts *facts, const MrManifests *observed, Desire **ret, MrError *err) {
+        const MrResource *resource = &document->resource;
+        _cleanup_(desire_freep) Desire *desire = desire_new();
+        _cleanup_error_ MrError why = {};
+        int r = 0;
+
+        if (take_over_asks_operands(resource, facts))
+                r = fill(registry, platform, document, facts,
+                         take_over_is_foreign(resource, facts) ? NULL : observed, desire, &why);
+        Desire *instead = take_over_desire(resource, facts, observed, desire, r < 0 ? &why : NULL);
+        if (instead) {
+                *ret = instead;
+                return 0;
+        }
+        if (r < 0)
+                mr_error_move(err, &why);
         if (r >= 0 || *approvals_of_parts(desire->parts))
                 *ret = TAKE(desire);
         return r;

@@ -6,6 +6,12 @@
 #include "model/registry.h"
 #include "plan.h"
 
+/* Why a cluster is not ready while the operands have no say. */
+typedef struct DesireState {
+        const char *reason, *message;
+        bool is_quiet; /* otherwise a new reason is an event */
+} DesireState;
+
 typedef struct Desire {
         MrArena *arena;
         MrParts *parts;
@@ -23,8 +29,12 @@ typedef struct Desire {
         const MrTaskReport *tasks;
         MrComputation computation;
         const MrTree *request;
+        /* Only take-over/ sets these: */
+        DesireState state;
+        Plan *plan;
 } Desire;
 
+Desire *desire_new(void);
 /* `observed` is everything the platform has seen, or NULL for an offline plan. A failure that an
  * approval can end sets `ret` too, for its list of approvals. */
 int desire_make(const Registry *registry, const MrPlatformOps *platform, const Document *document,

@@ -15,3 +15,4 @@ core_sources += files(
 subdir('order')
 subdir('report')
 subdir('secrets')
+subdir('take-over')

@@ -12,6 +12,7 @@
 #include "model/annotations.h"
 #include "refusal.h"
 #include "sdk/str.h"
+#include "sdk/take-over.h"
 
 struct Resources {
         MrFollowing following;
@@ -36,6 +37,11 @@ static const char *namespace_of(const MrTree *resource) {
         const char *ns = mr_tree_get_string(metadata_of(resource), "namespace");
 
         return ns ? ns : "default";
+}
+
+static bool is_foreign(const MrTree *resource) {
+        return mr_tree_get(mr_tree_get(metadata_of(resource), "annotations"),
+                           MR_FOREIGN_ANNOTATION);
 }
 
 static char *key_of(const MrKind *kind, const MrTree *resource) {
@@ -199,7 +205,7 @@ static void take_status(Resources *resources, const MrKind *kind, const MrTree *
 
 static void accepted(Resources *resources, const MrKind *kind, const char *key,
                      const MrTree *resource, bool is_new) {
-        if (is_new && !kind->is_data)
+        if (is_new && !kind->is_data && !is_foreign(resource))
                 log_notice(NULL, MSG_RESOURCE_ACCEPTED, "Accepted %s from the API server.", key);
         mr_tree_remove(resources->refusals, key);
         if (!resources->is_active)
@@ -301,7 +307,7 @@ static void on_left(void *userdata, const MrKind *kind, const char *ns, const ch
         if (store_get(resources->store, kind->name, ns, name, &stored, NULL) < 0 ||
             !mr_streq(stored.source, STORE_SOURCE_PLATFORM))
                 return;
-        if (!kind->is_data)
+        if (!kind->is_data && !is_foreign(stored.tree))
                 log_notice(NULL, NULL, "%s is no longer selected; its objects are left unchanged.",
                            key);
         (void) store_remove(resources->store, kind->name, ns, name, NULL);

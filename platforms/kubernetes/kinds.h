@@ -8,6 +8,8 @@
 
 #define BUILDS "/apis/build.openshift.io/v1"
 #define IMAGES "/apis/image.openshift.io/v1"
+/* The only ClusterRole that the daemon binds. */
+#define MACHINE_READER_ROLE "millrace-machine-reader"
 
 typedef struct ApiKind {
         const char *kind;     /* "StatefulSet" */

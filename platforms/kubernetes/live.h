@@ -37,6 +37,7 @@ struct MrPlatform {
         MrTree *unreadable; /* as last observed; see sdk/unreadable.h */
         Unseen *unseen;
         Follow *follow;      /* custom resources; NULL: not watched */
+        List shown;          /* see foreign/shown.h */
         MrObservation *last; /* see MrPlatformArgs */
         bool has_observed;   /* an observation was delivered */
         /* The pending observation. */

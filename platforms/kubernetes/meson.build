@@ -8,6 +8,7 @@ kubernetes_sources += files(
 subdir('apply')
 subdir('client')
 subdir('events')
+subdir('foreign')
 subdir('lease')
 subdir('lower')
 subdir('observe')

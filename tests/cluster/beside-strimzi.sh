@@ -1,7 +1,8 @@
 #!/bin/bash
 # Beside Strimzi, the daemon writes only an event for Strimzi's clusters, and takes one over only when it is stopped and on
-# request. It works with the CRDs of either Strimzi generation, keeps the fields of a status that they drop, and both can be
-# applied again after ours.
+# request. It checks that first, resumes it after a crash, gives way to a Strimzi that wakes up, and hands the cluster back. It
+# works with the CRDs of either Strimzi generation, keeps the fields of a status that they drop, and both can be applied again
+# after ours.
 . "$(dirname "$0")/lib.sh"
 . "$(dirname "$0")/daemons-lib.sh"
 . "$(dirname "$0")/strimzi-lib.sh"
@@ -29,11 +30,12 @@ watches_apps() {
         kubectl create namespace apps && topic apps remote &&
                 kubectl patch kafka my-cluster --type=merge -p '{"spec": {"entityOperator": {"topicOperator": {"watchedNamespace": "apps"}}}}'
 }
-request() { kubectl annotate --overwrite "$1" "millrace.io/take-over$2"; } # RESOURCE =VALUE|-
+is_managed() { millctl --socket "$scratch/api.sock" get "$@"; }
+shows() { wait_for 30 "'$2'" eval "millctl --socket '$scratch/api.sock' $1 | contains \"$2\""; } # ARGUMENTS TEXT
 
 served=v1
 check "the CRDs of Strimzi 1.x are installed" strimzi_crds v1
-check "Strimzi runs Kafka and Connect" eval 'strimzi kafka v1 "$scratch" && strimzi connect v1 && watches_apps && remember' || bail "no cluster"
+check "Strimzi runs Kafka and Connect" eval 'strimzi kafka v1 "$scratch" && strimzi connect v1 && strimzi bridge v1 && watches_apps && remember' || bail "no cluster"
 credentials >"$scratch/credentials"
 "$kube/kube" certificate "$MILLRACE_STACK" daemon /CN=daemon
 check "the daemon starts with the rights of its installation" eval 'give daemon && daemon_config "$directory/daemon.conf" && daemon_up'
@@ -43,6 +45,26 @@ check "Strimzi's Connect gets an event" gets_event my-connect OtherOperator "Str
 check "no object of Strimzi's clusters changed, and none was added" nothing_changed
 check "a topic is added and another deleted" eval 'topic default new && remove kafkatopic orders && remember'
 check "both are left to Strimzi, with the finalizer" nothing_changed
+
+# --- the check, while Strimzi runs
+
+inspect() { request kafka/my-cluster - && request kafka/my-cluster =inspect; }
+pause() { kubectl annotate kafka my-cluster "strimzi.io/pause-reconciliation$1" && strimzi wake v1 "$scratch"; } # =true|-
+set_spec() { kubectl patch kafka my-cluster --type=merge -p "{\"spec\": {\"kafka\": {$1}}}"; }
+drop_rights() {
+        kubectl patch clusterrole millrace-machines --type=json -p '[{"op": "remove", "path": "/rules/1"},
+                {"op": "replace", "path": "/rules/0/verbs", "value": ["get", "list", "watch", "create", "patch"]}]'
+}
+
+check "a paused cluster is inspected by a daemon with too few rights" eval 'pause =true && drop_rights && inspect'
+check "the event names the pause and both rights" eval 'gets_event my-cluster TakeOverWaits "it is paused" &&
+        has_event my-cluster TakeOverWaits "cannot delete resource" && has_event my-cluster TakeOverWaits "bind clusterroles/millrace-machine-reader"'
+check "a spec that millrace cannot run blocks the take-over" eval 'kubectl apply -f "$scratch/rights" && pause - &&
+        set_spec "\"metadataVersion\": \"3.0\"" && gets_event my-cluster TakeOverWaits spec.kafka.metadataVersion'
+check "a change of the metadata version gets a warning" eval 'set_spec "\"metadataVersion\": \"4.2\"" && gets_event my-cluster TakeOverRisk "cluster has 4.3-IV0"'
+check "the mended cluster passes the check" eval 'set_spec "\"metadataVersion\": null" && inspect && remember && gets_event my-cluster TakeOverPossible "nothing blocks"'
+check "millctl plan shows the steps" eval 'shows "plan kafka my-cluster -o wide" "ClusterRoleBinding ${binding#*/}" && shows "plan kafka my-cluster -o wide" "Secret my-user"'
+check "the check changes nothing" eval 'nothing_changed && binds strimzi-kafka-broker'
 
 check "a take-over is requested too early" request kafka/my-cluster =stopped
 check "it waits for the pods" gets_event my-cluster TakeOverWaits "the pod my-cluster-dual-0 still exists"
@@ -65,9 +87,46 @@ reads_again() { kubectl delete pod "data-0-my-cluster-dual-$1-reader" && reads "
 data() { echo "{\"prepared\": true, \"cluster_id\": \"${2:-$cluster_id}\", \"quorum\": \"kraft-$1\"}"; } # QUORUM [CLUSTER-ID]
 status_says() { wait_for 30 "the status" eval "kubectl get kafka my-cluster -o 'jsonpath={.status.conditions}' | contains '$1'"; }
 identities() { kubectl get pvc -o json | jq -r '.items[].metadata.annotations["millrace.io/identity"] // empty | fromjson | "\(.cluster_id) \(.quorum)"' | uniq -c | xargs; }
-nothing_starts() { status_says "$1" && prints_nothing identities && prints_nothing kubectl get sts -o name; }
+nothing_starts() { status_says "$1" && prints_nothing identities && prints_nothing labelled sts; }
 
-check "the stopped Kafka is taken over on request" eval 'request kafka/my-cluster =stopped && gets_event my-cluster TakenOver Strimzi'
+# The server refuses the daemon's writes to this resource, but not their dry runs.
+refuse() { # RESOURCE OPERATION
+        kubectl apply -f - <<-YAML
+		apiVersion: admissionregistration.k8s.io/v1
+		kind: ValidatingAdmissionPolicy
+		metadata: {name: refused-$1}
+		spec:
+		  matchConstraints: {resourceRules: [{apiGroups: ["*"], apiVersions: [v1], operations: [$2], resources: [$1]}]}
+		  validations: [{expression: "request.dryRun || request.userInfo.username != 'daemon'", message: "no $1 now"}]
+		---
+		apiVersion: admissionregistration.k8s.io/v1
+		kind: ValidatingAdmissionPolicyBinding
+		metadata: {name: refused-$1}
+		spec: {policyName: refused-$1, validationActions: [Deny]}
+	YAML
+}
+# Policies come into force in their order, and a moment late.
+is_refused() { wait_for 30 "the policy" eval "{ ! kubectl --as=daemon $* 2>&1; } | contains ' now'"; } # KUBECTL-ARGUMENT...
+allow() { kubectl delete "validatingadmissionpolicybinding/refused-$1"; }
+is_in() { wait_for 30 "the phase $1" prints "$1" saved .procedure.phase kafka/my-cluster && status_says "no $2 now"; } # PHASE REFUSED
+crash() { kill -KILL "$daemon" && { wait "$daemon"; daemon=; } && allow "$1" && restart_without_state; }               # REFUSED
+labelled() { kubectl get "$1" -l app.kubernetes.io/managed-by=millrace,strimzi.io/cluster=my-cluster -o name; }
+
+check "Connect, a mirror and a bridge are taken over, each on its own request" eval 'request kafkaconnect/my-connect =stopped &&
+        gets_event my-connect TakenOver Strimzi && ! kubectl get sts my-bridge-bridge-0 &&
+        request kafkabridge/my-bridge =stopped && request kafkamirrormaker2/my-mirror =stopped &&
+        wait_for 30 "the workers" kubectl get sts my-connect-connect-0 my-bridge-bridge-0 my-mirror-mirrormaker2-0'
+check "the log has no error and no advice to install CRDs" prints_nothing errors
+check "the server refuses the record, and one step of each phase" eval 'refuse configmaps CREATE && refuse networkpolicies UPDATE &&
+        refuse persistentvolumeclaims UPDATE && is_refused annotate --overwrite pvc data-0-my-cluster-dual-0 "probe=\$RANDOM"'
+check "no step runs until the record is saved" eval 'request kafka/my-cluster =stopped && status_says "no configmaps now" &&
+        shows "plan kafka my-cluster" "must store status.procedure first" && prints_nothing labelled secrets && binds strimzi-kafka-broker'
+check "Secrets are taken first, and Services are not yet" eval 'crash configmaps && is_in Preparing networkpolicies &&
+        labelled secrets | contains secret/ann && prints_nothing labelled services'
+check "the take-over goes on after a crash in its first phase" eval 'crash networkpolicies && is_in Claiming persistentvolumeclaims'
+check "describe and the status show its progress" eval 'shows "describe kafka my-cluster" "objects left: 3" && status_says "objects left: 3"'
+check "it ends after a crash in its last phase" eval 'crash persistentvolumeclaims && gets_event my-cluster TakenOver Strimzi'
+check "unread volumes raise no warning about votes" eval 'wait_for 30 "a reader" kubectl get pod data-0-my-cluster-dual-5-reader && lacks "does not vote" -- cat "$scratch/log"'
 check "one volume has data, one is empty, one has other files" eval 'reads 0 0 "$(data static)" && reads 2 0 "{\"prepared\": false}" && reads 5 65 "it has pgdata"'
 check "a volume with other files stops all nodes" nothing_starts "claim data-0-my-cluster-dual-5 is not used: it has pgdata"
 check "two empty voters do not start beside one with data" eval 'reads_again 5 0 "{\"prepared\": false}" && nothing_starts "only 1 of 3 voters have their data"'
@@ -80,18 +139,60 @@ check "the reading pods are removed" wait_for 30 "their end" prints_nothing kube
 check "status.clusterId stays while Kafka does not answer" same "$cluster_id" "$(kubectl get kafka my-cluster -o 'jsonpath={.status.clusterId}')"
 check "CAs and credentials are unchanged" eval 'credentials | diff "$scratch/credentials" -'
 check "the pool owns no object any more" same Kafka "$(kubectl get cm my-cluster-dual-0 -o 'jsonpath={.metadata.ownerReferences[*].kind}')"
-check "Connect is taken over on its own request" eval '! kubectl get sts my-connect-connect-0 && request kafkaconnect/my-connect =stopped &&
-        wait_for 30 "the worker" kubectl get sts my-connect-connect-0'
+check "the binding names our role" binds millrace-machine-reader
+check "nothing irreversible has happened" eval 'reversible kafka/my-cluster | grep .'
 
 # --- Strimzi starts a pod for a cluster that millrace runs
 
-is_managed() { millctl --socket "$scratch/api.sock" get "$@"; }
 sets=$(kubectl get sts -o 'jsonpath={..metadata.uid}')
 check "a pod of Strimzi appears" kubectl run late --image=localhost/none --overrides='{"spec": {"serviceAccountName": "my-cluster-kafka"}}' \
         --labels=strimzi.io/kind=Kafka,strimzi.io/cluster=my-cluster,app.kubernetes.io/managed-by=strimzi-cluster-operator
 check "millrace stops managing the cluster" eval 'gets_event my-cluster TakeOverWaits "the pod late" && ! is_managed kafkauser ann'
 check "it goes on when the pod is gone" eval 'kubectl delete pod late && wait_for 30 "the cluster" is_managed kafka my-cluster && is_managed kafkauser ann'
 check "its nodes and credentials stayed" eval 'own_cluster later && same "$sets" "$(kubectl get sts -o "jsonpath={..metadata.uid}")" && credentials | diff "$scratch/credentials" -'
+
+# --- the hand-back
+
+# No garbage collector runs here.
+collect() {
+        local set
+        for set in $(kubectl get sts -o 'jsonpath={.items[?(@.metadata.deletionTimestamp)].metadata.name}'); do
+                kubectl patch sts "$set" --type=merge -p '{"metadata": {"finalizers": null}}' || return
+        done
+}
+nodes_go() { wait_for 30 "the end of the nodes" eval 'collect && prints_nothing labelled sts'; }
+has_nodes() { same "$1" "$(kubectl get sts -l strimzi.io/cluster=my-cluster -o json | jq '[.items[] | select(.metadata.deletionTimestamp | not)] | length')"; }
+reads_all() { reads 0 0 "$(data static)" && reads 2 0 "$(data static)" && reads 5 0 "$(data static)"; }
+takes_again() { kubectl delete strimzipodsets,pods --all && request kafka/my-cluster =stopped && reads_all && wait_for 30 "the nodes" has_nodes 3; }
+approve() { kubectl annotate --overwrite kafka my-cluster "millrace.io/approve=$(is_managed kafka my-cluster -o json | jq -r '.status.approvals[0].token')"; }
+
+check "the cluster and a user have our finalizers" wait_for 30 "the finalizers" prints "millrace.io/cluster-scoped millrace.io/user" finalizers
+check "a hand-back begins with the nodes" eval 'refuse statefulsets DELETE && refuse services UPDATE &&
+        is_refused annotate --overwrite service my-cluster-kafka-brokers "probe=\$RANDOM" && request kafka/my-cluster =undo && is_in Stopping statefulsets'
+check "it goes on after a crash in its first phase" eval 'crash statefulsets && nodes_go && is_in Returning services'
+check "it ends after a crash in its last phase" eval 'crash services && gets_event my-cluster HandedBack "start Strimzi"'
+check "our finalizers and our annotation go" wait_for 30 "their end" eval 'prints_nothing finalizers && prints_nothing reversible kafka/my-cluster'
+check "Strimzi gets its binding and pods back, with the same credentials" eval 'strimzi wake v1 "$scratch" && credentials | diff "$scratch/credentials" -'
+
+# --- Strimzi wakes up
+
+alerts() { wait_for 30 "the metric" eval "curl -sSf --unix-socket '$scratch/api.sock' http://localhost/metrics | grep '^millrace_resource_warnings.*TwoOperators'"; }
+wakes() { kubectl delete "$binding" && strimzi wake v1 "$scratch"; }
+fails_on_binding() { { ! strimzi wake v1 "$scratch" 2>&1; } | contains roleRef; }
+
+check "the cluster is taken over a second time" takes_again
+check "a Strimzi that fails on our binding raises the alert, and costs no node" eval 'fails_on_binding && alerts && has_nodes 3'
+check "the old request does not take the claims from a woken Strimzi" eval 'gets_event my-cluster ApprovalNeeded "both operators" && prints_nothing labelled pvc'
+check "an approval does" eval 'approve && reads_all && wait_for 30 "the claims" prints "3 $cluster_id kraft-static" identities && has_nodes 3'
+check "millrace gives way to Strimzi's pods, and the alert stays" eval 'fails_on_binding && alerts && wakes && nodes_go && alerts'
+check "a new volume ends the way back" eval 'takes_again && reversible kafka/my-cluster | grep . &&
+        kubectl patch kafkanodepool dual --type=json -p "[{op: add, path: /spec/storage/volumes/-, value: {id: 1, type: persistent-claim, size: 1Gi}}]" &&
+        wait_for 30 "the claim" kubectl get pvc data-1-my-cluster-dual-0 && prints_nothing reversible kafka/my-cluster'
+check "Strimzi's pods then only raise the alert" eval 'fails_on_binding && alerts && wakes && gets_event my-cluster TwoOperators "changes nothing" &&
+        remember && nothing_changed && has_nodes 3'
+check "a hand-back then needs an approval" eval 'request kafka/my-cluster =undo && gets_event my-cluster ApprovalNeeded "all nodes stop" && has_nodes 3'
+check "the approved hand-back removes the nodes" eval 'approve && nodes_go'
+check "a user and the cluster can be deleted afterwards" kubectl delete kafkauser/ann kafka/my-cluster --timeout=120s
 
 # --- fields of a status that Strimzi's CRDs drop
 
@@ -132,7 +233,7 @@ check "with our CRDs the fields move into the status" eval 'our_crds && restart_
         wait_for 30 "the status" moves_into_status'
 check "the ConfigMap and the condition then go" wait_for 30 "their end" eval '! own_map get && prints_nothing saved_condition "${own[@]}"'
 
-# --- the way back
+# --- back to the CRDs of Strimzi
 
 specs_now() { kubectl get strimzi -A -o json | jq -cS '.items[] | [.metadata.uid, .spec]' | sort; }
 check "the daemon stops" daemon_down

@@ -1,8 +1,10 @@
 #!/bin/bash
 # A stopped Strimzi cluster of three nodes comes up under millrace with its messages, users and CAs, and millrace renews the CAs.
-# Then the cluster is recovered from its retained volumes. Both use the commands of the manual.
+# In between it goes back twice: on request, and when Strimzi wakes up. At last it is recovered from its retained volumes. All
+# this uses the commands of the manual, and the rights of an installation.
 # patience: 3000
 . "$(dirname "$0")/nodes-lib.sh"
+. "$(dirname "$0")/daemons-lib.sh"
 . "$(dirname "$0")/strimzi-lib.sh"
 
 nodes_up 1 4.3.1
@@ -25,6 +27,8 @@ has_identity() {
         same "0 $cluster_id kraft-static 2 $cluster_id kraft-static 5 $cluster_id kraft-static" "$(kubectl get pvc -o json |
                 jq -r '.items[].metadata.annotations["millrace.io/identity"] | fromjson | "\(.node_id) \(.cluster_id) \(.quorum)"' | xargs)"
 }
+strimzi_is_ready() { kubectl wait --for=condition=Ready pods my-cluster-dual-{0,2,5} --timeout=600s; }
+takes_over() { manual take-over strimzi.md && settled 300 && request kafka/my-cluster -; }
 ca() { kubectl get secret "my-cluster-$1-cert" -o 'jsonpath={.data.ca\.crt}' | base64 -d; } # NAME
 is_renewed() { # NAME
         ! ca "$1" | cmp -s - "$scratch/$1.crt" && same "$(openssl x509 -noout -pubkey <"$scratch/$1.crt")" "$(ca "$1" | openssl x509 -noout -pubkey)" &&
@@ -32,19 +36,30 @@ is_renewed() { # NAME
 }
 
 check "Strimzi's cluster is created" eval 'strimzi_crds v1 && strimzi kafka v1 "$scratch"' || bail "there is no cluster"
-check "the daemon starts beside it" eval 'daemon_config && daemon_up && gets_event my-cluster OtherOperator Strimzi'
-check "Strimzi's brokers are ready" kubectl wait --for=condition=Ready pods -l strimzi.io/cluster=my-cluster --timeout=600s ||
-        bail "$(kubectl logs my-cluster-dual-0 --tail=20)"
+"$kube/kube" certificate "$MILLRACE_STACK" daemon /CN=daemon
+check "the daemon starts beside it" eval 'give daemon && KUBECONFIG=$directory/daemon.conf daemon_config && daemon_up && gets_event my-cluster OtherOperator Strimzi'
+check "Strimzi's brokers are ready" strimzi_is_ready || bail "$(kubectl logs my-cluster-dual-0 --tail=20)"
 check "a user of Strimzi writes messages" eval 'hand_out && writes 1 100'
 credentials >"$scratch/credentials"
 
-check "the cluster is stopped and handed over" manual take-over strimzi.md
-check "it becomes ready under millrace" settled 300 || bail "the cluster does not come up"
+check "the running cluster passes the check" eval 'manual inspect strimzi.md && gets_event my-cluster TakeOverPossible "nothing blocks"'
+check "the cluster is stopped, and becomes ready under millrace" takes_over || bail "the cluster does not come up"
 check "node ids, cluster id and kind of quorum are those of the data" has_identity
 check "its topic and users are ready" kubectl wait --for=condition=Ready kafkatopic/orders kafkauser/my-user kafkauser/ann --timeout=180s
 check "CAs and credentials are unchanged" eval 'credentials | diff "$scratch/credentials" -'
 check "the TLS user reads the old messages and new ones" eval 'writes 101 200 && reads 200'
 check "the SCRAM user logs in with the old password" ann_reads
+check "the log has no error and no advice to install CRDs" prints_nothing errors
+
+check "the cluster is handed back" eval 'manual hand-back strimzi.md && wait_for 120 "the event" has_event my-cluster HandedBack Strimzi &&
+        prints_nothing kubectl get pods -l strimzi.io/cluster=my-cluster -o name && wait_for 30 "the finalizers" prints_nothing finalizers' || bail "it stays"
+check "Strimzi runs it with all messages" eval 'strimzi wake v1 "$scratch" && strimzi_is_ready && reads 200'
+check "it is taken over a second time" takes_over || bail "the cluster does not come up"
+check "millrace gives way when Strimzi wakes up" eval '! strimzi wake v1 "$scratch" &&
+        gets_event my-cluster TwoOperators "gives up" && kubectl delete "$binding" && strimzi wake v1 "$scratch" &&
+        wait_for 120 "the end of our nodes" prints_nothing kubectl get sts -o name'
+check "no message is lost by that" eval 'strimzi_is_ready && reads 200'
+check "it is taken over a third time" takes_over || bail "the cluster does not come up"
 
 check "both CAs become due for renewal" kubectl patch kafka my-cluster --type=merge -p \
         '{"spec": {"clusterCa": {"validityDays": 900, "renewalDays": 400}, "clientsCa": {"validityDays": 900, "renewalDays": 400}}}'
@@ -55,7 +70,8 @@ check "millrace renews them with their keys, as the next generation" wait_for 60
 saved() { kubectl get "$@" -o json | jq '.items[] |= (del(.status) | .metadata |= {name, labels, annotations} | del(.metadata.annotations["millrace.io/take-over"]))'; }
 lose_all() {
         saved kafka,kafkanodepool >"$scratch/my-cluster.yaml" && saved secrets my-cluster-{cluster,clients}-ca{,-cert} >"$scratch/secrets.yaml" &&
-                daemon_down && rm "$scratch"/state.db* && kubectl delete kafka,kafkanodepool --all &&
+                daemon_down && rm "$scratch"/state.db* && kubectl patch kafka my-cluster --type=merge -p '{"metadata": {"finalizers": null}}' &&
+                kubectl delete kafka,kafkanodepool --all &&
                 wait_for 90 "the pods" are_none && kubectl delete pvc --all && wait_for 30 "the CAs" is_gone secret/my-cluster-cluster-ca
 }
 for id in 0 2 5; do

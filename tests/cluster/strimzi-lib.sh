@@ -23,6 +23,13 @@ restart_without_state() { daemon_down && rm -f "$scratch"/state.db* && daemon_up
 has_event() { kubectl get events --field-selector "involvedObject.name=$1,reason=$2" -o 'jsonpath={..message}' | contains "$3"; } # NAME REASON TEXT
 gets_event() { wait_for 30 "the event $2" has_event "$@"; }
 
+request() { kubectl annotate --overwrite "$1" "millrace.io/take-over$2"; } # RESOURCE =VALUE|-
+binding=clusterrolebinding/strimzi-default-my-cluster-kafka-init
+binds() { wait_for 30 "the binding" prints "$1" kubectl get "$binding" -o 'jsonpath={.roleRef.name}'; } # ROLE
+reversible() { kubectl get "$1" -o 'jsonpath={.metadata.annotations.millrace\.io/reversible}'; }      # RESOURCE
+finalizers() { kubectl get kafkas,kafkausers -o 'jsonpath={..finalizers[*]}'; }
+errors() { jq -r 'select((.PRIORITY | tonumber) <= 3 or (.MESSAGE | contains("CRDs"))).MESSAGE' "$scratch/log"; }
+
 # The CAs and everything that users log in with. millrace appends the CA to user.crt, and builds the other forms from that.
 credentials() {
         kubectl get secrets my-cluster-{cluster,clients}-ca{,-cert} my-user ann -o json |

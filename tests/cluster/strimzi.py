@@ -4,7 +4,9 @@ Strimzi's. The brokers run our Kafka image and mount their Secrets.
 
     strimzi.py crds VERSION          turns our CRDs (JSON on stdin) into those of a Strimzi that serves only VERSION
     strimzi.py kafka VERSION DIR     creates my-cluster with three nodes, two users and a topic; keys go to DIR
-    strimzi.py connect VERSION       creates my-connect with one worker and a connector"""
+    strimzi.py connect VERSION       creates my-connect with one worker and a connector
+    strimzi.py bridge VERSION        creates my-bridge and my-mirror, both stopped
+    strimzi.py wake VERSION DIR      reconciles my-cluster once, as the operator does when it starts or a pause ends"""
 import base64
 import json
 import os
@@ -18,6 +20,7 @@ PASSWORD = "abcdefghijkl"
 NODES = {i: f"my-cluster-dual-{i}" for i in (0, 2, 5)}
 PORTS = {"tcp-ctrlplane": 9090, "tcp-replication": 9091, "tcp-kafkaagent": 8443, "tcp-clientstls": 9093, "tcp-scram": 9095}
 READY = {"conditions": [{"type": "Ready", "status": "True"}], "observedGeneration": 1}
+RUNNING = {"clusterId": CLUSTER_ID, "operatorLastSuccessfulVersion": "1.2.0", "kafkaVersion": "4.3.1", "kafkaMetadataVersion": "4.3-IV0"}
 SELECTOR = {"strimzi.io/cluster": "my-cluster", "strimzi.io/kind": "Kafka", "strimzi.io/name": "my-cluster-kafka"}
 # The fields of all statuses in Strimzi's CRDs.
 STATUS = {"conditions", "observedGeneration", "topicName", "topicId", "replicasChange", "username", "secret", "listeners",
@@ -35,6 +38,11 @@ def run(*command, text=None):
 def create(*objects):
     return run("kubectl", "create", "--validate=false", "--field-manager=strimzi-kafka-operator", "-f", "-", "-o", "json",
                text="\n".join(map(json.dumps, objects)))
+
+
+def apply(*objects):
+    return run("kubectl", "apply", "--server-side", "--force-conflicts", "--validate=false", "--field-manager=strimzi-kafka-operator",
+               "-f", "-", "-o", "json", text="\n".join(map(json.dumps, objects)))
 
 
 def resource(kind, name, spec, status, **metadata):
@@ -134,7 +142,17 @@ def pod_spec(node):
 
 
 def pod_set(name, owner, labels=None):
-    return json.loads(create(owned(f"core.strimzi.io/{VERSION}", "StrimziPodSet", name, owner, labels)))
+    return json.loads(apply(owned(f"core.strimzi.io/{VERSION}", "StrimziPodSet", name, owner, labels)))
+
+
+def binding():
+    """Pods read the address of their machine for a node port listener."""
+    rbac = "rbac.authorization.k8s.io"
+    yield {"apiVersion": f"{rbac}/v1", "kind": "ClusterRole", "metadata": {"name": "strimzi-kafka-broker"},
+           "rules": [{"apiGroups": [""], "resources": ["nodes"], "verbs": ["get"]}]}
+    yield owned(f"{rbac}/v1", "ClusterRoleBinding", "strimzi-default-my-cluster-kafka-init", None,
+                roleRef={"apiGroup": rbac, "kind": "ClusterRole", "name": "strimzi-kafka-broker"},
+                subjects=[{"kind": "ServiceAccount", "name": "my-cluster-kafka", "namespace": "default"}])
 
 
 def shared_objects(kafka):
@@ -178,13 +196,14 @@ def make_kafka():
     kafka = resource("Kafka", "my-cluster", {"entityOperator": {"topicOperator": {}, "userOperator": {}}, "kafka": {
         "version": "4.3.1", "config": {"default.replication.factor": 3, "min.insync.replicas": 2}, "listeners": [
             {"name": "tls", "port": 9093, "type": "internal", "tls": True, "authentication": {"type": "tls"}},
+            {"name": "outside", "port": 9094, "type": "nodeport", "tls": False},
             {"name": "scram", "port": 9095, "type": "internal", "tls": False, "authentication": {"type": "scram-sha-512"}}]}},
-        {"clusterId": CLUSTER_ID, "operatorLastSuccessfulVersion": "1.2.0", "kafkaVersion": "4.3.1", "kafkaMetadataVersion": "4.3-IV0"})
+        RUNNING)
     pool = resource("KafkaNodePool", "dual", {
         "replicas": 3, "roles": ["controller", "broker"], "jvmOptions": {"-Xms": "64m", "-Xmx": "256m", "-XX": {"TieredStopAtLevel": "1"}},
         "storage": {"type": "jbod", "volumes": [{"id": 0, "type": "persistent-claim", "size": "1Gi", "kraftMetadata": "shared"}]}},
         {"clusterId": CLUSTER_ID, "nodeIds": list(NODES), "replicas": 3}, labels=member)
-    create(*shared_objects(kafka), *node_objects(kafka, pool))
+    create(*binding(), *shared_objects(kafka), *node_objects(kafka, pool))
     resource("KafkaTopic", "orders", {"partitions": 1, "replicas": 3}, {"topicName": "orders"}, labels=member,
              finalizers=["strimzi.io/topic-operator"])
     keys = certificate("user", "/CN=my-user", *signed_by("clients-ca"))
@@ -207,6 +226,43 @@ def make_connect():
                  spec={"serviceAccountName": "my-connect-connect", "containers": [{"name": "connect", "image": "localhost/none"}]}))
 
 
+def make_bridge():
+    target = {"alias": "b", "bootstrapServers": "b:9092", "groupId": "mirror", "configStorageTopic": "configs",
+              "offsetStorageTopic": "offsets", "statusStorageTopic": "statuses"}
+    mirrors = [{"source": {"alias": "a", "bootstrapServers": "a:9092"}, "sourceConnector": {}}]
+    for kind, name, service, port, spec in (
+            ("KafkaBridge", "my-bridge", "bridge-service", 8080, {"bootstrapServers": "a:9092", "image": "localhost/none"}),
+            ("KafkaMirrorMaker2", "my-mirror", "mirrormaker2-api", 8083, {"target": target, "mirrors": mirrors})):
+        create(owned("v1", "Service", f"{name}-{service}", resource(kind, name, spec | {"replicas": 1}, {}),
+                     {"strimzi.io/cluster": name, "strimzi.io/kind": kind}, spec={"ports": [{"name": "rest-api", "port": port}]}))
+
+
+def replace_status(status):
+    run("kubectl", "patch", "kafka", "my-cluster", "--subresource=status", "--type=json", "-p",
+        json.dumps([{"op": "add", "path": "/status", "value": status}]))
+
+
+def wake():
+    os.chdir(sys.argv[3])
+    kafka, pool = json.loads(run("kubectl", "get", "kafka/my-cluster", "kafkanodepool/dual", "-o", "json"))["items"]
+    # Without these, the operator would make up new ids.
+    assert kafka["status"]["clusterId"] == CLUSTER_ID and pool["status"]["nodeIds"] == list(NODES)
+    if kafka["metadata"].get("annotations", {}).get("strimzi.io/pause-reconciliation") == "true":
+        replace_status({"clusterId": CLUSTER_ID, "conditions": [{"type": "ReconciliationPaused", "status": "True"}]})
+        return
+    selector = ",".join(map("=".join, SELECTOR.items()))
+    label = ("kubectl", "label", "--overwrite", "-l", "strimzi.io/cluster=my-cluster,strimzi.io/kind=Kafka")
+    run(*label, "pvc,sa", "app.kubernetes.io/managed-by=strimzi-cluster-operator")
+    # A binding with another role ends the reconciliation here.
+    apply(*binding())
+    run(*label, "services,secrets", "app.kubernetes.io/managed-by=strimzi-cluster-operator")
+    pods = run("kubectl", "get", "pods", "-l", selector, "-o", "jsonpath={.items[*].metadata.name}").split()
+    apply(*(one for one in node_objects(kafka, pool) if one["kind"] != "Pod" or one["metadata"]["name"] not in pods))
+    for pod in set(pods) - set(NODES.values()):
+        run("kubectl", "delete", "pod", pod, "--wait=false", "--ignore-not-found")
+    replace_status(READY | RUNNING)
+
+
 def print_crds():
     crds = json.load(sys.stdin)
     for crd in crds:
@@ -222,4 +278,4 @@ def print_crds():
     json.dump({"apiVersion": "v1", "kind": "List", "items": [crd for crd in crds if crd["spec"]["versions"]]}, sys.stdout)
 
 
-{"crds": print_crds, "kafka": make_kafka, "connect": make_connect}[sys.argv[1]]()
+{"crds": print_crds, "kafka": make_kafka, "connect": make_connect, "bridge": make_bridge, "wake": wake}[sys.argv[1]]()

@@ -66,6 +66,12 @@
   minutes: 30
   labels: '@,verdict="WaitingForYou"'
   summary: Kafka ns/c has the verdict WaitingForYou
+- alert: MillraceTwoOperators
+  series:
+  - millrace_resource_warnings{@,reason="TwoOperators"} _ 1
+  minutes: 0
+  labels: '@'
+  summary: Strimzi acts on Kafka ns/c too
 - alert: MillraceResourceWarning
   series:
   - millrace_resource_warnings{@,reason="DiskFull"} _ 1

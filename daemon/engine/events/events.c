@@ -271,6 +271,15 @@ void emitter_waiting(Emitter *emitter, Tracked *tracked, const Desire *desire, c
         emit_waiting(emitter, tracked, step);
 }
 
+void emitter_notice(Emitter *emitter, const Tracked *tracked, const char *reason,
+                    const char *message) {
+        LogScope scope = tracked_scope(tracked, "report", NULL);
+
+        log_notice(&scope, NULL, "%s: %s", tracked->key, message);
+        emit(emitter, tracked,
+             (MrEvent){.reason = reason, .action = ACTION_LOOK, .message = message});
+}
+
 void emitter_warning(Emitter *emitter, const Tracked *tracked, const char *reason,
                      const char *message) {
         LogScope scope = tracked_scope(tracked, "report", NULL);

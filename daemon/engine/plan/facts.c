@@ -7,6 +7,7 @@
 #include "model/facts-stored.h"
 #include "private.h"
 #include "reconcile/order/stops.h"
+#include "reconcile/take-over/take-over.h"
 #include "sdk/claim.h"
 #include "sdk/strays.h"
 
@@ -255,6 +256,9 @@ MrFacts *planner_facts(Planner *planner, Tracked *tracked, MrError *err) {
                                          err);
         if (r < 0)
                 return NULL;
+        /* Its claims cannot be read yet. Without them the operands check all of its spec. */
+        if (take_over_is_foreign(&tracked->document->resource, facts))
+                facts_set_claims(facts, ns, NULL);
         planner_add_approvals(planner, tracked, facts);
         system_add_facts(planner->tenants, &tracked->document->resource, facts);
         if (monitor_views(tracked))

@@ -8,6 +8,7 @@
 #include "private.h"
 #include "reconcile/order/machine-stop.h"
 #include "reconcile/report/advice.h"
+#include "reconcile/take-over/take-over.h"
 
 const char *planner_pause_reason(const Planner *planner, const Tracked *tracked) {
         const char *refusal = cache_refusal(planner->cache, tracked);
@@ -64,6 +65,16 @@ static void keep_data_and_keys(const Planner *planner, const MrResource *resourc
         }
 }
 
+static int make_plan(const PlanInput *input, Desire *desire, Plan **ret, MrError *err) {
+        if (!desire->plan)
+                return plan_make(input, ret, err);
+        *ret = TAKE(desire->plan);
+        if (input->paused)
+                plan_hold(*ret,
+                          plan_wait(*ret, (Wait){WAIT_HOLD, "Paused", .message = input->paused}));
+        return 0;
+}
+
 int planner_plan(Planner *planner, Tracked *tracked, MrFacts *facts, Desire **ret_desire,
                  Plan **ret_plan, MrError *err) {
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
@@ -99,7 +110,7 @@ int planner_plan(Planner *planner, Tracked *tracked, MrFacts *facts, Desire **re
                 .grace_sec = planner->args->grace_sec,
                 .is_deleted = resource->is_deleted,
         };
-        r = plan_make(&input, ret_plan, err);
+        r = make_plan(&input, *ret_desire, ret_plan, err);
         if (r >= 0)
                 keep_data_and_keys(planner, resource, *ret_plan);
         if (r >= 0 && !tracked->tenant && !tracked->instead && mr_environment(facts)->machines)
@@ -111,6 +122,8 @@ int planner_plan(Planner *planner, Tracked *tracked, MrFacts *facts, Desire **re
                 review_guard(planner->review, tracked, *ret_desire, facts, *ret_plan);
         if (r >= 0)
                 procedures_guard(planner->procedures, tracked, &input, *ret_desire, *ret_plan);
+        if (r >= 0)
+                take_over_guard(resource, facts, *ret_desire, *ret_plan);
         if (r >= 0 && tracked->tenant && !tracked->instead)
                 procedures_request(planner->procedures, tracked, facts,
                                    input.paused || review_is_open(planner->review, tracked)

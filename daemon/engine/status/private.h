@@ -54,3 +54,6 @@ char *status_progress(const Desire *desire, const Plan *plan, const MrFacts *fac
 char *status_ready_text(const Tracked *tracked, bool *ret_all_ready);
 /* A column shows only the first warning, so the permanent one of a single host goes last. */
 void status_sort_warnings(MrTree *status);
+
+/* missing.c: what keeps the resource from being ready, or NULL. The caller frees it. */
+char *status_missing(const Desire *desire, const Plan *plan, const MrFacts *facts);

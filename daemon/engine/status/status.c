@@ -48,85 +48,6 @@ static void add_condition(MrTree *status, const MrTree *old, const char *type, c
         mr_tree_set_string(condition, "lastTransitionTime", since ? since : now);
 }
 
-/* The first node that is not ready, in words, or NULL; `broken`: only one that does not run and
- * says why. */
-static char *what_nodes_miss(const Desire *desire, const MrFacts *facts, bool broken) {
-        for (size_t i = 0; i < mr_manifests_nodes(desire->wanted); i++) {
-                const char *node = mr_manifests_node_at(desire->wanted, i)->node;
-                const MrNodeHealth *health = desire_health_of(desire, node);
-                const MrNodeFact *fact = mr_facts_node(facts, node);
-                bool runs = fact && fact->state == MR_NODE_RUNNING,
-                     says = fact && !runs && !mr_is_empty(fact->message);
-                if (broken ? !says : runs && (!health || health->is_ready))
-                        continue;
-                const char *why = says ? fact->message
-                                  : health && health->waits
-                                          ? health->waits
-                                          : mr_node_state_name(fact ? fact->state : MR_NODE_ABSENT);
-                return mr_strf("%s: %s", node, why);
-        }
-        /* See sdk/retained.h. */
-        for (size_t i = 0; !broken && i < desire->health.n; i++) {
-                const MrNodeHealth *health = &desire->health.items[i];
-                if (!health->is_ready && !health->may_stop && health->waits &&
-                    mr_facts_node(facts, health->node))
-                        return mr_strf("%s: %s", health->node, health->waits);
-        }
-        return NULL;
-}
-
-/* Waiting restarts and removals do not affect readiness. */
-static bool is_kept_waiting(const Step *step) {
-        return step->waits && step->verb != MR_VERB_REMOVE && step->verb != MR_VERB_RESTART;
-}
-
-static bool is_first_to_wait_so(const Plan *plan, size_t at) {
-        for (size_t i = 0; i < at; i++)
-                if (is_kept_waiting(plan_at(plan, i)) &&
-                    plan_at(plan, i)->waits_for->wait == plan_at(plan, at)->waits_for->wait)
-                        return false;
-        return true;
-}
-
-/* More reasons to wait than this are counted, not named. */
-#define REASONS_MAX 3
-
-/* One step for each thing that is waited for, or NULL. */
-static char *what_waits(const Plan *plan) {
-        _cleanup_buf_ MrBuf text = {};
-        size_t n = 0;
-
-        for (size_t i = 0; i < plan_size(plan); i++) {
-                const Step *step = plan_at(plan, i);
-                if (is_kept_waiting(step) && is_first_to_wait_so(plan, i) && n++ < REASONS_MAX)
-                        mr_buf_printf(&text, "%s%s %s waits: %s", n > 1 ? "; " : "",
-                                      mr_verb_name(step->verb), step->subject, step->waits);
-        }
-        if (n > REASONS_MAX)
-                mr_buf_printf(&text, "; and %zu more", n - REASONS_MAX);
-        return n > 0 ? mr_buf_take(&text) : NULL;
-}
-
-/* In words, what keeps the resource from being ready, or NULL. */
-static char *what_is_missing(const Desire *desire, const Plan *plan, const MrFacts *facts) {
-        _cleanup_free_ char *waits = what_waits(plan),
-                            *broken = what_nodes_miss(desire, facts, true);
-
-        /* A step names the node that it waits for, but seldom why that node is down. */
-        if (waits && broken && !strstr(waits, strchr(broken, ' ') + 1))
-                return mr_strf("%s; %s", waits, broken);
-        char *why = waits    ? TAKE(waits)
-                    : broken ? TAKE(broken)
-                             : what_nodes_miss(desire, facts, false);
-        if (why)
-                return why;
-        for (size_t i = 0; i < plan_size(plan); i++)
-                if (!plan_at(plan, i)->waits && !plan_at(plan, i)->is_repair)
-                        return mr_strf("%s %s: %s", mr_verb_name(plan_at(plan, i)->verb),
-                                       plan_at(plan, i)->subject, step_cause(plan_at(plan, i)));
-        return NULL;
-}
-
 /* A new warning also raises an event. */
 static void add_warning(Reporter *reporter, const Tracked *tracked, MrTree *status,
                         const MrTree *old, const char *reason, const char *message) {
@@ -402,11 +323,30 @@ static bool awaits_first_view(const Tracked *tracked, const Desire *desire, cons
                        tracked->document->resource.generation;
 }
 
+/* Its members keep their statuses, which have the ids of their nodes. */
+static void report_take_over(Reporter *reporter, Tracked *tracked, Standing standing,
+                             const MrTree *old) {
+        const DesireState *state = &standing.desire->state;
+
+        standing.missing = tracked->error ?: state->message;
+        standing.reason = standing.activity = state->reason;
+        standing.progress = desire_progress(standing.desire);
+        standing.has_nodes = true;
+        if (!state->is_quiet &&
+            !mr_tree_element(mr_tree_get(old, "conditions"), "reason", state->reason))
+                emitter_notice(reporter->emitter, tracked, state->reason, state->message);
+        report_status(reporter, tracked, standing.desire, &standing, old);
+}
+
 void status_report(Reporter *reporter, Tracked *tracked, const Desire *desire, const Plan *plan,
                    const MrFacts *facts) {
-        _cleanup_free_ char *missing = what_is_missing(desire, plan, facts), *progress = NULL;
+        _cleanup_free_ char *missing = status_missing(desire, plan, facts), *progress = NULL;
         _cleanup_(mr_tree_freep) MrTree *old = old_status(reporter, tracked);
 
+        if (desire->state.reason)
+                return report_take_over(reporter, tracked,
+                                        (Standing){.desire = desire, .plan = plan, .facts = facts},
+                                        old);
         if (awaits_first_view(tracked, desire, plan, facts, old))
                 return;
         if (!missing && views_are_outdated(monitor_views(tracked)))
@@ -444,7 +384,7 @@ void status_report_tenant(Reporter *reporter, Tracked *tracked, const Desire *de
         const MrNodeHealth *lack = desire_health_of(desire, NULL);
         const MrTree *old = mr_tree_get(resource->tree, "status");
         bool is_new = !old || mr_streq(resource_last_reason(resource), "Creating");
-        _cleanup_free_ char *steps = what_is_missing(desire, plan, facts);
+        _cleanup_free_ char *steps = status_missing(desire, plan, facts);
         Standing standing = {.missing = steps,
                              .reason = resource->is_deleted ? "Deleting"
                                        : is_new             ? "Creating"

@@ -1305,6 +1305,10 @@ spec:
                 description: The generation of the resource that this status is about.
                 format: int64
                 type: integer
+              procedure:
+                description: 'A take-over or hand-back under way: its phase and progress.'
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
               replicas:
                 description: Number of nodes.
                 format: int64
@@ -2624,6 +2628,10 @@ spec:
                 description: The generation of the resource that this status is about.
                 format: int64
                 type: integer
+              procedure:
+                description: 'A take-over or hand-back under way: its phase and progress.'
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
               replicas:
                 description: Number of nodes.
                 format: int64

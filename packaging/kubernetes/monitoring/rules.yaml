@@ -88,6 +88,12 @@ spec:
           $labels.kind $labels.resource_namespace $labels.name | query | sortByLabel "affected" }}
           {{- if $i }},{{ else }}:{{ end }} {{ $one.Labels.affected }}{{ end }}
         runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#the-verdict-is-not-healthy
+    - alert: MillraceTwoOperators
+      expr: max without (instance, pod, reason) (millrace_resource_warnings{reason="TwoOperators"}) > 0
+      labels: {severity: critical}
+      annotations:
+        summary: "Strimzi acts on {{ $labels.kind }} {{ $labels.resource_namespace }}/{{ $labels.name }} too"
+        runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#two-operators-act-on-a-cluster
     - alert: MillraceResourceWarning
       expr: max without (instance, pod) (millrace_resource_warnings) > 0
       for: 30m

@@ -462,6 +462,8 @@ static int change_pod(Act *act) {
 int act_begin(Act *act, MrError *err) {
         const MrManifest *manifest = action_of(act)->manifest;
 
+        if (act_is_transfer(act))
+                return act_transfer(act);
         switch (action_of(act)->verb) {
         case MR_VERB_CREATE:
                 /* Only its set creates the pod of a node. */

@@ -58,6 +58,9 @@ bool act_is_fixed_claim(const Act *act, const MrError *err);
 void act_replace_claim(Act *act);
 /* Whether the claim was never bound and has no data source. Pure. */
 bool claim_is_blank(const MrTree *claim);
+/* act-transfer.c. It returns like act_begin(). */
+bool act_is_transfer(const Act *act);
+int act_transfer(Act *act);
 /* evict.c: evicts the node's pod. Returns like act_begin(). */
 int act_evict(Act *act);
 /* apply.c */

@@ -2,11 +2,11 @@ kubernetes_sources += files(
   'act-claim.c',
   'act-create.c',
   'act-fixed.c',
+  'act-transfer.c',
   'act.c',
   'annotate.c',
   'apply.c',
   'evict.c',
   'olm.c',
   'orphans.c',
-  'take-over.c',
 )

@@ -1,5 +1,6 @@
 /* Objects that a group of nodes shares: ServiceAccount, its binding, and NetworkPolicy. */
 
+#include "kubernetes/kinds.h"
 #include "lower.h"
 
 static void add_shared(Lowering *lowering, const char *kind, const char *name, MrTree *body) {
@@ -33,7 +34,7 @@ static void lower_binding(Lowering *lowering, const MrAccount *account) {
         mr_tree_remove(mr_tree_get(body, "metadata"), "namespace");
         mr_tree_set_string(role, "apiGroup", rights);
         mr_tree_set_string(role, "kind", "ClusterRole");
-        mr_tree_set_string(role, "name", "millrace-machine-reader");
+        mr_tree_set_string(role, "name", MACHINE_READER_ROLE);
         mr_tree_set_string(subject, "kind", "ServiceAccount");
         mr_tree_set_string(subject, "name", account->name);
         mr_tree_set_string(subject, "namespace", lowering->ns);

@@ -7,7 +7,6 @@ kubernetes_sources += files(
   'keep.c',
   'node.c',
   'observe.c',
-  'others.c',
   'owned.c',
   'reader.c',
   'state-build.c',

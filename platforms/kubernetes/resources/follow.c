@@ -6,9 +6,10 @@
 #include <errno.h>
 #include <string.h>
 
+#include "foreign.h"
 #include "kubernetes/client/pace.h"
+#include "kubernetes/foreign/others.h"
 #include "kubernetes/lower/lower.h"
-#include "kubernetes/observe/others.h"
 #include "pruned.h"
 #include "str.h"
 #include "timer.h"
@@ -108,6 +109,10 @@ static void try_next_version(Followed *kind) {
                         "the API server does not know %s.%s; install the CRDs: kubectl apply "
                         "--server-side -f packaging/kubernetes/crds",
                         kind->kind->plural, kind->kind->group);
+        /* The other operator's CRDs lack the kinds that ended before v1, and that is no fault. */
+        if (!kind->error && !mr_is_among("v1", kind->kind->versions, n) &&
+            mr_foreign_may_run(kind->kind))
+                kind->error = mr_strdup(err.message);
         followed_report(kind, r, &err);
 }
 
@@ -128,7 +133,7 @@ static void restart_versions(Followed *kind) {
 /* All parents are known now, so a resource that is still held back is out of scope. */
 static void report_held(const Followed *kind) {
         for (size_t i = 0; i < kind->n; i++)
-                if (kind->items[i]->held) {
+                if (kind->items[i]->held && !kind->items[i]->is_shown) {
                         kind->items[i]->is_reported = true;
                         watched_report_left(kind->items[i]);
                 }

@@ -25,7 +25,9 @@ typedef struct Watched {
         uint64_t number; /* resourceVersion */
         bool is_seen;    /* in the current list */
         bool is_reported;
-        bool is_foreign; /* another operator has it, or may; see observe/others.h */
+        bool is_foreign;  /* another operator has it, or may; see foreign/others.h */
+        bool is_shown;    /* the core sees it, although it is foreign */
+        bool is_disowned; /* it is foreign, and loses our finalizer */
         bool is_deleting;
         bool orphans_objects; /* deleted with --cascade=orphan: its objects stay */
         MrTree *finalizers;   /* list; NULL: none */
@@ -133,7 +135,8 @@ void watched_free(Watched *watched);
 /* Reports the resource to the core, if it is in scope. */
 void watched_consider(Watched *watched, const MrTree *resource);
 void followed_list_again(const Followed *kind);
-/* Reports that the resource has left our scope. */
+/* Reports that the resource has left our scope; the second one also for its parts. */
+void watched_leave(Watched *watched);
 void watched_report_left(Watched *watched);
 /* Call when its namespace starts or stops matching the namespace selector. */
 void watched_move(Watched *watched, bool is_chosen);
@@ -144,6 +147,18 @@ void follow_exclude_foreign(Follow *follow);
 void follow_include_own(Follow *follow);
 /* Whether enough is listed to decide which resources of this kind are in scope. */
 bool followed_knows_scope(const Followed *kind);
+
+/* Calls `found` for the pools, tasks and tenants of a cluster. */
+void watched_each_part(const Watched *owner, void (*found)(Watched *part));
+
+/* foreign.c: for foreign resources. The first three include the parts of a cluster. */
+void watched_show(Watched *watched);
+void watched_hide(Watched *watched);
+void watched_disown(Watched *watched);
+/* Reports the new document of a shown resource. */
+void watched_show_change(Watched *watched, const MrTree *before);
+const char *watched_annotation(const Watched *watched, const char *key);
+bool watched_takes_status(const Watched *watched, const MrTree *status);
 
 /* write-queue.c */
 int writes_new(Follow *follow, MrError *err) _must_check_;

@@ -1,6 +1,7 @@
 kubernetes_sources += files(
   'edit.c',
   'follow.c',
+  'foreign.c',
   'namespaces.c',
   'pruned-read.c',
   'pruned-write.c',

@@ -68,17 +68,17 @@ static bool wants_status(const Watched *watched) {
 }
 
 static bool wants_release(const Watched *watched) {
-        return watched->is_released && watched_has_our_finalizer(watched);
+        return (watched->is_foreign ? watched->is_disowned : watched->is_released) &&
+               watched_has_our_finalizer(watched);
 }
 
 static bool wants_hold(const Watched *watched) {
-        return watched->needs_finalizer && !watched->is_deleting &&
+        return watched->needs_finalizer && !watched->is_foreign && !watched->is_deleting &&
                !watched_has_our_finalizer(watched);
 }
 
 static bool wants_any(const Watched *watched) {
-        return !watched->is_foreign &&
-               (wants_status(watched) || wants_release(watched) || wants_hold(watched));
+        return wants_status(watched) || wants_release(watched) || wants_hold(watched);
 }
 
 static WriteRank rank_of(const Watched *watched) {
@@ -143,6 +143,11 @@ static void pace_cluster(Watched *watched, const MrTree *status) {
 void watched_want_status(Watched *watched, const MrTree *status) {
         _cleanup_buf_ MrBuf json = {};
 
+        if (!watched_takes_status(watched, status)) {
+                free(TAKE(watched->wanted));
+                watched->wanted_digest = 0;
+                return watched_check(watched);
+        }
         mr_json_write(status, 0, &json);
         uint64_t digest = digest_of(&json);
         bool is_new = digest != watched->wanted_digest && !watched->failures;

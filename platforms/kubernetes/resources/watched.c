@@ -8,9 +8,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "kubernetes/observe/others.h"
+#include "kubernetes/foreign/others.h"
 #include "pruned.h"
 #include "str.h"
+#include "take-over.h"
 #include "tenant.h"
 
 #define LAST_APPLIED "kubectl.kubernetes.io/last-applied-configuration"
@@ -123,7 +124,7 @@ bool followed_knows_scope(const Followed *kind) {
 
 /* --- reporting */
 
-static void each_part(const Watched *owner, void (*found)(Watched *part)) {
+void watched_each_part(const Watched *owner, void (*found)(Watched *part)) {
         Follow *follow = owner->of->follow;
 
         for (size_t i = 0; i < follow->n_kinds; i++) {
@@ -166,10 +167,10 @@ void watched_move(Watched *watched, bool is_chosen) {
                 watched_report_left(watched);
 }
 
-static void leave(Watched *watched) {
+void watched_leave(Watched *watched) {
         const MrFollowing *core = watched->of->follow->core;
 
-        watched->is_reported = false;
+        watched->is_reported = watched->is_shown = false;
         free(TAKE(watched->wanted));
         watched->wanted_digest = 0;
         core->left(core->userdata, watched->of->kind, watched->ns, watched->name);
@@ -191,26 +192,31 @@ void watched_report_left(Watched *watched) {
         release_orphan(watched);
         if (!watched->is_reported)
                 return;
-        leave(watched);
-        each_part(watched, watched_report_left);
+        watched_leave(watched);
+        watched_each_part(watched, watched_report_left);
 }
 
 /* The store may have the resource from an earlier run, so report that it left even if this process
  * never reported it. */
 static void hold_back(Watched *watched, const MrTree *resource) {
-        bool is_new = !watched->held;
+        _cleanup_(mr_tree_freep) MrTree *before = watched->held;
 
-        mr_tree_free(watched->held);
         watched->held = mr_tree_copy(resource);
+        if (watched->is_shown)
+                return watched_show_change(watched, before);
         watched->is_reported =
-                watched->is_reported || (is_new && followed_knows_scope(watched->of));
+                watched->is_reported || (!before && followed_knows_scope(watched->of));
         watched_report_left(watched);
 }
 
 /* Pending writes are dropped. That keeps the finalizer of a topic, which both operators use. */
 static void set_foreign(Watched *watched, bool is_foreign) {
+        if (!is_foreign)
+                watched_hide(watched);
+        if (!watched->is_shown)
+                free(TAKE(watched->wanted));
         watched->is_foreign = is_foreign;
-        watched->needs_finalizer = watched->is_released = false;
+        watched->needs_finalizer = watched->is_released = watched->is_disowned = false;
         watched_check(watched);
 }
 
@@ -263,7 +269,7 @@ void watched_consider(Watched *watched, const MrTree *resource) {
 
         /* Its children stay for the next resource of this name. */
         if (watched->orphans_objects) {
-                leave(watched);
+                watched_leave(watched);
                 /* The core cannot release a resource that it never saw. */
                 watched_release(watched);
                 return;
@@ -282,13 +288,16 @@ void watched_consider(Watched *watched, const MrTree *resource) {
         core->seen(core->userdata, watched->of->kind, resource);
         watched_check(watched);
         if (is_new && watched->of->follow->selector)
-                each_part(watched, enter_scope);
+                watched_each_part(watched, enter_scope);
 }
 
 static void drop_at(Followed *kind, size_t i) {
         const MrFollowing *core = kind->follow->core;
         Watched *watched = kind->items[i];
 
+        watched_hide(watched);
+        if (watched->is_foreign)
+                others_review(kind->follow->others);
         memmove(&kind->items[i], &kind->items[i + 1], (--kind->n - i) * sizeof(Watched *));
         if (watched->is_reported)
                 core->gone(core->userdata, kind->kind, watched->ns, watched->name);
@@ -344,8 +353,11 @@ static void strip(MrTree *resource) {
         MrTree *metadata = mr_tree_get(resource, "metadata");
 
         mr_tree_remove(metadata, "managedFields");
-        if (mr_tree_get(metadata, "annotations"))
-                mr_tree_remove(mr_tree_get(metadata, "annotations"), LAST_APPLIED);
+        if (!mr_tree_get(metadata, "annotations"))
+                return;
+        mr_tree_remove(mr_tree_get(metadata, "annotations"), LAST_APPLIED);
+        /* A user may have applied what `millctl get` printed. */
+        mr_tree_remove(mr_tree_get(metadata, "annotations"), MR_FOREIGN_ANNOTATION);
 }
 
 static void on_put(void *userdata, MrTree *resource) {

@@ -82,6 +82,8 @@ extern const MrColumn workers_columns[];
 
 #define STATUS_ROWS                                                                                \
         MR_INT("replicas", MrUnread, integer, .doc = "Number of nodes."),                          \
-        MR_STRING("labelSelector", MrUnread, text, .doc = "Selector of the nodes' pods.")
+        MR_STRING("labelSelector", MrUnread, text, .doc = "Selector of the nodes' pods."),           \
+        MR_TREE("procedure", MrUnread, tree, .flags = MR_ONLY_MAP,                                 \
+                .doc = "A take-over or hand-back under way: its phase and progress.")
 #define URL_ROW MR_STRING("url", MrUnread, text, .doc = "Address of the REST API.")
 /* clang-format on */

@@ -6,6 +6,7 @@
 #include "plugins/common/java/java.h"
 #include "plugins/common/nodes/pools.h"
 #include "plugins/kafka/health/pace.h"
+#include "take-over.h"
 
 /* It counts the spec's controllers, because a quorum passes through even sizes while it grows. */
 static void warn_of_even_quorum(const KafkaCluster *cluster, MrParts *parts) {
@@ -82,7 +83,37 @@ static void warn_of_image(const KafkaCluster *cluster, MrParts *parts) {
                         image, release, cluster->version->name);
 }
 
+static void warn_of_other_version(const KafkaCluster *cluster, MrPair keys, const char *wanted,
+                                  MrParts *parts) {
+        const char *runs =
+                mr_tree_get_string(mr_tree_get(cluster->resource->tree, "status"), keys.key);
+
+        if (runs && wanted && !mr_streq(runs, wanted))
+                mr_parts_warn(parts, "TakeOverRisk",
+                              "spec.kafka.%s: millrace would use %s, but the cluster has %s; set "
+                              "it to that for the take-over",
+                              keys.value, wanted, runs);
+}
+
+/* The status is still the other operator's. */
+static void warn_before_take_over(const KafkaCluster *cluster, MrParts *parts) {
+        warn_of_other_version(cluster, (MrPair){"kafkaVersion", "version"}, cluster->version->name,
+                              parts);
+        warn_of_other_version(cluster, (MrPair){"kafkaMetadataVersion", "metadataVersion"},
+                              cluster->metadata_version, parts);
+        for (size_t i = 0; i < cluster->n_nodes; i++)
+                for (size_t k = 0; k < storage_volumes(cluster->nodes[i].storage); k++)
+                        if (is_ephemeral(&cluster->nodes[i], k))
+                                return mr_parts_warn(
+                                        parts, "TakeOverRisk",
+                                        "%s has ephemeral storage, whose data ends with its pod; "
+                                        "move the data to persistent storage first",
+                                        cluster->nodes[i].name);
+}
+
 void pitfalls_warn(const KafkaCluster *cluster, MrParts *parts) {
+        if (mr_pairs_get(&cluster->resource->annotations, MR_FOREIGN_ANNOTATION))
+                warn_before_take_over(cluster, parts);
         warn_of_even_quorum(cluster, parts);
         warn_of_ephemeral_metadata(cluster, parts);
         warn_of_image(cluster, parts);

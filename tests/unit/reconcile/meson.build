@@ -14,4 +14,5 @@ unit_tests += [
   'reconcile/report/words',
   'reconcile/secrets/secrets',
   'reconcile/settings',
+  'reconcile/take-over',
 ]

@@ -2,18 +2,16 @@
 
 #include <string.h>
 
-#include "foreign.h"
-#include "kubernetes/apply/take-over.h"
 #include "kubernetes/client/pace.h"
 #include "kubernetes/live.h"
+#include "shown.h"
+#include "take-over.h"
 #include "timer.h"
 
 #define SELECTOR                                                                                   \
         "labelSelector=" MR_FOREIGN_KIND_LABEL "%2C" MR_FOREIGN_CLUSTER_LABEL "%2C" MANAGED_BY     \
         "%21%3D" MANAGER
-/* An API server drops an Event after an hour. */
-#define REPEAT_USEC (1800 * SEC)
-#define RETRY_USEC (3 * SEC)
+#define SHOWN_USEC (2 * SEC)
 
 /* Pods show that a cluster runs. The other kinds outlast them. */
 static const char *const kinds[] = {"Pod", "PersistentVolumeClaim", "Service"};
@@ -34,9 +32,7 @@ struct Others {
         size_t n_watches;
         bool is_known;
         sd_event_source *review;
-        MrTree *events;      /* map: key of a cluster → {message, usec, retry_usec} */
-        TakeOver *take_over; /* one at a time */
-        char *taken;         /* the key of its cluster */
+        MrTree *events; /* map: key of a cluster → {message, usec} */
 };
 
 void others_review(Others *others) {
@@ -46,6 +42,10 @@ void others_review(Others *others) {
 }
 
 /* --- foreign objects */
+
+bool others_watch(const ApiKind *kind) {
+        return mr_is_among(kind->kind, kinds, MR_ELEMENTS(kinds));
+}
 
 /* A NULL `owner` removes the object. */
 static void set_owner(Index *index, const char *object, const char *owner) {
@@ -133,7 +133,7 @@ static bool is_listed(const Others *others, const char *ns) {
         return true;
 }
 
-/* Whether a foreign cluster in another namespace has this tenant. */
+/* Whether a foreign cluster in another namespace has this tenant, or may. */
 static bool is_served_elsewhere(const Index *index, const Watched *tenant) {
         const Follow *follow = tenant->of->follow;
         const Followed *clusters = follow_find_kind(follow, tenant->of->kind->about_kind);
@@ -145,7 +145,7 @@ static bool is_served_elsewhere(const Index *index, const Watched *tenant) {
                     !mr_streq(kind, clusters->kind->name))
                         continue;
                 const Watched *cluster = follow_find(follow, kind, ns, name);
-                if (cluster ? mr_foreign_serves(cluster->held, tenant->ns)
+                if (cluster ? !cluster->held || mr_foreign_serves(cluster->held, tenant->ns)
                             : !clusters->is_listed && !clusters->error)
                         return true;
         }
@@ -164,8 +164,7 @@ bool others_have(const Others *others, const Watched *watched) {
         if (!others || !name)
                 return false;
         _cleanup_free_ char *key = mr_resource_key(parent ? parent : kind->name, watched->ns, name);
-        if (!is_listed(others, watched->ns) || object_of(others, key, &found) ||
-            mr_streq(others->taken, key))
+        if (!is_listed(others, watched->ns) || object_of(others, key, &found))
                 return true;
         if (!kind->about_kind || follow_find(watched->of->follow, parent, watched->ns, name))
                 return false;
@@ -181,7 +180,7 @@ static int64_t moment(const Others *others) {
         return (int64_t) pace_now(others->platform->event, CLOCK_MONOTONIC);
 }
 
-static void tell(Others *others, const char *key, const char *reason, const char *message) {
+static void tell(Others *others, const char *key, const char *message) {
         MrPlatform *platform = others->platform;
         MrTree *last = mr_tree_need_map(others->events, key);
         bool is_new = !mr_streq(mr_tree_get_string(last, "message"), message);
@@ -190,15 +189,16 @@ static void tell(Others *others, const char *key, const char *reason, const char
         char *ns, *name;
 
         if (!mr_resource_key_split(kind, &ns, &name) ||
-            (!is_new && moment(others) < mr_tree_get_int(last, "usec", 0) + (int64_t) REPEAT_USEC))
+            (!is_new &&
+             moment(others) < mr_tree_get_int(last, "usec", 0) + (int64_t) OTHERS_REPEAT_USEC))
                 return;
         mr_tree_set_string(last, "message", message);
         mr_tree_set_int(last, "usec", moment(others));
         kubernetes_tell(platform, &(MrEvent){.kind = kind,
                                              .ns = ns,
                                              .name = name,
-                                             .is_warning = !mr_streq(reason, "TakenOver"),
-                                             .reason = reason,
+                                             .is_warning = true,
+                                             .reason = "OtherOperator",
                                              .action = "Accept",
                                              .message = message});
         (void) mr_fail(&warning, MR_CONFLICT, NULL, "%s: %s", key, message);
@@ -206,81 +206,91 @@ static void tell(Others *others, const char *key, const char *reason, const char
                 platform->warned(platform->userdata, &warning);
 }
 
-static void tell_wait(Others *others, const char *key, const char *why) {
-        _cleanup_free_ char *message = mr_strf("millrace does not take it over yet: %s", why);
-
-        tell(others, key, "TakeOverWaits", message);
-}
-
-static void on_taken(void *userdata, int r, const MrError *err) {
-        Others *others = userdata;
-        _cleanup_free_ char *key = TAKE(others->taken);
-
-        if (r < 0)
-                tell_wait(others, key, err->message ? err->message : strerror(-r));
-        else
-                tell(others, key, "TakenOver",
-                     "millrace has taken it over from " MR_FOREIGN_OPERATOR);
-        mr_tree_set_int(mr_tree_need_map(others->events, key), "retry_usec",
-                        moment(others) + (int64_t) RETRY_USEC);
-        others->take_over = take_over_free(others->take_over);
-        others_review(others);
-}
-
-/* Writes the event of a foreign cluster, or takes it over. Returns true if it needs a retry. */
-static bool attend(Others *others, const Watched *cluster) {
-        _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
-        _cleanup_free_ char *key =
-                mr_resource_key(cluster->of->kind->name, cluster->ns, cluster->name);
+static void tell_left_alone(Others *others, const char *key) {
         const char *kind, *object = object_of(others, key, &kind);
-        const char *request =
-                mr_tree_get_string(mr_tree_find(cluster->held, "metadata.annotations", false),
-                                   MR_TAKE_OVER_ANNOTATION);
+        _cleanup_free_ char *message =
+                mr_strf("millrace leaves it alone, because " MR_FOREIGN_OPERATOR
+                        " made its %s %s; to see whether it can move to millrace, annotate "
+                        "it with " MR_TAKE_OVER_ANNOTATION "=" MR_TAKE_OVER_INSPECT,
+                        kind, object);
 
-        if (!object || cluster->is_deleting || !watched_is_selected(cluster, cluster->held))
-                return false;
-        if (!mr_streq(request, MR_TAKE_OVER_STOPPED))
-                tell(others, key, "OtherOperator",
-                     mr_arena_strf(arena,
-                                   "millrace leaves it alone, because " MR_FOREIGN_OPERATOR
-                                   " made its %s %s; to move it to millrace, stop it and annotate "
-                                   "it with " MR_TAKE_OVER_ANNOTATION "=" MR_TAKE_OVER_STOPPED,
-                                   kind, object));
-        else if (mr_foreign_obstacle(cluster->of->kind, cluster->held))
-                tell_wait(others, key, mr_foreign_obstacle(cluster->of->kind, cluster->held));
-        else if (mr_streq(kind, "Pod"))
-                tell_wait(others, key,
-                          mr_arena_strf(arena,
-                                        "the pod %s still exists; stop " MR_FOREIGN_OPERATOR
-                                        "'s operator, then the cluster",
-                                        object));
-        else if (others->take_over ||
-                 moment(others) <
-                         mr_tree_get_int(mr_tree_get(others->events, key), "retry_usec", 0))
-                return true;
-        else {
-                others->take_over = take_over_new(others->platform, cluster, on_taken, others);
-                others->taken = TAKE(key);
-        }
+        tell(others, key, message);
+}
+
+static MrTree *pods_of(const Others *others, const char *key) {
+        const MrTree *pods = mr_tree_get(others->indexes[0].clusters, key);
+        MrTree *names = mr_tree_new_list();
+
+        for (size_t i = 0; i < mr_tree_size(pods); i++)
+                mr_tree_append(names, mr_tree_new_string(strchr(mr_tree_key(pods, i), '/') + 1));
+        return names;
+}
+
+static bool has_own(const Others *others, const Watched *cluster, const char *key,
+                    const char *kind) {
+        CacheRange range =
+                cache_range(&others->platform->cache, api_kind_of_manifest(kind), cluster->ns, "");
+
+        for (size_t i = 0; i < range.n; i++)
+                if (mr_streq(range.items[i]->resource, key))
+                        return true;
         return false;
 }
 
-static bool attend_all(Others *others) {
-        const Follow *follow = others->platform->follow;
-        bool retries = false;
+/* A hand-back is over once the other operator runs pods. */
+static bool has_request(const Watched *cluster, const MrTree *pods) {
+        const char *request = watched_annotation(cluster, MR_TAKE_OVER_ANNOTATION);
 
-        for (size_t i = 0; i < follow->n_kinds; i++) {
-                const Followed *kind = &follow->kinds[i];
+        return mr_streq(request, MR_TAKE_OVER_STOPPED) || mr_streq(request, MR_TAKE_OVER_INSPECT) ||
+               (mr_streq(request, MR_TAKE_OVER_UNDO) && mr_tree_size(pods) == 0);
+}
+
+/* On the tenants of any other foreign cluster, our finalizers are those of a standalone daemon. */
+static bool was_ours(const Watched *cluster) {
+        return mr_streq(watched_annotation(cluster, MR_TAKE_OVER_ANNOTATION), MR_TAKE_OVER_UNDO) ||
+               watched_annotation(cluster, MR_REVERSIBLE_ANNOTATION);
+}
+
+/* The core sees a foreign cluster on request, and while both operators have a part in it. */
+static void attend(Others *others, Watched *cluster, bool leads) {
+        _cleanup_free_ char *key =
+                mr_resource_key(cluster->of->kind->name, cluster->ns, cluster->name);
+        _cleanup_(mr_tree_freep) MrTree *pods = pods_of(others, key);
+        const char *kind;
+
+        if (!object_of(others, key, &kind) || !watched_is_selected(cluster, cluster->held))
+                return watched_hide(cluster);
+        bool is_shared = has_own(others, cluster, key, "StatefulSet") ||
+                         has_own(others, cluster, key, MR_FOREIGN_BINDING);
+        if (leads && ((was_ours(cluster) && !is_shared) || cluster->is_deleting))
+                watched_disown(cluster);
+        if (cluster->is_deleting)
+                return watched_hide(cluster);
+        if (leads && !has_request(cluster, pods))
+                tell_left_alone(others, key);
+        if (is_shared || has_request(cluster, pods) ||
+            (mr_tree_size(pods) > 0 && watched_annotation(cluster, MR_REVERSIBLE_ANNOTATION)))
+                shown_keep(others->platform, cluster, TAKE(pods), leads);
+        else
+                watched_hide(cluster);
+}
+
+static void attend_all(Others *others) {
+        MrPlatform *platform = others->platform;
+        bool leads = !platform->is_over && (!platform->lease || lease_is_valid(platform->lease));
+
+        for (size_t i = 0; i < platform->follow->n_kinds; i++) {
+                const Followed *kind = &platform->follow->kinds[i];
                 for (size_t k = 0; mr_foreign_may_run(kind->kind) && k < kind->n; k++)
                         if (kind->items[k]->is_foreign && kind->items[k]->held)
-                                retries |= attend(others, kind->items[k]);
+                                attend(others, kind->items[k], leads);
         }
+        shown_sweep(platform);
         for (size_t i = mr_tree_size(others->events); i-- > 0;) {
                 const char *found;
                 if (!object_of(others, mr_tree_key(others->events, i), &found))
                         mr_tree_remove_at(others->events, i);
         }
-        return retries;
 }
 
 static int on_review(sd_event_source *source _unused_, uint64_t usec _unused_, void *userdata) {
@@ -291,15 +301,18 @@ static int on_review(sd_event_source *source _unused_, uint64_t usec _unused_, v
         follow_exclude_foreign(platform->follow);
         if (!is_current)
                 return 0;
-        if (others->is_known && !platform->is_over &&
-            (!platform->lease || lease_is_valid(platform->lease)) && attend_all(others))
-                timer_after(others->review, RETRY_USEC);
-        else if (mr_tree_size(others->events) > 0)
-                timer_after(others->review, REPEAT_USEC / 2);
         follow_include_own(platform->follow);
+        if (others->is_known &&
+            watches_state(platform->watches, platform->n_watches, NULL, NULL) > 0)
+                attend_all(others);
+        if (platform->shown.n > 0)
+                timer_after(others->review, SHOWN_USEC);
+        else if (mr_tree_size(others->events) > 0)
+                timer_after(others->review, OTHERS_REPEAT_USEC / 2);
         if (!others->is_known) {
                 others->is_known = true;
                 follow_check_lists(platform->follow);
+                others_review(others);
         }
         return 0;
 }
@@ -368,7 +381,7 @@ int others_open(MrPlatform *platform, MrError *err) {
 Others *others_free(Others *others) {
         if (!others)
                 return NULL;
-        take_over_free(others->take_over);
+        shown_done(others->platform);
         for (size_t i = 0; i < others->n_watches; i++)
                 watch_free(others->watches[i]);
         for (size_t i = 0; i < MR_ELEMENTS(kinds); i++) {
@@ -380,7 +393,6 @@ Others *others_free(Others *others) {
         sd_event_source_disable_unref(others->review);
         mr_tree_free(others->events);
         free(others->watches);
-        free(others->taken);
         free(others);
         return NULL;
 }

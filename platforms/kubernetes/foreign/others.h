@@ -1,11 +1,16 @@
 #pragma once
 
-/* Keeps the clusters of another operator out of scope, with their pools and tenants. The core never
- * sees them, so nothing is written for them but an event. A cluster is foreign while a foreign pod,
+/* Keeps the clusters of another operator out of scope, with their pools and tenants. The core sees
+ * only those of shown.h, and the others get an event. A cluster is foreign while a foreign pod,
  * Service or claim exists for it; see sdk/foreign.h. */
 
 #include "kubernetes/resources/follow.h"
 
+/* An API server drops an Event after an hour. */
+#define OTHERS_REPEAT_USEC (1800 * SEC)
+
+/* Whether a foreign object of this kind makes its cluster foreign. */
+bool others_watch(const ApiKind *kind);
 /* Sets platform->follow->others, unless no kind of cluster is followed. */
 int others_open(MrPlatform *platform, MrError *err) _must_check_;
 Others *others_free(Others *others);

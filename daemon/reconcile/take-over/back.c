@@ -1,0 +1,113 @@
+/* The two ways back to the other operator: on request, and when it starts pods by itself. */
+
+#include "model/manifests.h"
+#include "private.h"
+
+enum { STOPPING, RETURNING };
+
+static const MrPhase phases[] = {[STOPPING] = {"Stopping"}, [RETURNING] = {"Returning"}, {}};
+static const MrProcedureKind kind = {MR_HAND_BACK_PROCEDURE, 1, phases};
+
+#define GOES_BACK "the cluster goes back to " MR_FOREIGN_OPERATOR
+
+static const MrManifest *next_own(const Transfer *transfer, size_t *cursor) {
+        return manifests_next_of(transfer->observed, transfer->out->owner, cursor);
+}
+
+const char *transfer_back_waits(const Transfer *transfer, MrParts *parts) {
+        if (transfer_records(transfer, MR_HAND_BACK_PROCEDURE))
+                return NULL;
+        if (transfer->record && !transfer->is_foreign &&
+            !transfer_records(transfer, MR_TAKE_OVER_PROCEDURE))
+                return "status.procedure must end first";
+        if (transfer_is_reversible(transfer->resource) || !transfer->own_node)
+                return NULL;
+        return mr_approval_wait(
+                parts, transfer->facts,
+                (MrApproval){"HandBack", transfer->resource->name,
+                             .loss = "all nodes stop, and " MR_FOREIGN_OPERATOR
+                                     " may be unable to start them: it has not run the cluster "
+                                     "with today's version, features, CA keys and volumes"});
+}
+
+static bool is_in_the_way(const MrManifest *found) {
+        return found->lingers || mr_streq(found->kind, MR_FOREIGN_BINDING);
+}
+
+static bool has_stopped(const Transfer *transfer) {
+        const MrManifest *found;
+
+        for (size_t i = 0; (found = next_own(transfer, &i));)
+                if (is_in_the_way(found))
+                        return false;
+        return !transfer->own_node;
+}
+
+static void stop(Transfer *transfer) {
+        const char *waits =
+                transfer_enter(transfer, &kind, STOPPING, GOES_BACK " once its nodes have stopped");
+        const MrManifest *found;
+
+        for (size_t i = 0; (found = next_own(transfer, &i));)
+                if (is_in_the_way(found))
+                        transfer_remove(transfer, found, GOES_BACK, waits);
+}
+
+/* Returns false if there is nothing to return. The first foreign service makes the cluster foreign,
+ * so this is the last status that millrace writes. */
+static bool return_services(Transfer *transfer) {
+        const MrManifest *found;
+
+        for (size_t i = 0; !transfer->is_foreign && (found = next_own(transfer, &i));) {
+                if (!found->is_way)
+                        continue;
+                const char *waits = transfer_enter(transfer, &kind, RETURNING,
+                                                   "its nodes have stopped, and " GOES_BACK);
+                transfer_add(transfer, (Step){MR_VERB_UPDATE, .reason = GOES_BACK, .waits = waits},
+                             *found, MR_TRANSFER_RETURN);
+        }
+        return plan_size(transfer->out->plan) > 0;
+}
+
+void transfer_back(Transfer *transfer) {
+        Desire *out = transfer->out;
+
+        if (transfer_back_waits(transfer, out->parts))
+                return transfer_watch_other(transfer);
+        if (!has_stopped(transfer))
+                return stop(transfer);
+        if (return_services(transfer))
+                return;
+        out->state = (DesireState){"HandedBack",
+                                   "millrace has handed it back; start " MR_FOREIGN_OPERATOR
+                                   "'s operator"};
+        if (transfer_is_reversible(transfer->resource))
+                mr_strings_add(out->arena, &out->answered, MR_REVERSIBLE_ANNOTATION);
+}
+
+/* The other operator's pod has the name of its node, and mounts the same claim. */
+static void give_way(Transfer *transfer) {
+        const MrManifest *found;
+
+        for (size_t i = 0; (found = next_own(transfer, &i));)
+                if (found->lingers && found->node &&
+                    mr_strings_has(&transfer->foreign.pods, found->node))
+                        transfer_remove(transfer, found,
+                                        "the other operator has started a pod for this node", NULL);
+}
+
+void transfer_watch_other(Transfer *transfer) {
+        bool is_reversible = transfer_is_reversible(transfer->resource);
+
+        if (!transfer->own_node && !(is_reversible && transfer->foreign.pods.n > 0))
+                return;
+        mr_parts_block(transfer->out->parts, "TwoOperators",
+                       MR_FOREIGN_OPERATOR
+                       " acts on this cluster too, and millrace %s; stop " MR_FOREIGN_OPERATOR
+                       "'s operator and take the cluster over again, or hand it back with the "
+                       "annotation " MR_TAKE_OVER_ANNOTATION "=" MR_TAKE_OVER_UNDO,
+                       is_reversible ? "gives up each node that " MR_FOREIGN_OPERATOR " starts"
+                                     : "changes nothing, so two processes may use one volume");
+        if (is_reversible)
+                give_way(transfer);
+}

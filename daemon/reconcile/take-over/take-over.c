@@ -1,0 +1,160 @@
+/* Chooses the direction, and keeps the record and the steps of both. */
+
+#include "private.h"
+#include "sdk/owner.h"
+
+/* In a record's data: the operand's record that it has displaced. */
+#define INTERRUPTED "interrupted"
+
+bool transfer_records(const Transfer *transfer, const char *kind) {
+        return mr_streq(mr_tree_get_string(transfer->record, "kind"), kind);
+}
+
+static bool has_record(const Transfer *transfer) {
+        return transfer_records(transfer, MR_TAKE_OVER_PROCEDURE) ||
+               transfer_records(transfer, MR_HAND_BACK_PROCEDURE);
+}
+
+static const MrTree *record_of_operand(const Transfer *transfer) {
+        return has_record(transfer)
+                       ? mr_tree_get(mr_tree_get(transfer->record, "data"), INTERRUPTED)
+                       : transfer->record;
+}
+
+const char *transfer_enter(Transfer *transfer, const MrProcedureKind *kind, size_t phase,
+                           const char *activity) {
+        Desire *out = transfer->out;
+        MrProcedure next = {};
+
+        if (transfer_records(transfer, kind->name))
+                next = mr_procedure_read(kind, transfer->resource, transfer->facts, out->parts);
+        if (!next.kind && !next.foreign) {
+                next = (MrProcedure){kind, .data = mr_parts_own(out->parts, mr_tree_new_map())};
+                if (record_of_operand(transfer))
+                        mr_tree_set(next.data, INTERRUPTED,
+                                    mr_tree_copy(record_of_operand(transfer)));
+        }
+        if (next.since == 0 || next.phase != phase)
+                mr_procedure_enter(&next, phase, transfer->facts);
+        next.activity = activity;
+        out->procedure = next;
+        out->state = (DesireState){kind->name, activity};
+        if (!next.foreign && next.request == MR_PROCEDURE_RUN)
+                return NULL;
+        return plan_wait(
+                out->plan,
+                (Wait){WAIT_HOLD, "Paused",
+                       .message = next.foreign ? "another version has begun status.procedure"
+                                               : "remove the annotation " MR_PROCEDURE_ANNOTATION});
+}
+
+static void add_step(Transfer *transfer, Step step, MrManifest target, MrTree *take_body) {
+        Plan *plan = transfer->out->plan;
+        MrArena *arena = plan_arena(plan);
+        MrManifest manifest = {.kind = mr_arena_strdup(arena, target.kind),
+                               .ns = mr_arena_strdup(arena, transfer->resource->ns),
+                               .name = mr_arena_strdup(arena, target.name),
+                               .owner = transfer->out->owner,
+                               .is_of_procedure = transfer->out->procedure.kind};
+
+        step.manifest = plan_manifest(plan, &manifest, take_body);
+        step.ns = manifest.ns;
+        step.subject = mr_arena_strf(arena, "%s %s",
+                                     mr_streq(target.kind, MR_SECRET_COPY) ? "Secret" : target.kind,
+                                     target.name);
+        step.is_memory = step.verb == MR_VERB_UPDATE;
+        plan_add(plan, step);
+}
+
+void transfer_add(Transfer *transfer, Step step, MrManifest target, MrTransfer what) {
+        MrTree *body = mr_tree_new_map();
+
+        mr_tree_set_int(body, MR_TRANSFER_KEY, what);
+        add_step(transfer, step, target, body);
+}
+
+void transfer_remove(Transfer *transfer, const MrManifest *found, const char *reason,
+                     const char *waits) {
+        add_step(transfer, (Step){MR_VERB_REMOVE, .reason = reason, .waits = waits}, *found,
+                 mr_tree_new_map());
+}
+
+/* Both operators read the cluster's id and versions from the status, so its fields stay. */
+static void fill_status(const Transfer *transfer) {
+        Desire *out = transfer->out;
+        _cleanup_(mr_tree_freep) MrTree *stored =
+                mr_json_parse(mr_facts_remembered(transfer->facts, out->owner));
+        MrTree *record = mr_procedure_record(&out->procedure);
+
+        for (size_t i = 0; i < mr_tree_size(stored); i++)
+                mr_tree_set(out->status, mr_tree_key(stored, i),
+                            mr_tree_copy(mr_tree_at(stored, i)));
+        mr_tree_remove(out->status, MR_PROCEDURE_KEY);
+        if (record)
+                mr_tree_set(out->status, MR_PROCEDURE_KEY, record);
+}
+
+static void plan_transfer(Transfer *transfer, const Desire *usual, const MrError *failure) {
+        Desire *out = transfer->out;
+
+        if (mr_streq(transfer->request, MR_TAKE_OVER_UNDO))
+                return transfer_back(transfer);
+        if (!transfer->is_foreign && transfer_records(transfer, MR_TAKE_OVER_PROCEDURE))
+                out->state = (DesireState){"TakenOver",
+                                           "millrace has taken it over from " MR_FOREIGN_OPERATOR};
+        else if (!transfer->is_foreign)
+                out->state = (DesireState){MR_HAND_BACK_PROCEDURE,
+                                           "the request is withdrawn, so millrace runs it again"};
+        else if (transfer->request &&
+                 mr_matches(transfer->request, MR_TAKE_OVER_STOPPED "|" MR_TAKE_OVER_INSPECT))
+                transfer_forward(transfer, usual, failure);
+        if (transfer->is_foreign && !out->procedure.kind)
+                transfer_watch_other(transfer);
+}
+
+/* A cluster of ours is managed as usual until its hand-back may begin. */
+static bool replaces_operands(const Transfer *transfer, Desire *usual) {
+        if (transfer->is_foreign || transfer->resource->is_deleted)
+                return transfer->is_foreign;
+        if (has_record(transfer))
+                return true;
+        if (!mr_streq(transfer->request, MR_TAKE_OVER_UNDO))
+                return false;
+        const char *waits = transfer_back_waits(transfer, usual->parts);
+        if (waits)
+                mr_parts_block(usual->parts, "TakeOverWaits",
+                               "millrace does not hand it back yet: %s", waits);
+        return !waits;
+}
+
+Desire *take_over_desire(const MrResource *resource, const MrFacts *facts,
+                         const MrManifests *observed, Desire *usual, const MrError *failure) {
+        if (!transfer_is_possible(resource, facts))
+                return NULL;
+        _cleanup_(mr_tree_freep) MrTree *record = mr_procedure_stored(facts);
+        Transfer transfer = {resource,
+                             facts,
+                             observed,
+                             .request =
+                                     mr_pairs_get(&resource->annotations, MR_TAKE_OVER_ANNOTATION),
+                             .is_foreign = take_over_is_foreign(resource, facts),
+                             .own_node = transfer_own_node(resource, facts),
+                             .record = record};
+
+        if (!replaces_operands(&transfer, usual))
+                return NULL;
+        Desire *out = transfer.out = desire_new();
+        if (record)
+                mr_parts_own(out->parts, TAKE(record));
+        transfer.foreign = foreign_fact(resource, facts, out->arena);
+        out->owner = mr_owner_key(out->arena, resource);
+        out->plan = plan_new();
+        out->procedure.foreign = record_of_operand(&transfer);
+        out->state =
+                (DesireState){"OtherOperator", "it has objects that " MR_FOREIGN_OPERATOR " made",
+                              .is_quiet = true};
+        if (!resource->is_deleted)
+                plan_transfer(&transfer, usual, failure);
+        fill_status(&transfer);
+        return out;
+}

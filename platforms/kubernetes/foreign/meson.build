@@ -1,0 +1,6 @@
+kubernetes_sources += files(
+  'mark.c',
+  'others.c',
+  'shown.c',
+  'survey.c',
+)

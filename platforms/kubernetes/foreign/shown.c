@@ -1,0 +1,169 @@
+#include "shown.h"
+
+#include "kubernetes/client/pace.h"
+#include "others.h"
+#include "survey.h"
+#include "take-over.h"
+
+/* Between two surveys of a cluster that is down, and of any other. */
+#define DOWN_USEC (3 * SEC)
+#define SURVEY_USEC (30 * SEC)
+
+typedef struct Shown {
+        ListEntry entry;
+        MrPlatform *platform;
+        char *key, *ns, *name, *request;
+        MrTree *pods;
+        MrTree *result; /* of the last survey; NULL: unknown */
+        Survey *survey;
+        uint64_t survey_usec, repeat_usec; /* when each is due */
+        bool is_kept;
+} Shown;
+
+static Shown *find(const MrPlatform *platform, const char *key) {
+        for (ListEntry *at = platform->shown.first; at; at = at->next)
+                if (mr_streq(LIST_ITEM(Shown, entry, at)->key, key))
+                        return LIST_ITEM(Shown, entry, at);
+        return NULL;
+}
+
+static Shown *need(MrPlatform *platform, const Watched *cluster) {
+        _cleanup_free_ char *key =
+                mr_resource_key(cluster->of->kind->name, cluster->ns, cluster->name);
+        Shown *shown = find(platform, key);
+
+        if (shown)
+                return shown;
+        shown = mr_new(Shown, 1);
+        *shown = (Shown){.platform = platform,
+                         .key = TAKE(key),
+                         .ns = mr_strdup(cluster->ns),
+                         .name = mr_strdup(cluster->name)};
+        list_append(&platform->shown, &shown->entry);
+        return shown;
+}
+
+static void shown_free(Shown *shown) {
+        list_remove(&shown->entry);
+        survey_free(shown->survey);
+        mr_tree_free(shown->pods);
+        mr_tree_free(shown->result);
+        free(shown->key);
+        free(shown->ns);
+        free(shown->name);
+        free(shown->request);
+        free(shown);
+}
+
+static uint64_t moment(const Shown *shown) {
+        return pace_now(shown->platform->event, CLOCK_MONOTONIC);
+}
+
+static void wake_core(const Shown *shown) {
+        shown->platform->changed(shown->platform->userdata, shown->ns, shown->name);
+}
+
+static void on_surveyed(void *userdata, MrTree *take_result) {
+        Shown *shown = userdata;
+        _cleanup_(mr_tree_freep) MrTree *before = shown->result;
+        bool is_down =
+                mr_tree_size(shown->pods) == 0 && mr_streq(shown->request, MR_TAKE_OVER_STOPPED);
+
+        shown->survey = survey_free(shown->survey);
+        shown->result = take_result;
+        shown->survey_usec = moment(shown) + (is_down ? DOWN_USEC : SURVEY_USEC);
+        if (!mr_tree_equal(before, shown->result))
+                wake_core(shown);
+}
+
+/* A pod can create objects until it ends, so a survey from before that is void. */
+static void update(Shown *shown, const char *request, MrTree *take_pods) {
+        _cleanup_(mr_tree_freep) MrTree *before = shown->pods;
+        bool is_void = !mr_streq(shown->request, request) ||
+                       (mr_tree_size(before) == 0) != (mr_tree_size(take_pods) == 0);
+
+        shown->pods = take_pods;
+        if (is_void) {
+                free(shown->request);
+                shown->request = mr_strdup(request);
+                shown->survey = survey_free(shown->survey);
+                shown->result = mr_tree_free(shown->result);
+                shown->survey_usec = 0;
+        }
+        if (is_void || !mr_tree_equal(before, shown->pods))
+                wake_core(shown);
+}
+
+void shown_keep(MrPlatform *platform, Watched *cluster, MrTree *take_pods, bool leads) {
+        const char *request = watched_annotation(cluster, MR_TAKE_OVER_ANNOTATION);
+        Shown *shown = need(platform, cluster);
+
+        shown->is_kept = true;
+        /* The core repeats its events for a resource that is new to it. */
+        if (moment(shown) >= shown->repeat_usec && !cluster->wanted_digest) {
+                watched_hide(cluster);
+                shown->repeat_usec = moment(shown) + OTHERS_REPEAT_USEC;
+        }
+        watched_show(cluster);
+        update(shown, request, take_pods);
+        if (leads && !shown->survey && moment(shown) >= shown->survey_usec && request &&
+            mr_matches(request, MR_TAKE_OVER_STOPPED "|" MR_TAKE_OVER_INSPECT))
+                shown->survey = survey_new(platform, cluster, on_surveyed, shown);
+}
+
+void shown_sweep(MrPlatform *platform) {
+        for (ListEntry *at = platform->shown.first, *next; at; at = next) {
+                Shown *shown = LIST_ITEM(Shown, entry, at);
+                next = at->next;
+                if (shown->is_kept) {
+                        shown->is_kept = false;
+                        continue;
+                }
+                wake_core(shown);
+                shown_free(shown);
+        }
+}
+
+void shown_done(MrPlatform *platform) {
+        for (ListEntry *at = platform->shown.first, *next; at; at = next) {
+                next = at->next;
+                shown_free(LIST_ITEM(Shown, entry, at));
+        }
+}
+
+MrTree *shown_fact(const MrPlatform *platform) {
+        MrTree *all = mr_tree_new_map();
+
+        for (ListEntry *at = platform->shown.first; at; at = at->next) {
+                const Shown *shown = LIST_ITEM(Shown, entry, at);
+                MrTree *entry = mr_tree_need_map(all, shown->key);
+                mr_tree_set(entry, "pods", mr_tree_copy(shown->pods));
+                if (shown->result)
+                        mr_tree_set(entry, "survey", mr_tree_copy(shown->result));
+        }
+        return all;
+}
+
+bool shown_is_stopped(const MrPlatform *platform, const char *key) {
+        const Shown *shown = find(platform, key);
+
+        return shown && shown->result && mr_tree_size(shown->pods) == 0;
+}
+
+void shown_note_taken(const MrPlatform *platform, const char *key, const char *kind,
+                      const char *name) {
+        Shown *shown = find(platform, key);
+
+        if (!shown)
+                return;
+        /* It may have listed the object already. */
+        shown->survey = survey_free(shown->survey);
+        shown->survey_usec = moment(shown) + DOWN_USEC;
+        MrTree *objects = mr_tree_get(shown->result, "objects");
+        for (size_t i = 0; i < mr_tree_size(objects); i++)
+                if (mr_streq(mr_tree_get_string(mr_tree_at(objects, i), "kind"), kind) &&
+                    mr_streq(mr_tree_get_string(mr_tree_at(objects, i), "name"), name)) {
+                        mr_tree_remove_at(objects, i);
+                        return;
+                }
+}

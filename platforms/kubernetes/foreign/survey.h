@@ -1,0 +1,14 @@
+#pragma once
+
+/* Lists the objects of a foreign cluster, and asks the API server whether it would allow their
+ * take-over. It changes nothing. */
+
+#include "kubernetes/resources/follow.h"
+
+typedef struct Survey Survey;
+/* The result is the `survey` of MR_FOREIGN_FACT. The callback may free the Survey. */
+typedef void (*SurveyDone)(void *userdata, MrTree *take_result);
+
+/* `done` is called once, from the event loop. */
+Survey *survey_new(MrPlatform *platform, const Watched *cluster, SurveyDone done, void *userdata);
+Survey *survey_free(Survey *survey);

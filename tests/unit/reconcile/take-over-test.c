@@ -1,0 +1,85 @@
+/* Which steps end the time in which a cluster can go back to Strimzi. */
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "model/facts.h"
+#include "reconcile/secrets/secrets.h"
+#include "reconcile/take-over/take-over.h"
+
+/* The node "a" runs version 1. */
+static bool ends_way_back(Step step, const char *wanted_version, const char *uid) {
+        _cleanup_(mr_tree_freep) MrTree *node =
+                mr_json_parse("{\"state\": \"running\", \"version\": \"1\"}");
+        _cleanup_(facts_freep) MrFacts *facts = facts_new(0, "kubernetes");
+        _cleanup_(desire_freep) Desire *desire = desire_new();
+        _cleanup_(plan_freep) Plan *plan = plan_new();
+        MrResource resource = {.uid = uid};
+
+        mr_pairs_set(desire->arena, &resource.annotations, "millrace.io/reversible", "first");
+        facts_add_node(facts, "a", node);
+        mr_parts_add(desire->parts, (MrPart){.kind = MR_PART_WORKLOAD,
+                                             .workload = {.node = "a", .version = wanted_version}});
+        plan_add(plan, step);
+        take_over_guard(&resource, facts, desire, plan);
+        bool ends = mr_strings_has(&desire->answered, "millrace.io/reversible");
+        assert_int_equal(plan_ready(plan), !ends && !step.waits);
+        return ends;
+}
+
+static bool change_ends_it(MrVerb verb, MrManifest manifest, const char *json) {
+        _cleanup_(mr_tree_freep) MrTree *body = mr_json_parse(json);
+
+        manifest.body = body;
+        return ends_way_back((Step){verb, &manifest}, "1", "first");
+}
+
+static void only_a_restart_into_another_version_is_irreversible(void **state _unused_) {
+        assert_true(ends_way_back((Step){MR_VERB_RESTART, .node = "a"}, "2", "first"));
+        assert_false(ends_way_back((Step){MR_VERB_RESTART, .node = "a"}, "1", "first"));
+        assert_false(
+                ends_way_back((Step){MR_VERB_RESTART, .node = "a", .waits = "no"}, "2", "first"));
+}
+
+static void an_annotation_from_a_backup_has_no_effect(void **state _unused_) {
+        assert_false(ends_way_back((Step){MR_VERB_RESTART, .node = "a"}, "2", "second"));
+}
+
+static void a_feature_is_irreversible_and_an_option_is_not(void **state _unused_) {
+        assert_true(change_ends_it(
+                MR_VERB_UPDATE,
+                (MrManifest){MR_CARRIER_SYSTEM, .name = "feature//metadata.version"}, "{}"));
+        assert_false(change_ends_it(
+                MR_VERB_UPDATE, (MrManifest){MR_CARRIER_SYSTEM, .name = "broker/0/num.io.threads"},
+                "{}"));
+}
+
+static void a_new_ca_key_is_irreversible_and_a_renewal_is_not(void **state _unused_) {
+        MrManifest authority = {MR_CARRIER_STORE, .rank = RANK_AUTHORITY};
+
+        assert_true(change_ends_it(MR_VERB_UPDATE, authority,
+                                   "{\"certificate\": {}, \"terms\": {\"new_key\": true}}"));
+        assert_false(change_ends_it(MR_VERB_UPDATE, authority, "{\"certificate\": {}}"));
+}
+
+static void removing_a_node_or_a_claim_is_irreversible(void **state _unused_) {
+        assert_true(change_ends_it(MR_VERB_REMOVE, (MrManifest){.lingers = true}, "{}"));
+        assert_true(change_ends_it(MR_VERB_REMOVE, (MrManifest){}, "{\"identity\": {}}"));
+        assert_false(change_ends_it(MR_VERB_REMOVE, (MrManifest){}, "{}"));
+}
+
+int main(void) {
+        const struct CMUnitTest tests[] = {
+                cmocka_unit_test(only_a_restart_into_another_version_is_irreversible),
+                cmocka_unit_test(an_annotation_from_a_backup_has_no_effect),
+                cmocka_unit_test(a_feature_is_irreversible_and_an_option_is_not),
+                cmocka_unit_test(a_new_ca_key_is_irreversible_and_a_renewal_is_not),
+                cmocka_unit_test(removing_a_node_or_a_claim_is_irreversible),
+        };
+
+        return cmocka_run_group_tests(tests, NULL, NULL);
+}

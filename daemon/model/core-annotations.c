@@ -16,7 +16,8 @@ const MrAnnotation core_annotations[] = {
          .doc = "restarts its nodes one at a time, as `millctl restart` does"},
         {ANNOTATION_DISCARD, .others = "a pod or StatefulSet", .on = MR_ON_CLUSTERS | MR_ON_MEMBERS,
          .use = MR_ANNOTATION_ACTION,
-         .doc = "**deletes a node's data**, as `millctl discard` does. The node starts empty and "
+         .doc = "**deletes a node's data**, as `millctl delete-data` does. The node starts empty "
+                "and "
                 "replicates from the others. On a resource, the value is a comma-separated list of "
                 "nodes. It has no effect on a resource that is created with it"},
         {ANNOTATION_RENEW, .kinds = "Secret", .use = MR_ANNOTATION_ACTION,

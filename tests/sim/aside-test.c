@@ -135,7 +135,7 @@ static void discarding_the_wrong_restore_keeps_the_right_one(void **state _unuse
         assert_true(sim_discard(sim, "c-kafka-0") < 0);
         assert_int_equal(sim_undelete(sim, wrong, NULL), 0);
         run(sim, 1);
-        assert_refused(sim, right, "millctl discard -n default c-");
+        assert_refused(sim, right, "millctl delete-data -n default c-");
         for (size_t i = 0; i < MR_ELEMENTS(nodes); i++) {
                 assert_int_equal(sim_discard(sim, nodes[i]), 0);
                 run(sim, 1);

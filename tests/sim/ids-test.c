@@ -225,7 +225,7 @@ static void a_renamed_pool_of_controllers_leaves_the_quorum_alone(void **state _
                 run(sim, 5);
                 sim_apply(sim, POOL("x", "3", "controller", KEPT));
                 run(sim, 200);
-                assert_false(status_has(sim, "millctl recover"));
+                assert_false(status_has(sim, "millctl recover-quorum"));
                 assert_status_has(sim, "apply each pool as it was, such as a ");
                 assert_units(sim, "c-a-0 c-a-1 c-a-2 c-b-3");
                 assert_int_equal(sim_quorum_size(sim), 3);
@@ -328,7 +328,7 @@ static void other_pool_names_wait_until_the_claims_are_discarded(void **state _u
                         applied_again(POOL("x", "1", "controller, broker", KEPT), kraft[i]);
                 sim->may_delete_data = true;
                 for (size_t k = 0; k < MR_ELEMENTS(nodes); k++) {
-                        _cleanup_free_ char *advice = mr_strf("millctl discard %s", nodes[k]);
+                        _cleanup_free_ char *advice = mr_strf("millctl delete-data %s", nodes[k]);
                         assert_units(sim, "");
                         assert_status_has(sim, advice);
                         assert_int_equal(sim_discard(sim, nodes[k]), 0);
@@ -398,7 +398,7 @@ static void a_renewed_controller_founds_no_quorum_beside_kept_brokers(void **sta
         assert_int_equal(sim_renew(sim, "c-a-0"), 0);
         run(sim, 120);
         assert_false(sim_node_is_up(sim_node(sim, "c-a-0")));
-        assert_status_has(sim, "millctl recover");
+        assert_status_has(sim, "millctl recover-quorum");
 }
 
 static void new_pools_in_place_of_zookeeper_start_nothing(void **state _unused_) {

@@ -62,7 +62,7 @@ static int add_unambiguous(const MrTree *entry, const char *name, MrManifests *o
                 if (exclude_each_other(entry, mr_manifests_at(out, i)->body))
                         return mr_fail(err, MR_INVALID, NULL,
                                        "%s was set aside more than once; name an ID that "
-                                       "'millctl undelete' lists",
+                                       "'millctl list set-aside' shows",
                                        name);
         add_aside(entry, out);
         return 0;
@@ -104,7 +104,7 @@ static int check_free(const NodeRecords *records, const MrTree *entry, MrError *
                                text(entry, "device") ?: text(entry, "path"));
         return mr_fail(err, MR_INVALID, NULL,
                        "the claim %s exists, and nothing is restored over it; if you do not need "
-                       "what it has now, delete that with 'millctl discard -n %s %s'",
+                       "what it has now, delete that with 'millctl delete-data -n %s %s'",
                        text(entry, "claim"), text(entry, "ns"), text(entry, "node"));
 }
 
@@ -121,7 +121,7 @@ static int choose(NodeRecords *records, const char *ns, const char *name, MrMani
         if (r >= 0 && mr_manifests_size(out) == 0)
                 return mr_fail(err, MR_INVALID, NULL,
                                "nothing that is set aside in namespace %s is called %.100s; name "
-                               "an ID that 'millctl undelete' lists",
+                               "an ID that 'millctl list set-aside' shows",
                                ns, name);
         return r;
 }

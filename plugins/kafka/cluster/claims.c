@@ -259,7 +259,7 @@ static void warn_of_set_aside(const KafkaCluster *cluster, MrParts *parts) {
                     mr_streq(entry.identity.role, "kafka"))
                         mr_parts_warn(parts, "DataSetAside",
                                       "claim %s was not empty, so its data is set aside for a "
-                                      "while; see 'millctl undelete'",
+                                      "while; see 'millctl list set-aside'",
                                       name);
         }
 }

@@ -116,10 +116,11 @@ static const char *advice(const KafkaCluster *cluster, const IdHolder *first, bo
                 return reuse;
         if (mr_environment(cluster->facts)->has_services)
                 return mr_arena_strf(cluster->arena, "%s, or delete those claims", reuse);
-        return mr_arena_strf(cluster->arena,
-                             "%s, or delete those claims one by one, as with 'millctl discard %s "
-                             "-n %s'",
-                             reuse, first->node, cluster->resource->ns);
+        return mr_arena_strf(
+                cluster->arena,
+                "%s, or delete those claims one by one, as with 'millctl delete-data %s "
+                "-n %s'",
+                reuse, first->node, cluster->resource->ns);
 }
 
 typedef bool (*HolderFilter)(const KafkaCluster *cluster, const IdHolder *holder);

@@ -159,7 +159,8 @@ static void note_loss(KafkaCluster *cluster) {
         cluster->voters.loss = mr_arena_strf(
                 cluster->arena,
                 "%zu of %zu controllers have lost the metadata log, and empty ones could erase it "
-                "on the other nodes; bring their disks back, or see 'millctl recover %s -n %s'%s%s",
+                "on the other nodes; bring their disks back, or see 'millctl recover-quorum %s -n "
+                "%s'%s%s",
                 n_lost, n, cluster->resource->name, cluster->resource->ns,
                 unused ? ". Before that: " : "", unused ?: "");
         kafka_block(cluster, "QuorumLost", "%s", cluster->voters.loss);

@@ -182,8 +182,10 @@ fails_on_binding() { { ! strimzi wake v1 "$scratch" 2>&1; } | contains roleRef; 
 
 check "the cluster is taken over a second time" takes_again
 check "a Strimzi that fails on our binding raises the alert, and costs no node" eval 'fails_on_binding && alerts && has_nodes 3'
-check "the old request does not take the claims from a woken Strimzi" eval 'gets_event my-cluster ApprovalNeeded "both operators" && prints_nothing labelled pvc'
-check "an approval does" eval 'approve && reads_all && wait_for 30 "the claims" prints "3 $cluster_id kraft-static" identities && has_nodes 3'
+check "the old request does not take the claims from a woken Strimzi" eval 'gets_event my-cluster TakeOverWaits "both operators" && prints_nothing labelled pvc'
+check "with an approval, the claims are taken again" eval 'approve && wait_for 30 "the users" is_managed kafkauser ann &&
+        wait_for 30 "the claims" prints "3 $cluster_id kraft-static" identities && has_nodes 3'
+check "the used token is removed" wait_for 30 "its end" lacks millrace.io/approve -- kubectl get kafka my-cluster -o 'jsonpath={.metadata.annotations}'
 check "millrace gives way to Strimzi's pods, and the alert stays" eval 'fails_on_binding && alerts && wakes && nodes_go && alerts'
 check "a new volume ends the way back" eval 'takes_again && reversible kafka/my-cluster | grep . &&
         kubectl patch kafkanodepool dual --type=json -p "[{op: add, path: /spec/storage/volumes/-, value: {id: 1, type: persistent-claim, size: 1Gi}}]" &&

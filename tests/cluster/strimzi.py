@@ -180,7 +180,7 @@ def node_objects(kafka, pool):
         yield owned("v1", "ConfigMap", node, pool, data={"server.config": server_config(i, node), "cluster.id": CLUSTER_ID})
         yield owned("v1", "PersistentVolumeClaim", f"data-0-{node}", None, annotations={"strimzi.io/delete-claim": "false"},
                     spec={"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}, "volumeName": f"volume-{i + 1}"})
-        yield owned("v1", "Pod", node, pods, spec=pod_spec(node))
+        yield owned("v1", "Pod", node, pods, {"strimzi.io/broker-role": "true"}, spec=pod_spec(node))
 
 
 def user(name, kind, username, values):

@@ -28,6 +28,10 @@ const char *transfer_enter(Transfer *transfer, const MrProcedureKind *kind, size
 
         if (transfer_records(transfer, kind->name))
                 next = mr_procedure_read(kind, transfer->resource, transfer->facts, out->parts);
+        /* Only the status knows that a token is used, and the other operator overwrites it. */
+        if (next.kind && transfer->own_node &&
+            mr_pairs_get(&transfer->resource->annotations, MR_APPROVE_ANNOTATION))
+                mr_strings_add(out->arena, &out->answered, MR_APPROVE_ANNOTATION);
         if (!next.kind && !next.foreign) {
                 next = (MrProcedure){kind, .data = mr_parts_own(out->parts, mr_tree_new_map())};
                 if (record_of_operand(transfer))

@@ -85,6 +85,7 @@ const MrFactField mr_environment_fields[] = {
         MR_FACT("routes", MrEnvironment, routes),
         MR_FACT("builds", MrEnvironment, builds),
         MR_FACT("unreadable", MrEnvironment, unreadable),
+        MR_FACT("foreign", MrEnvironment, foreign),
         MR_FACT("aside", MrEnvironment, aside),
         MR_FACT("aside_unknown", MrEnvironment, is_aside_partial),
         {},

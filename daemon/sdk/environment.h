@@ -90,6 +90,7 @@ typedef struct MrEnvironment {
         const MrTree *unreadable; /* see unreadable.h */
         const MrTree *aside;      /* list; see aside.h */
         bool is_aside_partial;    /* that list may lack some */
+        const MrTree *foreign;    /* see take-over.h */
 } MrEnvironment;
 
 extern const MrFactField mr_machine_fields[], mr_environment_fields[];

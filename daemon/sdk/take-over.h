@@ -25,13 +25,13 @@
 /* A change of an entity whose name begins like this is irreversible. */
 #define MR_FEATURE_SCOPE "feature/"
 
-/* A host fact. It maps the key of each reported foreign cluster to a map:
+/* MrEnvironment.foreign is NULL where the other operator cannot run. Otherwise it maps the key of
+ * each reported foreign cluster to a map:
  * - pods: the names of its foreign pods
  * - survey: absent while it is unknown, else a map:
  *   - objects: a list of {kind, name, last}. The cluster is foreign while one with `last` is
  *   - set: the name of a set that could start pods
  *   - problems: why requests of a take-over would fail */
-#define MR_FOREIGN_FACT "foreign"
 
 /* Both operators give it the same name and another role. The role is immutable, and only its holder
  * may patch the binding. So it is deleted in both directions. */

@@ -13,7 +13,6 @@
 #include "kubernetes/foreign/others.h"
 #include "kubernetes/foreign/shown.h"
 #include "kubernetes/observe/keep.h"
-#include "take-over.h"
 #include "timer.h"
 #include "unreadable.h"
 
@@ -91,7 +90,8 @@ static int on_look(sd_event_source *source, void *userdata) {
                 mr_tree_set_bool(observation.host, KUBE_KEY(binds), may_bind(platform));
                 note_unreadable(platform, observation.host);
                 if (platform->follow)
-                        mr_tree_set(observation.host, MR_FOREIGN_FACT, shown_fact(platform));
+                        mr_tree_set(observation.host, MR_ENVIRONMENT_KEY(foreign),
+                                    shown_fact(platform));
                 observation.unseen = TAKE(unseen);
                 platform->has_observed = true;
                 finish(platform, 0, NULL, &observation);

@@ -1,13 +1,14 @@
 /* Reads what is known about a foreign cluster. */
 
 #include "private.h"
+#include "sdk/environment.h"
 
 static char *key_of(const MrResource *resource) {
         return mr_resource_key(resource->kind->name, resource->ns, resource->name);
 }
 
 static const MrTree *entry_of(const MrResource *resource, const MrFacts *facts) {
-        const MrTree *all = mr_tree_get(mr_facts_host(facts), MR_FOREIGN_FACT);
+        const MrTree *all = mr_environment(facts)->foreign;
         _cleanup_free_ char *key = all ? key_of(resource) : NULL;
 
         return key ? mr_tree_get(all, key) : NULL;
@@ -60,8 +61,7 @@ bool transfer_is_reversible(const MrResource *resource) {
 }
 
 bool transfer_is_possible(const MrResource *resource, const MrFacts *facts) {
-        return mr_foreign_may_run(resource->kind) &&
-               mr_tree_get(mr_facts_host(facts), MR_FOREIGN_FACT);
+        return mr_foreign_may_run(resource->kind) && mr_environment(facts)->foreign;
 }
 
 bool take_over_is_foreign(const MrResource *resource, const MrFacts *facts) {

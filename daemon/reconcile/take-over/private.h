@@ -9,7 +9,7 @@ typedef struct ForeignObject {
         bool is_last;
 } ForeignObject;
 
-/* See MR_FOREIGN_FACT. */
+/* See MrEnvironment.foreign. */
 typedef struct ForeignFact {
         MrStrings pods;
         bool is_surveyed; /* otherwise the rest is unknown */

@@ -1,7 +1,7 @@
 #pragma once
 
 /* The foreign clusters that the core sees, with their pools and without their tenants. The core
- * plans a take-over or a hand-back for them, from MR_FOREIGN_FACT. */
+ * plans a take-over or a hand-back for them, from MrEnvironment.foreign. */
 
 #include "kubernetes/live.h"
 
@@ -10,7 +10,7 @@
 void shown_keep(MrPlatform *platform, Watched *cluster, MrTree *take_pods, bool leads);
 void shown_sweep(MrPlatform *platform);
 void shown_done(MrPlatform *platform);
-/* MR_FOREIGN_FACT. The caller frees it. */
+/* MrEnvironment.foreign. The caller frees it. */
 MrTree *shown_fact(const MrPlatform *platform);
 /* Whether the cluster of this key is surveyed, and has no foreign pod. */
 bool shown_is_stopped(const MrPlatform *platform, const char *key);

@@ -6,7 +6,7 @@
 #include "kubernetes/resources/follow.h"
 
 typedef struct Survey Survey;
-/* The result is the `survey` of MR_FOREIGN_FACT. The callback may free the Survey. */
+/* The result is the `survey` of MrEnvironment.foreign. The callback may free the Survey. */
 typedef void (*SurveyDone)(void *userdata, MrTree *take_result);
 
 /* `done` is called once, from the event loop. */

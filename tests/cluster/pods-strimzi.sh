@@ -11,7 +11,7 @@ nodes_up 1 4.3.1
 
 manual() { (cd "$scratch" && python3 "$MILLRACE_REPOSITORY/tests/stack/manual.py" "$1" "$MILLRACE_REPOSITORY/packaging/doc/$2" -- bash -c); } # BLOCKS PAGE
 # The clients keep the files that they got from Strimzi.
-hand_out() { local name; for name in cluster-ca.crt user.crt user.key; do kubectl exec -i clients -- sh -c "cat >/tmp/$name" <"$scratch/$name" || return; done; }
+hand_out() { local name; for name in cluster-ca.crt user.crt user.key; do kubectl exec -i clients -- sh -c "cat >/tmp/$name && test -s /tmp/$name" <"$scratch/$name" || return; done; }
 kcat="kcat -b $bootstrap:9093 -t orders -X security.protocol=ssl -X ssl.ca.location=/tmp/cluster-ca.crt
         -X ssl.certificate.location=/tmp/user.crt -X ssl.key.location=/tmp/user.key"
 kcat=${kcat//$'\n'/}
@@ -39,7 +39,7 @@ check "Strimzi's cluster is created" eval 'strimzi_crds v1 && strimzi kafka v1 "
 "$kube/kube" certificate "$MILLRACE_STACK" daemon /CN=daemon
 check "the daemon starts beside it" eval 'give daemon && KUBECONFIG=$directory/daemon.conf daemon_config && daemon_up && gets_event my-cluster OtherOperator Strimzi'
 check "Strimzi's brokers are ready" strimzi_is_ready || bail "$(kubectl logs my-cluster-dual-0 --tail=20)"
-check "a user of Strimzi writes messages" eval 'hand_out && writes 1 100'
+check "a user of Strimzi writes messages" eval 'wait_for 30 "the keys" hand_out && writes 1 100'
 credentials >"$scratch/credentials"
 
 check "the running cluster passes the check" eval 'manual inspect strimzi.md && gets_event my-cluster TakeOverPossible "nothing blocks"'

@@ -9,15 +9,21 @@
 #include "str.h"
 
 static const KafkaVersion versions[] = {
-        {"3.8.0", 3, 8, "3.8-IV0", "3.8"}, {"3.8.1", 3, 8, "3.8-IV0", "3.8"},
-        {"3.9.0", 3, 9, "3.9-IV0", "3.9"}, {"3.9.1", 3, 9, "3.9-IV0", "3.9"},
-        {"3.9.2", 3, 9, "3.9-IV0", "3.9"}, {"4.0.0", 4, 0, "4.0-IV3", NULL},
-        {"4.0.1", 4, 0, "4.0-IV3", NULL},  {"4.0.2", 4, 0, "4.0-IV3", NULL},
-        {"4.1.0", 4, 1, "4.1-IV1", NULL},  {"4.1.1", 4, 1, "4.1-IV1", NULL},
-        {"4.1.2", 4, 1, "4.1-IV1", NULL},  {"4.2.0", 4, 2, "4.2-IV1", NULL},
-        {"4.2.1", 4, 2, "4.2-IV1", NULL},  {"4.2.2", 4, 2, "4.2-IV1", NULL},
-        {"4.3.0", 4, 3, "4.3-IV0", NULL},  {"4.3.1", 4, 3, "4.3-IV0", NULL},
-        {"4.3.2", 4, 3, "4.3-IV0", NULL},  {"4.4.0", 4, 4, "4.4-IV2", NULL},
+        {"3.4.0", 3, 4, "3.4-IV0", "3.4"}, {"3.4.1", 3, 4, "3.4-IV0", "3.4"},
+        {"3.5.0", 3, 5, "3.5-IV2", "3.5"}, {"3.5.1", 3, 5, "3.5-IV2", "3.5"},
+        {"3.5.2", 3, 5, "3.5-IV2", "3.5"}, {"3.6.0", 3, 6, "3.6-IV2", "3.6"},
+        {"3.6.1", 3, 6, "3.6-IV2", "3.6"}, {"3.6.2", 3, 6, "3.6-IV2", "3.6"},
+        {"3.7.0", 3, 7, "3.7-IV4", "3.7"}, {"3.7.1", 3, 7, "3.7-IV4", "3.7"},
+        {"3.7.2", 3, 7, "3.7-IV4", "3.7"}, {"3.8.0", 3, 8, "3.8-IV0", "3.8"},
+        {"3.8.1", 3, 8, "3.8-IV0", "3.8"}, {"3.9.0", 3, 9, "3.9-IV0", "3.9"},
+        {"3.9.1", 3, 9, "3.9-IV0", "3.9"}, {"3.9.2", 3, 9, "3.9-IV0", "3.9"},
+        {"4.0.0", 4, 0, "4.0-IV3", NULL},  {"4.0.1", 4, 0, "4.0-IV3", NULL},
+        {"4.0.2", 4, 0, "4.0-IV3", NULL},  {"4.1.0", 4, 1, "4.1-IV1", NULL},
+        {"4.1.1", 4, 1, "4.1-IV1", NULL},  {"4.1.2", 4, 1, "4.1-IV1", NULL},
+        {"4.2.0", 4, 2, "4.2-IV1", NULL},  {"4.2.1", 4, 2, "4.2-IV1", NULL},
+        {"4.2.2", 4, 2, "4.2-IV1", NULL},  {"4.3.0", 4, 3, "4.3-IV0", NULL},
+        {"4.3.1", 4, 3, "4.3-IV0", NULL},  {"4.3.2", 4, 3, "4.3-IV0", NULL},
+        {"4.4.0", 4, 4, "4.4-IV2", NULL},
 };
 
 /* The metadata versions that a cluster may use, oldest first. Unstable versions are omitted. */
@@ -112,7 +118,7 @@ const KafkaVersion *kafka_version_wanted(const char *name, bool with_zookeeper,
         if (name || mr_tree_get(images, version->name))
                 return version;
         for (size_t i = 0; i < MR_ELEMENTS(versions); i++)
-                if (mr_tree_get(images, versions[i].name) &&
+                if (mr_tree_get(images, versions[i].name) && !kafka_version_is_old(&versions[i]) &&
                     (!with_zookeeper || versions[i].protocol))
                         newest = &versions[i];
         return newest;
@@ -122,10 +128,16 @@ bool kafka_version_is_at_least(const KafkaVersion *version, int major, int minor
         return version->major > major || (version->major == major && version->minor >= minor);
 }
 
-const char *kafka_versions_text(MrArena *arena) {
-        const char *text = versions[0].name;
+bool kafka_version_is_old(const KafkaVersion *version) {
+        return !kafka_version_is_at_least(version, 3, 8);
+}
 
-        for (size_t i = 1; i < MR_ELEMENTS(versions); i++)
-                text = mr_arena_strf(arena, "%s, %s", text, versions[i].name);
+const char *kafka_versions_text(MrArena *arena) {
+        const char *text = NULL;
+
+        for (size_t i = 0; i < MR_ELEMENTS(versions); i++)
+                if (!kafka_version_is_old(&versions[i]))
+                        text = text ? mr_arena_strf(arena, "%s, %s", text, versions[i].name)
+                                    : versions[i].name;
         return text;
 }

@@ -38,5 +38,7 @@ const KafkaVersion *kafka_version(const char *name, bool with_zookeeper);
 const KafkaVersion *kafka_version_wanted(const char *name, bool with_zookeeper,
                                          const MrFacts *facts);
 bool kafka_version_is_at_least(const KafkaVersion *version, int major, int minor);
-/* All known names, for a message. */
+/* An old release runs only on hosts, so that its cluster can be upgraded. */
+bool kafka_version_is_old(const KafkaVersion *version);
+/* The names of all releases but the old ones, for a message. */
 const char *kafka_versions_text(MrArena *arena);

@@ -71,4 +71,4 @@ while read -r version _; do
         check "$version: it has the agent of Prometheus" has_agent "$version"
         [[ $version != 3.* ]] || check "$version: it runs ZooKeeper, too" has_zookeeper
         note "$version: $(($(stat -c %s "$scratch/image.tar") / 1000000)) MB"
-done <"$MILLRACE_REPOSITORY/tests/stack/releases"
+done < <(grep -v '^3\.[4-7]\.' "$MILLRACE_REPOSITORY/tests/stack/releases")

@@ -279,3 +279,16 @@ plans "a demotion of no broker is warned about" "lists no broker of this cluster
 plans "a demoted id that is no broker is named" "lists 9, which is not a broker" < <(demoting "[0,9]")
 plans "a range of demoted brokers may have gaps" '!is not a broker' < <(demoting "[0-3]")
 plans "a demotion of all brokers is warned about" "lists every broker" < <(demoting "[0-3]")
+
+# --- old releases
+
+old_kafka() { # VERSION
+        resource Kafka k "zookeeper: {replicas: 1, storage: {type: ephemeral}},
+  kafka: {version: $1, replicas: 1, storage: {type: ephemeral}, listeners: [{name: a, port: 9092, type: internal, tls: false}]}"
+}
+platform=rhel-baremetal plans "a host runs Kafka 3.4 with ZooKeeper, with a warning" "Kafka 3.4.0 is old" < <(old_kafka 3.4.0)
+platform=rhel-baremetal plans "Kafka 3.8 is not called old" '!is old' < <(old_kafka 3.8.0)
+platform=rhel-baremetal plans "a host runs Kafka 3.7 with KRaft" "Kafka 3.7.1 is old" < <(kafka "" "version: 3.7.1")
+platform=rhel-baremetal refuses "KRaft with Kafka 3.6 is refused" "KRaft needs Kafka 3.7" < <(kafka "" "version: 3.6.2")
+refuses "pods refuse Kafka 3.7 and name the way forward" "upgrade to Strimzi 0.45" < <(old_kafka 3.7.2)
+refuses "workers refuse Kafka 3.7 and name a release that fits" "also works with older brokers" < <(connect "version: 3.7.2")

@@ -7,13 +7,13 @@ kafka=https://repo.maven.apache.org/maven2/org/apache/kafka # where Maven looks 
 # Releases of which the repository lacks a part, and the part: RELEASE/ARTIFACT.
 incomplete=(4.0.1/connect-api)
 
-# From the first line that millrace runs on; candidates of releases have letters in their names.
+current() { sed -n '/^3\.8\.0$/,$p' | xargs; } # older lines get no more releases
+# Candidates of releases have letters in their names.
 published() {
-        curl -sSf --retry 5 -m 60 "$kafka/kafka_2.13/maven-metadata.xml" | sed -nE 's,.*<version>([0-9.]+)</version>.*,\1,p' | sort -V |
-                sed -n '/^3\.8\.0$/,$p' | xargs
+        curl -sSf --retry 5 -m 60 "$kafka/kafka_2.13/maven-metadata.xml" | sed -nE 's,.*<version>([0-9.]+)</version>.*,\1,p' | sort -V | current
 }
 known() { sed 's/.* use one of //; s/, / /g' "$MILLRACE_REPOSITORY/tests/golden/bad/version-newer.message"; }
-tested() { { cut -d' ' -f1 "$MILLRACE_REPOSITORY/tests/stack/releases"; printf '%s\n' "${incomplete[@]%/*}"; } | sort -V | xargs; }
+tested() { { cut -d' ' -f1 "$MILLRACE_REPOSITORY/tests/stack/releases"; printf '%s\n' "${incomplete[@]%/*}"; } | sort -V | current; }
 is_lacking() { # RELEASE/ARTIFACT
         same 404 "$(curl -sS --retry 5 -m 60 -o /dev/null -w '%{http_code}' "$kafka/${1#*/}/${1%/*}/${1#*/}-${1%/*}.jar")"
 }

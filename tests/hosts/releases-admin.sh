@@ -11,6 +11,6 @@ admin() { python3 -B "$stack/admin.py" "$@" --brokers 2 2>&1 | sed '/^ok /d'; } 
 CHECK_LINES=200
 for version in $(newest_patches); do
         check "$version is assembled" "$stack/distribution" "$version" || continue
-        check "$version with KRaft" admin "$version"
+        [[ $version == 3.[4-6].* ]] || check "$version with KRaft" admin "$version"
         [[ $version != 3.* ]] || check "$version with ZooKeeper" admin "$version" --zookeeper
 done

@@ -6,7 +6,8 @@
 . "$(dirname "$0")/../stack/cluster.sh"
 
 # Each line a release, and the version its metadata gets.
-releases=$MILLRACE_REPOSITORY/tests/stack/releases
+releases=$scratch/releases
+grep -v '^3\.[4-7]\.' "$MILLRACE_REPOSITORY/tests/stack/releases" >"$releases" # releases-old.sh has those
 MILLRACE_VERSIONS=$(cut -d' ' -f1 "$releases" | xargs)
 export MILLRACE_VERSIONS
 # Archives of classes would be made for each, and take longer than they save.

@@ -39,6 +39,14 @@ public class Options {
         }
     }
 
+    static Map<String, ConfigDef.ConfigKey> topicKeys() throws Exception {
+        try {
+            return org.apache.kafka.storage.internals.log.LogConfig.configKeys();
+        } catch (NoClassDefFoundError e) {
+            return ((ConfigDef) call("kafka.log.LogConfig", "configDefCopy")).configKeys();
+        }
+    }
+
     static String values(Object validator) throws Exception {
         if (validator instanceof ConfigDef.ValidList)
             validator = get(validator, "validString");
@@ -47,7 +55,7 @@ public class Options {
 
     public static void main(String[] arguments) throws Exception {
         print("options", definition().configKeys(), modes());
-        print("topic_options", org.apache.kafka.storage.internals.log.LogConfig.configKeys(), Map.of());
+        print("topic_options", topicKeys(), Map.of());
     }
 
     static void print(String table, Map<String, ConfigDef.ConfigKey> keys, Map<?, ?> modes) throws Exception {

@@ -124,6 +124,8 @@ static char *java_advice(const Check *check, int newest) {
 /* Java 23 broke an API that Kafka's SASL code used until 3.9.0. Kafka 4.2 is the first that fully
  * supports Java 25. */
 static int newest_java(const char *release) {
+        if (strverscmp(release, "3.7") < 0)
+                return 17;
         return strverscmp(release, "3.9.1") < 0 ? 21 : strverscmp(release, "4.2") < 0 ? 23 : 25;
 }
 

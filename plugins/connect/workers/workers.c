@@ -36,6 +36,11 @@ int workers_choose_kafka(Workers *workers, bool is_before_4, MrError *err) {
                 return mr_fail(err, MR_INVALID, "spec.version",
                                "Kafka %s is not known; use one of %s", name,
                                kafka_versions_text(workers->arena));
+        if (kafka_version_is_old(version))
+                return mr_fail(err, MR_INVALID, "spec.version",
+                               "workers of Kafka %s are not supported; use 3.9.1, which also works "
+                               "with older brokers",
+                               name);
         workers->software = CLUSTER_SOFTWARE;
         workers->version = version->name;
         workers->log_library = version->major < 4 ? LOG_RELOAD4J : LOG_LOG4J2;

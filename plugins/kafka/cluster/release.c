@@ -223,12 +223,33 @@ const char *kafka_metadata_now(const KafkaCluster *cluster) {
         return level < 0 ? cluster->metadata_version : kafka_metadata_name(cluster->arena, level);
 }
 
+static int check_old(KafkaCluster *cluster, MrError *err) {
+        const char *name = cluster->version->name;
+
+        if (java_is_in_container(cluster->facts))
+                return mr_fail(err, MR_INVALID, "spec.kafka.version",
+                               "pods need Kafka 3.8 or newer, not %s; use 3.9.1 for a new cluster. "
+                               "For a running one, upgrade to Strimzi 0.45 and Kafka 3.9 first",
+                               name);
+        if (cluster->is_kraft && !kafka_version_is_at_least(cluster->version, 3, 7))
+                return mr_fail(err, MR_INVALID, "spec.kafka.version",
+                               "KRaft needs Kafka 3.7 or newer, not %s; use 3.9.1 for a new "
+                               "cluster, and upgrade a running one first",
+                               name);
+        kafka_note(cluster, "OldRelease",
+                   "spec.kafka.version: Kafka %s is old and gets no fixes; upgrade to 3.9.1", name);
+        return 0;
+}
+
 int kafka_release_check(KafkaCluster *cluster, MrError *err) {
         if (cluster->resource->is_deleted) {
                 cluster->protocol = cluster->version->protocol;
                 cluster->metadata_version = cluster->version->metadata_version;
                 return 0;
         }
+        int r = kafka_version_is_old(cluster->version) ? check_old(cluster, err) : 0;
+        if (r < 0)
+                return r;
         /* Controllers accept a broker only if its protocol equals their metadata version. */
         if (cluster->migration.is_active) {
                 cluster->metadata_version = cluster->version->metadata_version;

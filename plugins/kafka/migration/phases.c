@@ -340,6 +340,8 @@ static const char *find_obstacle(const Run *run) {
         const KafkaCluster *cluster = run->cluster;
         const MrTree *record = mr_facts_stored(cluster->facts, MR_PROCEDURE_KEY);
 
+        if (kafka_version_is_old(cluster->version))
+                return "a migration needs Kafka 3.8 or newer; upgrade to 3.9.1 first";
         if (!cluster->idle_pool)
                 return "no node pool has the role controller; see 'millctl help migrate'";
         if (cluster->idle_pool_is_ephemeral)

@@ -161,6 +161,11 @@ static int kafka_rule(const void *object, MrError *err) {
         const KafkaSpec *spec = object;
         const KafkaVersion *version = kafka_version(spec->kafka->version, spec->zookeeper != NULL);
 
+        if (!version && mr_matches(spec->kafka->version, "([0-2]\\.[0-9]+|3\\.[0-3])\\..*"))
+                return mr_fail(err, MR_INVALID, "kafka.version",
+                               "Kafka %s is too old; use 3.9.1 or newer. Upgrade a running cluster "
+                               "first: to Strimzi 0.45, or on hosts to at least Kafka 3.4",
+                               spec->kafka->version);
         if (!version) {
                 _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
                 return mr_fail(err, MR_INVALID, "kafka.version",

@@ -164,11 +164,12 @@ nodes_go() { wait_for 30 "the end of the nodes" eval 'collect && prints_nothing 
 has_nodes() { same "$1" "$(kubectl get sts -l strimzi.io/cluster=my-cluster -o json | jq '[.items[] | select(.metadata.deletionTimestamp | not)] | length')"; }
 reads_all() { reads 0 0 "$(data static)" && reads 2 0 "$(data static)" && reads 5 0 "$(data static)"; }
 takes_again() { kubectl delete strimzipodsets,pods --all && request kafka/my-cluster =stopped && reads_all && wait_for 30 "the nodes" has_nodes 3; }
-approve() { kubectl annotate --overwrite kafka my-cluster "millrace.io/approve=$(is_managed kafka my-cluster -o json | jq -r '.status.approvals[0].token')"; }
 
 check "the cluster and a user have our finalizers" wait_for 30 "the finalizers" prints "millrace.io/cluster-scoped millrace.io/user" finalizers
+check "a request to hand back stops no node without an approval" eval 'request kafka/my-cluster =undo &&
+        gets_event my-cluster TakeOverWaits "all nodes stop" && has_nodes 3 && is_managed kafkauser ann'
 check "a hand-back begins with the nodes" eval 'refuse statefulsets DELETE && refuse services UPDATE &&
-        is_refused annotate --overwrite service my-cluster-kafka-brokers "probe=\$RANDOM" && request kafka/my-cluster =undo && is_in Stopping statefulsets'
+        is_refused annotate --overwrite service my-cluster-kafka-brokers "probe=\$RANDOM" && approve kafka my-cluster && is_in Stopping statefulsets'
 check "it goes on after a crash in its first phase" eval 'crash statefulsets && nodes_go && is_in Returning services'
 check "it ends after a crash in its last phase" eval 'crash services && gets_event my-cluster HandedBack "start Strimzi"'
 check "our finalizers and our annotation go" wait_for 30 "their end" eval 'prints_nothing finalizers && prints_nothing reversible kafka/my-cluster'
@@ -183,7 +184,7 @@ fails_on_binding() { { ! strimzi wake v1 "$scratch" 2>&1; } | contains roleRef; 
 check "the cluster is taken over a second time" takes_again
 check "a Strimzi that fails on our binding raises the alert, and costs no node" eval 'fails_on_binding && alerts && has_nodes 3'
 check "the old request does not take the claims from a woken Strimzi" eval 'gets_event my-cluster TakeOverWaits "both operators" && prints_nothing labelled pvc'
-check "with an approval, the claims are taken again" eval 'approve && wait_for 30 "the users" is_managed kafkauser ann &&
+check "with an approval, the claims are taken again" eval 'approve kafka my-cluster && wait_for 30 "the users" is_managed kafkauser ann &&
         wait_for 30 "the claims" prints "3 $cluster_id kraft-static" identities && has_nodes 3'
 check "the used token is removed" wait_for 30 "its end" lacks millrace.io/approve -- kubectl get kafka my-cluster -o 'jsonpath={.metadata.annotations}'
 check "millrace gives way to Strimzi's pods, and the alert stays" eval 'fails_on_binding && alerts && wakes && nodes_go && alerts'
@@ -192,8 +193,8 @@ check "a new volume ends the way back" eval 'takes_again && reversible kafka/my-
         wait_for 30 "the claim" kubectl get pvc data-1-my-cluster-dual-0 && prints_nothing reversible kafka/my-cluster'
 check "Strimzi's pods then only raise the alert" eval 'fails_on_binding && alerts && wakes && gets_event my-cluster TwoOperators "changes nothing" &&
         remember && nothing_changed && has_nodes 3'
-check "a hand-back then needs an approval" eval 'request kafka/my-cluster =undo && gets_event my-cluster ApprovalNeeded "all nodes stop" && has_nodes 3'
-check "the approved hand-back removes the nodes" eval 'approve && nodes_go'
+check "the approval of a hand-back then names the risk" eval 'request kafka/my-cluster =undo && gets_event my-cluster ApprovalNeeded "may be unable" && has_nodes 3'
+check "the approved hand-back removes the nodes" eval 'approve kafka my-cluster && nodes_go'
 check "a user and the cluster can be deleted afterwards" kubectl delete kafkauser/ann kafka/my-cluster --timeout=120s
 
 # --- fields of a status that Strimzi's CRDs drop

@@ -51,7 +51,8 @@ check "the TLS user reads the old messages and new ones" eval 'writes 101 200 &&
 check "the SCRAM user logs in with the old password" ann_reads
 check "the log has no error and no advice to install CRDs" prints_nothing errors
 
-check "the cluster is handed back" eval 'manual hand-back strimzi.md && wait_for 120 "the event" has_event my-cluster HandedBack Strimzi &&
+check "the cluster is handed back" eval 'manual hand-back strimzi.md && approve kafka my-cluster &&
+        wait_for 120 "the event" has_event my-cluster HandedBack Strimzi &&
         prints_nothing kubectl get pods -l strimzi.io/cluster=my-cluster -o name && wait_for 30 "the finalizers" prints_nothing finalizers' || bail "it stays"
 check "Strimzi runs it with all messages" eval 'strimzi wake v1 "$scratch" && strimzi_is_ready && reads 200'
 check "it is taken over a second time" takes_over || bail "the cluster does not come up"

@@ -8,6 +8,7 @@ enum { STOPPING, RETURNING };
 static const MrPhase phases[] = {[STOPPING] = {"Stopping"}, [RETURNING] = {"Returning"}, {}};
 static const MrProcedureKind kind = {MR_HAND_BACK_PROCEDURE, 1, phases};
 
+#define NODES_STOP "all nodes stop, and lose any ephemeral data"
 #define GOES_BACK "the cluster goes back to " MR_FOREIGN_OPERATOR
 
 static const MrManifest *next_own(const Transfer *transfer, size_t *cursor) {
@@ -20,14 +21,16 @@ const char *transfer_back_waits(const Transfer *transfer, MrParts *parts) {
         if (transfer->record && !transfer->is_foreign &&
             !transfer_records(transfer, MR_TAKE_OVER_PROCEDURE))
                 return "status.procedure must end first";
-        if (transfer_is_reversible(transfer->resource) || !transfer->own_node)
+        if (!transfer->own_node)
                 return NULL;
-        return mr_approval_wait(
-                parts, transfer->facts,
-                (MrApproval){"HandBack", transfer->resource->name,
-                             .loss = "all nodes stop, and " MR_FOREIGN_OPERATOR
-                                     " may be unable to start them: it has not run the cluster "
-                                     "with today's version, features, CA keys and volumes"});
+        /* The request alone stops no node: it may be left in a file from an earlier hand-back. */
+        const char *loss = transfer_is_reversible(transfer->resource) ? NODES_STOP
+                                                                      : NODES_STOP
+                                   "; " MR_FOREIGN_OPERATOR
+                                   " may be unable to start them, because it has not run the "
+                                   "cluster with today's version, features, CA keys and volumes";
+        return mr_approval_wait(parts, transfer->facts,
+                                (MrApproval){"HandBack", transfer->resource->name, .loss = loss});
 }
 
 static bool is_in_the_way(const MrManifest *found) {

@@ -174,6 +174,9 @@ check "it goes on after a crash in its first phase" eval 'crash statefulsets && 
 check "it ends after a crash in its last phase" eval 'crash services && gets_event my-cluster HandedBack "start Strimzi"'
 check "our finalizers and our annotation go" wait_for 30 "their end" eval 'prints_nothing finalizers && prints_nothing reversible kafka/my-cluster'
 check "Strimzi gets its binding and pods back, with the same credentials" eval 'strimzi wake v1 "$scratch" && credentials | diff "$scratch/credentials" -'
+check "a hand-back removes the pods that still read claims" eval 'kubectl delete strimzipodsets,pods --all && request kafka/my-cluster =stopped &&
+        wait_for 30 "the readers" kubectl get pod data-0-my-cluster-dual-{0,2,5}-reader && request kafka/my-cluster =undo &&
+        wait_for 30 "its end" prints_nothing reversible kafka/my-cluster && prints_nothing kubectl get pods -o name'
 
 # --- Strimzi wakes up
 
@@ -181,7 +184,7 @@ alerts() { wait_for 30 "the metric" eval "curl -sSf --unix-socket '$scratch/api.
 wakes() { kubectl delete "$binding" && strimzi wake v1 "$scratch"; }
 fails_on_binding() { { ! strimzi wake v1 "$scratch" 2>&1; } | contains roleRef; }
 
-check "the cluster is taken over a second time" takes_again
+check "the cluster is taken over again" takes_again
 check "a Strimzi that fails on our binding raises the alert, and costs no node" eval 'fails_on_binding && alerts && has_nodes 3'
 check "the old request does not take the claims from a woken Strimzi" eval 'gets_event my-cluster TakeOverWaits "both operators" && prints_nothing labelled pvc'
 check "with an approval, the claims are taken again" eval 'approve kafka my-cluster && wait_for 30 "the users" is_managed kafkauser ann &&

@@ -33,8 +33,9 @@ const char *transfer_back_waits(const Transfer *transfer, MrParts *parts) {
                                 (MrApproval){"HandBack", transfer->resource->name, .loss = loss});
 }
 
+/* A pod that waits to read a claim keeps the volume attached to its machine. */
 static bool is_in_the_way(const MrManifest *found) {
-        return found->lingers || mr_streq(found->kind, MR_FOREIGN_BINDING);
+        return found->lingers || mr_matches(found->kind, "Pod|" MR_FOREIGN_BINDING);
 }
 
 static bool has_stopped(const Transfer *transfer) {

@@ -177,6 +177,11 @@ check "Strimzi gets its binding and pods back, with the same credentials" eval '
 check "a hand-back removes the pods that still read claims" eval 'kubectl delete strimzipodsets,pods --all && request kafka/my-cluster =stopped &&
         wait_for 30 "the readers" kubectl get pod data-0-my-cluster-dual-{0,2,5}-reader && request kafka/my-cluster =undo &&
         wait_for 30 "its end" prints_nothing reversible kafka/my-cluster && prints_nothing kubectl get pods -o name'
+check "Connect is handed back" eval 'request kafkaconnect/my-connect =undo && approve kafkaconnect my-connect &&
+        wait_for 30 "its end" eval "collect && has_event my-connect HandedBack Strimzi"'
+check "it stays with Strimzi when a template replaces the label managed-by" eval 'kubectl label --overwrite services \
+        -l strimzi.io/cluster=my-connect app.kubernetes.io/managed-by=Helm && request kafkaconnect/my-connect - && own_cluster returned &&
+        ! is_managed kafkaconnect my-connect && ! kubectl get sts my-connect-connect-0'
 
 # --- Strimzi wakes up
 

@@ -83,10 +83,24 @@ static void on_tagged(void *userdata, int r, const MrError *err, unsigned status
         act_done(act, r, err);
 }
 
-static void tag(Act *act, const char *map, const char *key, const char *value) {
+static MrTree *tags_of(MrTree *patch, const char *map) {
+        return mr_tree_need_map(mr_tree_need_map(patch, "metadata"), map);
+}
+
+/* The other operator keeps our annotation, and a template may replace its label. The object would
+ * then be ours again. */
+static void return_object(Act *act) {
         _cleanup_(mr_tree_freep) MrTree *patch = mr_tree_new_map();
 
-        mr_tree_set_string(mr_tree_need_map(mr_tree_need_map(patch, "metadata"), map), key, value);
+        mr_tree_set_string(tags_of(patch, "labels"), MANAGED_BY, MR_FOREIGN_MANAGER);
+        mr_tree_set(tags_of(patch, "annotations"), RESOURCE_ANNOTATION, NULL);
+        act_send(act, "PATCH", QUERY, MERGE_TYPE, patch, on_tagged);
+}
+
+static void set_reversible(Act *act, const char *uid) {
+        _cleanup_(mr_tree_freep) MrTree *patch = mr_tree_new_map();
+
+        mr_tree_set_string(tags_of(patch, "annotations"), MR_REVERSIBLE_ANNOTATION, uid);
         act_send(act, "PATCH", QUERY, MERGE_TYPE, patch, on_tagged);
 }
 
@@ -107,8 +121,8 @@ int act_transfer(Act *act) {
         if (what == MR_TRANSFER_TAKE)
                 read_object(act);
         else if (what == MR_TRANSFER_RETURN)
-                tag(act, "labels", MANAGED_BY, MR_FOREIGN_MANAGER);
+                return_object(act);
         else if (resource)
-                tag(act, "annotations", MR_REVERSIBLE_ANNOTATION, resource->uid);
+                set_reversible(act, resource->uid);
         return act->request != NULL;
 }

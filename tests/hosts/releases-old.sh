@@ -36,14 +36,14 @@ send() { head -c $((limit - 1000)) /dev/zero | kcat_as "$1" -P -X message.timeou
 has_retention() { ctl kafka topics config "$1" | grep -E "^retention.ms +3600000000 "; } # TOPIC
 
 test_release() { # VERSION
-        local before name=t${1//./}
+        local before tenant=t${1//./}
         check "Kafka $1 with $mode becomes ready" apply "$1" || bail "the cluster is not ready"
         check "the broker runs Kafka $1" contains "kafka-$1/libs" < <(command_line "$(kafka 0)")
-        check "Kafka $1 gets a topic and a user" add_tenants "$name"
+        check "Kafka $1 gets a topic and a user" add_tenants "$tenant"
         before=$(all_pids) limit=$((limit + 10000))
-        check "Kafka $1 takes a dynamic option without a restart" eval "apply $1"' && send "$name" && kept_running "$before"'
-        check "Kafka $1 keeps the retention of its file after that" has_retention "$name"
-        first=${first:-$name} size=${size:-$((limit - 1000))}
+        check "Kafka $1 takes a dynamic option without a restart" eval "apply $1"' && send "$tenant" && kept_running "$before"'
+        check "Kafka $1 keeps the retention of its file after that" has_retention "$tenant"
+        first=${first:-$tenant} size=${size:-$((limit - 1000))}
         check "Kafka $1 serves the first message to the first user" prints "$size" kcat_as "$first" -C -q -e -f %S
 }
 

@@ -11,8 +11,10 @@ limit=50000
 
 resource() { printf -- '---\n{apiVersion: kafka.strimzi.io/v1beta2, kind: %s, metadata: {name: %s}, spec: {%s}}\n' "$@"; } # KIND NAME SPEC
 member() { resource "$1" "$2, labels: {strimzi.io/cluster: my-cluster}" "$3"; }
+# A new message.max.bytes gives the log cleaner a second buffer, which must fit the small heap.
 server() { # VERSION
-        echo "version: $1, authorization: {type: simple}, config: {message.max.bytes: $limit, log.retention.hours: 1000},
+        echo "version: $1, authorization: {type: simple},
+  config: {log.cleaner.dedupe.buffer.size: 4194304, message.max.bytes: $limit, log.retention.hours: 1000},
   listeners: [{name: scram, port: 9092, type: internal, tls: false, authentication: {type: scram-sha-512}}]"
 }
 operators="entityOperator: {topicOperator: {}, userOperator: {}}"

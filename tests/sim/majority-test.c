@@ -80,6 +80,24 @@ static void renew_forms_a_new_quorum_when_no_node_survives(void **state _unused_
         check_loss(3, 3, true, true);
 }
 
+/* Its process keeps writing to the files that it has open, and looks healthy. */
+static void a_controller_that_outlives_its_disk_restarts_on_the_new_one(void **state _unused_) {
+        for (int with_claim = 0; with_claim < 2; with_claim++) {
+                _cleanup_(sim_freep) Sim *sim =
+                        cluster_on(3, &(Spec){SEPARATE, .voters = 3, .brokers = 3});
+                SimNode *node = sim_node(sim, "c-a-0");
+                int pid = node->pid;
+
+                sim_lose_disk(sim, sim_claim_of(sim, node), with_claim);
+                sim->discarded = node->instance;
+                renew(sim, node);
+                settle(sim);
+                assert_true(sim_node_is_up(node));
+                assert_int_not_equal(node->pid, pid);
+                assert_voters_recorded(sim);
+        }
+}
+
 /* A daemon in a pod keeps only the status. */
 static void the_status_alone_remembers_the_current_voters(void **state _unused_) {
         _cleanup_(sim_freep) Sim *sim = cluster_of(3, false);
@@ -171,6 +189,7 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(empty_voters_never_outvote_a_survivor),
                 cmocka_unit_test(renew_forms_a_new_quorum_when_no_node_survives),
+                cmocka_unit_test(a_controller_that_outlives_its_disk_restarts_on_the_new_one),
                 cmocka_unit_test(the_status_alone_remembers_the_current_voters),
                 cmocka_unit_test(an_empty_static_voter_waits_for_a_running_majority),
                 cmocka_unit_test(a_dropped_node_keeps_its_vote_while_it_holds_partitions),

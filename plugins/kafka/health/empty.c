@@ -269,12 +269,21 @@ static void guard_start(const KafkaCluster *cluster, const KafkaNode *node, Disk
         mr_parts_start_empty(out->parts, start);
 }
 
-void kafka_guard_data(const KafkaCluster *cluster, MrDesired *out) {
+/* A controller can outlive its disk, on the files that it has open. It must stop to use the new
+ * one. Without a majority, the recovery decides when it stops. */
+static void guard_controller(const KafkaCluster *cluster, const KafkaNode *node, MrDesired *out) {
+        if (record_of(cluster, MR_RECORD_RENEW, node) && disks_of(cluster, node).is_any_lost &&
+            !cluster->voters.loss && !cluster->voters.starts_empty)
+                mr_parts_start_empty(out->parts, (MrEmptyStart){.node = node->name});
+}
 
+void kafka_guard_data(const KafkaCluster *cluster, MrDesired *out) {
         for (size_t i = 0; !cluster->resource->is_deleted && i < cluster->n_nodes; i++) {
                 const KafkaNode *node = &cluster->nodes[i];
-                if (!node->is_broker)
+                if (!node->is_broker) {
+                        guard_controller(cluster, node, out);
                         continue;
+                }
                 Disks disks = disks_of(cluster, node);
                 guard_removal(cluster, node, disks, out, &out->health.items[i]);
                 guard_start(cluster, node, disks, out);

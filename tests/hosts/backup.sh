@@ -63,6 +63,7 @@ check "the simulator makes the same plan of it" replayed
 phrase "correct horse battery"
 check "there is a backup, sealed with a passphrase" ctl backup /root/backup --passphrase-file /root/phrase
 check "only its owner can read it" same "600 root" "$(h1 stat -c '%a %U' /root/backup)"
+check "a new backup replaces it" ctl backup /root/backup --passphrase-file /root/phrase
 check "no key is to be seen in it" lacks -qE "PRIVATE KEY|kind: Kafka|SQLite" -- h1 cat /root/backup
 check "nobody but root makes one" refused "Permission denied" h1 setpriv --reuid nobody --regid nogroup --clear-groups millctl backup /tmp/b --passphrase-file /dev/null
 check "one with the key of the host" ctl backup /root/backup.host --host-key

@@ -4,9 +4,11 @@
 #include <archive_entry.h>
 #include <errno.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <sys/utsname.h>
 
 #include "base/clock.h"
+#include "base/file.h"
 #include "crypto/fips.h"
 #include "crypto/seal.h"
 #include "io/filter.h"
@@ -160,13 +162,31 @@ int backup_write(const Backup *backup, const char *passphrase, MrBuf *out, MrErr
         return r;
 }
 
+int backup_check_target(const char *path, const char *what, bool (*is_own)(const MrBuf *file),
+                        MrError *err) {
+        _cleanup_(mr_buf_wipe) MrBuf file = {};
+        struct stat st;
+
+        if (lstat(path, &st) < 0 || (S_ISREG(st.st_mode) && st.st_size == 0))
+                return 0;
+        if (read_file_capped(path, BACKUP_MAX, &file, NULL) >= 0 && is_own(&file))
+                return 0;
+        return mr_fail(
+                err, MR_INVALID, NULL,
+                "%s exists and cannot be read as a %s, so it is not replaced; name a new file",
+                path, what);
+}
+
+bool backup_has_header(const MrBuf *file) {
+        return mr_starts_with(mr_buf_text(file), MAGIC) ||
+               mr_starts_with(mr_buf_text(file), MAGIC_PBKDF2);
+}
+
 /* The header ends after its second line. */
 static int read_head(const MrBuf *file, MrTree **ret, size_t *ret_size, MrError *err) {
         const char *text = mr_buf_text(file);
         const char *json = text + strlen(MAGIC);
-        const char *end = mr_starts_with(text, MAGIC) || mr_starts_with(text, MAGIC_PBKDF2)
-                                  ? strchr(json, '\n')
-                                  : NULL;
+        const char *end = backup_has_header(file) ? strchr(json, '\n') : NULL;
 
         if (!end || mr_json_read(json, (size_t) (end - json), NULL, ret, NULL) < 0)
                 return mr_fail(err, MR_INVALID, NULL,

@@ -27,6 +27,11 @@ int backup_needs_passphrase(const MrBuf *file, bool *ret, char **ret_host,
                             MrError *err) _must_check_;
 int backup_read(const MrBuf *file, const char *passphrase, Backup *ret, MrError *err) _must_check_;
 
+bool backup_has_header(const MrBuf *file);
+/* Fails unless `path` is free, an empty file, or an earlier `what`, which `is_own` recognizes. */
+int backup_check_target(const char *path, const char *what, bool (*is_own)(const MrBuf *file),
+                        MrError *err) _must_check_;
+
 /* The resources that these files define, as the keys of a map. The caller frees it. */
 MrTree *backup_resource_keys(const Backup *files);
 /* Whether `file` defines resources, and all of them are among `keys`. */

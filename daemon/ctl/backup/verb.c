@@ -114,7 +114,9 @@ static int backup(Ctl *ctl, const char *path, MrError *err) {
         _cleanup_(secret_text_freep) char *passphrase = NULL;
         _cleanup_buf_ MrBuf file = {};
 
-        int r = config_read(CONFIG_PATH, &config, err);
+        int r = backup_check_target(path, "backup", backup_has_header, err);
+        if (r >= 0)
+                r = config_read(CONFIG_PATH, &config, err);
         if (r >= 0)
                 r = backup_notify(ctl, false, err);
         if (r >= 0)

@@ -10,6 +10,8 @@
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 
+#define VERSIONS "versions.json"
+
 static void add_tree(Backup *bundle, const char *name, const MrTree *tree) {
         mr_json_write(tree, MR_JSON_PRETTY, backup_add(bundle, name));
 }
@@ -65,18 +67,26 @@ static int collect(Ctl *ctl, Backup *bundle, MrError *err) {
         if (r < 0)
                 return r;
         mr_tree_set_string(versions, "millctl", MILLRACE_VERSION);
-        add_tree(bundle, "versions.json", versions);
+        add_tree(bundle, VERSIONS, versions);
         add_answer(ctl, bundle, "holds.json", "/apis/millrace.io/v1/holds");
         for (size_t i = 0; r >= 0 && registry_kinds(registry)[i]; i++)
                 r = add_kind(ctl, bundle, registry_kinds(registry)[i], err);
         return r;
 }
 
+static bool is_bundle(const MrBuf *file) {
+        _cleanup_(backup_done) Backup bundle = {};
+
+        return backup_unpack(file, &bundle, NULL) >= 0 && backup_find(&bundle, VERSIONS);
+}
+
 static int bundle_write(Ctl *ctl, const char *path, MrError *err) {
         _cleanup_(backup_done) Backup bundle = {};
         _cleanup_buf_ MrBuf packed = {};
 
-        int r = collect(ctl, &bundle, err);
+        int r = backup_check_target(path, "bundle", is_bundle, err);
+        if (r >= 0)
+                r = collect(ctl, &bundle, err);
         if (r >= 0)
                 r = backup_pack(&bundle, &packed, err);
         if (r >= 0)

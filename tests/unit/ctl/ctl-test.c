@@ -47,6 +47,19 @@ static void a_dry_run_of_delete_keeps_the_resource(void **state) {
         assert_int_equal(type(fixture, "delete kafkauser typo --dry-run"), CTL_FAILED);
 }
 
+static void backup_and_bundle_replace_no_other_file(void **state) {
+        CtlFixture *fixture = *state;
+
+        put(fixture, "u.yaml", USER("a"));
+        assert_int_equal(type(fixture, "backup @/u.yaml --passphrase-file @/u.yaml"), CTL_FAILED);
+        assert_says(fixture->errors, "u.yaml exists and cannot be read as a backup");
+        assert_int_equal(type(fixture, "bundle @/u.yaml"), CTL_FAILED);
+        put(fixture, "empty", "");
+        assert_int_equal(type(fixture, "bundle @/empty"), CTL_OK);
+        assert_int_equal(type(fixture, "bundle @/empty"), CTL_OK);
+        assert_int_equal(type(fixture, "apply -f @/u.yaml"), CTL_OK);
+}
+
 static void wrong_use_is_exit_code_two(void **state) {
         CtlFixture *fixture = *state;
         static const char *const lines[] = {"",
@@ -134,6 +147,7 @@ static void completion_offers_words(void **state) {
 int main(void) {
         const struct CMUnitTest tests[] = {
                 TEST(explain_reads_the_tables),
+                TEST(backup_and_bundle_replace_no_other_file),
                 TEST(wrong_use_is_exit_code_two),
                 TEST(help_and_versions_are_told),
                 TEST(an_absent_daemon_is_told_once),

@@ -186,6 +186,8 @@ int hosts_add(Ctl *ctl, char **logins, size_t n, const char *replaces, MrError *
                 r = brain_need(&adding.key, err);
         for (size_t i = 0; r >= 0 && i < n; i++)
                 r = newcomer_check(&adding, i, err);
+        if (ctl->options.dry_run)
+                return r;
         for (size_t i = 0; r >= 0 && i < n; i++)
                 r = newcomer_enrol(&adding, &adding.all[i], err);
         for (size_t i = 0; r >= 0 && i < n; i++)

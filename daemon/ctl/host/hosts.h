@@ -61,7 +61,7 @@ int host_distributions_copy(Ctl *ctl, const char *name, Login *login, MrError *e
 
 /* add.c */
 
-/* `logins` are "[NAME=][USER@]HOST[:PORT]". `replaces` may be NULL. */
+/* `logins` are "[NAME=][USER@]HOST[:PORT]". `replaces` may be NULL. A dry run only checks them. */
 int hosts_add(Ctl *ctl, char **logins, size_t n, const char *replaces, MrError *err) _must_check_;
 
 /* clones.c */

@@ -171,13 +171,13 @@ int host_replace(Ctl *ctl, char **words, size_t n _unused_, MrError *err) {
                 r = successor_check(hosts, words[0], err);
         if (r >= 0)
                 r = loss_check(ctl, hosts, words[0], brokers, err);
+        if (r >= 0)
+                r = hosts_add(ctl, words + 1, 1, words[0], err);
         if (r >= 0 && ctl->options.dry_run) {
                 fprintf(ctl->out, "The nodes of %s would start on %s with empty disks.\n", words[0],
                         words[1]);
                 return ctl_end_preview(ctl);
         }
-        if (r >= 0)
-                r = hosts_add(ctl, words + 1, 1, words[0], err);
         TREE_EACH (broker, brokers)
                 if (r >= 0 && ctl->options.lose_data)
                         broker_give_up(ctl, broker, words[0]);

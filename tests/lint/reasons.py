@@ -1,7 +1,7 @@
 """reasons.py FILE...: prints the reasons in C sources, each with a file that has it.
 
 A reason is a CamelCase string, or a macro for one, that reaches a parameter, member, variable or key called `reason`.
-So is each macro with REASON in its name, which serves where a reason travels another way.
+So is each macro with REASON in its name, which serves where a reason travels another way. Verdicts count too.
 """
 import re
 import sys
@@ -54,6 +54,7 @@ def expressions(text, sinks):
     yield from re.findall(r"^const char \*status_activity\([^;]*?\{$(.*?)^}", text, re.MULTILINE | re.DOTALL)
     for store in re.finditer(r'\breason =(?!=)|->condition =(?!=)|"reason",|->warning =\s*\(MrPair\)\{', text):
         yield from arguments(text, store.end())[:1]
+    yield from re.findall(r'\[MR_VERDICT_\w+\] = ("\w+")', text)
     yield from re.findall(r"#define (\w*REASON\w*)", text)
 
 

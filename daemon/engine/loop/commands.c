@@ -60,7 +60,8 @@ int engine_renew(Engine *engine, const char *ns, const char *node, const char *r
                 return r;
         if (r == 0)
                 return mr_fail(err, MR_INVALID, NULL,
-                               "no storage of %s has lost its data, so there is nothing to renew",
+                               "no node %s is known to have lost its data; check the name with "
+                               "'millctl plan', where a loss can take a minute to show",
                                node);
         return requests_submit(engine->requests, MR_RECORD_RENEW, ns, node, reason, err);
 }

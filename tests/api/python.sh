@@ -13,21 +13,21 @@ $1"
 set_up "Python's client" "$MILLRACE_REPOSITORY/packaging/dependencies" pyclient
 check "the daemon starts" start_daemon || bail "no daemon"
 set_up "a kubeconfig" millctl kubeconfig edit --role edit
-check "it reads the versions, groups and resources" typed "
+check "Python's client reads the versions, groups and resources" typed "
 assert client.CoreApi(api).get_api_versions().versions == ['v1']
 assert 'kafka.strimzi.io' in [group.name for group in client.ApisApi(api).get_api_versions().groups]
 assert 'secrets' in [resource.name for resource in core.get_api_resources().resources]
 assert client.VersionApi(api).get_code().major == '1'"
-check "it creates, replaces and deletes a Secret" typed "
+check "Python's client creates, replaces and deletes a Secret" typed "
 assert core.create_namespaced_secret('default', client.V1Secret(metadata=meta, string_data={'a': 'b'})).data == {'a': 'Yg=='}
 core.replace_namespaced_secret('typed', 'default', client.V1Secret(metadata=meta, string_data={'a': 'c'}))
 assert core.read_namespaced_secret('typed', 'default').data == {'a': 'Yw=='}
 core.delete_namespaced_secret('typed', 'default')"
-check "it creates, patches and lists a ConfigMap" typed "
+check "Python's client creates, patches and lists a ConfigMap" typed "
 core.create_namespaced_config_map('default', client.V1ConfigMap(metadata=meta, data={'a': 'b'}))
 core.patch_namespaced_config_map('typed', 'default', client.V1ConfigMap(data={'c': 'd'}))
 assert [one.data for one in core.list_namespaced_config_map('default').items] == [{'a': 'b', 'c': 'd'}]"
-check "it watches ConfigMaps" typed "
+check "Python's client watches ConfigMaps" typed "
 events = watch.Watch().stream(core.list_namespaced_config_map, 'default', timeout_seconds=1)
 assert [(event['type'], event['object'].metadata.name) for event in events] == [('ADDED', 'typed')]"
 check "a watch with bookmarks gets an expired version as an event, as from Kubernetes" typed "

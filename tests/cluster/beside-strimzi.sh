@@ -67,9 +67,9 @@ check "millctl plan shows the steps" eval 'shows "plan kafka my-cluster -o wide"
 check "the check changes nothing" eval 'nothing_changed && binds strimzi-kafka-broker'
 
 check "a take-over is requested too early" request kafka/my-cluster =stopped
-check "it waits for the pods" gets_event my-cluster TakeOverWaits "the pod my-cluster-dual-0 still exists"
+check "the take-over waits for the pods" gets_event my-cluster TakeOverWaits "the pod my-cluster-dual-0 still exists"
 check "the pods end" eval 'kubectl delete pods --all && remember'
-check "it waits for the pod set" gets_event my-cluster TakeOverWaits "StrimziPodSet my-cluster-dual could start pods again"
+check "the take-over waits for the pod set" gets_event my-cluster TakeOverWaits "StrimziPodSet my-cluster-dual could start pods again"
 check "a waiting take-over changes nothing" nothing_changed
 check "the request is withdrawn" eval 'request kafka/my-cluster - && gets_event my-cluster OtherOperator "its PersistentVolumeClaim"'
 check "the pod sets go, and the daemon restarts" eval 'kubectl delete strimzipodsets --all && remember && daemon_down && daemon_up'
@@ -125,7 +125,7 @@ check "Secrets are taken first, and Services are not yet" eval 'crash configmaps
         labelled secrets | contains secret/ann && prints_nothing labelled services'
 check "the take-over goes on after a crash in its first phase" eval 'crash networkpolicies && is_in Claiming persistentvolumeclaims'
 check "describe and the status show its progress" eval 'shows "describe kafka my-cluster" "objects left: 3" && status_says "objects left: 3"'
-check "it ends after a crash in its last phase" eval 'crash persistentvolumeclaims && gets_event my-cluster TakenOver Strimzi'
+check "the take-over ends after a crash in its last phase" eval 'crash persistentvolumeclaims && gets_event my-cluster TakenOver Strimzi'
 check "unread volumes raise no warning about votes" eval 'wait_for 30 "a reader" kubectl get pod data-0-my-cluster-dual-5-reader && lacks "does not vote" -- cat "$scratch/log"'
 check "one volume has data, one is empty, one has other files" eval 'reads 0 0 "$(data static)" && reads 2 0 "{\"prepared\": false}" && reads 5 65 "it has pgdata"'
 check "a volume with other files stops all nodes" nothing_starts "claim data-0-my-cluster-dual-5 is not used: it has pgdata"
@@ -148,7 +148,7 @@ sets=$(kubectl get sts -o 'jsonpath={..metadata.uid}')
 check "a pod of Strimzi appears" kubectl run late --image=localhost/none --overrides='{"spec": {"serviceAccountName": "my-cluster-kafka"}}' \
         --labels=strimzi.io/kind=Kafka,strimzi.io/cluster=my-cluster,app.kubernetes.io/managed-by=strimzi-cluster-operator
 check "millrace stops managing the cluster" eval 'gets_event my-cluster TakeOverWaits "the pod late" && ! is_managed kafkauser ann'
-check "it goes on when the pod is gone" eval 'kubectl delete pod late && wait_for 30 "the cluster" is_managed kafka my-cluster && is_managed kafkauser ann'
+check "the take-over goes on when the pod is gone" eval 'kubectl delete pod late && wait_for 30 "the cluster" is_managed kafka my-cluster && is_managed kafkauser ann'
 check "its nodes and credentials stayed" eval 'own_cluster later && same "$sets" "$(kubectl get sts -o "jsonpath={..metadata.uid}")" && credentials | diff "$scratch/credentials" -'
 
 # --- the hand-back
@@ -170,8 +170,8 @@ check "a request to hand back stops no node without an approval" eval 'request k
         gets_event my-cluster TakeOverWaits "all nodes stop" && has_nodes 3 && is_managed kafkauser ann'
 check "a hand-back begins with the nodes" eval 'refuse statefulsets DELETE && refuse services UPDATE &&
         is_refused annotate --overwrite service my-cluster-kafka-brokers "probe=\$RANDOM" && approve kafka my-cluster && is_in Stopping statefulsets'
-check "it goes on after a crash in its first phase" eval 'crash statefulsets && nodes_go && is_in Returning services'
-check "it ends after a crash in its last phase" eval 'crash services && gets_event my-cluster HandedBack "start Strimzi"'
+check "the hand-back goes on after a crash in its first phase" eval 'crash statefulsets && nodes_go && is_in Returning services'
+check "the hand-back ends after a crash in its last phase" eval 'crash services && gets_event my-cluster HandedBack "start Strimzi"'
 check "our finalizers and our annotation go" wait_for 30 "their end" eval 'prints_nothing finalizers && prints_nothing reversible kafka/my-cluster'
 check "Strimzi gets its binding and pods back, with the same credentials" eval 'strimzi wake v1 "$scratch" && credentials | diff "$scratch/credentials" -'
 check "a hand-back removes the pods that still read claims" eval 'kubectl delete strimzipodsets,pods --all && request kafka/my-cluster =stopped &&
@@ -179,7 +179,7 @@ check "a hand-back removes the pods that still read claims" eval 'kubectl delete
         wait_for 30 "its end" prints_nothing reversible kafka/my-cluster && prints_nothing kubectl get pods -o name'
 check "Connect is handed back" eval 'request kafkaconnect/my-connect =undo && approve kafkaconnect my-connect &&
         wait_for 30 "its end" eval "collect && has_event my-connect HandedBack Strimzi"'
-check "it stays with Strimzi when a template replaces the label managed-by" eval 'kubectl label --overwrite services \
+check "the cluster stays with Strimzi when a template replaces the label managed-by" eval 'kubectl label --overwrite services \
         -l strimzi.io/cluster=my-connect app.kubernetes.io/managed-by=Helm && request kafkaconnect/my-connect - && own_cluster returned &&
         ! is_managed kafkaconnect my-connect && ! kubectl get sts my-connect-connect-0'
 

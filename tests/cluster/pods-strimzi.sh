@@ -55,12 +55,12 @@ check "the cluster is handed back" eval 'manual hand-back strimzi.md && approve 
         wait_for 120 "the event" has_event my-cluster HandedBack Strimzi &&
         prints_nothing kubectl get pods -l strimzi.io/cluster=my-cluster -o name && wait_for 30 "the finalizers" prints_nothing finalizers' || bail "it stays"
 check "Strimzi runs it with all messages" eval 'strimzi wake v1 "$scratch" && strimzi_is_ready && reads 200'
-check "it is taken over a second time" takes_over || bail "the cluster does not come up"
+check "the cluster is taken over a second time" takes_over || bail "the cluster does not come up"
 check "millrace gives way when Strimzi wakes up" eval '! strimzi wake v1 "$scratch" &&
         gets_event my-cluster TwoOperators "gives up" && kubectl delete "$binding" && strimzi wake v1 "$scratch" &&
         wait_for 120 "the end of our nodes" prints_nothing kubectl get sts -o name'
 check "no message is lost by that" eval 'strimzi_is_ready && reads 200'
-check "it is taken over a third time" takes_over || bail "the cluster does not come up"
+check "the cluster is taken over a third time" takes_over || bail "the cluster does not come up"
 
 check "both CAs become due for renewal" kubectl patch kafka my-cluster --type=merge -p \
         '{"spec": {"clusterCa": {"validityDays": 900, "renewalDays": 400}, "clientsCa": {"validityDays": 900, "renewalDays": 400}}}'
@@ -81,7 +81,7 @@ for id in 0 2 5; do
 done >"$scratch/claims.yaml"
 check "resources, statuses, claims and the daemon's state are lost" eval 'lose_all && daemon_up'
 check "the cluster is applied on new claims without labels" manual volumes recovery.md
-check "it becomes ready on the retained volumes" settled 300
+check "the cluster becomes ready on the retained volumes" settled 300
 check "the new claims have the identity of the data" has_identity
 check "a client with Strimzi's certificates reads all messages under the renewed CAs" reads 200
 check "the daemon stops" daemon_down

@@ -338,7 +338,7 @@ test_device() {
         h1 mv "/etc/systemd/system/$mount" /root/
         h1 systemctl daemon-reload
         check "without its disk it does not start" fails h1 systemctl start "$(unit one-0)"
-        check "and nothing is written in its place" prints_nothing h1 ls -A "$where"
+        check "nothing is written in place of the disk" prints_nothing h1 ls -A "$where"
         h1 mv "/root/$mount" /etc/systemd/system/
         h1 systemctl daemon-reload
         h1 systemctl start "$(unit one-0)"
@@ -357,7 +357,7 @@ test_growth() { # CLAIM DIRECTORY
         local before
         before=$(pid one-0)
         check "more is asked for than the disk has" change 's/size: 300Mi/size: 500Mi/'
-        check "that is told" wait_for 60 "the warning" warning "$1 asks for 500.0 MiB, but its disk has 3"
+        check "a disk that is too small gets a warning" wait_for 60 "the warning" warning "$1 asks for 500.0 MiB, but its disk has 3"
         calm "more is asked for"
         mark
         truncate -s 700M "$scratch/blank" && losetup --set-capacity "${loops[1]}"

@@ -54,7 +54,7 @@ esac
 package=${MILLRACE_PACKAGE:-$("$MILLRACE_REPOSITORY/packaging/build")} || bail "the package does not build"
 MILLRACE_PACKAGE=$(echo "$earlier"/build/packages/*.deb) hosts_fresh h1 h2
 check "the earlier release adds a host" ctl host add root@h2 || bail "there is no host"
-check "it runs a broker there, without an agent or its rules" eval 'apply_cluster && settled 400' || bail "there is no cluster"
+check "the earlier release runs a broker without an agent or its rules" eval 'apply_cluster && settled 400' || bail "there is no cluster"
 before=$(pid)
 [ "$before" -gt 0 ] || bail "the broker is not on h2"
 check "the control host is upgraded" upgrade

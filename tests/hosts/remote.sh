@@ -96,7 +96,7 @@ check "the ports close with the node, apart from the administrator's" wait_for 3
 host crash h2
 wait_for 30 "h2 to be offline" host_is_down h1 h2 unreachable
 check "a preview of a replacement adds no host" eval 'h1 millctl host replace h2 root@h3 --dry-run && fails h1 millctl get host h3'
-check "and installs nothing" fails on h3 test -e /usr/bin/millctl
+check "a preview of a replacement installs nothing" on h3 test ! -e /usr/bin/millctl
 check "a preview tries the login" host_refuses "cannot run commands as root" h1 millctl host replace h2 nobody@h3 --dry-run
 check "a lost host is replaced" h1 millctl host replace h2 root@h3
 check "the new Host names it" same h2 "$(host_field h1 h3 .spec.replaces)"

@@ -37,16 +37,16 @@ static const char *const answers[] = {
                 "{name: log.roll.ms, value: '1', "
                 "synonyms: [{name: log.roll.hours, value: '1', source: 4}]}]}]}",
         [KAFKA_DESCRIBE_QUORUM] =
-                "{topics: [{partitions: [{leader_id: 0, high_watermark: 5, "
-                "current_voters: [{replica_id: 0}], observers: [{replica_id: 1, "
-                "replica_directory_id: AAAAAAAAAAAAAAAAAAAAAQ, last_fetch_timestamp: 7}]}]}]}",
+                ("{topics: [{partitions: [{leader_id: 0, high_watermark: 5, "
+                 "current_voters: [{replica_id: 0}], observers: [{replica_id: 1, "
+                 "replica_directory_id: AAAAAAAAAAAAAAAAAAAAAQ, last_fetch_timestamp: 7}]}]}]}"),
         [KAFKA_DESCRIBE_LOG_DIRS] =
-                "{results: [{log_dir: /a, total_bytes: 9, usable_bytes: 5, "
-                "topics: [{name: __t, partitions: [{partition_size: 4}]}]}, "
-                "{log_dir: /b, error_code: 56}, {log_dir: /c, is_cordoned: true}]}",
+                ("{results: [{log_dir: /a, total_bytes: 9, usable_bytes: 5, "
+                 "topics: [{name: __t, partitions: [{partition_size: 4}]}]}, "
+                 "{log_dir: /b, error_code: 56}, {log_dir: /c, is_cordoned: true}]}"),
         [KAFKA_LIST_PARTITION_REASSIGNMENTS] =
-                "{topics: [{name: __t, partitions: "
-                "[{partition_index: 1, replicas: [0, 1, 2], removing_replicas: [2]}]}]}",
+                ("{topics: [{name: __t, partitions: "
+                 "[{partition_index: 1, replicas: [0, 1, 2], removing_replicas: [2]}]}]}"),
         [KAFKA_LIST_OFFSETS] = "{topics: [{name: __t, partitions: [{offset: 3}]}]}",
 };
 /* clang-format on */

@@ -19,7 +19,7 @@ twelve() { for i in {1..12}; do tenant KafkaTopic "t$i" "partitions: 1, replicas
 two() { for name in kept1 kept2; do tenant KafkaTopic "$name" "partitions: 1, replicas: 1"; done; }
 has_topics() { same "$2" "$(ctl kafka topics list -o json | grep -o "\"$1[0-9]*\"" | sort -u | wc -l)"; } # PREFIX NUMBER
 token() { ctl get "$1" -o json | jq -er '.status.approvals[0].token'; }
-prints() { { ctl "${@:2}" 2>&1 || true; } | contains "$1"; } # TEXT ARGUMENT...
+ctl_prints() { { ctl "${@:2}" 2>&1 || true; } | contains "$1"; } # TEXT ARGUMENT...
 
 host_with_package h1
 { cluster && twelve; } | ctl apply -f - >/dev/null
@@ -29,9 +29,9 @@ check "which are ready" ctl wait kafkatopic t{1..12}
 
 check "deleting them prints what waits" eval 'twelve | prints "waits for an approval: topic t1 would be deleted" delete -f - --timeout 15s'
 check "no topic is lost" has_topics t 12
-check "describe has the approval" prints "to approve: millctl approve kafkatopic t1 " describe kafkatopic t1
-check "plan has it" prints "millctl approve kafkatopic t1 " plan kafkatopic t1
-check "wait prints it" prints "millctl approve kafkatopic t1 " wait kafkatopic/t1 --for delete --timeout 2s
+check "describe has the approval" ctl_prints "to approve: millctl approve kafkatopic t1 " describe kafkatopic t1
+check "plan has it" ctl_prints "millctl approve kafkatopic t1 " plan kafkatopic t1
+check "wait prints it" ctl_prints "millctl approve kafkatopic t1 " wait kafkatopic/t1 --for delete --timeout 2s
 check "applying it again names it" eval 'twelve | prints "millctl approve kafkatopic t1 " apply -f -'
 check "approve lists all" eval 'same 12 "$(ctl approve | grep -c "to approve:")"'
 check "the token of another topic is refused" fails ctl approve kafkatopic t2 "$(token kafkatopic/t1)"
@@ -44,8 +44,8 @@ file=$(root_of h1)/etc/millrace/resources.d/t2.yaml
 tenant KafkaTopic t2 "config: {retention.ms: 60000}" >"$file.new" && mv "$file.new" "$file"
 check "a shorter retention from a file waits" unready kafkatopic/t2 "millctl approve"
 check "the command approves it" ctl approve kafkatopic/t2 "$(token kafkatopic/t2)"
-check "then it is set" eval 'ready kafkatopic/t2 && prints 60000 kafka topics config t2'
-check "and nothing waits any more" wait_for 30 "the list" prints "Nothing waits for an approval." approve
+check "then it is set" eval 'ready kafkatopic/t2 && ctl_prints 60000 kafka topics config t2'
+check "and nothing waits any more" wait_for 30 "the list" ctl_prints "Nothing waits for an approval." approve
 
 before=$(all_pids)
 check "a discard of the only node waits" ctl discard "$node"

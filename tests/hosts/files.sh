@@ -21,7 +21,7 @@ fill() { gets_shape "$1" "1 1" && client "seq 100 | kcat -P -b $plain -t $1"; }
 keys() { { secret bob password && secret ann user.key && secret my-cluster-cluster-ca-cert ca.crt && secret mine word; } | sha256sum; }
 broker_pid() { h1 systemctl show -P MainPID kafka@my-cluster-dual-0; }
 deadline() { ctl get "$1" -o json | jq -er .metadata.deleteAfter; }
-prints() { local text=$1; shift; { ctl "$@" 2>&1 || true; } | contains "$text"; } # TEXT ARGUMENT...
+ctl_prints() { local text=$1; shift; { ctl "$@" 2>&1 || true; } | contains "$text"; } # TEXT ARGUMENT...
 
 tenant KafkaNodePool dual "replicas: 1, roles: [controller, broker], storage: {type: persistent-claim, size: 1Gi, deleteClaim: true},
   jvmOptions: {-Xms: 64m, -Xmx: 256m, -XX: {TieredStopAtLevel: 1}}" | add_file pool
@@ -45,12 +45,12 @@ check "the default grace time is 15 minutes" has kafkatopic/orders \
         '.metadata | (.deleteAfter | fromdate) - (.deletionTimestamp | fromdate) | . / 60 | round == 15'
 check "bob is locked out" wait_for 30 "the revocation" is_out "$jaas"
 end=$(deadline kafkatopic/orders)
-check "get shows the end of the grace time" prints "$end" get kafkatopics
-check "get shows it for a Secret" prints DELETE-AFTER get secrets
-check "plan says what the deletion waits for" prints "deleted after $end" plan kafkatopic orders
-check "describe warns about the cluster" wait_for 30 "the warning" prints "FileRemoved: " describe kafka my-cluster
+check "get shows the end of the grace time" ctl_prints "$end" get kafkatopics
+check "get shows it for a Secret" ctl_prints DELETE-AFTER get secrets
+check "plan says what the deletion waits for" ctl_prints "deleted after $end" plan kafkatopic orders
+check "describe warns about the cluster" wait_for 30 "the warning" ctl_prints "FileRemoved: " describe kafka my-cluster
 check "the daemon restarts" h1 systemctl restart millraced
-check "the deletion still waits for the same time" wait_for 60 "the plan" prints "deleted after $end" plan kafkatopic orders
+check "the deletion still waits for the same time" wait_for 60 "the plan" ctl_prints "deleted after $end" plan kafkatopic orders
 move_in topic users secret pool cluster
 for name in kafkatopic/orders kafkauser/bob kafkauser/ann secret/mine kafkanodepool/dual kafka/my-cluster; do
         check "the returning file cancels the deletion of $name" gets $name '.metadata | .deleteAfter == null and .deletionTimestamp == null'
@@ -65,7 +65,7 @@ check "the broker never stopped" same "$first_pid" "$(broker_pid)"
 check "an applied topic gets messages" eval 'put KafkaTopic payments "" && fill payments'
 tenant KafkaTopic payments "partitions: 2" | add_file payments
 check "a file takes the topic over" gets_shape payments "2 1"
-check "describe names the file" prints resources.d/payments.yaml describe kafkatopic payments
+check "describe names the file" ctl_prints resources.d/payments.yaml describe kafkatopic payments
 check "the takeover keeps the messages" has_messages payments
 move_out payments
 check "apply takes it back from the removed file" eval 'unready kafkatopic/payments "deleted after" && put KafkaTopic payments "partitions: 2"'
@@ -75,10 +75,10 @@ check "that keeps the messages too" has_messages payments
 
 tenant KafkaTopic orders "partitions: many" | add_file topic
 tenant KafkaTopic new "replicas: few" | add_file new
-check "get explains a resource that is missing" wait_for 30 "the error" prints "new.yaml:5:18: spec.replicas" get kafkatopic new
-check "describe explains it too" prints "new.yaml:5:18: spec.replicas" describe kafkatopic new
-check "get shows the error of a changed file" prints "topic.yaml:5:20: spec.partitions" get kafkatopics
-check "describe shows it with the resource" prints "file error  /etc/millrace/resources.d/topic.yaml:5:20" describe kafkatopic orders
+check "get explains a resource that is missing" wait_for 30 "the error" ctl_prints "new.yaml:5:18: spec.replicas" get kafkatopic new
+check "describe explains it too" ctl_prints "new.yaml:5:18: spec.replicas" describe kafkatopic new
+check "get shows the error of a changed file" ctl_prints "topic.yaml:5:20: spec.partitions" get kafkatopics
+check "describe shows it with the resource" ctl_prints "file error  /etc/millrace/resources.d/topic.yaml:5:20" describe kafkatopic orders
 move_out new
 tenant KafkaTopic orders "" | add_file topic
 check "the errors go with their causes" wait_for 30 "the files" fails prints refused get kafkatopics

@@ -27,12 +27,12 @@ check "the cluster is ready" settled 300 || bail "there is no cluster"
 check "with twelve topics" wait_for 30 "the topics" has_topics t 12
 check "which are ready" ctl wait kafkatopic t{1..12}
 
-check "deleting them prints what waits" eval 'twelve | prints "waits for an approval: topic t1 would be deleted" delete -f - --timeout 15s'
+check "deleting them prints what waits" eval 'twelve | ctl_prints "waits for an approval: topic t1 would be deleted" delete -f - --timeout 15s'
 check "no topic is lost" has_topics t 12
 check "describe has the approval" ctl_prints "to approve: millctl approve kafkatopic t1 " describe kafkatopic t1
 check "plan has it" ctl_prints "millctl approve kafkatopic t1 " plan kafkatopic t1
 check "wait prints it" ctl_prints "millctl approve kafkatopic t1 " wait kafkatopic/t1 --for delete --timeout 2s
-check "applying it again names it" eval 'twelve | prints "millctl approve kafkatopic t1 " apply -f -'
+check "applying it again names it" eval 'twelve | ctl_prints "millctl approve kafkatopic t1 " apply -f -'
 check "approve lists all" eval 'same 12 "$(ctl approve | grep -c "to approve:")"'
 check "the token of another topic is refused" fails ctl approve kafkatopic t2 "$(token kafkatopic/t1)"
 check "its own is accepted" ctl approve kafkatopic t1 "$(token kafkatopic/t1)"

@@ -81,7 +81,7 @@ check "get shows the error of a changed file" ctl_prints "topic.yaml:5:20: spec.
 check "describe shows it with the resource" ctl_prints "file error  /etc/millrace/resources.d/topic.yaml:5:20" describe kafkatopic orders
 move_out new
 tenant KafkaTopic orders "" | add_file topic
-check "the errors go with their causes" wait_for 30 "the files" fails prints refused get kafkatopics
+check "the errors go with their causes" wait_for 30 "the files" fails ctl_prints refused get kafkatopics
 
 # --- the end of a grace time
 

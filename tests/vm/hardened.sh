@@ -20,7 +20,7 @@ vm() { "$stack/vm" "$@"; }
 guest() { vm run "$@"; }
 write() { guest "install -D -m 0644 <(base64 -d <<<$(base64 -w0)) $1"; } # FILE, from stdin
 says() { contains "$1" <<<"$(guest "$2")"; }                              # TEXT COMMAND
-ctl_prints() { same "$1" "$(guest "$2" | xargs)"; }                           # WORDS COMMAND
+guest_prints() { same "$1" "$(guest "$2" | xargs)"; }                           # WORDS COMMAND
 # Quick polling would take the guest's only processor.
 slowly() { "$@" || { sleep 15 && false; }; }
 eventually() { wait_for 200 "$2" slowly "$@"; }
@@ -77,13 +77,13 @@ stage_selinux() {
 stage_cluster() {
         local codec
         check "the cluster becomes ready in FIPS mode, with SELinux enforcing" ready kafka/c || exit
-        check "every file of a whole-disk claim is labelled" ctl_prints millrace_data_t \
+        check "every file of a whole-disk claim is labelled" guest_prints millrace_data_t \
                 "find /var/lib/millrace-disks/* -printf '%Z\n' | cut -d: -f3 | sort -u"
         check "the topic becomes ready" ready kafkatopic/orders
         for codec in "${codecs[@]}"; do
                 check "the broker accepts the codec $codec" produce "$codec"
         done
-        check "the broker runs snappy and zstd from its /tmp" ctl_prints "libsnappyjava libzstd-jni" \
+        check "the broker runs snappy and zstd from its /tmp" guest_prints "libsnappyjava libzstd-jni" \
                 "grep 'r-xp.* /tmp/' /proc/\$(systemctl show -P MainPID $unit)/maps | grep -oE 'libsnappyjava|libzstd-jni' | sort -u"
         check "the host's /tmp is still noexec" says noexec "findmnt /tmp"
         check "a TLS user becomes ready" ready kafkauser/certified
@@ -100,15 +100,15 @@ stage_cluster() {
 stage_limits() {
         local pid limits="cat $cgroup/memory.{high,min} $slice/{system-kafka.slice/,}memory.min" wanted="max 268435456 268435456 268435456"
         pid=$(guest systemctl show -P MainPID $unit)
-        check "the node is not throttled, and both slices back its request" ctl_prints "$wanted" "$limits"
+        check "the node is not throttled, and both slices back its request" guest_prints "$wanted" "$limits"
         set_up "the old drop-ins" guest "systemctl stop millraced && cd /etc/systemd/system && rm -rf system*.slice.d &&
                 sed -i 's/^MemoryHigh=.*/MemoryHigh=1006632960/; /parent slices/d' $unit.d/50-millrace.conf && systemctl daemon-reload &&
                 echo 0 | tee $slice/{system-kafka.slice/,}memory.min"
-        check "the old limits are in force" ctl_prints "1006632960 268435456 0 0" "$limits"
+        check "the old limits are in force" guest_prints "1006632960 268435456 0 0" "$limits"
         guest systemctl start millraced
-        check "the new limits reach the running node" eventually prints "$wanted" "$limits"
+        check "the new limits reach the running node" eventually guest_prints "$wanted" "$limits"
         check "the cluster is ready with the new limits" ready kafka/c
-        check "the new limits restarted no node" ctl_prints "$pid" "systemctl show -P MainPID $unit"
+        check "the new limits restarted no node" guest_prints "$pid" "systemctl show -P MainPID $unit"
 }
 
 stage_power() {
@@ -134,7 +134,7 @@ stage_memory() {
 restores() { says "state.db: restored" "rm -rf /var/lib/millrace/* && millctl restore $1 --passphrase-file /root/phrase"; }
 
 stage_restore() {
-        check "only the backup from FIPS mode has format 2" ctl_prints "millrace-backup 1 millrace-backup 2" "head -qn 1 /root/{old,new}"
+        check "only the backup from FIPS mode has format 2" guest_prints "millrace-backup 1 millrace-backup 2" "head -qn 1 /root/{old,new}"
         check "a backup made with scrypt is restored in FIPS mode" restores /root/old
         check "a backup made in FIPS mode is restored" restores /root/new
 }

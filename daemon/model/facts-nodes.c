@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "adoption.h"
 #include "facts-private.h"
 #include "node-fact.h"
 #include "owner.h"
@@ -15,6 +16,13 @@ static const char *const state_names[_MR_NODE_STATE_MAX] = {
         [MR_NODE_STARTING] = "starting", [MR_NODE_RUNNING] = "running",
         [MR_NODE_STOPPING] = "stopping", [MR_NODE_FAILED] = "failed",
         [MR_NODE_HELD] = "held",         [MR_NODE_UNKNOWN] = "unknown",
+};
+
+static const char *const foreign_names[] = {
+        [MR_FOREIGN_RUNS] = "runs",
+        [MR_FOREIGN_STOPPING] = "stopping",
+        [MR_FOREIGN_TAKEN] = "taken",
+        [MR_FOREIGN_UNSEEN] = "unseen",
 };
 
 const MrFactField mr_node_fields[] = {
@@ -41,6 +49,8 @@ const MrFactField mr_node_fields[] = {
         MR_FACT("cached", MrObservedNode, fact.is_cached),
         MR_FACT("run", MrObservedNode, run),
         MR_FACT("started", MrObservedNode, started_with),
+        MR_FACT_ENUM("foreign", MrObservedNode, foreign.state, foreign_names),
+        MR_FACT("own", MrObservedNode, foreign.has_own),
         {},
 };
 
@@ -95,22 +105,21 @@ void facts_add_node(MrFacts *facts, const char *node, const MrTree *observed) {
                 (SeenNode){.name = mr_arena_strdup(facts->arena, node), .observed = observed};
 }
 
-static MrNodeFact decode(const MrFacts *facts, const char *name, const MrTree *observed) {
-        MrNodeFact fact = mr_node_read(observed).fact;
+static const MrNodeFact *decode(const MrFacts *facts, const char *name, const MrTree *observed) {
+        MrObservedNode *node = mr_arena_new_array(facts->arena, MrObservedNode, 1);
 
-        fact.node = name;
-        fact.owner = mr_owner_read(facts->arena, fact.owner);
-        return fact;
+        *node = mr_node_read(observed);
+        node->fact.node = name;
+        node->fact.owner = mr_owner_read(facts->arena, node->fact.owner);
+        return &node->fact;
 }
 
 const MrNodeFact *mr_facts_node_at(const MrFacts *facts, size_t i) {
         if (i >= facts->n_nodes)
                 return NULL;
         SeenNode *node = &facts->nodes[i];
-        if (!node->fact) {
-                node->fact = mr_arena_new_array(facts->arena, MrNodeFact, 1);
-                *node->fact = decode(facts, node->name, node->observed);
-        }
+        if (!node->fact)
+                node->fact = decode(facts, node->name, node->observed);
         return node->fact;
 }
 
@@ -120,6 +129,13 @@ const MrNodeFact *mr_facts_node(const MrFacts *facts, const char *node) {
         return i < facts->n_nodes && mr_streq(facts->nodes[i].name, node)
                        ? mr_facts_node_at(facts, i)
                        : NULL;
+}
+
+MrForeignFact mr_foreign_fact(const MrFacts *facts, const char *node) {
+        const char *fact = (const char *) mr_facts_node(facts, node);
+
+        return fact ? ((const MrObservedNode *) (fact - offsetof(MrObservedNode, fact)))->foreign
+                    : (MrForeignFact){};
 }
 
 const MrNodeFact *mr_facts_next_node(const MrFacts *facts, const char *cluster, size_t *cursor) {
@@ -144,10 +160,8 @@ static const MrNodeFact *next_named_after(const MrFacts *facts, const MrResource
         if (i >= mr_tree_size(facts->all_nodes) ||
             !mr_starts_with(mr_tree_key(facts->all_nodes, i), prefix))
                 return NULL;
-        MrNodeFact *node = mr_arena_new_array(facts->arena, MrNodeFact, 1);
-        *node = decode(facts, mr_below(mr_tree_key(facts->all_nodes, i), owner->ns),
-                       mr_tree_at(facts->all_nodes, i));
-        return node;
+        return decode(facts, mr_below(mr_tree_key(facts->all_nodes, i), owner->ns),
+                      mr_tree_at(facts->all_nodes, i));
 }
 
 const MrNodeFact *mr_facts_next_node_of(const MrFacts *facts, const MrResource *owner,

@@ -12,7 +12,7 @@ typedef struct ResourceList {
 typedef struct SeenNode {
         const char *name;
         const MrTree *observed;
-        MrNodeFact *fact; /* NULL: not decoded yet */
+        const MrNodeFact *fact; /* inside an MrObservedNode; NULL: not decoded yet */
 } SeenNode;
 
 typedef struct SeenClaim SeenClaim;

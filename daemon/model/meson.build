@@ -1,4 +1,5 @@
 library_sources += files(
+  'adoption.c',
   'annotation-table.c',
   'approvals.c',
   'artifacts.c',

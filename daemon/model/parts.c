@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "adoption.h"
 #include "approvals.h"
 #include "aside.h"
 #include "loss.h"
@@ -36,6 +37,9 @@ struct MrParts {
         MrTree *losses;   /* among the trees; NULL: none */
         MrEmptyStart *empty_starts;
         size_t n_empty_starts, allocated_empty_starts;
+        MrOrigin *origins;
+        size_t n_origins, allocated_origins;
+        MrAdoption *adoption;
 };
 
 MrTree *mr_volume_identity(const MrVolume *volume) {
@@ -74,6 +78,8 @@ MrParts *mr_parts_new(void) {
         MrParts *parts = mr_new(MrParts, 1);
 
         parts->arena = mr_arena_new();
+        parts->adoption = mr_new(MrAdoption, 1);
+        parts->adoption->parts = parts;
         return parts;
 }
 
@@ -84,6 +90,9 @@ MrParts *mr_parts_free(MrParts *parts) {
         free(parts->items);
         free(parts->notes);
         free(parts->empty_starts);
+        free(parts->origins);
+        free(parts->adoption->steps);
+        free(parts->adoption);
         free(parts->addresses);
         mr_tree_free(parts->trees);
         free(parts);
@@ -177,6 +186,22 @@ MrClaimVerdict mr_parts_claim_verdict(const MrParts *parts, const char *claim) {
 
 const MrPairs *mr_parts_inspections(const MrParts *parts) {
         return &parts->inspections;
+}
+
+void mr_parts_add_origin(MrParts *parts, MrOrigin origin) {
+        MR_GROW(parts->origins, parts->n_origins, parts->allocated_origins);
+        parts->origins[parts->n_origins++] = origin;
+}
+
+const MrOrigin *mr_parts_origin(const MrParts *parts, const char *node) {
+        for (size_t i = 0; i < parts->n_origins; i++)
+                if (mr_streq(parts->origins[i].node, node))
+                        return &parts->origins[i];
+        return NULL;
+}
+
+MrAdoption *mr_parts_adoption(const MrParts *parts) {
+        return parts->adoption;
 }
 
 void mr_parts_restart(MrParts *parts, const char *node, const char *reason) {

@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "adoption.h"
 #include "claim-fact.h"
 #include "entities.h"
 #include "model/manifests.h"
@@ -246,6 +247,7 @@ int desire_make(const Registry *registry, const MrPlatformOps *platform, const D
         _cleanup_error_ MrError why = {};
         int r = 0;
 
+        *mr_parts_adoption(desire->parts) = (MrAdoption){desire->parts, resource, observed};
         if (take_over_asks_operands(resource, facts))
                 r = fill(registry, platform, document, facts,
                          take_over_is_foreign(resource, facts) ? NULL : observed, desire, &why);

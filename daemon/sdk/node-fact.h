@@ -5,12 +5,29 @@
 #include "fact-table.h"
 #include "facts.h"
 
+/* What another supervisor may do with a node; see adoption.h. */
+typedef enum MrForeignState {
+        MR_FOREIGN_NONE,
+        MR_FOREIGN_RUNS,     /* its process exists, or it may start one */
+        MR_FOREIGN_STOPPING, /* it cannot start one, and its last process is being stopped */
+        MR_FOREIGN_TAKEN,    /* it has no process, and cannot start one until the node returns */
+        MR_FOREIGN_UNSEEN,   /* only probes can see it. The core reports it; see MrOrigin */
+} MrForeignState;
+
+/* In the states RUNS and STOPPING, the node's MrNodeFact describes the foreign process: state,
+ * since, address, host, where, owner, role and version. It has no fingerprint. */
+typedef struct MrForeignFact {
+        MrForeignState state;
+        bool has_own; /* our process exists, or an object that could start it */
+} MrForeignFact;
+
 /* MrNodeFact, and what only the engine needs. */
 typedef struct MrObservedNode {
         bool is_seen;
         MrNodeFact fact; /* without its name, which is the entry's key */
         const char *run; /* identifies its pod, which changes with each restart; may be NULL */
         const char *started_with; /* its fingerprint before mr_node_count_as(); else NULL */
+        MrForeignFact foreign;
 } MrObservedNode;
 
 extern const MrFactField mr_node_fields[];

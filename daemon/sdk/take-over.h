@@ -10,6 +10,8 @@
 
 /* Further values of MR_TAKE_OVER_ANNOTATION. */
 #define MR_TAKE_OVER_INSPECT "inspect"
+#define MR_TAKE_OVER_START "start"
+#define MR_TAKE_OVER_FINISH "finish"
 #define MR_TAKE_OVER_UNDO "undo"
 
 /* Kinds of procedures. A platform writes a foreign cluster's status only while it records one. */

@@ -9,6 +9,7 @@ host_sources += files(
   'disk.c',
   'distribution.c',
   'files.c',
+  'jvm.c',
   'markers.c',
   'node.c',
   'peers-news.c',

@@ -4,6 +4,7 @@
 
 #include "annotation.h"
 #include "resource.h"
+#include "sdk/take-over.h"
 #include "str.h"
 
 #define ANNOTATION_PAUSE MR_PAUSE_ANNOTATION
@@ -29,8 +30,13 @@ static inline bool resource_is_refused(const MrResource *resource) {
         return !resource->is_deleted && mr_pairs_get(&resource->annotations, ANNOTATION_REFUSED);
 }
 
+static inline bool resource_is_adopting(const MrResource *resource) {
+        return mr_streq(mr_pairs_get(&resource->annotations, MR_FOREIGN_ANNOTATION),
+                        MR_FOREIGN_ADOPTING);
+}
+
 static inline bool resource_is_paused(const MrResource *resource) {
         return resource_is_refused(resource) ||
-               (!resource->is_deleted &&
+               (!resource->is_deleted && !resource_is_adopting(resource) &&
                 mr_streq(mr_pairs_get(&resource->annotations, ANNOTATION_PAUSE), "true"));
 }

@@ -51,6 +51,7 @@ const MrFactField mr_node_fields[] = {
         MR_FACT("started", MrObservedNode, started_with),
         MR_FACT_ENUM("foreign", MrObservedNode, foreign.state, foreign_names),
         MR_FACT("own", MrObservedNode, foreign.has_own),
+        MR_FACT("withdrawn", MrObservedNode, foreign.is_withdrawn),
         {},
 };
 

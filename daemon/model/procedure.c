@@ -4,6 +4,7 @@
 
 #include <inttypes.h>
 
+#include "adoption-kind.h"
 #include "quantity.h"
 #include "stored.h"
 #include "str.h"
@@ -62,8 +63,12 @@ MrProcedure mr_procedure_read(const MrProcedureKind *kind, const MrResource *res
         MrProcedure procedure = {.request = mr_procedure_request(resource)};
         MrTree *record = mr_procedure_stored(facts);
 
-        if (!record || take_record(&procedure, kind, mr_parts_own(parts, record)) ||
-            procedure.request == MR_PROCEDURE_CANCEL)
+        if (!record || take_record(&procedure, kind, mr_parts_own(parts, record)))
+                return procedure;
+        /* The core runs an adoption, and the operand's procedures wait for its end. */
+        if (kind != &adoption_kind && mr_adoption_phase_of(record) != MR_ADOPTION_NONE)
+                return (MrProcedure){.foreign = record};
+        if (procedure.request == MR_PROCEDURE_CANCEL)
                 return procedure;
         procedure.foreign = record;
         mr_parts_block(parts, "UnknownProcedure",

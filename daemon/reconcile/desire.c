@@ -9,6 +9,7 @@
 #include "entities.h"
 #include "model/manifests.h"
 #include "owner.h"
+#include "reconcile/adoption/adoption.h"
 #include "reconcile/secrets/existing.h"
 #include "reconcile/secrets/secrets.h"
 #include "reconcile/take-over/take-over.h"
@@ -24,6 +25,7 @@ Desire *desire_free(Desire *desire) {
         desire->found = mr_manifests_free(desire->found);
         desire->status = mr_tree_free(desire->status);
         plan_free(desire->plan);
+        desire_free(desire->dropped);
         mr_arena_free(desire->arena);
         free(desire);
         return NULL;
@@ -212,15 +214,13 @@ static int fill(const Registry *registry, const MrPlatformOps *platform, const D
                 r = reference_tree(desire->status, desire->wanted, err);
         if (r < 0)
                 return r;
-        MrTree *record = mr_procedure_record(&desire->procedure);
-        if (record)
-                mr_tree_set(desire->status, MR_PROCEDURE_KEY, record);
+        desire_record_procedure(desire);
         entities_lower(&loading, desire->wanted, desire->found);
         settle_health(&loading, &desire->health);
         desire->owner = mr_owner_key(desire->arena, &document->resource);
         if (observed && document->resource.is_deleted)
                 existing_spare(facts, observed, desire);
-        else if (observed)
+        else if (observed && !adoption_is_unprepared(desire->parts, facts))
                 r = existing_check(&document->resource, facts, observed, desire, err);
         if (r < 0)
                 return r;
@@ -240,6 +240,34 @@ Desire *desire_new(void) {
         return desire;
 }
 
+Desire *desire_new_unchanged(const MrResource *resource, const MrFacts *facts) {
+        Desire *desire = desire_new();
+
+        desire->owner = mr_owner_key(desire->arena, resource);
+        _cleanup_(mr_tree_freep) MrTree *stored =
+                mr_json_parse(mr_facts_remembered(facts, desire->owner));
+        for (size_t i = 0; i < mr_tree_size(stored); i++)
+                mr_tree_set(desire->status, mr_tree_key(stored, i),
+                            mr_tree_copy(mr_tree_at(stored, i)));
+        return desire;
+}
+
+void desire_record_procedure(Desire *desire) {
+        MrTree *record = mr_procedure_record(&desire->procedure);
+
+        mr_tree_remove(desire->status, MR_PROCEDURE_KEY);
+        if (record)
+                mr_tree_set(desire->status, MR_PROCEDURE_KEY, record);
+}
+
+static const Document *as_not_deleted(const Document *document, MrArena *arena) {
+        Document *copy = mr_arena_new_array(arena, Document, 1);
+
+        *copy = *document;
+        copy->resource.is_deleted = false;
+        return copy;
+}
+
 int desire_make(const Registry *registry, const MrPlatformOps *platform, const Document *document,
                 const MrFacts *facts, const MrManifests *observed, Desire **ret, MrError *err) {
         const MrResource *resource = &document->resource;
@@ -247,7 +275,10 @@ int desire_make(const Registry *registry, const MrPlatformOps *platform, const D
         _cleanup_error_ MrError why = {};
         int r = 0;
 
-        *mr_parts_adoption(desire->parts) = (MrAdoption){desire->parts, resource, observed};
+        if (adoption_precedes_deletion(resource, facts))
+                document = as_not_deleted(document, desire->arena);
+        *mr_parts_adoption(desire->parts) =
+                (MrAdoption){desire->parts, &document->resource, observed};
         if (take_over_asks_operands(resource, facts))
                 r = fill(registry, platform, document, facts,
                          take_over_is_foreign(resource, facts) ? NULL : observed, desire, &why);
@@ -256,11 +287,25 @@ int desire_make(const Registry *registry, const MrPlatformOps *platform, const D
                 *ret = instead;
                 return 0;
         }
+        if (adoption_desire(resource, facts, r < 0, &desire))
+                r = 0;
         if (r < 0)
                 mr_error_move(err, &why);
         if (r >= 0 || *approvals_of_parts(desire->parts))
                 *ret = TAKE(desire);
         return r;
+}
+
+int desire_plan(Desire *desire, const PlanInput *input, Plan **ret, MrError *err) {
+        if (desire->adoption)
+                return adoption_plan(input, desire, ret, err);
+        if (!desire->plan)
+                return plan_make(input, ret, err);
+        *ret = TAKE(desire->plan);
+        if (input->paused)
+                plan_hold(*ret,
+                          plan_wait(*ret, (Wait){WAIT_HOLD, "Paused", .message = input->paused}));
+        return 0;
 }
 
 const MrProbe *desire_probe(const Desire *desire, const char *protocol) {

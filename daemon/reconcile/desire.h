@@ -29,17 +29,25 @@ typedef struct Desire {
         const MrTaskReport *tasks;
         MrComputation computation;
         const MrTree *request;
-        /* Only take-over/ sets these: */
+        /* Only take-over/ and adoption/ set these: */
         DesireState state;
         Plan *plan;
+        struct Adoption *adoption; /* valid for as long as the facts */
+        struct Desire *dropped;    /* the operands' desire, if this one replaces it */
 } Desire;
 
 Desire *desire_new(void);
+/* It wants nothing, and keeps the stored status, which another operator may read. */
+Desire *desire_new_unchanged(const MrResource *resource, const MrFacts *facts);
+/* Writes `procedure` into `status`. */
+void desire_record_procedure(Desire *desire);
 /* `observed` is everything the platform has seen, or NULL for an offline plan. A failure that an
  * approval can end sets `ret` too, for its list of approvals. */
 int desire_make(const Registry *registry, const MrPlatformOps *platform, const Document *document,
                 const MrFacts *facts, const MrManifests *observed, Desire **ret,
                 MrError *err) _must_check_;
+/* plan_make(), or the plan of a take-over or an adoption. */
+int desire_plan(Desire *desire, const PlanInput *input, Plan **ret, MrError *err) _must_check_;
 /* Its first probe of a protocol; NULL: none. */
 const MrProbe *desire_probe(const Desire *desire, const char *protocol);
 Desire *desire_free(Desire *desire);

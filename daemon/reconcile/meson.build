@@ -12,6 +12,7 @@ core_sources += files(
   'references.c',
 )
 
+subdir('adoption')
 subdir('order')
 subdir('report')
 subdir('secrets')

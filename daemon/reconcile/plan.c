@@ -143,6 +143,11 @@ Step *plan_add(Plan *plan, Step step) {
         return &plan->steps[plan->n++];
 }
 
+void plan_remove(Plan *plan, size_t i) {
+        for (plan->n--; i < plan->n; i++)
+                plan->steps[i] = plan->steps[i + 1];
+}
+
 const MrManifest *plan_manifest(Plan *plan, const MrManifest *like, MrTree *take_body) {
         MrManifest *manifest = mr_arena_new_array(plan->arena, MrManifest, 1);
 

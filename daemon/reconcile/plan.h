@@ -43,6 +43,7 @@ typedef struct Step {
         bool begins_anew;  /* its data was discarded */
         bool is_move;      /* it takes a node that has run off its machine */
         int64_t n_stops;   /* of a stop that a second check follows: how many that makes */
+        bool stops_node;   /* an update that stops a running node, in an adoption */
         bool is_memory;    /* bookkeeping only: no event */
         bool is_gated;     /* decided by what was seen of the running system, so not carried out on
                               an old view */
@@ -55,6 +56,7 @@ Plan *plan_free(Plan *plan);
 DEFINE_CLEANUP(Plan *, plan_free);
 MrArena *plan_arena(Plan *plan);
 Step *plan_add(Plan *plan, Step step);
+void plan_remove(Plan *plan, size_t i);
 /* Another manifest of the same object, for as long as the plan lasts. */
 const MrManifest *plan_manifest(Plan *plan, const MrManifest *like, MrTree *take_body);
 /* Makes a wait of this plan, and returns its message. A step that is added with this message gets

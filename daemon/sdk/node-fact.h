@@ -18,7 +18,8 @@ typedef enum MrForeignState {
  * since, address, host, where, owner, role and version. It has no fingerprint. */
 typedef struct MrForeignFact {
         MrForeignState state;
-        bool has_own; /* our process exists, or an object that could start it */
+        bool has_own;      /* our process exists, or an object that could start it */
+        bool is_withdrawn; /* that process is ending, and nothing starts it again */
 } MrForeignFact;
 
 /* MrNodeFact, and what only the engine needs. */

@@ -21,6 +21,8 @@
 /* A platform adds this to the documents of a foreign cluster that it reports to the core. An
  * observation could be older than the document. */
 #define MR_FOREIGN_ANNOTATION "millrace.io/foreign"
+/* Its value during an adoption. The pause annotation is then meant for the other operator. */
+#define MR_FOREIGN_ADOPTING "adopting"
 /* On a cluster, with its uid, from its take-over until the first irreversible step. It is not in
  * the status, because the other operator overwrites that. */
 #define MR_REVERSIBLE_ANNOTATION "millrace.io/reversible"

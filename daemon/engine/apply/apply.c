@@ -385,7 +385,7 @@ static bool relies_on_other_machines(const Tracked *tracked, const Step *step) {
         if (step->verb == MR_VERB_START || step->verb == MR_VERB_RESTART)
                 return mr_tree_get(mr_tree_element(tracked_nodes(tracked), "name", step->node),
                                    "votes");
-        return step_probe(step) ||
+        return step_probe(step) || step->stops_node ||
                (step->is_gated && (step->verb == MR_VERB_STOP || step->verb == MR_VERB_REMOVE));
 }
 

@@ -164,9 +164,14 @@ static bool allocates_from_old_facts(const Engine *engine, const Pass *pass) {
         return false;
 }
 
-static int report_cluster(Engine *engine, Pass *pass, MrError *err _unused_) {
+static bool may_end_anything(const Pass *pass) {
         const unsigned ending =
                 STEP_BIT(MR_VERB_STOP) | STEP_BIT(MR_VERB_RESTART) | STEP_BIT(MR_VERB_REMOVE);
+
+        return plan_has_ready(pass->plan, pass->desire->adoption ? STEP_ANY : ending, STEP_ANY);
+}
+
+static int report_cluster(Engine *engine, Pass *pass, MrError *err _unused_) {
         Tracked *tracked = pass->tracked;
         const Views *views = monitor_views(tracked);
 
@@ -195,7 +200,7 @@ static int report_cluster(Engine *engine, Pass *pass, MrError *err _unused_) {
         if (tracked->error)
                 monitor_probe_beside_steps(tracked, pass->desire, pass->facts);
         /* An old observation is enough to create objects. Stopping anything needs a new one. */
-        if (workqueue_is_observed(tracked) || !plan_has_ready(pass->plan, ending, STEP_ANY))
+        if (workqueue_is_observed(tracked) || !may_end_anything(pass))
                 return PASS_GOES_ON;
         workqueue_add(tracked, WORK_OBSERVE, "its plan stops or removes something");
         return PASS_WAITS;
@@ -327,7 +332,8 @@ static int run_pass(Engine *engine, Tracked *tracked, MrError *err) {
         }
         if (!is_making_secrets(pass.plan))
                 workqueue_set_priority(tracked, PRIORITY_NORMAL);
-        if (tracked->document->resource.is_deleted && plan_size(pass.plan) == 0)
+        if (tracked->document->resource.is_deleted && plan_size(pass.plan) == 0 &&
+            !pass.desire->adoption)
                 return hooks->finalize(engine, &pass, err);
         r = hooks->follow(engine, &pass, err);
         if (r != PASS_GOES_ON)

@@ -8,7 +8,9 @@
 #include "private.h"
 #include "reconcile/order/stops.h"
 #include "reconcile/take-over/take-over.h"
+#include "sdk/adoption.h"
 #include "sdk/claim.h"
+#include "sdk/stored.h"
 #include "sdk/strays.h"
 
 static int add_value(void *userdata, const char *ns, const char *name, const char *key,
@@ -141,10 +143,33 @@ static int need_secret(Planner *planner, Tracked *tracked, const char *name, MrF
         return 1;
 }
 
+/* No platform sees these nodes. They count as running, so that probes decide their health. */
+static bool add_unseen_nodes(const Desire *desire, MrFacts *facts) {
+        bool any = false;
+
+        PART_EACH (part, desire->parts, MR_PART_WORKLOAD) {
+                const MrOrigin *origin = mr_parts_origin(desire->parts, part->workload.node);
+                if (!origin || !origin->address || mr_facts_node(facts, origin->node))
+                        continue;
+                _cleanup_(mr_tree_freep) MrTree *node =
+                        mr_node_write(&(MrObservedNode){.fact = {.state = MR_NODE_RUNNING,
+                                                                 .address = origin->address,
+                                                                 .where = origin->address,
+                                                                 .owner = desire->owner,
+                                                                 .role = part->workload.role,
+                                                                 .version = origin->version},
+                                                        .foreign.state = MR_FOREIGN_UNSEEN});
+                facts_store(facts, origin->node, node);
+                facts_add_node(facts, origin->node, mr_facts_stored(facts, origin->node));
+                any = true;
+        }
+        return any;
+}
+
 int planner_complete_facts(Planner *planner, Tracked *tracked, const Desire *desire, MrFacts *facts,
                            MrError *err) {
         const MrPairs *lookups = facts_lookups(facts);
-        bool any = false;
+        bool any = desire && add_unseen_nodes(desire, facts);
         int r = 0;
 
         for (size_t i = 0; r >= 0 && i < lookups->n; i++) {

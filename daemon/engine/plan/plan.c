@@ -65,16 +65,6 @@ static void keep_data_and_keys(const Planner *planner, const MrResource *resourc
         }
 }
 
-static int make_plan(const PlanInput *input, Desire *desire, Plan **ret, MrError *err) {
-        if (!desire->plan)
-                return plan_make(input, ret, err);
-        *ret = TAKE(desire->plan);
-        if (input->paused)
-                plan_hold(*ret,
-                          plan_wait(*ret, (Wait){WAIT_HOLD, "Paused", .message = input->paused}));
-        return 0;
-}
-
 int planner_plan(Planner *planner, Tracked *tracked, MrFacts *facts, Desire **ret_desire,
                  Plan **ret_plan, MrError *err) {
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
@@ -108,9 +98,9 @@ int planner_plan(Planner *planner, Tracked *tracked, MrFacts *facts, Desire **re
                 .paused = planner_pause_reason(planner, tracked),
                 .unsaved = waits,
                 .grace_sec = planner->args->grace_sec,
-                .is_deleted = resource->is_deleted,
+                .is_deleted = resource->is_deleted && !(*ret_desire)->adoption,
         };
-        r = make_plan(&input, *ret_desire, ret_plan, err);
+        r = desire_plan(*ret_desire, &input, ret_plan, err);
         if (r >= 0)
                 keep_data_and_keys(planner, resource, *ret_plan);
         if (r >= 0 && !tracked->tenant && !tracked->instead && mr_environment(facts)->machines)

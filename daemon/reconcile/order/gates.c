@@ -6,6 +6,7 @@
 #include "pace.h"
 #include "reconcile/report/advice.h"
 #include "records.h"
+#include "sdk/adoption.h"
 #include "sdk/stored.h"
 #include "str.h"
 #include "unreadable.h"
@@ -155,7 +156,8 @@ bool gates_awaits_retained(const PlanInput *input, const MrNodeHealth *health) {
                !mr_manifests_find_node(input->wanted, health->node);
 }
 
-/* The wanted nodes, then the retained ones that are not ready. NULL at the end. */
+/* The wanted nodes, then the foreign ones and the retained ones that are not ready. NULL at the
+ * end. */
 static const char *next_counted(const PlanInput *input, size_t *cursor) {
         size_t n = mr_manifests_nodes(input->wanted);
 
@@ -163,7 +165,8 @@ static const char *next_counted(const PlanInput *input, size_t *cursor) {
                 return mr_manifests_node_at(input->wanted, (*cursor)++)->node;
         while (input->health && *cursor - n < input->health->n) {
                 const MrNodeHealth *health = &input->health->items[(*cursor)++ - n];
-                if (gates_awaits_retained(input, health))
+                if (gates_awaits_retained(input, health) ||
+                    mr_node_is_foreign(input->facts, health->node))
                         return health->node;
         }
         return NULL;

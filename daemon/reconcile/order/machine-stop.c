@@ -116,14 +116,15 @@ static void judge_steps(const Judge *judge, const Plan *plan) {
         for (size_t i = 0; !judge->input->paused && !judge->input->unsaved && i < plan_size(plan);
              i++) {
                 const Step *step = plan_at(plan, i);
-                if (step->verb != MR_VERB_STOP && step->verb != MR_VERB_RESTART)
+                if (step->verb != MR_VERB_STOP && step->verb != MR_VERB_RESTART &&
+                    !step->stops_node)
                         continue;
                 const MrNodeFact *fact = mr_facts_node(judge->input->facts, step->node);
                 if (!fact || mr_streq(fact->host, judge->machine) ||
                     gates_hold(judge->input, step->node) || pace_is_distant(step))
                         continue;
                 add(judge->waits, mr_strf("%s is about to %s; see 'millctl plan'", step->node,
-                                          mr_verb_name(step->verb)));
+                                          step->stops_node ? "restart" : mr_verb_name(step->verb)));
                 return;
         }
 }

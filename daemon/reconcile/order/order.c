@@ -14,7 +14,8 @@
  *    whole roll.
  * 7. A discard, a move or a rest comes before the roll; see leave.c.
  * 8. Removals come last. Data is removed only if the spec says so.
- * 9. A node on a machine that cannot be observed gets no step. */
+ * 9. A node on a machine that cannot be observed gets no step.
+ * 10. A foreign node counts for these rules, but its process and its files are left alone. */
 
 #include "order.h"
 #include "claim-fact.h"
@@ -22,6 +23,7 @@
 #include "gates.h"
 #include "pace.h"
 #include "reconcile/report/advice.h"
+#include "sdk/adoption.h"
 #include "sdk/restart.h"
 #include "str.h"
 
@@ -41,6 +43,8 @@ const char *order_restart_reason(Order *order, const MrNodeWanted *wanted) {
         const char *asked =
                 order->input->restarts ? mr_pairs_get(order->input->restarts, wanted->node) : NULL;
 
+        if (mr_node_is_foreign(order->input->facts, wanted->node))
+                return NULL;
         if (asked)
                 return mr_arena_strf(plan_arena(order->plan), "asked for: %s", asked);
         if (wanted->is_moving)
@@ -181,11 +185,18 @@ static const char *start_reason(Order *order, const MrNodeFact *fact, bool is_ou
         return "it does not run yet";
 }
 
+/* An adoption has stopped its foreign process. */
+static bool is_just_taken(const Order *order, const char *node) {
+        MrForeignFact foreign = mr_foreign_fact(order->input->facts, node);
+
+        return foreign.state == MR_FOREIGN_TAKEN && !foreign.has_own;
+}
+
 static void plan_start(Order *order, const MrNodeWanted *wanted) {
         const MrNodeFact *fact = mr_facts_node(order->input->facts, wanted->node);
         const char *hold = gates_held(order->input, order->plan, wanted->node),
                    *waits = gates_empty_start(order->input, order->plan, wanted);
-        bool is_ours = empty_has_stopped(order, wanted);
+        bool is_ours = empty_has_stopped(order, wanted) || is_just_taken(order, wanted->node);
         int64_t left = wanted->placed || is_ours ? 0 : grace_left(order, fact);
 
         const MrNodeHealth *health = gates_health(order->input, wanted->node);
@@ -381,8 +392,9 @@ static void plan_nodes(Order *order) {
 const char *order_runs_as_before(Order *order) {
         for (size_t i = 0; i < mr_manifests_nodes(order->input->wanted); i++) {
                 const MrNodeWanted *wanted = mr_manifests_node_at(order->input->wanted, i);
-                if (gates_is_up(gates_state(order->input, wanted->node)) &&
-                    order_restart_reason(order, wanted))
+                if (mr_foreign_fact(order->input->facts, wanted->node).state == MR_FOREIGN_RUNS ||
+                    (gates_is_up(gates_state(order->input, wanted->node)) &&
+                     order_restart_reason(order, wanted)))
                         return wanted->node;
         }
         return NULL;
@@ -443,6 +455,28 @@ static void plan_lack(Order *order) {
                  });
 }
 
+/* Whether the step gets a foreign node's replacement ready, and the node does not notice. */
+static bool prepares_node(const PlanInput *input, const Step *step) {
+        const MrManifest *manifest = step->manifest;
+
+        if (!manifest || step->verb == MR_VERB_REMOVE)
+                return false;
+        return manifest->carrier == MR_CARRIER_STORE ||
+               (step->verb == MR_VERB_CREATE ? manifest->is_way
+                                             : mr_claim_fact(input->facts, manifest->name).is_seen);
+}
+
+static void spare_foreign_nodes(const PlanInput *input, Plan *plan) {
+        for (size_t i = plan_size(plan); !input->is_deleted && i-- > 0;) {
+                Step *step = plan_step(plan, i);
+                if (!mr_node_is_foreign(input->facts, step->node))
+                        continue;
+                step->is_repair = false;
+                if (!prepares_node(input, step))
+                        plan_remove(plan, i);
+        }
+}
+
 int plan_make(const PlanInput *input, Plan **ret, MrError *err) {
         _cleanup_(plan_freep) Plan *plan = plan_new();
         _cleanup_(diff_freep) Diff *diff = NULL;
@@ -461,6 +495,7 @@ int plan_make(const PlanInput *input, Plan **ret, MrError *err) {
         if (what_all_lacks(&order))
                 plan_lack(&order);
         order_removals(&order);
+        spare_foreign_nodes(input, plan);
         gates_keep_held(input, plan);
         if (input->unsaved)
                 plan_hold(plan, plan_wait(plan, (Wait){WAIT_SAVE, "UnsavedRequest",

@@ -143,7 +143,7 @@ static int plan_again(const MrPlatformOps *platform, const MrTree *record, Again
                 .is_deleted = again->document->resource.is_deleted,
         };
 
-        return plan_make(&input, &again->plan, err);
+        return desire_plan(again->desire, &input, &again->plan, err);
 }
 
 static int make_again(const Registry *registry, const MrPlatformOps *platform, const MrTree *record,

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "adoption.h"
 #include "claim.h"
 #include "environment.h"
 #include "model/facts.h"
@@ -204,7 +205,9 @@ static int check_authorities(const MrResource *resource, const MrFacts *facts,
                         mr_strings_add(desire->arena, &desire->answered, MR_NEW_SECRETS);
                 return 0;
         }
-        if (!loss || resource_is_paused(resource))
+        /* An adopted cluster has data, but has had a CA only where secrets have copies. */
+        if (!loss || resource_is_paused(resource) ||
+            (mr_adoption_phase(facts) == MR_ADOPTION_MOVING && !has_copies(facts)))
                 return 0;
         const char *past = find_past(resource, facts, observed, desire);
         if (!past) {

@@ -1,6 +1,8 @@
 /* Reads what is known about a foreign cluster. */
 
+#include "model/annotations.h"
 #include "private.h"
+#include "sdk/adoption.h"
 #include "sdk/environment.h"
 
 static char *key_of(const MrResource *resource) {
@@ -61,7 +63,8 @@ bool transfer_is_reversible(const MrResource *resource) {
 }
 
 bool transfer_is_possible(const MrResource *resource, const MrFacts *facts) {
-        return mr_foreign_may_run(resource->kind) && mr_environment(facts)->foreign;
+        return mr_foreign_may_run(resource->kind) && mr_environment(facts)->foreign &&
+               !resource_is_adopting(resource) && mr_adoption_phase(facts) == MR_ADOPTION_NONE;
 }
 
 bool take_over_is_foreign(const MrResource *resource, const MrFacts *facts) {

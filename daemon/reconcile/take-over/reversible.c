@@ -20,7 +20,7 @@ static bool gets_new_key(const MrManifest *manifest, MrArena *arena) {
         return secrets_certificate(manifest, arena, &certificate, &terms) > 0 && terms.has_new_key;
 }
 
-static bool is_irreversible(const Step *step, const Desire *desire, const MrFacts *facts) {
+bool take_over_is_irreversible(const Step *step, const Desire *desire, const MrFacts *facts) {
         const MrManifest *manifest = step->manifest;
 
         if (changes_version(desire, facts, step->node))
@@ -41,7 +41,8 @@ void take_over_guard(const MrResource *resource, const MrFacts *facts, Desire *d
         if (desire->state.reason || resource->is_deleted || !transfer_is_reversible(resource))
                 return;
         for (size_t i = 0; i < plan_size(plan); i++) {
-                if (plan_at(plan, i)->waits || !is_irreversible(plan_at(plan, i), desire, facts))
+                if (plan_at(plan, i)->waits ||
+                    !take_over_is_irreversible(plan_at(plan, i), desire, facts))
                         continue;
                 mr_strings_add(desire->arena, &desire->answered, MR_REVERSIBLE_ANNOTATION);
                 return plan_hold(

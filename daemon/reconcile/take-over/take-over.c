@@ -1,7 +1,6 @@
 /* Chooses the direction, and keeps the record and the steps of both. */
 
 #include "private.h"
-#include "sdk/owner.h"
 
 /* In a record's data: the operand's record that it has displaced. */
 #define INTERRUPTED "interrupted"
@@ -83,21 +82,6 @@ void transfer_remove(Transfer *transfer, const MrManifest *found, const char *re
                  mr_tree_new_map());
 }
 
-/* Both operators read the cluster's id and versions from the status, so its fields stay. */
-static void fill_status(const Transfer *transfer) {
-        Desire *out = transfer->out;
-        _cleanup_(mr_tree_freep) MrTree *stored =
-                mr_json_parse(mr_facts_remembered(transfer->facts, out->owner));
-        MrTree *record = mr_procedure_record(&out->procedure);
-
-        for (size_t i = 0; i < mr_tree_size(stored); i++)
-                mr_tree_set(out->status, mr_tree_key(stored, i),
-                            mr_tree_copy(mr_tree_at(stored, i)));
-        mr_tree_remove(out->status, MR_PROCEDURE_KEY);
-        if (record)
-                mr_tree_set(out->status, MR_PROCEDURE_KEY, record);
-}
-
 static void plan_transfer(Transfer *transfer, const Desire *usual, const MrError *failure) {
         Desire *out = transfer->out;
 
@@ -147,11 +131,10 @@ Desire *take_over_desire(const MrResource *resource, const MrFacts *facts,
 
         if (!replaces_operands(&transfer, usual))
                 return NULL;
-        Desire *out = transfer.out = desire_new();
+        Desire *out = transfer.out = desire_new_unchanged(resource, facts);
         if (record)
                 mr_parts_own(out->parts, TAKE(record));
         transfer.foreign = foreign_fact(resource, facts, out->arena);
-        out->owner = mr_owner_key(out->arena, resource);
         out->plan = plan_new();
         out->procedure.foreign = record_of_operand(&transfer);
         out->state =
@@ -159,6 +142,6 @@ Desire *take_over_desire(const MrResource *resource, const MrFacts *facts,
                               .is_quiet = true};
         if (!resource->is_deleted)
                 plan_transfer(&transfer, usual, failure);
-        fill_status(&transfer);
+        desire_record_procedure(out);
         return out;
 }

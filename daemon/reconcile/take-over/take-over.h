@@ -14,5 +14,6 @@ bool take_over_has_secret(const MrResource *resource, const MrFacts *facts, cons
  * error, or NULL. */
 Desire *take_over_desire(const MrResource *resource, const MrFacts *facts,
                          const MrManifests *observed, Desire *usual, const MrError *failure);
+bool take_over_is_irreversible(const Step *step, const Desire *desire, const MrFacts *facts);
 /* Makes a plan with an irreversible step wait until MR_REVERSIBLE_ANNOTATION is removed. */
 void take_over_guard(const MrResource *resource, const MrFacts *facts, Desire *desire, Plan *plan);

@@ -1,0 +1,109 @@
+/* Holds every change that the other supervisor could not run with. */
+
+#include "private.h"
+#include "reconcile/entities.h"
+#include "reconcile/order/gates.h"
+#include "reconcile/take-over/take-over.h"
+#include "sdk/claim-fact.h"
+#include "sdk/environment.h"
+
+/* A node that is down tells no version, so the record has it. */
+static const char *other_version(const Adoption *adoption, MrTree *versions) {
+        const char *found = NULL;
+
+        PART_EACH (part, adoption->usual->parts, MR_PART_WORKLOAD) {
+                const char *node = part->workload.node;
+                const MrNodeFact *fact = mr_facts_node(adoption->facts, node);
+                if (fact && fact->version)
+                        mr_tree_set_string(versions, node, fact->version);
+                const char *version = mr_tree_get_string(versions, node);
+                if (!found && version && !mr_streq(version, part->workload.version))
+                        found = mr_arena_strf(adoption->out->arena,
+                                              "%s runs version %s, and the spec has %s", node,
+                                              version, part->workload.version);
+        }
+        return found;
+}
+
+static const char *other_nodes(const Adoption *adoption) {
+        const MrParts *parts = adoption->usual->parts;
+        MrArena *arena = adoption->out->arena;
+
+        for (size_t i = 0; i < adoption->nodes.n; i++)
+                if (!mr_parts_find_workload(parts, adoption->nodes.items[i]))
+                        return mr_arena_strf(arena, "the spec lacks the node %s",
+                                             adoption->nodes.items[i]);
+        /* Only in the other phases does the platform report all nodes and claims. */
+        if (adoption->out->dropped || adoption->phase == MR_ADOPTION_FINISHING || adoption->unknown)
+                return NULL;
+        PART_EACH (part, parts, MR_PART_WORKLOAD)
+                if (mr_foreign_fact(adoption->facts, part->workload.node).state == MR_FOREIGN_NONE)
+                        return mr_arena_strf(arena, "the spec adds the node %s",
+                                             part->workload.node);
+        PART_EACH (part, parts, MR_PART_VOLUME)
+                if (mr_strings_has(&adoption->nodes, part->volume.node) &&
+                    !part->volume.is_ephemeral &&
+                    !mr_claim_fact(adoption->facts, part->volume.claim).is_seen)
+                        return mr_arena_strf(arena, "the spec adds the volume %s",
+                                             part->volume.claim);
+        return NULL;
+}
+
+const char *adoption_check_spec(const Adoption *adoption, MrTree *data) {
+        const char *change = other_version(adoption, mr_tree_need_map(data, DATA_VERSIONS))
+                                     ?: other_nodes(adoption);
+
+        return change ? mr_arena_strf(adoption->out->arena,
+                                      "%s; make that change after the adoption has finished",
+                                      change)
+                      : NULL;
+}
+
+static bool grows_claim(const Adoption *adoption, const MrManifest *manifest) {
+        MrNumber size = mr_claim_fact(adoption->facts, manifest->name).size;
+
+        PART_EACH (part, adoption->usual->parts, MR_PART_VOLUME)
+                if (size.value > 0 && mr_streq(part->volume.claim, manifest->name))
+                        return part->volume.size > (uint64_t) size.value;
+        return false;
+}
+
+static bool is_frozen(const Adoption *adoption, const PlanInput *input, const Step *step) {
+        const MrManifest *manifest = step->manifest;
+
+        if (step->verb == MR_VERB_REMOVE || step->begins_anew)
+                return true;
+        /* Any stop but that for maintenance leads to the removal of data. */
+        if (step->verb == MR_VERB_STOP) {
+                const MrNodeWanted *wanted = mr_manifests_find_node(input->wanted, step->node);
+                return !wanted || !wanted->rests;
+        }
+        if (!manifest)
+                return false;
+        if (manifest->carrier == MR_CARRIER_SYSTEM)
+                return !mr_tree_get(manifest->body, ENTITY_RELOADS);
+        /* Where the other supervisor shares no secrets with us, a first CA replaces none. */
+        if (manifest->carrier == MR_CARRIER_STORE && step->verb == MR_VERB_CREATE &&
+            !mr_environment(input->facts)->stores_secrets)
+                return false;
+        return grows_claim(adoption, manifest) ||
+               take_over_is_irreversible(step, adoption->usual, input->facts);
+}
+
+void adoption_freeze(const Adoption *adoption, const PlanInput *input, Plan *plan) {
+        const char *waits = plan_wait(
+                plan, (Wait){WAIT_HOLD, "Adoption",
+                             .message = adoption->frozen ?: "the adoption must finish first"});
+
+        for (size_t i = 0; i < plan_size(plan); i++) {
+                const Step *step = plan_at(plan, i);
+                MrForeignFact foreign = mr_foreign_fact(input->facts, step->node);
+                /* A start without new files runs the node as it was. */
+                bool repairs = step->verb == MR_VERB_START && foreign.has_own,
+                     is_stranger = step->node && foreign.state == MR_FOREIGN_NONE &&
+                                   !gates_is_up(gates_state(input, step->node));
+                if ((adoption->frozen && !repairs) || is_stranger ||
+                    is_frozen(adoption, input, step))
+                        plan_hold_step(plan, i, waits);
+        }
+}

@@ -1,0 +1,6 @@
+core_sources += files(
+  'adoption.c',
+  'freeze.c',
+  'moves.c',
+  'phases.c',
+)

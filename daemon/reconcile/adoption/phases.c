@@ -1,0 +1,320 @@
+/* Derives the next phase from the user's request and from what exists, so a lost or old record
+ * does no harm. */
+
+#include "model/adoption-kind.h"
+#include "private.h"
+#include "reconcile/readiness.h"
+#include "sdk/environment.h"
+
+/* A node that is not ready after this time has failed. It was stopped gracefully, so it has no
+ * log to recover. */
+#define READY_PATIENCE_SEC 600
+/* The same for a node whose objects cannot be created. */
+#define CREATE_PATIENCE_SEC 120
+#define DATA_TAKEN "taken"
+
+static bool is_asked(const Adoption *adoption, const char *requests) {
+        return mr_matches(adoption->request, requests);
+}
+
+static const char *command(const Adoption *adoption, const char *request) {
+        const MrResource *resource = adoption->resource;
+        MrArena *arena = adoption->out->arena;
+
+        if (mr_environment(adoption->facts)->has_services)
+                return mr_arena_strf(arena, "the annotation " MR_TAKE_OVER_ANNOTATION "=%s",
+                                     request);
+        return mr_streq(resource->ns, "default")
+                       ? mr_arena_strf(arena, "'millctl adopt %s %s'", request, resource->name)
+                       : mr_arena_strf(arena, "'millctl adopt %s %s -n %s'", request,
+                                       resource->name, resource->ns);
+}
+
+/* Only the user can help. */
+#define block(adoption, reason, ...)                                                               \
+        block_with(adoption, reason, mr_arena_strf((adoption)->out->arena, __VA_ARGS__))
+
+static void block_with(Adoption *adoption, const char *reason, const char *message) {
+        Desire *out = adoption->out;
+
+        out->procedure.is_blocked = true;
+        if (out->dropped)
+                out->state = (DesireState){reason, message, .is_quiet = true};
+        mr_parts_block(out->parts, reason, "%s", message);
+}
+
+static void enter(Adoption *adoption, MrAdoptionPhase phase) {
+        MrProcedure *next = &adoption->out->procedure;
+
+        next->kind = phase == MR_ADOPTION_NONE ? NULL : &adoption_kind;
+        mr_procedure_enter(next, phase, adoption->facts);
+        mr_tree_remove(next->data, DATA_NODE);
+        mr_tree_remove(next->data, DATA_TAKEN);
+        mr_tree_remove(next->data, DATA_FAILURE);
+}
+
+static bool has_steps(const Adoption *adoption, MrAdoptionPhase phase) {
+        for (size_t i = 0; i < adoption->work->n_steps; i++)
+                if (adoption->work->steps[i].phase == phase)
+                        return true;
+        return false;
+}
+
+static void enter_when_done(Adoption *adoption, MrAdoptionPhase phase) {
+        if (!adoption->unknown && !has_steps(adoption, adoption->phase))
+                enter(adoption, phase);
+}
+
+static const char *why_halted(const Adoption *adoption) {
+        const MrStrings *problems = &adoption->work->problems;
+        _cleanup_buf_ MrBuf text = {};
+
+        if (adoption->frozen)
+                mr_buf_printf(&text, "; %s", adoption->frozen);
+        for (size_t i = 0; i < problems->n; i++)
+                mr_buf_printf(&text, "; %s", problems->items[i]);
+        if (adoption->out->procedure.request != MR_PROCEDURE_RUN)
+                mr_buf_printf(&text,
+                              "; remove the annotation " MR_PROCEDURE_ANNOTATION
+                              ", or go back with %s",
+                              command(adoption, MR_TAKE_OVER_UNDO));
+        return text.size > 0 ? mr_arena_strdup(adoption->out->arena, mr_buf_text(&text) + 2) : NULL;
+}
+
+static void begin(Adoption *adoption) {
+        if (adoption->n_returned < adoption->nodes.n)
+                enter(adoption, MR_ADOPTION_PREPARING);
+        else if (is_asked(adoption, MR_TAKE_OVER_UNDO) &&
+                 has_steps(adoption, MR_ADOPTION_RELEASING))
+                enter(adoption, MR_ADOPTION_RELEASING);
+        else if (!is_asked(adoption, MR_TAKE_OVER_START))
+                block(adoption, "NotAdopted", "millrace does not run this cluster; %s adopts it",
+                      command(adoption, MR_TAKE_OVER_START));
+        else if (!adoption->unknown && adoption->halted)
+                block(adoption, "AdoptionWaits", "the adoption does not begin: %s",
+                      adoption->halted);
+        else if (!adoption->unknown)
+                enter(adoption, MR_ADOPTION_PREPARING);
+}
+
+/* --- forward */
+
+/* Describes a node that is not ready, among those whose state began at `since` or later. */
+static const char *who_is_not_ready(const Adoption *adoption, int64_t since) {
+        for (size_t i = 0; i < adoption->nodes.n; i++) {
+                const MrNodeFact *fact = mr_facts_node(adoption->facts, adoption->nodes.items[i]);
+                const MrNodeHealth *health = desire_health_of(adoption->usual, fact->node);
+                if (fact->since >= since &&
+                    !desire_node_is_ready(adoption->usual, adoption->facts, fact->node))
+                        return mr_arena_strf(
+                                adoption->out->arena, "%s is not ready: %s", fact->node,
+                                health && health->waits ? health->waits
+                                                        : mr_node_state_name(fact->state));
+        }
+        return NULL;
+}
+
+/* For the node whose turn it is, once it is taken and until it is ready. */
+static const char *find_failure(Adoption *adoption) {
+        const MrNodeFact *fact = mr_facts_node(adoption->facts, adoption->node);
+        const MrNodeHealth *health = desire_health_of(adoption->usual, adoption->node);
+        bool has_own = mr_foreign_fact(adoption->facts, adoption->node).has_own;
+        MrTree *data = adoption->out->procedure.data;
+        int64_t now = mr_facts_now(adoption->facts), taken = mr_tree_get_int(data, DATA_TAKEN, now);
+
+        mr_tree_set_int(data, DATA_TAKEN, taken);
+        if (fact->state == MR_NODE_FAILED || (fact->restarts > 1 && fact->state != MR_NODE_RUNNING))
+                return mr_is_empty(fact->message) ? "its process keeps exiting" : fact->message;
+        if (!has_own && adoption->frozen)
+                return adoption->frozen;
+        if (now - taken < (has_own ? READY_PATIENCE_SEC : CREATE_PATIENCE_SEC))
+                return NULL;
+        if (!has_own)
+                return "its objects could not be created; see the events";
+        return mr_arena_strf(
+                adoption->out->arena, "it was not ready after %d minutes: %s",
+                READY_PATIENCE_SEC / 60,
+                (fact->state == MR_NODE_RUNNING && health ? health->waits : fact->message)
+                        ?: mr_node_state_name(fact->state));
+}
+
+/* Returns whether the node's turn has ended. */
+static bool follow_node(Adoption *adoption) {
+        MrTree *data = adoption->out->procedure.data;
+
+        if (mr_foreign_fact(adoption->facts, adoption->node).state != MR_FOREIGN_TAKEN) {
+                mr_tree_remove(data, DATA_TAKEN);
+                return !mr_strings_has(&adoption->nodes, adoption->node);
+        }
+        if (desire_node_is_ready(adoption->usual, adoption->facts, adoption->node))
+                return true;
+        const char *failure = find_failure(adoption);
+        if (failure) {
+                enter(adoption, MR_ADOPTION_FAILED);
+                mr_tree_set_string(data, DATA_NODE, adoption->node);
+                mr_tree_set_string(data, DATA_FAILURE, failure);
+        }
+        return false;
+}
+
+/* Each phase returns what it waits for, or NULL. */
+static const char *move(Adoption *adoption) {
+        const char *unready = who_is_not_ready(adoption, 0);
+
+        if (!adoption->halted && !is_asked(adoption, MR_TAKE_OVER_START "|" MR_TAKE_OVER_FINISH))
+                adoption->halted = mr_arena_strf(adoption->out->arena, "%s continues it",
+                                                 command(adoption, MR_TAKE_OVER_START));
+        if (adoption->halted)
+                block(adoption, "AdoptionWaits", "the adoption takes no further node: %s",
+                      adoption->halted);
+        if (adoption->node && !follow_node(adoption))
+                return unready;
+        if (adoption->node)
+                enter(adoption, MR_ADOPTION_MOVING);
+        /* The order depends on who leads, which only a healthy cluster tells. */
+        if (unready || adoption->halted)
+                return unready;
+        if (adoption->n_taken == adoption->nodes.n)
+                enter_when_done(adoption, MR_ADOPTION_SETTLING);
+        else
+                mr_tree_set_string(adoption->out->procedure.data, DATA_NODE,
+                                   adoption_next_node(adoption, MR_FOREIGN_RUNS));
+        return NULL;
+}
+
+static const char *await_finish(Adoption *adoption) {
+        const char *waits = adoption->frozen ?: adoption->work->finish_waits,
+                   *unready = who_is_not_ready(adoption, 0);
+
+        if (!is_asked(adoption, MR_TAKE_OVER_FINISH))
+                block(adoption, "AdoptionOpen",
+                      "millrace runs all nodes, and makes no irreversible change yet; %s ends the "
+                      "adoption, and %s goes back",
+                      command(adoption, MR_TAKE_OVER_FINISH), command(adoption, MR_TAKE_OVER_UNDO));
+        else if (waits)
+                block(adoption, "AdoptionWaits", "the adoption does not finish yet: %s", waits);
+        else if (!unready)
+                enter_when_done(adoption, MR_ADOPTION_FINISHING);
+        return unready;
+}
+
+/* --- back */
+
+static const char *await_retry(Adoption *adoption) {
+        Desire *out = adoption->out;
+        const char *failure = mr_arena_strf(
+                out->arena, "%s failed under millrace: %s", adoption->node ?: "a node",
+                mr_tree_get_string(out->procedure.data, DATA_FAILURE) ?: "");
+
+        if (mr_foreign_fact(adoption->facts, adoption->node).state == MR_FOREIGN_TAKEN)
+                return failure;
+        const char *waits =
+                mr_approval_wait(out->parts, adoption->facts,
+                                 (MrApproval){"RetryAdoption", adoption->node,
+                                              .loss = "a new attempt stops the node again"});
+        if (waits)
+                block(adoption, "AdoptionFailed",
+                      "%s. It is handed back. Correct the cause, or go back with %s; %s", failure,
+                      command(adoption, MR_TAKE_OVER_UNDO), waits);
+        else
+                enter(adoption, MR_ADOPTION_MOVING);
+        return NULL;
+}
+
+/* The cluster may be unhealthy for good, so it waits only for nodes that have just come back. */
+static const char *go_back(Adoption *adoption) {
+        int64_t began = adoption->out->procedure.since,
+                recently = mr_facts_now(adoption->facts) - READY_PATIENCE_SEC;
+        const char *unready = who_is_not_ready(adoption, began > recently ? began : recently);
+
+        if (is_asked(adoption, MR_TAKE_OVER_START))
+                enter(adoption, MR_ADOPTION_PREPARING);
+        else if (adoption->n_returned == adoption->nodes.n && !unready)
+                enter_when_done(adoption, MR_ADOPTION_RELEASING);
+        return unready;
+}
+
+/* --- all phases */
+
+/* The phase that replaces the saved one at once, or that one. */
+static MrAdoptionPhase interrupt(const Adoption *adoption) {
+        MrAdoptionPhase phase = adoption->phase;
+        bool are_all_back = adoption->n_returned == adoption->nodes.n;
+
+        if (phase == MR_ADOPTION_NONE || phase == MR_ADOPTION_FINISHING)
+                return phase;
+        if (phase == MR_ADOPTION_RELEASING)
+                return are_all_back ? phase : MR_ADOPTION_RETURNING;
+        /* The record comes from a backup, and the adoption has finished since. */
+        if (!adoption->work->is_open && !adoption->unknown && adoption->nodes.n == 0)
+                return MR_ADOPTION_NONE;
+        if (is_asked(adoption, MR_TAKE_OVER_UNDO))
+                return phase == MR_ADOPTION_PREPARING && are_all_back ? MR_ADOPTION_RELEASING
+                                                                      : MR_ADOPTION_RETURNING;
+        /* The same, and it was undone since. */
+        if (!adoption->unknown && adoption->nodes.n == 0 &&
+            has_steps(adoption, MR_ADOPTION_PREPARING))
+                return MR_ADOPTION_PREPARING;
+        if ((phase == MR_ADOPTION_SETTLING || phase == MR_ADOPTION_ADOPTED) &&
+            adoption->n_taken < adoption->nodes.n)
+                return MR_ADOPTION_MOVING;
+        return phase;
+}
+
+static const char *run_phase(Adoption *adoption) {
+        switch (adoption->phase) {
+        case MR_ADOPTION_NONE:
+                begin(adoption);
+                break;
+        case MR_ADOPTION_PREPARING:
+                enter_when_done(adoption, MR_ADOPTION_MOVING);
+                break;
+        case MR_ADOPTION_MOVING:
+                return move(adoption);
+        case MR_ADOPTION_SETTLING:
+                enter_when_done(adoption, MR_ADOPTION_ADOPTED);
+                break;
+        case MR_ADOPTION_ADOPTED:
+                return await_finish(adoption);
+        case MR_ADOPTION_FAILED:
+                return await_retry(adoption);
+        case MR_ADOPTION_RETURNING:
+                return go_back(adoption);
+        case MR_ADOPTION_FINISHING:
+        case MR_ADOPTION_RELEASING:
+                enter_when_done(adoption, MR_ADOPTION_NONE);
+        }
+        return NULL;
+}
+
+static const char *describe(const Adoption *adoption) {
+        const MrProcedure *next = &adoption->out->procedure;
+        MrAdoptionPhase phase = next->kind ? (MrAdoptionPhase) next->phase : adoption->phase;
+
+        if (phase == MR_ADOPTION_NONE || phase == MR_ADOPTION_PREPARING)
+                return "the adoption is being prepared";
+        if (phase == MR_ADOPTION_FINISHING)
+                return "the adoption is being finished";
+        if (phase == MR_ADOPTION_RELEASING)
+                return "all nodes are back, and millrace removes its objects";
+        bool returns = phase == MR_ADOPTION_RETURNING;
+        return mr_arena_strf(adoption->out->arena, "%zu of %zu nodes %s",
+                             returns ? adoption->n_returned : adoption->n_taken, adoption->nodes.n,
+                             returns ? "handed back" : "adopted");
+}
+
+void adoption_advance(Adoption *adoption) {
+        MrProcedure *next = &adoption->out->procedure;
+        MrAdoptionPhase phase = interrupt(adoption);
+        const char *waits = NULL;
+
+        next->data = next->data ?: mr_parts_own(adoption->out->parts, mr_tree_new_map());
+        adoption->frozen = adoption_check_spec(adoption, next->data);
+        adoption->halted = why_halted(adoption);
+        if (phase != adoption->phase)
+                enter(adoption, phase);
+        else
+                waits = run_phase(adoption);
+        adoption->waits = adoption->unknown ?: waits;
+        next->activity = describe(adoption);
+}

@@ -208,7 +208,7 @@ int adoption_plan(const PlanInput *input, Desire *desire, Plan **ret, MrError *e
                         plan_wait(*ret, (Wait){WAIT_HOLD, "Paused", .message = input->paused}));
         report_wait(adoption, *ret, first);
         /* Timeouts pass without an event, and no probe may be running. */
-        if (!desire->procedure.is_blocked)
+        if (!desire->procedure.is_blocked || mr_streq(adoption->request, MR_TAKE_OVER_FINISH))
                 plan_set_recheck(*ret, RECHECK_SEC);
         return 0;
 }

@@ -31,15 +31,18 @@ static const char *command(const Adoption *adoption, const char *request) {
 }
 
 /* Only the user can help. */
-#define block(adoption, reason, ...)                                                               \
-        block_with(adoption, reason, mr_arena_strf((adoption)->out->arena, __VA_ARGS__))
-
-static void block_with(Adoption *adoption, const char *reason, const char *message) {
+static void block(Adoption *adoption, const char *reason, const char *format, ...) _printf_(3, 4);
+static void block(Adoption *adoption, const char *reason, const char *format, ...) {
         Desire *out = adoption->out;
+        va_list args;
 
+        va_start(args, format);
+        _cleanup_free_ char *message = mr_vstrf(format, args);
+        va_end(args);
         out->procedure.is_blocked = true;
         if (out->dropped)
-                out->state = (DesireState){reason, message, .is_quiet = true};
+                out->state = (DesireState){reason, mr_arena_strdup(out->arena, message),
+                                           .is_quiet = true};
         mr_parts_block(out->parts, reason, "%s", message);
 }
 

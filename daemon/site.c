@@ -57,6 +57,19 @@ static int api_logs(void *userdata, const MrTree *request, MrAnswered done, void
         return ops->logs(engine_platform(site->engine), request, done, done_userdata, err);
 }
 
+static int api_inspect(void *userdata, const char *host, MrAnswered done, void *done_userdata,
+                       MrError *err) {
+        const Site *site = userdata;
+        const MrPlatformOps *ops = site->platform->platform;
+
+        if (!ops->inspect)
+                return mr_fail(err, MR_INVALID, NULL,
+                               "the platform %s has no hosts to inspect; set the annotation "
+                               "millrace.io/take-over=inspect on the Kafka",
+                               site->platform->name);
+        return ops->inspect(engine_platform(site->engine), host, done, done_userdata, err);
+}
+
 static void api_metrics(void *userdata, MrBuf *out) {
         const Site *site = userdata;
 
@@ -110,6 +123,7 @@ static const ApiOps api_ops = {
         .review = engine_review,
         .backups_changed = engine_backups_changed,
         .logs = api_logs,
+        .inspect = api_inspect,
         .health = engine_health,
         .metrics = api_metrics,
         .traffic_metrics = engine_traffic_metrics,

@@ -82,7 +82,9 @@ typedef struct ApiOps {
         /* As engine_review() and engine_backups_changed(). */
         int (*review)(Engine *engine, const MrTree *accepted, MrTree **ret, MrError *err);
         void (*backups_changed)(Engine *engine);
-        /* As `logs` of the platform. */
+        /* As `inspect` and `logs` of the platform. */
+        int (*inspect)(void *userdata, const char *host, MrAnswered done, void *done_userdata,
+                       MrError *err);
         int (*logs)(void *userdata, const MrTree *request, MrAnswered done, void *done_userdata,
                     MrError *err);
         /* Returns 0 if the daemon is alive, or an error with the reason. With `ready`, every

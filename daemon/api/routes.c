@@ -32,6 +32,7 @@ const Route api_routes[] = {
         {"POST", OWN "/previews", ROLE_EDIT, ROUTE_READS | ROUTE_FILTERS, api_handle_previews},
         {"GET", OWN "/distributions", ROLE_VIEW, 0, api_handle_distributions},
         {"GET", OWN "/fileerrors", ROLE_EDIT, 0, api_handle_file_errors},
+        {"POST", OWN "/inspections", ROLE_LOCAL, 0, api_handle_inspections},
         {"POST", OWN "/backups", ROLE_LOCAL, 0, api_handle_backups},
         {"GET POST", OWN "/reviews", ROLE_LOCAL, 0, api_handle_reviews},
         {"GET", OWN "/{ns}/{plural}/{name}/plan", ROLE_VIEW, 0, api_handle_view},

@@ -271,4 +271,8 @@ struct MrPlatformOps {
         /* May be NULL. An observation may reuse the answer of a machine that reported no change.
          * After this call, the next one asks all machines. */
         void (*refresh)(MrPlatform *platform);
+        /* May be NULL. Describes the processes that could be adopted on a machine, or for NULL on
+         * the daemon's. The answer holds secrets. `done` is called as for `logs`. */
+        int (*inspect)(MrPlatform *platform, const char *machine, MrAnswered done, void *userdata,
+                       MrError *err);
 };

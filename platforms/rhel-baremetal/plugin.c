@@ -43,6 +43,11 @@ static int rhel_logs(MrPlatform *platform, const MrTree *request, MrAnswered don
         return fleet_logs(platform->fleet, request, done, userdata, err);
 }
 
+static int rhel_inspect(MrPlatform *platform, const char *machine, MrAnswered done, void *userdata,
+                        MrError *err) {
+        return fleet_inspect(platform->fleet, machine, done, userdata, err);
+}
+
 static void rhel_inhibit(MrPlatform *platform, const char *machine, const char *why,
                          bool needs_daemon) {
         fleet_inhibit(platform->fleet, machine, why, needs_daemon);
@@ -85,6 +90,7 @@ static const MrPlatformOps rhel_ops = {
         .set_machines = rhel_set_machines,
         .inhibit = rhel_inhibit,
         .logs = rhel_logs,
+        .inspect = rhel_inspect,
         .store_copy = rhel_store_copy,
 };
 

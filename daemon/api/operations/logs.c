@@ -60,6 +60,22 @@ void api_handle_logs(Call *call) {
         answer_later(call, TAKE(stream));
 }
 
+void api_handle_inspections(Call *call) {
+        _cleanup_(http_stream_unrefp) HttpStream *stream = http_stream_new(NULL, NULL);
+        _cleanup_(mr_tree_freep) MrTree *body = NULL;
+        _cleanup_error_ MrError err = MR_ERROR_INIT;
+
+        if (call_body(call, &body) < 0)
+                return;
+        if (!call->api->ops->inspect)
+                return call_fail(call, 501, "hosts cannot be inspected here");
+        int r = call->api->ops->inspect(call->api->userdata, mr_tree_get_string(body, "host"),
+                                        page_write, stream, &err);
+        if (r < 0)
+                return call_fail_error(call, r, &err);
+        answer_later(call, TAKE(stream));
+}
+
 /* `missing` is the error for a body without a name. */
 static void run_command(Call *call, ApiCommand command, const char *missing) {
         _cleanup_(http_stream_unrefp) HttpStream *stream = http_stream_new(NULL, NULL);

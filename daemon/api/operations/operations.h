@@ -21,6 +21,8 @@ void api_handle_file_errors(Call *call);      /* lists the files of resources.d 
 /* {host, node, lines, since, after} returns one page of a node's log, or {error}. {host, node,
  * file} returns a file of the node, or their list for an empty name. */
 void api_handle_logs(Call *call);
+/* {host} returns the processes that could be adopted there, with their secrets, or {error}. */
+void api_handle_inspections(Call *call);
 /* {kind, name, token} */
 void api_handle_approvals(Call *call);
 /* {node} or {kind, name, token}, where the token may be absent. */

@@ -4,6 +4,7 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <string.h>
+#include <time.h>
 
 #include "files.h"
 #include "sdk/str.h"
@@ -109,6 +110,18 @@ static const char *read_unit(int process, MrArena *arena) {
         return unit_of_cgroup(after_prefix(lines, "0::"), arena);
 }
 
+static int64_t read_start(int process, MrArena *arena) {
+        enum { START_FIELD = 21 };
+        MrStrings fields = read_pieces(process, "stat", ' ', arena);
+        struct timespec uptime;
+        int64_t ticks;
+
+        if (fields.n <= START_FIELD || mr_parse_int(fields.items[START_FIELD], &ticks) < 0 ||
+            clock_gettime(CLOCK_BOOTTIME, &uptime) < 0)
+                return time(NULL);
+        return time(NULL) - uptime.tv_sec + ticks / sysconf(_SC_CLK_TCK);
+}
+
 const char *host_jvm_path(const HostJvm *jvm, MrArena *arena, const char *path) {
         if (path[0] == '/')
                 return path;
@@ -170,6 +183,7 @@ static bool jvm_read(const char *root, pid_t pid, const char *unit, MrArena *are
         jvm.cwd = read_link(process, "cwd", arena);
         if ((unit && !mr_streq(unit, jvm.unit)) || !jvm.cwd || !read_user(process, arena, &jvm))
                 return false;
+        jvm.since = read_start(process, arena);
         jvm.environment = read_pieces(process, "environ", '\0', arena);
         MrStrings words = read_pieces(process, "cmdline", '\0', arena);
         /* It may have become a set-id program meanwhile. */

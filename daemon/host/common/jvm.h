@@ -10,6 +10,7 @@
 
 typedef struct HostJvm {
         pid_t pid;
+        int64_t since;    /* its start, in seconds since the epoch */
         const char *unit; /* the system service that contains it, or NULL */
         uid_t uid;
         gid_t gid;

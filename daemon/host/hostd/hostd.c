@@ -15,6 +15,7 @@
 #include "config.h"
 #include "host/common/batch.h"
 #include "host/common/peers.h"
+#include "host/hostd/inspect/inspect.h"
 #include "host/hostd/observe/observe.h"
 #include "inhibit.h"
 #include "job.h"
@@ -229,27 +230,22 @@ static int call_read(Hostd *hostd, sd_bus_message *m, const char **ret_text, MrE
         return 0;
 }
 
-static int method_logs(sd_bus_message *m, void *userdata, sd_bus_error *ret_error _unused_) {
+/* Logs, Show and Inspect. */
+static int method_read(sd_bus_message *m, void *userdata, sd_bus_error *ret_error _unused_) {
         Hostd *hostd = userdata;
         _cleanup_error_ MrError err = MR_ERROR_INIT;
-        _cleanup_buf_ MrBuf page = {};
-        const char *text = "";
+        _cleanup_(mr_buf_wipe) MrBuf answer = {};
+        const char *text = "", *method = sd_bus_message_get_member(m);
 
         int r = call_read(hostd, m, &text, &err);
-        if (r >= 0)
-                r = host_logs_read(hostd->config, text, &page, &err);
-        return r < 0 ? reply_error(m, r, &err) : sd_bus_reply_method_return(m, "s", page.data);
-}
-
-static int method_show(sd_bus_message *m, void *userdata, sd_bus_error *ret_error _unused_) {
-        Hostd *hostd = userdata;
-        _cleanup_error_ MrError err = MR_ERROR_INIT;
-        _cleanup_buf_ MrBuf answer = {};
-        const char *text = "";
-
-        int r = call_read(hostd, m, &text, &err);
-        if (r >= 0)
+        if (r < 0)
+                return reply_error(m, r, &err);
+        if (mr_streq(method, "Logs"))
+                r = host_logs_read(hostd->config, text, &answer, &err);
+        else if (mr_streq(method, "Show"))
                 r = host_show(hostd->args.root, text, &answer, &err);
+        else
+                host_inspect(hostd->args.root, hostd->config, &answer);
         return r < 0 ? reply_error(m, r, &err) : sd_bus_reply_method_return(m, "s", answer.data);
 }
 
@@ -414,9 +410,11 @@ static const sd_bus_vtable hostd_vtable[] = {
         SD_BUS_METHOD_WITH_ARGS("Claim", SD_BUS_ARGS("s", brain), SD_BUS_NO_RESULT, method_claim,
                                 SD_BUS_VTABLE_UNPRIVILEGED),
         SD_BUS_METHOD_WITH_ARGS("Logs", SD_BUS_ARGS("s", request), SD_BUS_RESULT("s", page),
-                                method_logs, SD_BUS_VTABLE_UNPRIVILEGED),
+                                method_read, SD_BUS_VTABLE_UNPRIVILEGED),
         SD_BUS_METHOD_WITH_ARGS("Show", SD_BUS_ARGS("s", request), SD_BUS_RESULT("s", answer),
-                                method_show, SD_BUS_VTABLE_UNPRIVILEGED),
+                                method_read, SD_BUS_VTABLE_UNPRIVILEGED),
+        SD_BUS_METHOD_WITH_ARGS("Inspect", SD_BUS_ARGS("s", request), SD_BUS_RESULT("s", answer),
+                                method_read, SD_BUS_VTABLE_UNPRIVILEGED),
         SD_BUS_METHOD_WITH_ARGS("StoreCopy", SD_BUS_ARGS("s", part), SD_BUS_RESULT("s", answer),
                                 method_store_copy, SD_BUS_VTABLE_UNPRIVILEGED),
         SD_BUS_METHOD_WITH_ARGS("Subscribe", SD_BUS_NO_ARGS, SD_BUS_NO_RESULT, method_subscribe,

@@ -16,3 +16,4 @@ host_sources += files(
 )
 
 subdir('observe')
+subdir('inspect')

@@ -19,5 +19,7 @@ int fleet_apply(Fleet *fleet, const MrAction *actions, size_t n, MrApplied done,
 void fleet_inhibit(Fleet *fleet, const char *machine, const char *why, bool needs_daemon);
 int fleet_logs(Fleet *fleet, const MrTree *request, MrAnswered done, void *userdata,
                MrError *err) _must_check_;
+int fleet_inspect(Fleet *fleet, const char *host, MrAnswered done, void *userdata,
+                  MrError *err) _must_check_;
 int fleet_store_copy(Fleet *fleet, const char *host, const MrTree *part, MrAnswered done,
                      void *userdata, MrError *err) _must_check_;

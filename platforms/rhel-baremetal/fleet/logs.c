@@ -1,7 +1,23 @@
-/* Passes a request for a node's log or files, or a part of a copy, to its host. */
+/* Passes a request for a node's log or files, an inspection, or a part of a copy, to its host. */
 
 #include "private.h"
 #include "rhel-baremetal/names.h"
+
+static int fail_absent(const Member *member, const char *host, MrError *err) {
+        if (!member)
+                return mr_fail(err, MR_INVALID, NULL, "there is no host %s",
+                               host ?: "for this machine");
+        return mr_fail(err, MR_TRANSIENT, NULL, "host %s is not connected: %s", member->name,
+                       member->offline);
+}
+
+int fleet_inspect(Fleet *fleet, const char *host, MrAnswered done, void *userdata, MrError *err) {
+        const Member *member = fleet_member(fleet, host);
+
+        if (!member || member->offline)
+                return fail_absent(member, host, err);
+        return link_inspect(member->link, done, userdata, err);
+}
 
 int fleet_logs(Fleet *fleet, const MrTree *request, MrAnswered done, void *userdata, MrError *err) {
         static const char *const passed[] = {"lines", "since", "after", "file"};
@@ -10,11 +26,8 @@ int fleet_logs(Fleet *fleet, const MrTree *request, MrAnswered done, void *userd
         const char *host = mr_tree_get_string(request, "host");
         const Member *member = fleet_member(fleet, host);
 
-        if (!member)
-                return mr_fail(err, MR_INVALID, NULL, "there is no host %s", host);
-        if (member->offline)
-                return mr_fail(err, MR_TRANSIENT, NULL, "host %s is not connected: %s",
-                               member->name, member->offline);
+        if (!member || member->offline)
+                return fail_absent(member, host, err);
         mr_tree_set_string(call, "instance",
                            instance_name(arena, mr_tree_get_string(request, "namespace"),
                                          mr_tree_get_string(request, "node")));

@@ -57,6 +57,12 @@ int link_logs(Link *link, const MrTree *request, MrAnswered done, void *userdata
                    err);
 }
 
+int link_inspect(Link *link, MrAnswered done, void *userdata, MrError *err) {
+        _cleanup_(mr_tree_freep) MrTree *request = mr_tree_new_map();
+
+        return ask(link, "Inspect", request, done, userdata, err);
+}
+
 int link_store_copy(Link *link, const MrTree *part, MrAnswered done, void *userdata, MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *request = mr_tree_copy(part);
         MrTree *brain = NULL;

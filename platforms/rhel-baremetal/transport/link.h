@@ -42,6 +42,8 @@ void link_ping(Link *link, LinkChanged done, void *userdata);
  * callbacks, `done` is called when the link is freed too, so it must not use the link. */
 int link_logs(Link *link, const MrTree *request, MrAnswered done, void *userdata,
               MrError *err) _must_check_;
+/* Calls hostd's Inspect in the same way. */
+int link_inspect(Link *link, MrAnswered done, void *userdata, MrError *err) _must_check_;
 /* Calls hostd's StoreCopy in the same way. */
 int link_store_copy(Link *link, const MrTree *part, MrAnswered done, void *userdata,
                     MrError *err) _must_check_;

@@ -1,0 +1,4 @@
+host_sources += files(
+  'inspect.c',
+  'node-files.c',
+)

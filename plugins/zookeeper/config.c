@@ -1,9 +1,7 @@
-/* Builds a member's zoo.cfg. There is no plaintext port: every client, including brokers and local
- * users, needs TLS with a certificate of the cluster. */
+/* Builds a member's zoo.cfg. Only an adopted ensemble has a plaintext port. Otherwise every client,
+ * including brokers and local users, needs TLS with a certificate of the cluster. */
 
 #include "zookeeper.h"
-
-#include <inttypes.h>
 
 #include "claim.h"
 #include "plugins/common/nodes/cluster.h"
@@ -61,6 +59,9 @@ static const MrPair defaults[] = {
         {"syncLimit", "2"},
         {"autopurge.purgeInterval", "1"},
         {"admin.enableServer", "false"},
+};
+
+static const MrPair tls_defaults[] = {
         {"ssl.protocol", PROTOCOL},
         {"ssl.enabledProtocols", PROTOCOLS},
         {"ssl.ciphersuites", CIPHERS},
@@ -72,13 +73,8 @@ static const MrPair defaults[] = {
         {"ssl.quorum.hostnameVerification", "false"},
 };
 
-static const MrPair fixed[] = {
-        {"4lw.commands.whitelist", "ruok,srvr,mntr,isro"},
+static const MrPair tls_fixed[] = {
         {"authProvider.x509", "org.apache.zookeeper.server.auth.X509AuthenticationProvider"},
-        {"dataDir", "@{dir:data}/data"},
-        {"quorumListenOnAllIPs", "true"},
-        /* Reconfiguration would write to the read-only configuration directory. */
-        {"reconfigEnabled", "false"},
         {"secureClientPort", "@{bind:" ZOOKEEPER_CLIENTS "}"},
         {"serverCnxnFactory", "org.apache.zookeeper.server.NettyServerCnxnFactory"},
         {"ssl.clientAuth", "need"},
@@ -89,8 +85,6 @@ static const MrPair fixed[] = {
         {"ssl.quorum.trustStore.type", "PEM"},
         {"ssl.trustStore.location", "@{file:cluster-ca.crt}"},
         {"ssl.trustStore.type", "PEM"},
-        {"sslQuorum", "true"},
-        {"standaloneEnabled", "false"},
 };
 
 static bool is_forbidden(const char *key) {
@@ -123,13 +117,52 @@ static void add_members(const Ensemble *ensemble, int64_t reader, MrPairs *ret) 
         for (int64_t i = 0; i < ensemble->listed || i <= reader; i++) {
                 bool observes = ensemble->last_observes && i == ensemble->n - 1;
                 const char *node = ensemble_node(ensemble, i);
+                const char *server =
+                        ensemble_inherited_server(ensemble, i)
+                                ?: mr_arena_strf(ensemble->arena,
+                                                 "@{addr:%s}:@{port:%s/" ZOOKEEPER_CLUSTERING
+                                                 "}:@{port:%s/" ZOOKEEPER_ELECTION "}",
+                                                 node, node, node);
                 mr_pairs_set(ensemble->arena, ret,
-                             mr_arena_strf(ensemble->arena, "server.%" PRId64, i + 1),
-                             mr_arena_strf(ensemble->arena,
-                                           "@{addr:%s}:@{port:%s/" ZOOKEEPER_CLUSTERING
-                                           "}:@{port:%s/" ZOOKEEPER_ELECTION "}%s",
-                                           node, node, node, observes ? ENSEMBLE_OBSERVER : ""));
+                             mr_arena_strf(ensemble->arena, "server.%s", ensemble_id(ensemble, i)),
+                             mr_arena_strf(ensemble->arena, "%s%s", server,
+                                           observes ? ENSEMBLE_OBSERVER : ""));
         }
+        mr_pairs_set(ensemble->arena, ret, "standaloneEnabled", "false");
+        if (!ensemble_inherited_server(ensemble, reader))
+                mr_pairs_set(ensemble->arena, ret, "quorumListenOnAllIPs", "true");
+}
+
+static void add_all(const Ensemble *ensemble, const MrPair *pairs, size_t n, MrPairs *ret) {
+        for (size_t i = 0; i < n; i++)
+                mr_pairs_set(ensemble->arena, ret, pairs[i].key, pairs[i].value);
+}
+
+/* ZooKeeper refuses an address without its port. */
+static void add_inherited(const Ensemble *ensemble, const MrPairs *config, MrParts *parts,
+                          MrPairs *ret) {
+        MR_EACH (pair, *config)
+                if (ensemble->tls.stage < ENSEMBLE_ONLY_TLS ||
+                    !mr_streq(pair->key, "clientPortAddress"))
+                        mr_pairs_set(ensemble->arena, ret, mr_parts_literal(parts, pair->key),
+                                     mr_parts_literal(parts, pair->value));
+}
+
+static void add_transport(const Ensemble *ensemble, int64_t i, MrPairs *ret) {
+        MrArena *arena = ensemble->arena;
+        const char *keystore = mr_arena_strf(arena, "@{file:%s.pem}", ensemble_node(ensemble, i));
+        EnsembleStage stage = ensemble->tls.stage;
+
+        if (stage < ENSEMBLE_ONLY_TLS)
+                mr_pairs_set(arena, ret, "clientPort", "@{bind:" ZOOKEEPER_PLAIN "}");
+        if (stage == ENSEMBLE_PLAIN)
+                return;
+        add_all(ensemble, tls_fixed, MR_ELEMENTS(tls_fixed), ret);
+        mr_pairs_set(arena, ret, "ssl.keyStore.location", keystore);
+        mr_pairs_set(arena, ret, "ssl.quorum.keyStore.location", keystore);
+        mr_pairs_set(arena, ret, "sslQuorum", stage >= ENSEMBLE_SENDS_TLS ? "true" : "false");
+        if (stage < ENSEMBLE_ONLY_TLS)
+                mr_pairs_set(arena, ret, "portUnification", "true");
 }
 
 /* --- members that begin without data */
@@ -246,19 +279,29 @@ void zookeeper_guard_start(const Ensemble *ensemble, int64_t i, MrParts *parts) 
 }
 
 MrPairs zookeeper_config(const Ensemble *ensemble, int64_t i, MrParts *parts) {
-        const char *keystore =
-                mr_arena_strf(ensemble->arena, "@{file:%s.pem}", ensemble_node(ensemble, i));
+        const InheritedMember *member = ensemble_inherited(ensemble, i);
         MrPairs config = {};
 
-        for (size_t k = 0; k < MR_ELEMENTS(defaults); k++)
-                mr_pairs_set(ensemble->arena, &config, defaults[k].key, defaults[k].value);
+        add_all(ensemble, defaults, MR_ELEMENTS(defaults), &config);
+        if (ensemble->tls.stage > ENSEMBLE_PLAIN)
+                add_all(ensemble, tls_defaults, MR_ELEMENTS(tls_defaults), &config);
+        if (ensemble->tls.stage == ENSEMBLE_ONLY_TLS)
+                mr_pairs_set(ensemble->arena, &config, "4lw.commands.whitelist",
+                             "ruok,srvr,mntr,isro");
+        add_inherited(ensemble, &ensemble->inherited.config, parts, &config);
         add_user_config(ensemble, i, parts, &config);
-        for (size_t k = 0; k < MR_ELEMENTS(fixed); k++)
-                mr_pairs_set(ensemble->arena, &config, fixed[k].key, fixed[k].value);
-        mr_pairs_set(ensemble->arena, &config, "ssl.keyStore.location", keystore);
-        mr_pairs_set(ensemble->arena, &config, "ssl.quorum.keyStore.location", keystore);
+        if (member)
+                add_inherited(ensemble, &member->config, parts, &config);
+        add_transport(ensemble, i, &config);
+        /* Reconfiguration would write to the read-only configuration directory. */
+        mr_pairs_set(ensemble->arena, &config, "reconfigEnabled", "false");
+        mr_pairs_set(ensemble->arena, &config, "dataDir", ensemble_data_dir(ensemble, i));
+        if (ensemble_has_log_dir(ensemble, i))
+                mr_pairs_set(ensemble->arena, &config, "dataLogDir",
+                             "@{dir:" ZOOKEEPER_LOG_VOLUME "}");
         if (waits_for_leader(ensemble, i))
                 mr_pairs_set(ensemble->arena, &config, AUTOCREATE, "false");
-        add_members(ensemble, i, &config);
+        if (!ensemble_is_standalone(ensemble))
+                add_members(ensemble, i, &config);
         return config;
 }

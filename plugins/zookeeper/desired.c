@@ -21,6 +21,8 @@ Ensemble ensemble_of(const MrResource *resource, const ZooKeeperSpec *spec, cons
         Ensemble ensemble = {.resource = resource, .spec = spec, .facts = facts, .arena = arena};
 
         ensemble.view = members_read(mr_facts_view(facts, MEMBERS_PROBE), arena);
+        ensemble.inherited = inherited_ensemble(resource, arena);
+        ensemble.tls = ensemble_tls(resource, facts, arena);
         ensemble_settle(&ensemble);
         return ensemble;
 }
@@ -66,14 +68,16 @@ static void add_volume(const Ensemble *ensemble, int64_t i, const char *cluster_
         volume.quorum = "zookeeper";
         volume.node_id = i;
         volume.marker = "data/myid";
-        mr_strings_add(ensemble->arena, &volume.marker_lines,
-                       mr_arena_strf(ensemble->arena, "%" PRId64, i + 1));
+        mr_strings_add(ensemble->arena, &volume.marker_lines, ensemble_id(ensemble, i));
         volume.may_be_empty =
                 volume.is_ephemeral && ensemble_majority_without(ensemble, volume.node);
         /* No member counts the vote of one that joins, whatever an earlier one of its name held. */
         volume.may_be_empty |= i == ensemble->listed && i < ensemble->plan.asked &&
                                !mr_claim_fact(ensemble->facts, volume.claim).is_seen;
-        mr_parts_add(parts, (MrPart){.kind = MR_PART_VOLUME, .volume = volume});
+        if (ensemble_inherited(ensemble, i))
+                ensemble_add_inherited(ensemble, i, volume, parts);
+        else
+                mr_parts_add(parts, (MrPart){.kind = MR_PART_VOLUME, .volume = volume});
 }
 
 static void add_file(const char *node, const char *name, const char *content, MrFileEffect effect,
@@ -146,6 +150,8 @@ static void add_files(const Ensemble *ensemble, const char *node, const MrPairs 
          */
         add_file(node, "zoo.cfg", properties_text(arena, config), MR_EFFECT_NONE, parts);
         add_file(node, log->name, log->content, MR_EFFECT_NONE, parts);
+        if (ensemble->tls.stage == ENSEMBLE_PLAIN)
+                return;
         /* New certificates need a restart. Kafka 3.8 and 3.9 bundle ZooKeeper 3.8.4, which can
          * reload them for quorum links but not for clients (client.certReload came in 3.8.5). */
         add_own_file(ensemble, node, parts);
@@ -154,30 +160,37 @@ static void add_files(const Ensemble *ensemble, const char *node, const MrPairs 
                  MR_EFFECT_RESTART, parts);
 }
 
-static void add_endpoints(const Ensemble *ensemble, const char *node, MrParts *parts) {
-        static const struct {
-                const char *name;
-                int64_t port;
-                bool is_ready_check;
-        } ports[] = {{ZOOKEEPER_CLIENTS, 2181, true},
-                     {ZOOKEEPER_CLUSTERING, 2888, false},
-                     {ZOOKEEPER_ELECTION, 3888, false}};
+static void add_endpoint(const Ensemble *ensemble, int64_t i, MrEndpoint endpoint, MrParts *parts) {
+        endpoint.node = ensemble_node(ensemble, i);
+        endpoint.group = mr_arena_strf(ensemble->arena, "%s-zookeeper", ensemble->resource->name);
+        mr_parts_add(parts, (MrPart){.kind = MR_PART_ENDPOINT, .endpoint = endpoint});
+}
 
-        for (size_t i = 0; i < MR_ELEMENTS(ports); i++)
-                mr_parts_add(parts,
-                             (MrPart){
-                                     .kind = MR_PART_ENDPOINT,
-                                     .endpoint =
-                                             {
-                                                     .node = node,
-                                                     .name = ports[i].name,
-                                                     .group = mr_arena_strf(
-                                                             ensemble->arena, "%s-zookeeper",
-                                                             ensemble->resource->name),
-                                                     .port = ports[i].port,
-                                                     .is_ready_check = ports[i].is_ready_check,
-                                             },
-                             });
+static void add_endpoints(const Ensemble *ensemble, int64_t i, MrParts *parts) {
+        static const char *const names[] = {ZOOKEEPER_CLUSTERING, ZOOKEEPER_ELECTION};
+        const InheritedMember *member = ensemble_inherited(ensemble, i);
+        const char *server = ensemble_inherited_server(ensemble, i);
+        int64_t ports[] = {2888, 3888};
+
+        if (ensemble->tls.stage < ENSEMBLE_ONLY_TLS)
+                add_endpoint(ensemble, i,
+                             (MrEndpoint){.name = ZOOKEEPER_PLAIN,
+                                          .port = member ? member->client_port : 2181,
+                                          .is_fixed = member,
+                                          .is_ready_check = true},
+                             parts);
+        if (ensemble->tls.stage > ENSEMBLE_PLAIN)
+                add_endpoint(ensemble, i,
+                             (MrEndpoint){.name = ZOOKEEPER_CLIENTS,
+                                          .port = ensemble->inherited.tls_port ?: 2181,
+                                          .is_ready_check = true},
+                             parts);
+        if (server)
+                inherited_server_ports(server, ports);
+        for (size_t k = 0; k < MR_ELEMENTS(names) && !ensemble_is_standalone(ensemble); k++)
+                add_endpoint(ensemble, i,
+                             (MrEndpoint){.name = names[k], .port = ports[k], .is_fixed = server},
+                             parts);
 }
 
 static const char *jmx_secret(const Ensemble *ensemble) {
@@ -225,9 +238,15 @@ static void add_workload(const Ensemble *ensemble, int64_t i, const KafkaVersion
         if (ensemble->last_resigns && i == ensemble->n - 1)
                 mr_pairs_set(arena, &workload.settings, ZOOKEEPER_LEAVING, "true");
         mr_strings_add(arena, &workload.arguments, "@{file:zoo.cfg}");
-        mr_strings_add(arena, &workload.directories, "@{dir:data}/data");
-        mr_pairs_set(arena, &workload.contents, "@{dir:data}/data/myid",
-                     mr_arena_strf(arena, "%" PRId64, i + 1));
+        if (ensemble_inherited(ensemble, i))
+                mr_pairs_set(arena, &workload.settings, ZOOKEEPER_INHERITED,
+                             ensemble_origin_text(ensemble, i));
+        else
+                mr_strings_add(arena, &workload.directories, ensemble_data_dir(ensemble, i));
+        if (!ensemble_is_standalone(ensemble))
+                mr_pairs_set(arena, &workload.contents,
+                             mr_arena_strf(arena, "%s/myid", ensemble_data_dir(ensemble, i)),
+                             ensemble_id(ensemble, i));
         java_apply(parts, ensemble->spec->jvm, ensemble->spec->resources, &heap, &workload);
         java_apply_variables(parts, ensemble->facts, ensemble->spec->jvm,
                              mr_tree_find(ensemble->resource->tree,
@@ -265,6 +284,8 @@ int zookeeper_desire(const MrResource *resource, const void *spec, const MrFacts
                 return -EINVAL;
         int r = cluster_identity(resource, facts, true, ensemble.arena, id, err);
         if (r >= 0)
+                r = ensemble_check_inherited(&ensemble, err);
+        if (r >= 0)
                 r = make_log_file(&ensemble, parts, &log, err);
         if (r >= 0)
                 r = prepare_metrics(&ensemble, version, parts, &metrics, err);
@@ -280,7 +301,7 @@ int zookeeper_desire(const MrResource *resource, const void *spec, const MrFacts
                 zookeeper_guard_start(&ensemble, i, parts);
                 add_certificate(&ensemble, node, parts);
                 add_volume(&ensemble, i, cluster_id, parts);
-                add_endpoints(&ensemble, node, parts);
+                add_endpoints(&ensemble, i, parts);
                 add_files(&ensemble, node, &config, &log, parts);
                 add_workload(&ensemble, i, version, &config, &log, metrics, parts);
         }

@@ -24,9 +24,12 @@ static bool has_ended(const Ensemble *ensemble, const char *node) {
 static const char *former_of(const Ensemble *ensemble, int64_t i) {
         const char *node = ensemble_node(ensemble, i);
         const MrNodeFact *fact = mr_facts_node(ensemble->facts, node);
-        const char *key = mr_arena_strf(ensemble->arena, "server.%lld", (long long) i + 1);
+        const char *key = mr_arena_strf(ensemble->arena, "server.%s", ensemble_id(ensemble, i));
         const char *line = fact ? mr_tree_get_string(fact->settings, key) : NULL;
 
+        /* An inherited line may have any name of the host. */
+        if (ensemble_inherited_server(ensemble, i))
+                return NULL;
         return former_address(ensemble->arena, ensemble->facts, node, line,
                               line && mr_ends_with(line, ENSEMBLE_OBSERVER) ? 3 : 2);
 }
@@ -177,6 +180,10 @@ void zookeeper_probes(const Ensemble *ensemble, MrProbes *ret) {
                 .authority_key = CLUSTER_TRUST_KEY,
         };
 
+        if (!ensemble->tls.for_probes)
+                probe = (MrProbe){.name = probe.name,
+                                  .protocol = probe.protocol,
+                                  .endpoint = ZOOKEEPER_PLAIN};
         for (int64_t i = 0; i < ensemble->n; i++) {
                 mr_strings_add(arena, &probe.nodes, ensemble_node(ensemble, i));
                 former_add_to_probe(arena, ensemble_node(ensemble, i), former_of(ensemble, i),
@@ -184,7 +191,7 @@ void zookeeper_probes(const Ensemble *ensemble, MrProbes *ret) {
         }
         ret->items = mr_arena_new_array(arena, MrProbe, 2);
         ret->items[ret->n++] = probe;
-        if (is_anybody_late(ensemble)) {
+        if (ensemble->tls.for_probes && is_anybody_late(ensemble)) {
                 MrProbe shown = {.name = "tls", .protocol = "tls"};
                 for (size_t i = 0; i < probe.nodes.n; i++)
                         mr_strings_add(arena, &shown.endpoints,

@@ -2,6 +2,7 @@ zookeeper_sources += files(
   'config.c',
   'desired.c',
   'health.c',
+  'inherited.c',
   'objects.c',
   'plugin.c',
   'scaling.c',

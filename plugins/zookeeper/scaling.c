@@ -217,6 +217,7 @@ static const char *const holds[] = {
                                "a restart; set replicas back",
         [ENSEMBLE_PAUSED] = "the change is paused; remove the annotation " MR_PROCEDURE_ANNOTATION,
         [ENSEMBLE_MIGRATES] = "the cluster is migrating to KRaft; set replicas back",
+        [ENSEMBLE_IN_ADOPTION] = "the cluster is being adopted; finish that, or set replicas back",
 };
 
 void ensemble_report_size(const Ensemble *ensemble, MrDesired *out) {

@@ -8,15 +8,19 @@
 #include "plugins/common/java/jmx.h"
 #include "plugins/common/java/logging.h"
 #include "plugins/common/java/metrics.h"
+#include "plugins/common/nodes/ensemble-tls.h"
 #include "plugins/common/nodes/ensemble.h"
+#include "plugins/common/nodes/inherited-ensemble.h"
 #include "plugins/common/nodes/members.h"
 #include "plugins/common/nodes/storage.h"
 
-#define ZOOKEEPER_CLIENTS "tcp-clients"
 #define ZOOKEEPER_CLUSTERING "tcp-clustering"
 #define ZOOKEEPER_ELECTION "tcp-election"
 /* A setting that only causes a restart, so that a leaving leader hands over. */
 #define ZOOKEEPER_LEAVING "leaving"
+/* A setting that records ensemble_origin_text(). */
+#define ZOOKEEPER_INHERITED "inherited"
+#define ZOOKEEPER_LOG_VOLUME "data-1"
 
 typedef struct ZooKeeperSpec {
         int64_t replicas;
@@ -38,6 +42,8 @@ typedef struct Ensemble {
         const MrFacts *facts;
         MrArena *arena;
         EnsembleView view;
+        InheritedEnsemble inherited;
+        EnsembleTls tls;
         EnsemblePlan plan;
         int64_t n;      /* members */
         int64_t listed; /* servers in a list; a member beyond them lists itself too */
@@ -64,6 +70,21 @@ bool ensemble_serves(const Ensemble *ensemble, const char *node);
 MrPairs zookeeper_config(const Ensemble *ensemble, int64_t i, MrParts *parts);
 /* Keeps an emptied member that has to vote down until every survivor runs. */
 void zookeeper_guard_start(const Ensemble *ensemble, int64_t i, MrParts *parts);
+
+/* inherited.c. The first three return NULL for a member that millrace has made. */
+const InheritedMember *ensemble_inherited(const Ensemble *ensemble, int64_t i);
+const char *ensemble_inherited_server(const Ensemble *ensemble, int64_t i);
+/* What must not change in its entry. */
+const char *ensemble_origin_text(const Ensemble *ensemble, int64_t i);
+/* Its myid. New members count on from the highest inherited one. */
+const char *ensemble_id(const Ensemble *ensemble, int64_t i);
+const char *ensemble_data_dir(const Ensemble *ensemble, int64_t i);
+bool ensemble_has_log_dir(const Ensemble *ensemble, int64_t i);
+/* A server that was adopted standalone stays so until the ensemble is to grow. */
+bool ensemble_is_standalone(const Ensemble *ensemble);
+int ensemble_check_inherited(const Ensemble *ensemble, MrError *err) _must_check_;
+/* Adds an adopted member's origin and volumes, given the volume that a new member would have. */
+void ensemble_add_inherited(const Ensemble *ensemble, int64_t i, MrVolume volume, MrParts *parts);
 
 /* scaling.c: sets `plan` and the fields after it. */
 void ensemble_settle(Ensemble *ensemble);

@@ -1,8 +1,7 @@
 #pragma once
 
-/* Sends ZooKeeper's four-letter words over its TLS client port. This is the only way to query a
- * member's state without a session or a plaintext port. The member closes the connection after it
- * answers. */
+/* Sends ZooKeeper's four-letter words to its client port, which needs no session. The member closes
+ * the connection after it answers. */
 
 #include "io/net/stream.h"
 #include "sdk/tree.h"
@@ -22,7 +21,8 @@ typedef struct FourLetterView FourLetterView;
  * FourLetterView. */
 typedef void (*FourLetterSeen)(void *userdata, MrTree *take_view);
 
-/* Queries all members in parallel, each for at most `timeout_usec`. Copies its arguments. */
+/* Queries all members in parallel, each for at most `timeout_usec`. Copies its arguments. `tls` may
+ * be NULL. */
 int four_letter_view_new(sd_event *event, const FourLetterMember *members, size_t n, TlsClient *tls,
                          uint64_t timeout_usec, FourLetterSeen seen, void *userdata,
                          FourLetterView **ret, MrError *err) _must_check_;

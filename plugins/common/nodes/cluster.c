@@ -7,6 +7,7 @@
 
 #include "claim-fact.h"
 #include "holders.h"
+#include "inherited-ensemble.h"
 #include "owner.h"
 #include "plugins/common/cron.h"
 #include "pools.h"
@@ -26,7 +27,8 @@ const char *cluster_key(MrArena *arena, const MrResource *resource) {
 bool cluster_has_zookeeper(const MrResource *resource) {
         const MrTree *section = mr_tree_find(resource->tree, "spec.zookeeper", false);
 
-        return section && mr_tree_type(section) == MR_TREE_MAP &&
+        return ((section && mr_tree_type(section) == MR_TREE_MAP) ||
+                inherited_ensemble_is_external(resource)) &&
                !mr_streq(mr_pairs_get(&resource->annotations, KRAFT_ANNOTATION), "enabled");
 }
 

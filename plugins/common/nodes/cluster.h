@@ -16,8 +16,8 @@
 
 /* "Kafka/default/my-cluster", the owner that is written on storage. */
 const char *cluster_key(MrArena *arena, const MrResource *resource);
-/* Whether the cluster uses ZooKeeper: it has spec.zookeeper, and the KRaft annotation does not mark
- * that section as left over from a migration. */
+/* Whether the cluster uses ZooKeeper: it has spec.zookeeper or an external ensemble, and the KRaft
+ * annotation does not mark that section as left over from a migration. */
 bool cluster_has_zookeeper(const MrResource *resource);
 /* Returns the cluster id from the existing claims, or derives it from the resource's uid. Fails if
  * two claims disagree, except for a deleted resource: its storage must not block the deletion. With

@@ -6,8 +6,10 @@
 #include <string.h>
 
 #include "claim.h"
+#include "inherited-ensemble.h"
 #include "migration.h"
 #include "procedure.h"
+#include "sdk/adoption.h"
 #include "sdk/stored.h"
 #include "str.h"
 
@@ -16,7 +18,7 @@
 typedef struct Census {
         int64_t first, shortest, longest; /* of the server lists; 0 if there is none */
         int64_t made;                     /* the highest ordinal plus one */
-        bool is_any_unknown;
+        bool is_any_unknown, is_any_foreign;
 } Census;
 
 static int64_t least(int64_t a, int64_t b) {
@@ -68,11 +70,15 @@ static Census take_census(const MrResource *resource, const MrFacts *facts) {
 
         for (size_t cursor = 0; (fact = mr_facts_next_node(facts, resource->name, &cursor));) {
                 int64_t i = ensemble_ordinal(resource, fact);
-                if (i < 0 || !ensemble_is_made(fact))
+                bool is_foreign = mr_foreign_fact(facts, fact->node).state != MR_FOREIGN_NONE;
+                if (i < 0 || !(is_foreign || ensemble_is_made(fact)))
                         continue;
+                census.is_any_foreign |= mr_node_is_foreign(facts, fact->node);
                 census.made = greatest(census.made, i + 1);
                 census.is_any_unknown |= fact->state == MR_NODE_UNKNOWN;
-                count_list(&census, fact->applied);
+                /* A standalone server counts as a list of one only after it has restarted. */
+                if (!mr_tree_get(fact->settings, "dataDir") || ensemble_listed(fact->settings) > 0)
+                        count_list(&census, fact->applied);
                 count_list(&census, fact->settings);
         }
         return census;
@@ -134,8 +140,18 @@ EnsemblePlan ensemble_plan(const MrResource *resource, const MrFacts *facts) {
         Census census = take_census(resource, facts);
         int64_t spread = greatest(census.longest, census.made) - census.shortest;
 
+        /* A foreign member shows no list, and its list cannot change. */
+        if (plan.asked > 0 &&
+            (census.is_any_foreign || mr_adoption_phase(facts) != MR_ADOPTION_NONE)) {
+                plan.size = (int64_t) inherited_ensemble_size(resource) ?: greatest(census.longest, census.made) ?: plan.asked;
+                plan.sizes[0] = plan.sizes[1] = plan.size;
+                plan.hold = ENSEMBLE_IN_ADOPTION;
+                return plan;
+        }
         plan.is_between = census.first > 0 && spread == 1;
         plan.size = plan.is_between ? census.shortest : census.first;
+        if (plan.size == 0 && census.made == 1 && inherited_ensemble_size(resource) == 1)
+                plan.size = 1;
         if (plan.size == 0)
                 plan.size = size_by_claims(resource, facts, census, plan.asked);
         if (plan.asked == 0 || (census.made == 0 && plan.size == plan.asked))

@@ -16,6 +16,7 @@ typedef enum EnsembleHold {
         ENSEMBLE_EPHEMERAL,
         ENSEMBLE_PAUSED,
         ENSEMBLE_MIGRATES,
+        ENSEMBLE_IN_ADOPTION,
 } EnsembleHold;
 
 typedef struct EnsemblePlan {

@@ -18,4 +18,5 @@ kafka_sources += files(
   'retention.c',
   'settings.c',
   'tiered.c',
+  'zookeeper-link.c',
 )

@@ -9,7 +9,6 @@
 #include "metrics.h"
 #include "options.h"
 #include "plugins/common/java/properties.h"
-#include "plugins/common/nodes/ensemble.h"
 #include "plugins/kafka/cluster/dynamic.h"
 #include "plugins/kafka/health/look.h"
 #include "plugins/kafka/listeners/listener.h"
@@ -18,6 +17,7 @@
 #include "quotas.h"
 #include "readers.h"
 #include "tiered.h"
+#include "zookeeper-link.h"
 
 typedef struct Writer {
         const KafkaCluster *cluster;
@@ -269,27 +269,6 @@ static void set_kraft(Writer *writer) {
         set_quorum(writer);
 }
 
-/* A broker keeps its list while the ensemble changes its size, so that it restarts only once. */
-static const char *zookeeper_connect(const KafkaCluster *cluster, const KafkaNode *node) {
-        const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
-        const char *told =
-                fact ? mr_tree_get_string(mr_node_told(fact), "zookeeper.connect") : NULL;
-
-        if (told && ensemble_plan(cluster->resource, cluster->facts).is_changing)
-                return mr_arena_strdup(cluster->arena, told);
-        int64_t n = ensemble_members(cluster->resource, cluster->facts);
-        const char *list = NULL;
-
-        for (int64_t i = 0; i < n; i++)
-                list = append(cluster->arena, list,
-                              mr_arena_strf(cluster->arena,
-                                            "@{addr:%s-zookeeper-%" PRId64
-                                            "}:@{port:%s-zookeeper-%" PRId64 "/tcp-clients}",
-                                            cluster->resource->name, i, cluster->resource->name,
-                                            i));
-        return list;
-}
-
 /* Kafka reserves ids above reserved.broker.max.id for generated ids. A broker configured with one
  * does not start. */
 static void set_reserved_ids(Writer *writer) {
@@ -309,16 +288,7 @@ static void set_zookeeper(Writer *writer) {
                     mr_arena_strf(cluster->arena, "%" PRId64, writer->node->id));
                 set_reserved_ids(writer);
         }
-        set(writer, "zookeeper.connect", zookeeper_connect(cluster, writer->node));
-        set(writer, "zookeeper.clientCnxnSocket", "org.apache.zookeeper.ClientCnxnSocketNetty");
-        set(writer, "zookeeper.ssl.client.enable", "true");
-        set(writer, "zookeeper.ssl.enabled.protocols", "TLSv1.3,TLSv1.2");
-        set(writer, "zookeeper.ssl.protocol", "TLSv1.3");
-        set(writer, "zookeeper.ssl.keystore.type", "PEM");
-        set(writer, "zookeeper.ssl.keystore.location",
-            mr_arena_strf(cluster->arena, "@{file:%s.pem}", writer->node->name));
-        set(writer, "zookeeper.ssl.truststore.type", "PEM");
-        set(writer, "zookeeper.ssl.truststore.location", "@{file:cluster-ca.crt}");
+        zookeeper_link_add_options(cluster, writer->node, &writer->pairs);
         if (writer->node->is_broker)
                 set(writer, "inter.broker.protocol.version", cluster->protocol);
         if (writer->node->mode == MODE_BOTH)

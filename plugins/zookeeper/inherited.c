@@ -1,0 +1,112 @@
+/* What an adopted member keeps: its id, directories and mode. */
+
+#include "zookeeper.h"
+
+#include <inttypes.h>
+
+#include "sdk/adoption.h"
+#include "str.h"
+
+/* ZooKeeper makes it in dataDir and in dataLogDir. */
+#define DATA_MARKER "version-2"
+
+const InheritedMember *ensemble_inherited(const Ensemble *ensemble, int64_t i) {
+        return (size_t) i < ensemble->inherited.members.n ? &ensemble->inherited.members.items[i]
+                                                          : NULL;
+}
+
+const char *ensemble_id(const Ensemble *ensemble, int64_t i) {
+        const InheritedMember *own = ensemble_inherited(ensemble, i);
+        int64_t highest = 0;
+
+        MR_EACH (member, ensemble->inherited.members)
+                highest = member->id > highest ? member->id : highest;
+        return mr_arena_strf(ensemble->arena, "%" PRId64,
+                             own ? own->id
+                                 : highest + 1 + i - (int64_t) ensemble->inherited.members.n);
+}
+
+const char *ensemble_inherited_server(const Ensemble *ensemble, int64_t i) {
+        const InheritedMember *member = ensemble_inherited(ensemble, i);
+
+        return member ? member->server : NULL;
+}
+
+const char *ensemble_data_dir(const Ensemble *ensemble, int64_t i) {
+        return ensemble_inherited(ensemble, i) ? "@{dir:data}" : "@{dir:data}/data";
+}
+
+bool ensemble_has_log_dir(const Ensemble *ensemble, int64_t i) {
+        const InheritedMember *member = ensemble_inherited(ensemble, i);
+
+        return member && member->data_log_dir && !mr_streq(member->data_log_dir, member->data_dir);
+}
+
+static const MrTree *told_to(const Ensemble *ensemble, int64_t i) {
+        const MrNodeFact *fact = mr_facts_node(ensemble->facts, ensemble_node(ensemble, i));
+
+        return fact ? mr_node_told(fact) : NULL;
+}
+
+bool ensemble_is_standalone(const Ensemble *ensemble) {
+        return ensemble_inherited(ensemble, 0) && !ensemble_inherited_server(ensemble, 0) &&
+               ensemble->n == 1 && ensemble_listed(told_to(ensemble, 0)) == 0 &&
+               (ensemble->plan.asked == 1 || ensemble->plan.hold != ENSEMBLE_FREE);
+}
+
+const char *ensemble_origin_text(const Ensemble *ensemble, int64_t i) {
+        const InheritedMember *member = ensemble_inherited(ensemble, i);
+
+        if (!member)
+                return NULL;
+        return mr_arena_strf(ensemble->arena, "id %" PRId64 " with %s dataLogDir", member->id,
+                             ensemble_has_log_dir(ensemble, i) ? "a" : "no");
+}
+
+/* A member under another id would vote twice, and one without its log would lose transactions. */
+int ensemble_check_inherited(const Ensemble *ensemble, MrError *err) {
+        if (ensemble->resource->is_deleted)
+                return 0;
+        if (inherited_ensemble_is_external(ensemble->resource))
+                return mr_fail(err, MR_INVALID, INHERITED_ENSEMBLE,
+                               "spec.zookeeper would start an empty ensemble; list the members "
+                               "here, or remove spec.zookeeper");
+        for (int64_t i = 0; i < ensemble->n; i++) {
+                const MrTree *told = told_to(ensemble, i);
+                const char *had = mr_tree_get_string(told, ZOOKEEPER_INHERITED);
+                if (told && !mr_streq(had ?: "", ensemble_origin_text(ensemble, i) ?: ""))
+                        return mr_fail(err, MR_INVALID, INHERITED_ENSEMBLE ".members",
+                                       "%s has inherited %s; put the list back as it was",
+                                       ensemble_node(ensemble, i), had ?: "nothing");
+        }
+        return 0;
+}
+
+void ensemble_add_inherited(const Ensemble *ensemble, int64_t i, MrVolume volume, MrParts *parts) {
+        const InheritedMember *member = ensemble_inherited(ensemble, i);
+        MrOrigin origin = {
+                .node = volume.node,
+                .host = member->host,
+                .service = member->service,
+                .files = ensemble->inherited.files,
+                .version = mr_tree_string(
+                        mr_tree_find(ensemble->resource->tree, "spec.inherited.version", false)),
+        };
+
+        volume.delete_claim = volume.is_ephemeral = volume.may_be_empty = false;
+        volume.marker = member->server ? "myid" : DATA_MARKER;
+        if (!member->server)
+                volume.marker_lines = (MrStrings){};
+        mr_parts_add(parts, (MrPart){.kind = MR_PART_VOLUME, .volume = volume});
+        mr_pairs_set(ensemble->arena, &origin.directories, volume.name, member->data_dir);
+        if (ensemble_has_log_dir(ensemble, i)) {
+                volume.name = ZOOKEEPER_LOG_VOLUME;
+                volume.claim = mr_arena_strf(ensemble->arena, "%s-%s", volume.name, volume.node);
+                volume.marker = DATA_MARKER;
+                volume.marker_lines = (MrStrings){};
+                mr_parts_add(parts, (MrPart){.kind = MR_PART_VOLUME, .volume = volume});
+                mr_pairs_set(ensemble->arena, &origin.directories, volume.name,
+                             member->data_log_dir);
+        }
+        mr_parts_add_origin(parts, origin);
+}

@@ -90,7 +90,7 @@ static bool read_pair(const char *start, const char *end, MrTree *map) {
         return true;
 }
 
-MrTree *properties_read(const char *text, size_t size) {
+MrTree *properties_parse(const char *text, size_t size) {
         _cleanup_(mr_tree_freep) MrTree *map = mr_tree_new_map();
 
         for (const char *at = text; at < text + size;) {

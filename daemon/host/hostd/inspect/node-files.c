@@ -80,7 +80,7 @@ static void add_file(const Reader *reader, const char *path, MrTree **ret_proper
         mr_base64(mr_buf_text(&content), content.size, &encoded);
         mr_tree_set_string(entry, "content", mr_buf_text(&encoded));
         if (ret_properties)
-                *ret_properties = properties_read(mr_buf_text(&content), content.size);
+                *ret_properties = properties_parse(mr_buf_text(&content), content.size);
 }
 
 static void add_directory(const Reader *reader, const char *path, const char *marker) {

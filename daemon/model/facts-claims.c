@@ -27,6 +27,7 @@ static const MrFactField identity_fields[] = {
         MR_FACT("node_id", MrIdentity, node_id, .is_vital = true),
         MR_FACT("user", MrIdentity, user),
         MR_FACT("group", MrIdentity, group),
+        MR_FACT("aliases", MrIdentity, aliases),
         {},
 };
 

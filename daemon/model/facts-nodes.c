@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "adoption.h"
+#include "alias.h"
 #include "facts-private.h"
 #include "node-fact.h"
 #include "owner.h"
@@ -47,6 +48,7 @@ const MrFactField mr_node_fields[] = {
         MR_FACT("object", MrObservedNode, fact.object),
         MR_FACT("moved", MrObservedNode, fact.moved),
         MR_FACT("cached", MrObservedNode, fact.is_cached),
+        MR_FACT("aliases", MrObservedNode, aliases),
         MR_FACT("run", MrObservedNode, run),
         MR_FACT("started", MrObservedNode, started_with),
         MR_FACT_ENUM("foreign", MrObservedNode, foreign.state, foreign_names),
@@ -132,11 +134,19 @@ const MrNodeFact *mr_facts_node(const MrFacts *facts, const char *node) {
                        : NULL;
 }
 
-MrForeignFact mr_foreign_fact(const MrFacts *facts, const char *node) {
+static const MrObservedNode *observed_node(const MrFacts *facts, const char *node) {
+        static const MrObservedNode none;
         const char *fact = (const char *) mr_facts_node(facts, node);
 
-        return fact ? ((const MrObservedNode *) (fact - offsetof(MrObservedNode, fact)))->foreign
-                    : (MrForeignFact){};
+        return fact ? (const MrObservedNode *) (fact - offsetof(MrObservedNode, fact)) : &none;
+}
+
+MrForeignFact mr_foreign_fact(const MrFacts *facts, const char *node) {
+        return observed_node(facts, node)->foreign;
+}
+
+const char *mr_node_aliases(const MrFacts *facts, const char *node) {
+        return observed_node(facts, node)->aliases;
 }
 
 const MrNodeFact *mr_facts_next_node(const MrFacts *facts, const char *cluster, size_t *cursor) {

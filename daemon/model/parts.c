@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "adoption.h"
+#include "alias.h"
 #include "approvals.h"
 #include "aside.h"
 #include "loss.h"
@@ -32,7 +33,7 @@ struct MrParts {
         size_t n_addresses, allocated_addresses;
         MrTree *findings; /* among the trees; NULL: none */
         Asked *asked;
-        MrPairs inspections, restarts;
+        MrPairs inspections, restarts, pinned;
         MrPairs verdicts; /* claim → why it stays, or "" */
         MrTree *losses;   /* among the trees; NULL: none */
         MrEmptyStart *empty_starts;
@@ -210,6 +211,14 @@ void mr_parts_restart(MrParts *parts, const char *node, const char *reason) {
 
 const char *mr_parts_restart_reason(const MrParts *parts, const char *node) {
         return parts ? mr_pairs_get(&parts->restarts, node) : NULL;
+}
+
+void mr_parts_pin_endpoint(MrParts *parts, const char *endpoint) {
+        mr_pairs_set(parts->arena, &parts->pinned, endpoint, "");
+}
+
+bool mr_parts_is_pinned(const MrParts *parts, const char *endpoint) {
+        return mr_pairs_get(&parts->pinned, endpoint);
 }
 
 MrArena *mr_parts_arena(MrParts *parts) {

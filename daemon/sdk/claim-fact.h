@@ -11,6 +11,7 @@ typedef struct MrIdentity {
         const char *cluster_id, *role, *quorum, *directory_id;
         MrNumber node_id;
         MrNumber user, group; /* of the files, on a volume that millrace did not make */
+        const char *aliases;  /* see alias.h */
 } MrIdentity;
 
 /* What mr_parts_inspect() has found. */

@@ -29,6 +29,7 @@ typedef struct MrObservedNode {
         const char *run; /* identifies its pod, which changes with each restart; may be NULL */
         const char *started_with; /* its fingerprint before mr_node_count_as(); else NULL */
         MrForeignFact foreign;
+        const char *aliases; /* see alias.h */
 } MrObservedNode;
 
 extern const MrFactField mr_node_fields[];

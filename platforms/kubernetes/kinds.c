@@ -20,6 +20,10 @@ const ApiKind api_kinds[] = {
         {"ClusterRoleBinding", "ClusterRoleBinding", "/apis/rbac.authorization.k8s.io/v1",
          "clusterrolebindings", RANK_SHARED, true, true, true},
         {"ConfigMap", "ConfigMap", CORE, "configmaps", RANK_FILES, false, false, true},
+        /* Kubernetes copies our usual label from a Service to its own slices. */
+        {"EndpointSlice", "EndpointSlice", "/apis/discovery.k8s.io/v1", "endpointslices",
+         RANK_SERVICE, true, false, true,
+         "labelSelector=endpointslice.kubernetes.io%2Fmanaged-by%3D" MANAGER},
         /* Only Events say why a set cannot create its pod. */
         {"Event", "Event", "/apis/events.k8s.io/v1", "events", RANK_SET, true, false, false,
          "fieldSelector=regarding.kind%3DStatefulSet%2Creason%3DFailedCreate"},

@@ -88,6 +88,9 @@ static int on_look(sd_event_source *source, void *userdata) {
                 take_last(platform, &observation);
                 observation_update(&platform->cache, platform->host, &observation);
                 mr_tree_set_bool(observation.host, KUBE_KEY(binds), may_bind(platform));
+                mr_tree_set_bool(observation.host, KUBE_KEY(reads_slices),
+                                 !watches_are_without(platform->watches, platform->n_watches,
+                                                      "EndpointSlice"));
                 note_unreadable(platform, observation.host);
                 if (platform->follow)
                         mr_tree_set(observation.host, MR_ENVIRONMENT_KEY(foreign),

@@ -221,7 +221,7 @@ load_begin() {
 		    image: localhost/millrace/kafka:4.3.1
 		    command: [/opt/java/openjdk/bin/java, -Xmx128m, -XX:TieredStopAtLevel=1, -XX:+UseSerialGC, -cp, /opt/kafka/libs/*,
 		      org.apache.kafka.tools.VerifiableProducer, --bootstrap-server, "$bootstrap:9092", --topic, load, --acks, "-1", --throughput, "100",
-		      --producer.config, /load/client.properties]
+		      ${load_options:-} --producer.config, /load/client.properties]
 		    volumeMounts: [{name: load, mountPath: /load}]
 		  volumes: [{name: load, configMap: {name: load}}]
 	YAML

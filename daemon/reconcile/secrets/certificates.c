@@ -17,17 +17,18 @@ static const char *lookup_fact(const char *secret, const char *key, void *userda
         return mr_facts_secret(lowering->facts, secret, key);
 }
 
-/* The reserved host of a name "@{host:NODE/ENDPOINT}", or NULL. */
+/* The reserved host of a name "@{host:NODE/ENDPOINT}" or "@{addr:NODE}", or NULL. */
 static const MrAddress *reserved_of(Lowering *lowering, const char *name) {
         static const char start[] = "@{host:";
-        const char *slash = mr_starts_with(name, start) ? strchr(name, '/') : NULL;
 
-        if (!slash)
+        if (!mr_starts_with(name, start) && !mr_starts_with(name, "@{addr:"))
                 return NULL;
         name += strlen(start);
+        size_t n = strcspn(name, "/}");
+        const char *endpoint = name + n + (name[n] == '/');
         return manifests_find_reserved(
-                lowering->wanted, mr_arena_strndup(lowering->arena, name, (size_t) (slash - name)),
-                mr_arena_strndup(lowering->arena, slash + 1, strcspn(slash + 1, "}")));
+                lowering->wanted, mr_arena_strndup(lowering->arena, name, n),
+                mr_arena_strndup(lowering->arena, endpoint, strcspn(endpoint, "}")));
 }
 
 /* An endpoint's host may repeat the node's address. Hosts that are not assigned yet are omitted,

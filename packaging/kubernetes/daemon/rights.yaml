@@ -20,6 +20,10 @@ rules:
 - apiGroups: [gateway.networking.k8s.io]
   resources: [tlsroutes]
   verbs: [get, list, watch, create, patch, delete]
+# Optional. Aliases give nodes the DNS names that they have with Strimzi.
+- apiGroups: [discovery.k8s.io]
+  resources: [endpointslices]
+  verbs: [get, list, watch, create, patch, delete]
 # The daemon creates the pods of builds. It only ends the pods of nodes, and changes their annotations.
 - apiGroups: [""]
   resources: [pods]

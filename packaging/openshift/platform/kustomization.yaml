@@ -11,6 +11,10 @@ patches:
     name: millrace
   path: builds.yaml
 - target:
+    kind: (Cluster)?Role
+    name: millrace
+  path: aliases.yaml
+- target:
     kind: ConfigMap
     name: millrace-settings
   patch: |

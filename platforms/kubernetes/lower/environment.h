@@ -15,11 +15,13 @@ typedef struct KubeEnvironment {
         const char *labels_exclusion; /* an expression for the labels that objects do not inherit */
         MrTruth network_policies;     /* whether they are created */
         MrTruth disruption_budgets;
+        MrTruth aliases; /* whether new clusters get them */
 
         /* Of the API server. */
         MrTruth tells_labels;    /* a pod gets the topology labels of its machine */
         MrTruth resizes;         /* pods can be resized in place */
         MrTruth binds;           /* we may create ClusterRoleBindings */
+        MrTruth reads_slices;    /* we may read EndpointSlices */
         const MrTree *preferred; /* kind → the apiVersion for owner references */
 
         /* Of objects, each a map by "NS/NAME". */
@@ -41,11 +43,13 @@ typedef struct KubeService {
         const char *named;   /* the host in a route's spec */
         bool is_generated;
         const char *class;
-        const MrTree *families; /* list */
+        const MrTree *families;  /* list */
+        const MrTree *addresses; /* list; of an alias only */
 
         /* What we requested. */
         const char *asked;    /* a route's host */
         const char *recorded; /* in HOST_ANNOTATION */
+        const char *aliases;  /* in ALIASES_ANNOTATION */
         const char *asked_class;
         const char *asked_policy;
         const MrTree *asked_families;

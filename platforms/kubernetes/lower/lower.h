@@ -7,6 +7,7 @@
  * ServiceAccount, NetworkPolicy,           0     account, firewall,
  * PodDisruptionBudget, ClusterRoleBinding        guard
  * Service, and Ingress, TLSRoute or Route  1     service
+ * those of aliases.h                       1     workload
  * PersistentVolumeClaim                    2     volume
  * ConfigMap NODE, Secret NODE-files        3     file, and the launch description of a workload
  * StatefulSet NODE                         4     workload
@@ -102,6 +103,7 @@ typedef struct Lowering {
         const Built *built;         /* see lower_built() */
         bool has_readers;           /* see observe/reader.h */
         const char *identity_waits; /* what all claims and nodes wait for, or NULL */
+        const char *aliases;        /* why the nodes have aliases, or NULL; see aliases.h */
 } Lowering;
 
 /* A file of a node: a key of the node's ConfigMap, a key of some Secret, or, when it mixes text and
@@ -276,6 +278,8 @@ KubeService lower_seen(const Lowering *lowering, const MrTree *all, const char *
 KubeService lower_seen_service(const Lowering *lowering, const char *service);
 int64_t inner_port(const MrEndpoint *endpoint);
 const char *lower_pod_address(const Lowering *lowering, const MrWorkload *workload);
+/* That of its alias, or else that of its pod. */
+const char *lower_node_address(const Lowering *lowering, const MrWorkload *workload);
 /* place.c */
 /* Whether the launcher expands this file. */
 bool place_fills(Lowering *lowering, const char *node, const char *file);
@@ -301,6 +305,7 @@ void place_add_arguments(Lowering *lowering, const MrWorkload *workload, MrTree 
 #define JAVA "/opt/java/openjdk/bin/java"
 
 void lower_service(Lowering *lowering, const MrService *service);
+void service_set_families(const Lowering *lowering, MrTree *spec, const MrService *service);
 void lower_firewall(Lowering *lowering, const MrFirewall *firewall);
 void lower_guard(Lowering *lowering, const MrGuard *guard);
 void lower_account(Lowering *lowering, const MrAccount *account);

@@ -1,4 +1,5 @@
 kubernetes_sources += files(
+  'aliases.c',
   'build-pod.c',
   'build.c',
   'container.c',

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "aliases.h"
 #include "build.h"
 #include "kubernetes/observe/reader.h"
 #include "tracking.h"
@@ -71,6 +72,7 @@ int kubernetes_lower(const MrPlatformOps *ops, const char *ns, const MrParts *pa
         Lowering lowering = lowering_of(ops->flavor, ns, parts, facts, ret);
         int r = 0;
 
+        lowering.aliases = aliases_choose(&lowering);
         tracking_warn(&lowering);
         lower_readers(&lowering);
         for (size_t i = 0; r >= 0 && i < mr_parts_size(parts); i++)
@@ -78,5 +80,5 @@ int kubernetes_lower(const MrPlatformOps *ops, const char *ns, const MrParts *pa
         for (size_t i = 0; r >= 0 && i < mr_parts_size(parts); i++)
                 if (mr_parts_at(parts, i)->kind == MR_PART_WORKLOAD)
                         r = lower_workload(&lowering, &mr_parts_at(parts, i)->workload, err);
-        return r < 0 ? r : 0;
+        return r < 0 ? r : lower_aliases(&lowering, err);
 }

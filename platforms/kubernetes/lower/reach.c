@@ -1,6 +1,7 @@
 /* Computes where clients reach an endpoint: at the pod, or at its per-node Service. Assigned
  * addresses, such as that of a load balancer, are pending until they are observed. */
 
+#include "aliases.h"
 #include "routing.h"
 
 #define TLS_PORT 443 /* of routers that use SNI */
@@ -13,6 +14,12 @@ const char *lower_pod_address(const Lowering *lowering, const MrWorkload *worklo
         /* The pod of a set of one has the set's name and the number 0. */
         return mr_arena_strf(lowering->arena, "%s-0.%s.%s.svc", workload->node, workload->service,
                              lowering->ns);
+}
+
+const char *lower_node_address(const Lowering *lowering, const MrWorkload *workload) {
+        return lowering->aliases ? mr_arena_strf(lowering->arena, "%s.%s.%s.svc", workload->node,
+                                                 workload->service, lowering->ns)
+                                 : lower_pod_address(lowering, workload);
 }
 
 static const MrEndpoint *find_endpoint(const Lowering *lowering, const char *node,
@@ -97,7 +104,10 @@ bool lower_reach(Lowering *lowering, const char *node, const char *endpoint, Rea
         if (service) {
                 lower_reach_service(lowering, service, &service->ports[0], ret);
         } else {
-                ret->host = lower_pod_address(lowering, &workload->workload);
+                bool is_pinned = mr_streq(lowering->aliases, MR_ALIASES_CREATED) &&
+                                 mr_parts_is_pinned(lowering->parts, endpoint);
+                ret->host = is_pinned ? lower_pod_address(lowering, &workload->workload)
+                                      : lower_node_address(lowering, &workload->workload);
                 ret->port = inner_port(found);
         }
         if (found->with_domain && ret->host)

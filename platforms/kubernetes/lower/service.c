@@ -1,5 +1,6 @@
 /* Services, Ingresses, TLSRoutes and Routes. */
 
+#include "aliases.h"
 #include "reserved.h"
 #include "routing.h"
 
@@ -81,7 +82,7 @@ static const char *policy_for_now(const Lowering *lowering, const char *service,
         return is_single ? found.asked_policy : policy;
 }
 
-static void set_families(const Lowering *lowering, MrTree *spec, const MrService *service) {
+void service_set_families(const Lowering *lowering, MrTree *spec, const MrService *service) {
         const MrTree *wanted = family_option(service, "ipFamilies");
         KubeService found = lower_seen_service(lowering, service->name);
         const char *policy = mr_tree_string(family_option(service, "ipFamilyPolicy"));
@@ -118,6 +119,7 @@ static void lower_plain(Lowering *lowering, const MrService *service) {
         mr_tree_set_string(spec, "type", type_of(service->reach));
         if (service->reach == MR_REACH_NODES) {
                 mr_tree_set_string(spec, "clusterIP", "None");
+                aliases_record(lowering, body);
                 object_set_common(mr_tree_get(body, "metadata"), &service->tags, COMMON_ALL);
         }
         if (service->reach == MR_REACH_NODES || service->with_unready)
@@ -126,7 +128,7 @@ static void lower_plain(Lowering *lowering, const MrService *service) {
         set_ports(spec, service);
         if (service->reach == MR_REACH_NODE_PORT || service->reach == MR_REACH_BALANCER)
                 object_copy(spec, service->options, "externalTrafficPolicy");
-        set_families(lowering, spec, service);
+        service_set_families(lowering, spec, service);
         object_copy(spec, service->options, "sessionAffinity");
         object_copy(spec, service->own, "externalIPs");
         set_balancer(lowering, body, spec, service);

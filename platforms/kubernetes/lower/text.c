@@ -22,7 +22,7 @@ static int resolve_address(Scope *scope, const char *node, MrBuf *out, MrError *
 
         if (!part)
                 return mr_fail(err, MR_BUG, NULL, "no node is called %s", node);
-        mr_buf_puts(out, lower_pod_address(scope->lowering, &part->workload));
+        mr_buf_puts(out, lower_node_address(scope->lowering, &part->workload));
         return 0;
 }
 

@@ -17,12 +17,14 @@ static bool never_had_a_disk(MrClaimFact found) {
 }
 
 /* Records the owner of the data on the claim, which outlives all other objects. */
-static void set_identity(MrTree *body, const MrVolume *volume, MrClaimFact found) {
+static void set_identity(const Lowering *lowering, MrTree *body, const MrVolume *volume,
+                         MrClaimFact found) {
         _cleanup_(mr_tree_freep) MrTree *identity = mr_volume_identity(volume);
         MrTree *metadata = mr_tree_get(body, "metadata");
         _cleanup_buf_ MrBuf text = {};
 
         mr_tree_set_string(identity, "node", volume->node);
+        mr_tree_set_string(identity, "aliases", lowering->aliases);
         reader_copy_owner(identity, found.identity);
         mr_json_write(identity, 0, &text);
         mr_tree_set_string(mr_tree_need_map(metadata, "annotations"), IDENTITY_ANNOTATION,
@@ -194,7 +196,7 @@ void lower_volume(Lowering *lowering, const MrVolume *volume) {
         const MrTree *selector = selector_for_now(lowering, volume, found);
         const char *waits = reader_awaited(lowering, volume->node);
 
-        set_identity(body, volume, found);
+        set_identity(lowering, body, volume, found);
         tracking_protect(body, &volume->tags);
         mr_tree_append(mr_tree_need_list(spec, "accessModes"), mr_tree_new_string("ReadWriteOnce"));
         mr_tree_set_string(requests, "storage",

@@ -5,7 +5,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "lower.h"
+#include "aliases.h"
 #include "reserved.h"
 #include "tracking.h"
 
@@ -34,6 +34,7 @@ static MrTree *set_body(Lowering *lowering, const MrWorkload *workload, MrTree *
                         mr_arena_strf(lowering->arena, "%" PRId64, workload->stop_timeout_sec));
         if (lowering->flavor->assigns_users && user_is_ours(lowering, workload->node))
                 mr_tree_set_string(annotations, WITHOUT_SCC_ANNOTATION, "true");
+        aliases_record(lowering, body);
         mr_tree_set_int(spec, "replicas", 1);
         mr_tree_set_string(spec, "serviceName", workload->service);
         mr_tree_set_string(spec, "podManagementPolicy", "Parallel");

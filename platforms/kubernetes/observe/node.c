@@ -102,7 +102,10 @@ static void add_node(Seen *seen, const char *ns, const char *name, const Object 
         fact.where = mr_arena_strf(seen->arena, "pod %s-0", name);
         fact.applied = set ? mr_tree_get(set->state, "settings") : NULL;
         mr_tree_set(seen->out->nodes, seen_key(seen, ns, name),
-                    mr_node_write(&(MrObservedNode){.fact = fact, .run = pod ? pod->uid : NULL}));
+                    mr_node_write(&(MrObservedNode){
+                            .fact = fact,
+                            .run = pod ? pod->uid : NULL,
+                            .aliases = mr_tree_get_string(any->state, "aliases")}));
         if (pod)
                 add_pod(seen, name, pod);
 }

@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "kubernetes/lower/aliases.h"
 #include "owner.h"
 
 const Object *seen_find(const Seen *seen, const char *manifest, const char *ns, const char *name) {
@@ -106,6 +107,8 @@ static MrManifest manifest_of(const Seen *seen, const Object *object) {
 /* Records the assigned external address and the immutable fields. */
 static void add_service(Seen *seen, const Object *object, MrTree *all) {
         const MrTree *state = object->state, *asked = mr_tree_get(object->body, "spec");
+        const MrTree *annotations =
+                mr_tree_get(mr_tree_get(object->body, "metadata"), "annotations");
         const KubeService service = {
                 .host = mr_tree_get_string(state, "host"),
                 .refused = mr_tree_get_string(state, "refused"),
@@ -114,10 +117,10 @@ static void add_service(Seen *seen, const Object *object, MrTree *all) {
                 .port = mr_tree_get_number(state, "port"),
                 .is_generated = mr_tree_get_bool(state, "generated", false),
                 .families = mr_tree_get(state, "families"),
+                .addresses = mr_tree_get(state, "clusterIPs"),
                 .asked = mr_tree_get_string(asked, "host"),
-                .recorded = mr_tree_get_string(
-                        mr_tree_get(mr_tree_get(object->body, "metadata"), "annotations"),
-                        HOST_ANNOTATION),
+                .recorded = mr_tree_get_string(annotations, HOST_ANNOTATION),
+                .aliases = mr_tree_get_string(annotations, ALIASES_ANNOTATION),
                 .asked_class = mr_tree_get_string(asked, "loadBalancerClass"),
                 .asked_policy = mr_tree_get_string(asked, "ipFamilyPolicy"),
                 .asked_families = mr_tree_get(asked, "ipFamilies"),

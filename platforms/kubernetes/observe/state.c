@@ -3,7 +3,7 @@
 #include <string.h>
 #include <time.h>
 
-#include "kubernetes/lower/lower.h"
+#include "kubernetes/lower/aliases.h"
 #include "owned.h"
 #include "spelling.h"
 
@@ -250,6 +250,7 @@ static void state_of_set(MrTree *state, const MrTree *set) {
         mr_tree_set_string(state, "without_scc",
                            mr_tree_get_string(annotations, WITHOUT_SCC_ANNOTATION));
         mr_tree_set_string(state, "resolved", mr_tree_get_string(annotations, RESOLVED_ANNOTATION));
+        mr_tree_set_string(state, "aliases", mr_tree_get_string(annotations, ALIASES_ANNOTATION));
         mr_tree_set_int(state, "replicas", mr_tree_get_int(spec, "replicas", 1));
         mr_tree_set_bool(state, "collected",
                          mr_tree_get(mr_tree_get(set, "metadata"), "ownerReferences"));
@@ -284,6 +285,8 @@ static void state_of_service(MrTree *state, const MrTree *service) {
         mr_tree_set_string(state, "host", host ? host : mr_tree_get_string(ingress, "ip"));
         if (mr_tree_get(port, "nodePort"))
                 mr_tree_set_int(state, "port", mr_tree_get_int(port, "nodePort", 0));
+        if (mr_tree_get(mr_tree_find(service, "metadata.annotations", false), ALIAS_OF_ANNOTATION))
+                object_copy(state, spec, "clusterIPs");
         if (mr_tree_get(spec, "ipFamilies"))
                 mr_tree_set(state, "families", mr_tree_copy(mr_tree_get(spec, "ipFamilies")));
         if (mr_streq(mr_tree_get_string(spec, "type"), "LoadBalancer")) {

@@ -1,6 +1,7 @@
 /* The parts of one cluster: authorities, and for each node its certificate, volumes, ports, files
  * and process. */
 
+#include "alias.h"
 #include "certificates.h"
 #include "claims.h"
 #include "cluster.h"
@@ -122,6 +123,8 @@ static void add_endpoints(const KafkaCluster *cluster, const KafkaNode *node, Mr
                         .listener = listener->name,
                         .with_domain = listener_has_domain(listener),
                 };
+                if (listener_is_pinned(cluster->arena, listener, node))
+                        mr_parts_pin_endpoint(parts, endpoint.name);
                 listener_add_peers(cluster->arena, listener, &endpoint);
                 add_endpoint(cluster, node, endpoint, parts);
         }

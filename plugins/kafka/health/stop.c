@@ -2,8 +2,11 @@
 
 #include "stop.h"
 
+#include "alias.h"
 #include "faults.h"
 #include "plugins/kafka/cluster/certificates.h"
+#include "plugins/kafka/listeners/listener.h"
+#include "sdk/adoption.h"
 
 #include <inttypes.h>
 
@@ -84,12 +87,19 @@ const char *stop_uncounted_loss(const KafkaCluster *cluster, const KafkaNode *no
         return NULL;
 }
 
-static bool is_reached_directly(const KafkaCluster *cluster) {
+/* During an adoption, clients may have cached the address of the foreign process. */
+static bool is_reached_directly(const KafkaCluster *cluster, const KafkaNode *node) {
         const MrList *listeners = &cluster->spec->kafka->listeners;
+        const char *aliases = mr_adoption_phase(cluster->facts) == MR_ADOPTION_NONE
+                                      ? mr_node_aliases(cluster->facts, node->name)
+                                      : NULL;
 
-        for (size_t i = 0; i < listeners->n; i++)
-                if (((const Listener *) listeners->items)[i].type == LISTENER_INTERNAL)
+        for (size_t i = 0; !mr_streq(aliases, MR_ALIASES_ADOPTED) && i < listeners->n; i++) {
+                const Listener *listener = (const Listener *) listeners->items + i;
+                if (listener->type == LISTENER_INTERNAL &&
+                    (!aliases || listener_is_pinned(cluster->arena, listener, node)))
                         return true;
+        }
         return false;
 }
 
@@ -97,13 +107,13 @@ static bool is_reached_directly(const KafkaCluster *cluster) {
  * the client would wait ten seconds for a connection timeout. */
 static const char *cached_address(const KafkaCluster *cluster, const KafkaNode *node,
                                   int64_t *ret_passes_sec) {
-        for (size_t i = 0; is_reached_directly(cluster) && i < cluster->n_nodes; i++) {
+        for (size_t i = 0; i < cluster->n_nodes; i++) {
                 const KafkaNode *other = &cluster->nodes[i];
                 const MrNodeFact *fact = mr_facts_node(cluster->facts, other->name);
                 int64_t age = fact ? mr_facts_now(cluster->facts) - fact->moved : INT64_MAX;
                 /* The node's clock may be ahead. Tolerate only a bounded skew. */
                 if (other == node || !other->is_broker || age < -CLIENT_MEMORY_SEC ||
-                    age > CLIENT_MEMORY_SEC)
+                    age > CLIENT_MEMORY_SEC || !is_reached_directly(cluster, other))
                         continue;
                 *ret_passes_sec = CLIENT_MEMORY_SEC - age + 1;
                 return mr_arena_strf(

@@ -325,6 +325,10 @@ void listener_add_peers(MrArena *arena, const Listener *listener, MrEndpoint *en
         }
 }
 
+bool listener_is_pinned(MrArena *arena, const Listener *listener, const KafkaNode *node) {
+        return listener_key_pair_file(arena, listener) || advertised_host(arena, listener, node);
+}
+
 const char *listener_key_pair_file(MrArena *arena, const Listener *listener) {
         if (!listener->tls || !listener->configuration || !listener->configuration->key_pair)
                 return NULL;

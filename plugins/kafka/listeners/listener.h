@@ -51,6 +51,8 @@ void listener_add_peers(MrArena *arena, const Listener *listener, MrEndpoint *en
 
 /* "listener-external-9094.pem", or NULL if the listener uses the node's certificate. */
 const char *listener_key_pair_file(MrArena *arena, const Listener *listener);
+/* Whether the user has written the node's host down, in the spec or in a certificate. */
+bool listener_is_pinned(MrArena *arena, const Listener *listener, const KafkaNode *node);
 /* For custom authentication: the file name of a Secret's value, and a user's text with Strimzi's
  * mount paths replaced by these files. */
 const char *listener_secret_file(MrArena *arena, const Listener *listener, const SecretKey *key);

@@ -130,19 +130,34 @@ static void clients_forget_a_former_address_first(void **state _unused_) {
         assert_true(may_stop_after(ZOOKEEPER_CLUSTER("2", "1"), -3600));
 }
 
+/* Whether the first broker may stop just after the second has got another pod. */
+static bool may_stop_with(const char *listener, const char *aliases) {
+        _cleanup_free_ char *nodes = mr_strf(
+                "{\"c-kafka-0\": " RUNNING
+                ", \"c-kafka-1\": {\"state\": \"running\", \"moved\": %lld, \"aliases\": %s}}",
+                (long long) WORLD_NOW, aliases);
+        _cleanup_free_ char *yaml =
+                mr_strf("apiVersion: kafka.strimzi.io/v1beta2\nkind: Kafka\nmetadata: {name: c}\n"
+                        "spec: {kafka: {replicas: 2, storage: {type: ephemeral}, "
+                        "listeners: [{name: plain, port: 9092, tls: false, %s}]}, "
+                        "zookeeper: {replicas: 1, storage: {type: ephemeral}}}\n",
+                        listener);
+        _cleanup_(case_freep) Case *c = judge(
+                yaml, nodes, "{\"brokers\": {\"0\": {}, \"1\": {}}, \"partitions\": {}}", NULL);
+
+        return of(c, "c-kafka-0")->may_stop;
+}
+
 /* Service addresses stay. */
 static void who_is_reached_by_a_service_is_not_waited_for(void **state _unused_) {
-        _cleanup_free_ char *nodes = mr_strf(
-                "{\"c-kafka-0\": " RUNNING ", \"c-kafka-1\": " MOVED "}", (long long) WORLD_NOW);
-        _cleanup_(case_freep) Case *c =
-                judge("apiVersion: kafka.strimzi.io/v1beta2\nkind: Kafka\nmetadata: {name: c}\n"
-                      "spec: {kafka: {replicas: 2, listeners: [{name: plain, port: 9092, type: "
-                      "cluster-ip, "
-                      "tls: false}], storage: {type: ephemeral}}, "
-                      "zookeeper: {replicas: 1, storage: {type: ephemeral}}}\n",
-                      nodes, "{\"brokers\": {\"0\": {}, \"1\": {}}, \"partitions\": {}}", NULL);
+        static const char pinned[] =
+                "type: internal, configuration: {advertisedHostTemplate: 'b{nodeId}'}";
 
-        assert_true(of(c, "c-kafka-0")->may_stop);
+        assert_true(may_stop_with("type: cluster-ip", "null"));
+        assert_false(may_stop_with("type: internal", "null"));
+        assert_true(may_stop_with("type: internal", "\"created\""));
+        assert_false(may_stop_with(pinned, "\"created\""));
+        assert_true(may_stop_with(pinned, "\"adopted\""));
 }
 
 static void a_broker_that_is_not_registered_serves_nobody(void **state _unused_) {

@@ -20,7 +20,7 @@ app.kubernetes.io/name: millrace
 {{- $role := index (.Files.Get "files/rights.yaml" | splitList "\n---\n") 0 | fromYaml }}
 {{- $rules := $role.rules }}
 {{- if eq .Values.platform "openshift" }}
-{{- range concat (.Files.Get "files/routes.yaml" | fromYamlArray) (.Files.Get "files/builds.yaml" | fromYamlArray) }}
+{{- range concat (.Files.Get "files/routes.yaml" | fromYamlArray) (.Files.Get "files/builds.yaml" | fromYamlArray) (.Files.Get "files/aliases.yaml" | fromYamlArray) }}
 {{- $rules = append $rules .value }}
 {{- end }}
 {{- end }}

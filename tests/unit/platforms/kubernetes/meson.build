@@ -14,6 +14,7 @@ unit_tests += [
   'platforms/kubernetes/events/queue',
   'platforms/kubernetes/lease/lease',
   'platforms/kubernetes/lower/addresses',
+  'platforms/kubernetes/lower/aliases',
   'platforms/kubernetes/lower/build',
   'platforms/kubernetes/lower/guard',
   'platforms/kubernetes/lower/images',

@@ -1,0 +1,1 @@
+../../../openshift/platform/aliases.yaml

@@ -1,0 +1,137 @@
+/* Which clusters get aliases, and what they consist of. */
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "fixture.h"
+
+#include "model/manifests.h"
+#include "procedure.h"
+#include "sdk/adoption.h"
+#include "sdk/alias.h"
+
+#define ALIAS "n.c-nodes.ns.svc"
+#define POD "n-0.c-nodes.ns.svc"
+#define ON "\"aliases\": true, \"reads_slices\": true"
+#define ASSIGNED "\"services\": {\"ns/n-alias\": {\"addresses\": [\"10.0.0.7\", \"fd00::7\"]}}"
+
+static KubeWorld voter(const char *host) {
+        KubeWorld w = kube_world("kubernetes");
+
+        kube_add_node(&w, "n");
+        mr_parts_edit(w.parts, 0)->workload.votes = true;
+        mr_parts_add(w.parts, (MrPart){.kind = MR_PART_SERVICE, .service = {.name = "c-nodes"}});
+        mr_parts_add(w.parts, (MrPart){.kind = MR_PART_VOLUME,
+                                       .volume = {.node = "n",
+                                                  .name = "data",
+                                                  .claim = "data-n",
+                                                  .role = "db",
+                                                  .cluster = "Db/ns/c"}});
+        kube_add_file(&w, "f", "@{addr:n} @{host:n/tcp-out}", MR_EFFECT_RESTART);
+        kube_see_host(&w, host);
+        return w;
+}
+
+static void adopt(KubeWorld *w) {
+        facts_remember(w->facts, MR_PROCEDURE_KEY,
+                       "{\"kind\": \"Adoption\", \"phase\": \"Moving\"}");
+}
+
+static void an_alias_has_a_slice_for_each_ip_family(void **state _unused_) {
+        _cleanup_world_ w = voter("{" ON ", " ASSIGNED "}");
+
+        assert_string_equal(kube_file_of(&w), ALIAS " " ALIAS);
+        assert_int_equal(kube_number_at(&w, "Service", "n-alias", "spec.ports[0].port"), 9094);
+        assert_string_equal(
+                kube_text_at(&w, "EndpointSlice", "n-alias-ipv4", "endpoints[0].addresses[0]"),
+                "10.0.0.7");
+        assert_string_equal(kube_text_at(&w, "EndpointSlice", "n-alias-ipv6", "addressType"),
+                            "IPv6");
+        assert_string_equal(manifests_find_reserved(w.out, "n", MR_WHOLE_NODE)->host, POD);
+}
+
+static void a_new_cluster_gets_no_aliases_without_the_right(void **state _unused_) {
+        _cleanup_world_ w = voter("{\"aliases\": true, \"reads_slices\": false}");
+
+        assert_string_equal(kube_file_of(&w), POD " " POD);
+        assert_null(kube_find(&w, "Service", "n-alias"));
+        assert_int_equal(mr_manifests_warnings(w.out), 0);
+}
+
+static void any_remaining_object_keeps_the_names_of_a_cluster(void **state _unused_) {
+        static const struct {
+                const char *host, *node, *claims, *names;
+        } cases[] = {
+                {"{" ON "}", "{\"state\": \"running\"}", NULL, POD " " POD},
+                {"{" ON "}", NULL, "{\"ns/data-n\": {}}", POD " " POD},
+                {"{" ON ", \"services\": {\"ns/c-nodes\": {}}}", NULL, NULL, POD " " POD},
+                {"{}", "{\"state\": \"running\", \"aliases\": \"created\"}", NULL, ALIAS " " ALIAS},
+                {"{}", NULL, "{\"ns/data-n\": {\"aliases\": \"adopted\"}}", ALIAS " " ALIAS},
+                {"{\"services\": {\"ns/c-nodes\": {\"aliases\": \"created\"}}}", NULL, NULL,
+                 ALIAS " " ALIAS},
+        };
+
+        for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
+                _cleanup_world_ w = voter(cases[i].host);
+                if (cases[i].node)
+                        facts_add_node(w.facts, "n", w.node = kube_json(cases[i].node));
+                if (cases[i].claims)
+                        facts_set_claims(w.facts, "ns", w.node = kube_json(cases[i].claims));
+                assert_string_equal(kube_file_of(&w), cases[i].names);
+        }
+}
+
+static void a_pinned_endpoint_keeps_the_name_that_its_user_knows(void **state _unused_) {
+        _cleanup_world_ w = voter("{" ON "}");
+
+        mr_parts_pin_endpoint(w.parts, "tcp-out");
+        assert_string_equal(kube_file_of(&w), ALIAS " " POD);
+        adopt(&w);
+        assert_string_equal(kube_file_of(&w), ALIAS " " ALIAS);
+}
+
+static void an_adoption_waits_until_the_slices_exist(void **state _unused_) {
+        _cleanup_world_ w = voter("{" ASSIGNED "}");
+        MrAdoption *adoption = mr_parts_adoption(w.parts);
+
+        adopt(&w);
+        kube_must_lower(&w);
+        _cleanup_(mr_manifests_freep) MrManifests *found = TAKE(w.out);
+        adoption->observed = found;
+        adoption->n_steps = 0;
+        kube_must_lower(&w);
+        assert_int_equal(adoption->n_steps, 0);
+        mr_manifests_remove(found, "EndpointSlice", "ns", "n-alias-ipv6");
+        kube_must_lower(&w);
+        assert_int_equal(adoption->n_steps, 1);
+        assert_string_equal(adoption->steps[0].waits, "the alias of n");
+}
+
+static void an_alias_never_takes_the_name_of_a_pod(void **state _unused_) {
+        _cleanup_world_ w = voter("{" ON "}");
+        _cleanup_error_ MrError err = {};
+
+        kube_add_node(&w, "n-0");
+        assert_string_equal(kube_file_of(&w), POD " " POD);
+        adopt(&w);
+        assert_true(kube_lower(&w, &err) < 0);
+        assert_non_null(strstr(err.message, "n-0 would have the DNS name"));
+}
+
+int main(void) {
+        const struct CMUnitTest tests[] = {
+                cmocka_unit_test(an_alias_has_a_slice_for_each_ip_family),
+                cmocka_unit_test(a_new_cluster_gets_no_aliases_without_the_right),
+                cmocka_unit_test(any_remaining_object_keeps_the_names_of_a_cluster),
+                cmocka_unit_test(a_pinned_endpoint_keeps_the_name_that_its_user_knows),
+                cmocka_unit_test(an_adoption_waits_until_the_slices_exist),
+                cmocka_unit_test(an_alias_never_takes_the_name_of_a_pod),
+        };
+
+        return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -92,7 +92,7 @@ static int known_check(const char *path, Failure *failure) {
         struct stat st;
 
         int r = lstat(path, &st);
-        if (r == 0 && S_ISREG(st.st_mode))
+        if (r == 0 && (S_ISREG(st.st_mode) || path[strlen(path) - 1] == '/'))
                 return 0;
         if (r < 0 && errno != ENOENT && errno != ENOTDIR)
                 return failure_set(failure, LAUNCH_NO_STORAGE,

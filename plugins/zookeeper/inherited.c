@@ -7,8 +7,8 @@
 #include "sdk/adoption.h"
 #include "str.h"
 
-/* ZooKeeper makes it in dataDir and in dataLogDir. */
-#define DATA_MARKER "version-2"
+/* ZooKeeper makes this directory in dataDir and in dataLogDir. Its files have no fixed names. */
+#define DATA_MARKER "version-2/"
 
 const InheritedMember *ensemble_inherited(const Ensemble *ensemble, int64_t i) {
         return (size_t) i < ensemble->inherited.members.n ? &ensemble->inherited.members.items[i]

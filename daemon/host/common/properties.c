@@ -164,7 +164,9 @@ static bool components_are_plain(const char *rest) {
 }
 
 bool host_path_is_plain(const char *path) {
-        return strlen(path) < 1000 && components_are_plain(path);
+        _cleanup_free_ char *bare = mr_strndup(path, strlen(path) - mr_ends_with(path, "/"));
+
+        return strlen(path) < 1000 && components_are_plain(bare);
 }
 
 static bool is_beneath(const char *path, const char *directory, bool or_equal) {

@@ -160,6 +160,18 @@ static void the_advice_fits_where_the_node_runs(void **state) {
         assert_non_null(strstr(on_host.text, "'millctl start-empty'"));
 }
 
+static void a_marker_with_a_final_slash_is_a_directory(void **state) {
+        _cleanup_(text_free) char *marker = beneath(*state, "version-2/");
+        _cleanup_(failure_done) Failure failure = {};
+        Launch launch = {};
+
+        words_add(&launch.known, marker);
+        assert_int_equal(storage_check(&launch, &failure), -1);
+        assert_int_equal(mkdir(marker, 0700), 0);
+        assert_int_equal(storage_check(&launch, &failure), 0);
+        launch_done(&launch);
+}
+
 static void a_directory_is_no_data(void **state) {
         _cleanup_(text_free) char *meta = beneath(*state, "meta.properties");
         _cleanup_(failure_done) Failure failure = {};
@@ -302,6 +314,8 @@ int main(void) {
                 cmocka_unit_test_setup_teardown(a_file_that_was_there_must_be_there, setup,
                                                 teardown),
                 cmocka_unit_test_setup_teardown(a_directory_is_no_data, setup, teardown),
+                cmocka_unit_test_setup_teardown(a_marker_with_a_final_slash_is_a_directory, setup,
+                                                teardown),
                 cmocka_unit_test_setup_teardown(a_disk_that_cannot_be_looked_at_is_not_empty, setup,
                                                 teardown),
                 cmocka_unit_test_setup_teardown(one_foreign_disk_among_several_stops_it, setup,

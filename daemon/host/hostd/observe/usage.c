@@ -130,13 +130,14 @@ static void copy_members(MrTree *to, const MrTree *from) {
                         mr_tree_set(to, names[i], mr_tree_copy(mr_tree_get(from, names[i])));
 }
 
-/* Whether the claim's marker file exists. */
+/* Whether the claim's marker exists. It is a file, unless it ends with a slash. */
 static bool marker_exists(const HostDir *claim, const char *marker) {
         _cleanup_free_ char *path = mr_strf("data/%s", marker);
         struct stat st;
         _cleanup_fd_ int fd = host_open_beneath(claim->fd, path, O_PATH);
 
-        return fd >= 0 && fstat(fd, &st) == 0 && S_ISREG(st.st_mode);
+        return fd >= 0 && fstat(fd, &st) == 0 &&
+               (mr_ends_with(marker, "/") ? S_ISDIR(st.st_mode) : S_ISREG(st.st_mode));
 }
 
 /* Detects lost data: a claim that once had its marker must still have it. This is recorded in

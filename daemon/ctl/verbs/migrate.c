@@ -95,6 +95,10 @@ static MrTree *add_pool(Migrate *m, const char *name, const char *role, const Mr
         return spec;
 }
 
+static bool is_adopted(const Migrate *m) {
+        return mr_tree_find(m->kafka, "spec.inherited.zookeeper", false);
+}
+
 static void propose_controllers(Migrate *m) {
         const MrTree *zookeeper = mr_tree_find(m->kafka, "spec.zookeeper", false);
         _cleanup_free_ char *other = mr_strf("%s-controller", m->name);
@@ -104,6 +108,11 @@ static void propose_controllers(Migrate *m) {
 
         carry(spec, zookeeper, "jvmOptions");
         carry(spec, zookeeper, "resources");
+        if (!zookeeper)
+                mr_tree_set_int(spec, "replicas", 3);
+        /* The properties of an adopted ensemble name files that only its members can read. */
+        if (is_adopted(m) && mr_tree_get(spec, "jvmOptions"))
+                mr_tree_remove(mr_tree_get(spec, "jvmOptions"), "javaSystemProperties");
         mr_tree_set_string(storage, "type", "persistent-claim");
         mr_tree_set_string(storage, "size", CONTROLLER_DISK);
         carry(storage, mr_tree_get(zookeeper, "storage"), "class");
@@ -266,6 +275,8 @@ static int finalize(Migrate *m, MrError *err) {
         MrTree *patch = annotated(NULL), *spec = mr_tree_need_map(patch, "spec"),
                *server = mr_tree_need_map(spec, "kafka");
         mr_tree_set(spec, "zookeeper", NULL);
+        if (is_adopted(m))
+                mr_tree_set(mr_tree_need_map(spec, "inherited"), "zookeeper", NULL);
         mr_tree_set(server, "replicas", NULL);
         mr_tree_set(server, "storage", NULL);
         if (mr_tree_find(m->kafka, "spec.kafka.config", false)) {

@@ -1,4 +1,5 @@
 kafka_sources += files(
+  'adopted.c',
   'compare.c',
   'controllers.c',
   'modes.c',

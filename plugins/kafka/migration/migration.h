@@ -31,6 +31,14 @@ void migration_desire(const KafkaCluster *cluster, MrDesired *out);
 /* Adds a probe with the credentials and nodes of the brokers' probe. The name is its protocol. */
 MrProbe *migration_add_probe(const KafkaCluster *cluster, const char *name, MrDesired *out);
 
+/* --- adopted.c */
+
+const char *migration_obstacle_of_adopted(const KafkaCluster *cluster); /* may be NULL */
+/* Adds a probe without nodes, for the port on which the ensemble can be asked now. */
+MrProbe *migration_probe_zookeeper(const KafkaCluster *cluster, const char *name, MrDesired *out);
+/* Asks the members of an ensemble that millrace does not run. */
+void migration_probe_external(const KafkaCluster *cluster, MrDesired *out);
+
 /* --- controllers.c */
 
 void migration_probe_controllers(const KafkaCluster *cluster, MrDesired *out);

@@ -3,6 +3,7 @@
 #include "migration.h"
 
 #include "claim.h"
+#include "plugins/common/nodes/inherited-ensemble.h"
 #include "sdk/stored.h"
 
 static int refuse_old_spec(MrError *err) {
@@ -23,7 +24,7 @@ int migration_admit(const MrResource *resource, MrError *err) {
 static int check_migrating(KafkaCluster *cluster, MrError *err) {
         const char *asked = cluster->spec->kafka->version;
 
-        if (!cluster->spec->zookeeper &&
+        if (!cluster->spec->zookeeper && !inherited_ensemble_is_external(cluster->resource) &&
             migration_wants_zookeeper(&cluster->migration, cluster->resource))
                 return mr_fail(err, MR_INVALID, "spec.zookeeper",
                                "the migration still needs ZooKeeper; keep spec.zookeeper until "

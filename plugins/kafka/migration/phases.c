@@ -366,7 +366,7 @@ static const char *find_obstacle(const Run *run) {
                 return "the procedure in status.procedure ends first";
         if (ensemble_plan(cluster->resource, cluster->facts).is_changing)
                 return "ZooKeeper changes its size first";
-        return obstacle_of_brokers(cluster);
+        return migration_obstacle_of_adopted(cluster) ?: obstacle_of_brokers(cluster);
 }
 
 /* Earlier versions stored the request without acting on it, and an upgrade must restart no node. */

@@ -2,13 +2,11 @@
 
 #include "migration.h"
 
+#include "plugins/common/nodes/inherited-ensemble.h"
 #include "plugins/common/nodes/members.h"
 #include "plugins/kafka/health/look.h"
 
 #define PROBE "znodes"
-#define CONTROLLER "/controller"
-#define EPOCH "/controller_epoch"
-#define PROGRESS "/migration"
 /* Records. An idle quorum writes two a second, and the two views are not of the same instant. */
 #define LAG_MAX 50
 
@@ -19,7 +17,8 @@ typedef struct Znode {
 
 typedef struct Znodes {
         const char *error;
-        MR_LIST_OF(Znode) all; /* by path */
+        MR_LIST_OF(Znode) all;                     /* by path */
+        const char *controller, *epoch, *progress; /* the paths, with the chroot */
 } Znodes;
 
 static const MrFactField znode_fields[] = {
@@ -35,10 +34,14 @@ static const MrFactField znodes_fields[] = {
 };
 
 static Znodes znodes_seen(const KafkaCluster *cluster) {
+        const char *chroot = inherited_chroot(cluster->resource);
         Znodes znodes;
 
         mr_fact_read_all(znodes_fields, mr_facts_view(cluster->facts, PROBE), cluster->arena,
                          &znodes);
+        znodes.controller = mr_arena_strf(cluster->arena, "%s/controller", chroot);
+        znodes.epoch = mr_arena_strf(cluster->arena, "%s/controller_epoch", chroot);
+        znodes.progress = mr_arena_strf(cluster->arena, "%s/migration", chroot);
         return znodes;
 }
 
@@ -49,18 +52,17 @@ static const char *read_znodes(const KafkaCluster *cluster, MrDesired *out, Znod
         const char *leader = NULL;
 
         *ret = znodes_seen(cluster);
+        migration_probe_external(cluster, out);
         MR_EACH (member, ensemble.members)
                 if (member_leads(member->state))
                         leader = member->key;
         if (!leader)
                 return "ZooKeeper has no leader";
-        MrProbe *probe = migration_add_probe(cluster, PROBE, out);
-        probe->endpoint = "tcp-clients";
-        probe->nodes = (MrStrings){};
+        MrProbe *probe = migration_probe_zookeeper(cluster, PROBE, out);
         mr_strings_add(arena, &probe->nodes, mr_arena_strdup(arena, leader));
-        mr_strings_add(arena, &probe->also, CONTROLLER);
-        mr_strings_add(arena, &probe->also, EPOCH);
-        mr_strings_add(arena, &probe->also, PROGRESS);
+        mr_strings_add(arena, &probe->also, ret->controller);
+        mr_strings_add(arena, &probe->also, ret->epoch);
+        mr_strings_add(arena, &probe->also, ret->progress);
         if (ret->error)
                 return mr_arena_strf(arena, "ZooKeeper cannot be read: %s", ret->error);
         return ret->all.items ? NULL : "ZooKeeper is being read";
@@ -80,7 +82,7 @@ static int64_t number_in(Znodes znodes, const char *path, const char *field) {
 bool znodes_have_copy(const KafkaCluster *cluster) {
         Znodes znodes = znodes_seen(cluster);
 
-        return !znodes.all.items || number_in(znodes, PROGRESS, "kraft_metadata_offset") > 0;
+        return !znodes.all.items || number_in(znodes, znodes.progress, "kraft_metadata_offset") > 0;
 }
 
 /* Controllers that cannot form a quorum will never report, so the user must decide. */
@@ -106,7 +108,7 @@ static const char *await_report(const KafkaCluster *cluster, MrDesired *out) {
 const char *znodes_await_copy(const KafkaCluster *cluster, MrDesired *out) {
         Znodes znodes;
         const char *waits = read_znodes(cluster, out, &znodes);
-        int64_t offset = number_in(znodes, PROGRESS, "kraft_metadata_offset"),
+        int64_t offset = number_in(znodes, znodes.progress, "kraft_metadata_offset"),
                 end = mr_number_or(cluster->quorum->high_watermark, -1);
 
         if (waits)
@@ -125,8 +127,9 @@ const char *znodes_await_copy(const KafkaCluster *cluster, MrDesired *out) {
 const char *znodes_await_election(const KafkaCluster *cluster) {
         Znodes znodes = znodes_seen(cluster);
 
-        return MR_FIND(znodes.all, CONTROLLER) ? NULL
-                                               : "the brokers have not elected a controller yet";
+        return MR_FIND(znodes.all, znodes.controller)
+                       ? NULL
+                       : "the brokers have not elected a controller yet";
 }
 
 /* NULL deletes it. Either fails if the znode has changed since the view. */
@@ -151,18 +154,20 @@ static const char *write_znode(Znodes znodes, const char *path, const char *data
 const char *znodes_reset(const KafkaCluster *cluster, MrDesired *out) {
         Znodes znodes;
         const char *waits = read_znodes(cluster, out, &znodes);
-        int64_t claimed = number_in(znodes, CONTROLLER, "kraftControllerEpoch"),
-                written = number_in(znodes, PROGRESS, "kraft_controller_epoch"),
+        int64_t claimed = number_in(znodes, znodes.controller, "kraftControllerEpoch"),
+                written = number_in(znodes, znodes.progress, "kraft_controller_epoch"),
                 last = claimed > written ? claimed : written;
 
         if (waits)
                 return waits;
         /* Brokers ignore a controller with a lower epoch than they have seen (KAFKA-20488). */
-        if (claimed >= 0 && last < INT32_MAX && number_in(znodes, EPOCH, NULL) <= last)
-                return write_znode(znodes, EPOCH, kafka_id_text(cluster, last + 1), out->parts);
+        if (claimed >= 0 && last < INT32_MAX && number_in(znodes, znodes.epoch, NULL) <= last)
+                return write_znode(znodes, znodes.epoch, kafka_id_text(cluster, last + 1),
+                                   out->parts);
         if (claimed >= 0)
-                return write_znode(znodes, CONTROLLER, NULL, out->parts);
+                return write_znode(znodes, znodes.controller, NULL, out->parts);
         /* The next migration would skip the copy, and overwrite ZooKeeper with an empty log. */
-        return MR_FIND(znodes.all, PROGRESS) ? write_znode(znodes, PROGRESS, NULL, out->parts)
-                                             : NULL;
+        return MR_FIND(znodes.all, znodes.progress)
+                       ? write_znode(znodes, znodes.progress, NULL, out->parts)
+                       : NULL;
 }

@@ -10,6 +10,7 @@ unit_tests += [
   'plugins/operand-connectors',
   'plugins/operand-container',
   'plugins/operand-ensemble',
+  'plugins/operand-ensemble-adopted',
   'plugins/operand-health',
   'plugins/operand-health-addresses',
   'plugins/operand-health-controllers',

@@ -1,0 +1,105 @@
+#!/bin/bash
+# A plain-text cluster of Kafka 3.6 with ZooKeeper runs in hand-written units on three hosts. It is adopted, secured, upgraded and
+# migrated, and ends on Kafka 4, under a counting producer whose configuration never changes.
+# With MILLRACE_KEEP, MILLRACE_STAGES="secure upgrade" goes on with those stages.
+# patience: 5400
+. "$(dirname "$0")/../stack/lib.sh"
+. "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/../stack/several.sh"
+. "$(dirname "$0")/own-units-lib.sh"
+
+export MILLRACE_STACK_DISK=16g
+bootstrap=h1:9092,h2:9092,h3:9092
+
+must() { check "$@" || { ctl describe kafka my-cluster | sed 's/^/# /'; bail "the next steps depend on that"; }; }
+everywhere() { "$1" h1 "${@:2}" && "$1" h2 "${@:2}" && "$1" h3 "${@:2}"; } # FUNCTION ARGUMENT...: it gets the host first
+client() { ctl kafka -b "$bootstrap" "$@"; }
+has() { same "$2" "$(ctl get kafka my-cluster -o json | jq -r ".status.$1")"; } # PATH VALUE
+change() { ctl get kafka my-cluster -o json | jq "del(.status, .metadata.resourceVersion) | $1" | ctl apply -f -; } # JQ-FILTER
+slowly() { "$@" || { sleep 3; false; }; }
+eventually() { wait_for 300 "$*" slowly "$@"; }
+runs() { on "$1" pgrep -u "$OWN_USER" -f "$2"; } # HOST COMMAND-REGEX
+is_closed() { prints_nothing on "$1" ss -Hltn "sport = :$2"; } # HOST PORT
+
+# ZooKeeper has ids that millrace would not choose, a separate transaction log, and a chroot.
+install_by_hand() { # HOST
+        own_install "$1" 3.6.2 &&
+                own_zookeeper "$1" "${1#h}0" dataLogDir=/srv/zookeeper-log server.{10=h1,20=h2,30=h3}:2888:3888 &&
+                own_broker "$1" "${1#h}" zookeeper.connect=h1:2181,h2:2181,h3:2181/kafka default.replication.factor=3 min.insync.replicas=2
+}
+
+identity() {
+        h1 sh -c 'grep -h ^cluster.id /var/lib/kafka/meta.properties && grep topic_id /var/lib/kafka/counted-?/partition.metadata' &&
+                client groups describe readers -o json | jq -ce '[.. | objects | select(.committed) | [.partition, .committed]] | select(length > 0)' &&
+                client users list | grep alice
+}
+is_as_before() { prints "$(h1 cat /root/identity)" identity; }
+
+stage_build() {
+        hosts_fresh h1 h2 h3
+        must "Kafka is installed by hand" everywhere install_by_hand
+        must "it starts" eval 'everywhere own_start zookeeper && everywhere own_start kafka'
+        must "it has three brokers" eventually prints 3 broker_count "$bootstrap"
+        must "it gets a topic" client topics create counted -p 3 -r 3
+        must "it gets a user" client users set alice --password-file - <<<a-password
+        KEYS=16 DELIVERY_TIMEOUT=900000 must "the producer starts" producer start h1 "$bootstrap" counted 5
+        must "a group commits offsets" h1 timeout 200 kcat -q -b "$bootstrap" -X auto.offset.reset=earliest -c 20 -G readers counted
+        must "ids and offsets are recorded" eval 'identity >"$(root_of h1)/root/identity"'
+        must "the hosts are added" ctl host add root@h1 root@h2 root@h3
+}
+
+stage_adopt() {
+        must "inspect writes the spec" h1 sh -c 'millctl adopt inspect h1 h2 h3 >/root/kafka.yaml'
+        must "the adoption starts" ctl adopt start -f /root/kafka.yaml
+        must "all nodes move" eventually has procedure.phase Adopted
+        check "the old units have stopped" everywhere on sh -c '! systemctl is-active kafka zookeeper'
+        check "ZooKeeper keeps its user and its jars" everywhere runs "$OWN_HOME.*QuorumPeerMain"
+        check "the brokers keep their user and their jars" everywhere runs "$OWN_HOME.*kafka.Kafka"
+}
+
+stage_finish() {
+        must "the adoption is finished" ctl adopt finish my-cluster
+        must "the adopted cluster is ready" eventually is_settled
+        check "the topic is imported" wait_for 60 "the topic" slowly ctl get kafkatopic counted
+}
+
+stage_secure() {
+        must "mTLS is asked for" change '.spec.inherited.internalTraffic = "mtls"'
+        must "the first member opens its TLS port" eventually fails everywhere is_closed 2182
+        check "the daemon is killed" h1 systemctl kill -s KILL millraced
+        must "the secured cluster is ready" eventually is_settled
+        check "ZooKeeper's plain port is closed" everywhere is_closed 2181
+        check "its members accept only TLS from each other" everywhere on sh -c \
+                'journalctl -u "zookeeper@*" -o cat | grep "Creating .* quorum server socket" | tail -n 1 | grep TLS-only'
+}
+
+stage_upgrade() {
+        must "Kafka 3.9 is asked for" change '.spec.kafka.version = "3.9.1" | del(.spec.kafka.config."inter.broker.protocol.version")'
+        must "the upgraded cluster is ready" eventually is_settled
+        check "ZooKeeper runs the new jars" everywhere runs "kafka-3.9.1/libs.*QuorumPeerMain"
+}
+
+stage_migrate() {
+        must "the brokers move to KRaft" ctl migrate kafka my-cluster --timeout 30m
+        must "the migration is finalized" ctl migrate kafka my-cluster --finalize --timeout 30m
+        must "the migrated cluster is ready" eventually is_settled
+        check "ZooKeeper is gone" everywhere is_closed 2182
+        check "its directories stay" everywhere on sh -c 'ls /var/lib/zookeeper/myid /srv/zookeeper-log/version-2/log.*'
+}
+
+stage_four() {
+        must "Kafka 4 is asked for" change '.spec.kafka.version = "4.3.1"'
+        must "the cluster has its metadata" eventually has kafkaMetadataVersion 4.3-IV0
+        must "it is ready" eventually is_settled
+        check "it reports its first id" has clusterId "$(h1 sed -n s/^cluster.id=//p /root/identity)"
+        check "the producer ends" producer stop h1
+        check "nothing was lost" producer report h1
+        note "$(tail -n 1 "$scratch/check")"
+}
+
+for stage in ${MILLRACE_STAGES:-build adopt finish secure upgrade migrate four}; do
+        from=$(seconds)
+        "stage_$stage"
+        check "cluster id, topic id, offsets and user are the same after the stage $stage" wait_for 15 "that" slowly is_as_before
+        note "$stage: $(since "$from") s, longest gap $(producer gap h1 "${from%.*}") s"
+done

@@ -183,8 +183,8 @@ def node_objects(kafka, pool):
         yield owned("v1", "Pod", node, pods, {"strimzi.io/broker-role": "true"}, spec=pod_spec(node))
 
 
-def user(name, kind, username, values):
-    made = resource("KafkaUser", name, {"authentication": {"type": kind}}, {"secret": name, "username": username},
+def user(name, kind, username, values, spec):
+    made = resource("KafkaUser", name, {"authentication": {"type": kind}} | spec, {"secret": name, "username": username},
                     labels={"strimzi.io/cluster": "my-cluster"})
     return secret(name, made, values, labels={"strimzi.io/kind": "KafkaUser", "app.kubernetes.io/instance": name,
                                               "app.kubernetes.io/managed-by": "strimzi-user-operator"})
@@ -204,12 +204,17 @@ def make_kafka():
         "storage": {"type": "jbod", "volumes": [{"id": 0, "type": "persistent-claim", "size": "1Gi", "kraftMetadata": "shared"}]}},
         {"clusterId": CLUSTER_ID, "nodeIds": list(NODES), "replicas": 3}, labels=member)
     create(*binding(), *shared_objects(kafka), *node_objects(kafka, pool))
-    resource("KafkaTopic", "orders", {"partitions": 1, "replicas": 3}, {"topicName": "orders"}, labels=member,
-             finalizers=["strimzi.io/topic-operator"])
+    make_tenants(1, {}, {})
+
+
+def make_tenants(partitions, topic_status, user_spec):
+    resource("KafkaTopic", "orders", {"partitions": partitions, "replicas": 3}, {"topicName": "orders"} | topic_status,
+             labels={"strimzi.io/cluster": "my-cluster"}, finalizers=["strimzi.io/topic-operator"])
     keys = certificate("user", "/CN=my-user", *signed_by("clients-ca"))
     keys |= {"ca.crt": Path("clients-ca.crt"), "user.p12": store("user", "-inkey", "user.key"), "user.password": PASSWORD}
     jaas = f'org.apache.kafka.common.security.scram.ScramLoginModule required username="ann" password="{PASSWORD}";'
-    create(user("my-user", "tls", "CN=my-user", keys), user("ann", "scram-sha-512", "ann", {"password": PASSWORD, "sasl.jaas.config": jaas}))
+    create(user("my-user", "tls", "CN=my-user", keys, user_spec),
+           user("ann", "scram-sha-512", "ann", {"password": PASSWORD, "sasl.jaas.config": jaas}, user_spec))
 
 
 def make_connect():
@@ -274,8 +279,10 @@ def print_crds():
     crds.append({"apiVersion": "apiextensions.k8s.io/v1", "kind": "CustomResourceDefinition",
                  "metadata": {"name": "strimzipodsets.core.strimzi.io"}, "spec": {
                      "group": "core.strimzi.io", "scope": "Namespaced", "names": {"kind": "StrimziPodSet", "plural": "strimzipodsets"},
-                     "versions": [{"name": VERSION, "served": True, "storage": True, "schema": {"openAPIV3Schema": {"type": "object"}}}]}})
+                     "versions": [{"name": VERSION, "served": True, "storage": True, "subresources": {"status": {}},
+                                   "schema": {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}}]}})
     json.dump({"apiVersion": "v1", "kind": "List", "items": [crd for crd in crds if crd["spec"]["versions"]]}, sys.stdout)
 
 
-{"crds": print_crds, "kafka": make_kafka, "connect": make_connect, "bridge": make_bridge, "wake": wake}[sys.argv[1]]()
+if __name__ == "__main__":
+    {"crds": print_crds, "kafka": make_kafka, "connect": make_connect, "bridge": make_bridge, "wake": wake}[sys.argv[1]]()

@@ -2,42 +2,68 @@
 
 #include <string.h>
 
-static int add_secret(const MrFacts *facts, const char *name, const char *key, const char *as,
-                      MrTree *access, MrError *err) {
-        const char *value = mr_facts_secret(facts, name, key);
+#include "sdk/login.h"
+#include "sdk/str.h"
 
-        if (!value)
-                return mr_fail(err, MR_TRANSIENT, NULL, "secret %s has no %s yet", name, key);
-        mr_tree_set_string(access, as, value);
+static const char *const credentials[] = {"certificate", "key", "trust", "user", "password"};
+
+static void add_place(MrTree *access, const char *name, const char *secret, const char *key,
+                      const char *suffix) {
+        _cleanup_free_ char *full = mr_strf("%s%s", key, suffix);
+
+        mr_tree_set_string(mr_tree_need_map(access, name), "secret", secret);
+        mr_tree_set_string(mr_tree_need_map(access, name), "key", full);
+}
+
+static void add_login(const MrProbe *probe, MrTree *access) {
+        if (probe->secret_prefix) {
+                add_place(access, "certificate", probe->secret, probe->secret_prefix, ".crt");
+                add_place(access, "key", probe->secret, probe->secret_prefix, ".key");
+        }
+        if (probe->authority)
+                add_place(access, "trust", probe->authority, probe->authority_key ?: "ca.crt", "");
+        if (mr_strings_has(&probe->also, MR_LOGIN_ANY_NAME))
+                mr_tree_set_bool(access, "anyName", true);
+        for (size_t i = 0; i < probe->also.n; i++) {
+                if (!mr_starts_with(probe->also.items[i], MR_LOGIN_SASL))
+                        continue;
+                mr_tree_set_string(access, "mechanism",
+                                   probe->also.items[i] + strlen(MR_LOGIN_SASL));
+                add_place(access, "user", probe->secret, "username", "");
+                add_place(access, "password", probe->secret, "password", "");
+        }
+}
+
+static int read_credentials(const MrFacts *facts, MrTree *access, MrError *err) {
+        for (size_t i = 0; i < MR_ELEMENTS(credentials); i++) {
+                const MrTree *place = mr_tree_get(access, credentials[i]);
+                if (!place)
+                        continue;
+                const char *name = mr_tree_get_string(place, "secret"),
+                           *key = mr_tree_get_string(place, "key"),
+                           *value = mr_facts_secret(facts, name, key);
+                if (!value)
+                        return mr_fail(err, MR_TRANSIENT, NULL, "secret %s has no %s yet", name,
+                                       key);
+                mr_tree_set_string(access, credentials[i], value);
+        }
         return 0;
 }
 
-static int add_credentials(const MrProbe *probe, const MrFacts *facts, MrTree *access,
-                           MrError *err) {
-        _cleanup_free_ char *certificate = mr_strf("%s.crt", probe->secret_prefix);
-        _cleanup_free_ char *key = mr_strf("%s.key", probe->secret_prefix);
-
-        int r = add_secret(facts, probe->secret, certificate, "certificate", access, err);
-        if (r >= 0)
-                r = add_secret(facts, probe->secret, key, "key", access, err);
-        if (r >= 0)
-                r = add_secret(facts, probe->authority,
-                               probe->authority_key ? probe->authority_key : "ca.crt", "trust",
-                               access, err);
-        return r;
-}
-
-const char *access_host(const MrAddress *address) {
+/* A daemon outside the platform cannot resolve its names, so it connects where the node was seen.
+ * The node's certificate still has to match the name. */
+static const char *access_host(const MrAddress *address) {
         return address->at ? address->at : address->host;
 }
 
-const char *access_name(const MrProbe *probe, const MrAddress *address) {
+/* The name that the node advertises, and has in its certificate. */
+static const char *access_name(const MrProbe *probe, const MrAddress *address) {
         const char *former = mr_pairs_get(&probe->former, address->node);
 
         return former ? former : address->host;
 }
 
-uint16_t access_port(const MrAddress *address) {
+static uint16_t access_port(const MrAddress *address) {
         return (uint16_t) (address->at ? address->at_port : address->port);
 }
 
@@ -55,14 +81,11 @@ static void add_address(const MrProbe *probe, const MrManifests *wanted, const c
         mr_tree_set_string(entry, "server_name", access_name(probe, address));
 }
 
-MrTree *access_of_probe(const MrProbe *probe, const MrManifests *wanted, const MrFacts *facts,
-                        MrError *err) {
-        _cleanup_(mr_tree_freep) MrTree *access = mr_tree_new_map();
+MrTree *access_describe(const MrProbe *probe, const MrManifests *wanted) {
+        MrTree *access = mr_tree_new_map();
 
-        mr_tree_set_string(access, "protocol", probe->protocol);
-        mr_tree_set_string(access, "probe", probe->name);
-        if (probe->secret && add_credentials(probe, facts, access, err) < 0)
-                return NULL;
+        if (probe->secret)
+                add_login(probe, access);
         for (size_t i = 0; probe->endpoints.n == 0 && i < probe->nodes.n; i++)
                 add_address(probe, wanted, probe->nodes.items[i], probe->endpoint, access);
         for (size_t i = 0; i < probe->endpoints.n; i++) {
@@ -71,6 +94,17 @@ MrTree *access_of_probe(const MrProbe *probe, const MrManifests *wanted, const M
                 if (*slash)
                         add_address(probe, wanted, node, slash + 1, access);
         }
+        return access;
+}
+
+MrTree *access_of_probe(const MrProbe *probe, const MrManifests *wanted, const MrFacts *facts,
+                        MrError *err) {
+        _cleanup_(mr_tree_freep) MrTree *access = access_describe(probe, wanted);
+
+        mr_tree_set_string(access, "protocol", probe->protocol);
+        mr_tree_set_string(access, "probe", probe->name);
+        if (read_credentials(facts, access, err) < 0)
+                return NULL;
         if (mr_tree_get(access, "addresses"))
                 return TAKE(access);
         (void) mr_fail(err, MR_TRANSIENT, NULL, "no node has an address yet");
@@ -80,7 +114,8 @@ MrTree *access_of_probe(const MrProbe *probe, const MrManifests *wanted, const M
 int access_open_tls(const LookMeans *means, const MrTree *access, TlsClient **ret, MrError *err) {
         TlsClientArgs args = {.certificate = mr_tree_get_string(access, "certificate"),
                               .key = mr_tree_get_string(access, "key"),
-                              .trust = mr_tree_get_string(access, "trust")};
+                              .trust = mr_tree_get_string(access, "trust"),
+                              .accepts_any_name = mr_tree_get_bool(access, "anyName", false)};
 
         return args.trust ? tls_memo_client(means->memo, &args, ret, err) : 0;
 }

@@ -4,12 +4,8 @@
 
 #include "look.h"
 
-/* A daemon outside the platform cannot resolve its names, so it connects where the node was seen.
- * The node's certificate still has to match the name. */
-const char *access_host(const MrAddress *address);
-/* The name that the node advertises, and has in its certificate. */
-const char *access_name(const MrProbe *probe, const MrAddress *address);
-uint16_t access_port(const MrAddress *address);
+/* Has no secret: each credential is a map {secret, key}. The caller frees it. */
+MrTree *access_describe(const MrProbe *probe, const MrManifests *wanted);
 /* NULL with an error while a secret or every address is missing. */
 MrTree *access_of_probe(const MrProbe *probe, const MrManifests *wanted, const MrFacts *facts,
                         MrError *err);

@@ -40,7 +40,8 @@ static int open_client(const LookMeans *means, const MrTree *access, KafkaClient
                 .n_addresses = mr_tree_size(list),
                 .security = {.tls = tls,
                              .user = mr_tree_get_string(access, "user"),
-                             .password = mr_tree_get_string(access, "password")},
+                             .password = mr_tree_get_string(access, "password"),
+                             .mechanism = mr_tree_get_string(access, "mechanism")},
         };
         return kafka_client_new(means->event, &args, ret, err);
 }

@@ -62,15 +62,18 @@ static int read_pem_files(Admin *admin, MrError *err) {
 static int open_client(Admin *admin, const MrTree *addresses, MrError *err) {
         _cleanup_(tls_client_unrefp) TlsClient *tls = NULL;
         TlsClientArgs args = {admin->pem[ADMIN_CERTIFICATE].data, admin->pem[ADMIN_KEY].data,
-                              admin->pem[ADMIN_TRUST].data};
-        const char *user = admin->password.data ? admin_option(admin, "user") : NULL;
+                              admin->pem[ADMIN_TRUST].data,
+                              .accepts_any_name =
+                                      mr_tree_get_bool(admin->contact, "anyName", false)};
 
         int r = admin->pem[ADMIN_TRUST].size > 0 ? tls_client_new(&args, &tls, err) : 0;
         if (r < 0)
                 return r;
-        return kafka_contact_connect(admin->event, addresses,
-                                     (KafkaSecurity){tls, user, admin->password.data},
-                                     &admin->client, err);
+        return kafka_contact_connect(
+                admin->event, addresses,
+                (KafkaSecurity){tls, admin->user.data, admin->password.data,
+                                mr_tree_get_string(admin->contact, "mechanism")},
+                &admin->client, err);
 }
 
 static int connect_directly(Admin *admin, MrError *err) {
@@ -82,6 +85,8 @@ static int connect_directly(Admin *admin, MrError *err) {
                 r = add_address(addresses, strsep(&rest, ","), err);
         if (r >= 0)
                 r = read_pem_files(admin, err);
+        if (admin_option(admin, "user"))
+                mr_buf_puts(&admin->user, admin_option(admin, "user"));
         if (r >= 0 && admin_option(admin, "user"))
                 r = admin_read_password(admin_option(admin, "password-file"), &admin->password,
                                         err);
@@ -129,6 +134,8 @@ static int read_secret(Ctl *ctl, const MrTree *place, MrBuf *out, MrError *err) 
                    *key = mr_tree_get_string(place, "key");
         _cleanup_(mr_tree_freep) MrTree *secret = NULL;
 
+        if (!place)
+                return 0;
         int r = get_resource(ctl, "secrets", name, &secret, err);
         const char *value = mr_tree_get_string(mr_tree_get(secret, "data"), key);
         if (r >= 0 && (mr_is_empty(value) || mr_unbase64(value, strlen(value), out) < 0))
@@ -153,8 +160,14 @@ static int connect_managed(Admin *admin, MrError *err) {
         const MrTree *contact = mr_tree_get(described, "contact");
         if (tree_count(contact, "addresses") == 0)
                 return mr_fail(err, MR_TRANSIENT, NULL, "no broker has an address yet");
+        admin->contact = mr_tree_copy(contact);
         for (size_t i = 0; r >= 0 && i < _ADMIN_PEM_MAX; i++)
                 r = read_secret(admin->ctl, mr_tree_get(contact, places[i]), &admin->pem[i], err);
+        if (r >= 0)
+                r = read_secret(admin->ctl, mr_tree_get(contact, "user"), &admin->user, err);
+        if (r >= 0)
+                r = read_secret(admin->ctl, mr_tree_get(contact, "password"), &admin->password,
+                                err);
         return r < 0 ? r : open_client(admin, mr_tree_get(contact, "addresses"), err);
 }
 

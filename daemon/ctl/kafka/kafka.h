@@ -30,8 +30,9 @@ struct Admin {
         const Option *unfinished; /* see CommandLine */
         sd_event *event;
         KafkaClient *client;
-        int64_t code;                        /* of the last admin_call(); see KafkaFailure */
-        MrBuf pem[_ADMIN_PEM_MAX], password; /* of the client; empty if unused */
+        int64_t code;                              /* of the last admin_call(); see KafkaFailure */
+        MrBuf pem[_ADMIN_PEM_MAX], user, password; /* of the client; empty if unused */
+        MrTree *contact; /* how the daemon reaches the cluster; NULL with --bootstrap-server */
         MrTree *rows;
         MrTree *problems; /* failures that did not stop the command */
 };

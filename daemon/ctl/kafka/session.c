@@ -51,17 +51,19 @@ static void set_file(Settings *settings, const char *key, const MrBuf *content) 
 static void set_security(Settings *settings, const Admin *admin) {
         static const char *const protocols[2][2] = {{"plaintext", "ssl"},
                                                     {"sasl_plaintext", "sasl_ssl"}};
-        const char *user = admin_option(admin, "user");
+        const char *user = admin->user.data;
 
         set(settings, "security.protocol",
             protocols[user != NULL][admin->pem[ADMIN_TRUST].size > 0]);
-        set(settings, "ssl.endpoint.identification.algorithm", "https");
+        set(settings, "ssl.endpoint.identification.algorithm",
+            mr_tree_get_bool(admin->contact, "anyName", false) ? "none" : "https");
         set_file(settings, "ssl.ca.location", &admin->pem[ADMIN_TRUST]);
         set_file(settings, "ssl.certificate.location", &admin->pem[ADMIN_CERTIFICATE]);
         set_file(settings, "ssl.key.location", &admin->pem[ADMIN_KEY]);
         if (!user)
                 return;
-        set(settings, "sasl.mechanism", "SCRAM-SHA-512");
+        set(settings, "sasl.mechanism",
+            mr_tree_get_string(admin->contact, "mechanism") ?: "SCRAM-SHA-512");
         set(settings, "sasl.username", user);
         set(settings, "sasl.password", admin->password.data);
 }

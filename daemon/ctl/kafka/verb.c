@@ -13,6 +13,8 @@ void admin_done(Admin *admin) {
         for (size_t i = 0; i < _ADMIN_PEM_MAX; i++)
                 mr_buf_wipe(&admin->pem[i]);
         mr_buf_wipe(&admin->password);
+        mr_buf_wipe(&admin->user);
+        mr_tree_free(admin->contact);
         sd_event_unref(admin->event);
         mr_tree_free(admin->options);
         mr_tree_free(admin->words);

@@ -3,32 +3,21 @@
 #include "private.h"
 #include "protocols/access.h"
 
-static void add_place(MrTree *contact, const char *name, const char *secret, const char *key,
-                      const char *suffix) {
-        _cleanup_free_ char *full = mr_strf("%s%s", key, suffix);
-
-        mr_tree_set_string(mr_tree_need_map(contact, name), "secret", secret);
-        mr_tree_set_string(mr_tree_need_map(contact, name), "key", full);
-}
-
 static MrTree *contact_of(const MrProbe *probe, const MrManifests *wanted) {
-        MrTree *contact = mr_tree_new_map();
+        MrTree *contact = access_describe(probe, wanted);
+        const MrTree *addresses = mr_tree_get(contact, "addresses");
 
-        add_place(contact, "certificate", probe->secret, probe->secret_prefix, ".crt");
-        add_place(contact, "key", probe->secret, probe->secret_prefix, ".key");
-        add_place(contact, "trust", probe->authority,
-                  probe->authority_key ? probe->authority_key : "ca.crt", "");
-        for (size_t i = 0; i < probe->nodes.n; i++) {
-                const MrAddress *address =
-                        mr_manifests_find_address(wanted, probe->nodes.items[i], probe->endpoint);
-                if (!address)
-                        continue;
-                MrTree *entry =
-                        mr_tree_append(mr_tree_need_list(contact, "addresses"), mr_tree_new_map());
-                mr_tree_set_string(entry, "host", access_host(address));
-                mr_tree_set_int(entry, "port", access_port(address));
-                mr_tree_set_string(entry, "serverName", access_name(probe, address));
+        if (!addresses)
+                return contact;
+        MrTree *list = mr_tree_new_list();
+        for (size_t i = 0; i < mr_tree_size(addresses); i++) {
+                const MrTree *address = mr_tree_at(addresses, i);
+                MrTree *entry = mr_tree_append(list, mr_tree_new_map());
+                mr_tree_set_string(entry, "host", mr_tree_get_string(address, "host"));
+                mr_tree_set_int(entry, "port", mr_tree_get_int(address, "port", 0));
+                mr_tree_set_string(entry, "serverName", mr_tree_get_string(address, "server_name"));
         }
+        mr_tree_set(contact, "addresses", list);
         return contact;
 }
 

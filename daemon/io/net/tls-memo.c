@@ -38,6 +38,7 @@ static void digest_of(const TlsClientArgs *args, char ret[MR_DIGEST_MAX]) {
         _cleanup_(mr_buf_wipe) MrBuf all = {};
 
         mr_buf_putc(&all, args->only_looks ? '1' : '0');
+        mr_buf_putc(&all, args->accepts_any_name ? '1' : '0');
         for (size_t i = 0; i < MR_ELEMENTS(texts); i++)
                 mr_buf_netstring(&all, texts[i]);
         mr_digest(all.data, all.size, ret);

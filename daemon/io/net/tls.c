@@ -18,6 +18,7 @@ struct TlsClient {
         unsigned n_ref;
         SSL_CTX *context;
         BIO_METHOD *method;
+        bool accepts_any_name;
 };
 
 struct TlsSession {
@@ -124,6 +125,7 @@ static int client_setup(TlsClient *client, const TlsClientArgs *args, MrError *e
         SSL_CTX_set_verify(client->context, SSL_VERIFY_PEER, NULL);
         SSL_CTX_set_session_cache_mode(client->context, SSL_SESS_CACHE_OFF);
 
+        client->accepts_any_name = args->accepts_any_name;
         if (args->only_looks) {
                 SSL_CTX_set_verify(client->context, SSL_VERIFY_NONE, NULL);
                 SSL_CTX_set_cert_cb(client->context, stop_looking, NULL);
@@ -196,7 +198,8 @@ int tls_session_new(TlsClient *client, int fd, const char *server_name, TlsSessi
 
         session->client = tls_client_ref(client);
         session->ssl = SSL_new(client->context);
-        if (!bio || !session->ssl || session_expect(session, server_name) < 0) {
+        if (!bio || !session->ssl ||
+            (!client->accepts_any_name && session_expect(session, server_name) < 0)) {
                 BIO_free(bio);
                 tls_session_free(session);
                 ERR_clear_error();

@@ -22,6 +22,7 @@ typedef struct TlsClientArgs {
         /* Probe mode: the client verifies nothing and sends no certificate. The handshake counts as
          * done when the peer requests one. No data can be sent. */
         bool only_looks;
+        bool accepts_any_name; /* in a certificate that a trusted CA has signed */
 } TlsClientArgs;
 
 /* Shared by all streams of one identity. Reference counted; the text of args is not kept. */

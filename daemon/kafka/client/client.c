@@ -34,6 +34,7 @@ static void client_release(KafkaClient *client) {
         tls_client_unref(client->tls);
         free(client->user);
         secret_text_free(client->password);
+        free(client->mechanism);
         free(client->client_id);
         free(client);
 }
@@ -459,6 +460,7 @@ int kafka_client_new(sd_event *event, const KafkaClientArgs *args, KafkaClient *
                 .tls = tls_client_ref(args->security.tls),
                 .user = mr_strdup(args->security.user),
                 .password = mr_strdup(args->security.password),
+                .mechanism = mr_strdup(args->security.mechanism),
                 .client_id = mr_strdup(args->client_id ? args->client_id : "millrace"),
                 .connect_timeout_usec = args->connect_timeout_usec ? args->connect_timeout_usec
                                                                    : CONNECT_TIMEOUT_USEC,

@@ -36,7 +36,7 @@ struct KafkaConnection {
         char *peer;
         char *client_id;
         char *user;
-        char *password;
+        char *password, *mechanism;
         SaslScram *scram;
         void (*closed)(KafkaConnection *connection, const MrError *err, void *userdata);
         void *userdata;
@@ -60,6 +60,7 @@ static void connection_release(KafkaConnection *connection) {
         free(connection->client_id);
         free(connection->user);
         secret_text_free(connection->password);
+        free(connection->mechanism);
         free(connection->pending);
         free(connection);
 }
@@ -280,7 +281,7 @@ static void on_sasl_verified(const MrError *err, const MrTree *response, void *u
         if (err)
                 return;
         int r = sasl_check(response, &text, &own);
-        if (r >= 0)
+        if (r >= 0 && connection->scram)
                 r = sasl_scram_verify(connection->scram, mr_buf_text(&text), &own);
         if (!opening_failed(connection, r, &own))
                 connection_opened(connection);
@@ -304,18 +305,18 @@ static void on_sasl_challenge(const MrError *err, const MrTree *response, void *
 static void on_sasl_handshake(const MrError *err, const MrTree *response, void *userdata) {
         KafkaConnection *connection = userdata;
         _cleanup_error_ MrError own = MR_ERROR_INIT;
-        _cleanup_buf_ MrBuf first = {};
+        _cleanup_(mr_buf_wipe) MrBuf first = {};
 
         if (err)
                 return;
         int r = kafka_error_check_in(response, &own);
         if (r >= 0)
-                r = sasl_scram_new(SCRAM_SHA_512, connection->user, connection->password, NULL,
-                                   &connection->scram, &own);
+                r = sasl_begin(connection->mechanism, connection->user, connection->password,
+                               &first, &connection->scram, &own);
         if (opening_failed(connection, r, &own))
                 return;
-        sasl_scram_first(connection->scram, &first);
-        connection_authenticate(connection, &first, on_sasl_challenge);
+        connection_authenticate(connection, &first,
+                                connection->scram ? on_sasl_challenge : on_sasl_verified);
 }
 
 static void connection_learn_versions(KafkaConnection *connection, const MrTree *keys) {
@@ -342,7 +343,7 @@ static void on_versions(const MrError *err, const MrTree *response, void *userda
         connection_learn_versions(connection, mr_tree_get(response, "api_keys"));
         if (!connection->user)
                 return connection_opened(connection);
-        mr_tree_set_string(body, "mechanism", scram_name(SCRAM_SHA_512));
+        mr_tree_set_string(body, "mechanism", connection->mechanism);
         connection_open_with(connection, KAFKA_SASL_HANDSHAKE, body, on_sasl_handshake);
 }
 
@@ -486,6 +487,7 @@ int kafka_connection_new(sd_event *event, const KafkaConnectionArgs *args, Kafka
                 .client_id = mr_strdup(args->client_id ? args->client_id : "millrace"),
                 .user = mr_strdup(args->security.user),
                 .password = mr_strdup(args->security.user ? args->security.password : NULL),
+                .mechanism = mr_strdup(args->security.mechanism ?: scram_name(SCRAM_SHA_512)),
                 .closed = args->closed,
                 .userdata = args->userdata,
         };

@@ -13,8 +13,9 @@ typedef struct KafkaConnection KafkaConnection;
 
 typedef struct KafkaSecurity {
         TlsClient *tls;   /* borrowed; NULL: plain TCP */
-        const char *user; /* SCRAM-SHA-512; NULL: none */
+        const char *user; /* NULL: no SASL */
         const char *password;
+        const char *mechanism; /* PLAIN or SCRAM-SHA-256; NULL: SCRAM-SHA-512 */
 } KafkaSecurity;
 
 /* Called once, from the loop. err: no response has come. Both NULL: an optional request that this

@@ -48,7 +48,7 @@ static int peer_connect(Peer *peer, KafkaConnection **ret, MrError *err) {
                 .port = peer->port,
                 .server_name = peer->server_name,
                 .client_id = client->client_id,
-                .security = {client->tls, client->user, client->password},
+                .security = {client->tls, client->user, client->password, client->mechanism},
                 .connect_timeout_usec = client->connect_timeout_usec,
                 .closed = on_closed,
                 .userdata = peer,

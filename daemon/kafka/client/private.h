@@ -47,7 +47,7 @@ struct KafkaClient {
         sd_event *event;
         sd_event_source *pump;
         TlsClient *tls;
-        char *user, *password, *client_id;
+        char *user, *password, *mechanism, *client_id;
         uint64_t connect_timeout_usec;
         Peer **peers;
         size_t n_peers, n_peers_allocated;

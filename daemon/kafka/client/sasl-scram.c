@@ -89,6 +89,28 @@ void sasl_scram_first(const SaslScram *scram, MrBuf *out) {
         mr_buf_printf(out, "n,,n=%s,r=%s", scram->user, scram->nonce);
 }
 
+int sasl_begin(const char *mechanism, const char *user, const char *password, MrBuf *out,
+               SaslScram **ret, MrError *err) {
+        ScramHash hash =
+                mr_streq(mechanism, scram_name(SCRAM_SHA_256)) ? SCRAM_SHA_256 : SCRAM_SHA_512;
+
+        if (mr_streq(mechanism, "PLAIN")) {
+                mr_buf_putc(out, '\0');
+                mr_buf_append(out, user, strlen(user) + 1);
+                mr_buf_puts(out, password);
+                return 0;
+        }
+        if (!mr_streq(mechanism, scram_name(hash)))
+                return mr_fail(err, MR_DENIED, NULL,
+                               "millrace cannot log in with %s; use SCRAM, PLAIN or TLS between "
+                               "the brokers",
+                               mechanism);
+        int r = sasl_scram_new(hash, user, password, NULL, ret, err);
+        if (r >= 0)
+                sasl_scram_first(*ret, out);
+        return r;
+}
+
 /* The value of the attribute that starts here, or NULL; moves past it and its comma. */
 static const char *next_attribute(const char **at, char name, size_t *ret_size) {
         const char *value = *at + 2;

@@ -18,6 +18,10 @@ int sasl_scram_new(ScramHash hash, const char *user, const char *password, const
 SaslScram *sasl_scram_free(SaslScram *scram);
 DEFINE_CLEANUP(SaslScram *, sasl_scram_free);
 
+/* Appends the first message of a mechanism. PLAIN (RFC 4616) has no other, and leaves *ret alone.
+ */
+int sasl_begin(const char *mechanism, const char *user, const char *password, MrBuf *out,
+               SaslScram **ret, MrError *err) _must_check_;
 /* Appends the first message. */
 void sasl_scram_first(const SaslScram *scram, MrBuf *out);
 /* Answers the server's first message with the proof. */

@@ -12,6 +12,7 @@
 #include "plugins/common/java/metrics.h"
 #include "plugins/common/nodes/rack.h"
 #include "plugins/common/nodes/storage.h"
+#include "plugins/kafka/adoption/spec.h"
 #include "secret-keys.h"
 
 typedef enum ListenerType {
@@ -124,7 +125,8 @@ typedef struct Listener {
         int tls;
         ListenerAuthentication *authentication;
         ListenerConfiguration *configuration;
-        MrList peers; /* of ListenerPeer */
+        MrList peers;          /* of ListenerPeer */
+        const char *inherited; /* not a field: its name from spec.inherited, or NULL */
 } Listener;
 
 typedef enum AuthorizationType {
@@ -213,6 +215,7 @@ typedef struct CertificateAuthority {
 typedef struct KafkaSpec {
         KafkaServer *kafka;
         const MrTree *zookeeper; /* NULL: KRaft */
+        Inherited *inherited;
         CertificateAuthority *cluster_ca;
         CertificateAuthority *clients_ca;
         MrUnread unread;

@@ -2208,6 +2208,167 @@ spec:
                         type: integer
                     type: object
                 type: object
+              inherited:
+                description: What a cluster that was adopted on hosts keeps of its former installation. 'millctl adopt inspect' writes it, and it stays for good.
+                properties:
+                  clusterId:
+                    description: Id of the cluster.
+                    pattern: ^[-_A-Za-z0-9]{1,22}$
+                    type: string
+                  config:
+                    description: Options of all nodes, over which spec.kafka.config wins. Those that spec.kafka.config leaves out are allowed. A change causes a restart.
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
+                  files:
+                    description: Paths on the host that the options name, such as key stores.
+                    items:
+                      type: string
+                    type: array
+                  internalTraffic:
+                    description: 'With mtls, three rolls move the traffic between nodes to millrace''s own listeners, once the adoption has finished. The third cannot be undone. Default: inherited.'
+                    pattern: ^(^(inherited|mtls)$)$
+                    type: string
+                  listeners:
+                    description: For a name in spec.kafka.listeners, the name that Kafka has for it. Such a listener gets its addresses and security from the inherited options.
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
+                  nodes:
+                    description: The adopted brokers and controllers.
+                    items:
+                      properties:
+                        address:
+                          description: Where a node runs that is on none of millrace's hosts. It is probed and counted, and never changed.
+                          type: string
+                        config:
+                          description: Options of this node, which win over spec.kafka.config. Those that spec.kafka.config leaves out are allowed. A change causes a restart.
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                        files:
+                          description: Paths on the host that the options name, such as key stores.
+                          items:
+                            type: string
+                          type: array
+                        host:
+                          description: Name of its Host, if there are several.
+                          type: string
+                        id:
+                          description: Id of the node. A node pool must have it.
+                          format: int64
+                          maximum: 2147483647
+                          minimum: 0
+                          type: integer
+                        logDirs:
+                          description: Its log.dirs. They stand for the volumes 0, 1 and so on of its pool.
+                          items:
+                            type: string
+                          type: array
+                        metadataLogDir:
+                          description: Its metadata.log.dir. Unless it is among logDirs, it stands for the next volume.
+                          pattern: ^(/[^/,[:cntrl:]]+)+$
+                          type: string
+                        secretConfig:
+                          description: Further options, whose values are in the Secret NAME-inherited under the key ID.OPTION, escaped as in a properties file.
+                          items:
+                            type: string
+                          type: array
+                        service:
+                          description: The systemd unit that ran it. An entry without service and address only gives options to a node that is added later.
+                          type: string
+                      required:
+                      - id
+                      type: object
+                    maxItems: 1000
+                    minItems: 1
+                    type: array
+                  quorum:
+                    description: 'What kept the metadata at the adoption: zookeeper, or a static or dynamic quorum of controllers.'
+                    pattern: ^(^(zookeeper|static|dynamic)$)$
+                    type: string
+                  secretConfig:
+                    description: Further options, whose values are in the Secret NAME-inherited under the key OPTION, escaped as in a properties file.
+                    items:
+                      type: string
+                    type: array
+                  version:
+                    description: Release of the former jars. The nodes keep these jars while spec.kafka.version is the same.
+                    type: string
+                  zookeeper:
+                    description: The ensemble that the brokers use.
+                    properties:
+                      config:
+                        description: Options of all members, including reserved ones such as those for SASL.
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      connect:
+                        description: The option zookeeper.connect of the brokers.
+                        pattern: ^(([-0-9A-Za-z_.]+|\[[0-9A-Fa-f:.]+\])(:[1-9][0-9]{0,4})?(, *([-0-9A-Za-z_.]+|\[[0-9A-Fa-f:.]+\])(:[1-9][0-9]{0,4})?)*(/[-0-9A-Za-z_./]*)?)$
+                        type: string
+                      files:
+                        description: Files on the hosts that the members read, such as a JAAS file.
+                        items:
+                          pattern: ^((/[-0-9A-Za-z_.+]+)+/?)$
+                          type: string
+                        type: array
+                      members:
+                        description: The adopted servers. The first is the node NAME-zookeeper-0, so keep their order. Without members, millrace does not run the ensemble.
+                        items:
+                          properties:
+                            clientPort:
+                              description: 'Its port for clients without TLS. Default: 2181.'
+                              format: int64
+                              maximum: 65535
+                              minimum: 1
+                              type: integer
+                            config:
+                              description: Options that only this member has.
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
+                            dataDir:
+                              description: The directory of its snapshots. millrace never deletes it.
+                              pattern: ^((/[-0-9A-Za-z_.+]+)+/?)$
+                              type: string
+                            dataLogDir:
+                              description: The directory of its transaction log, if that is another one.
+                              pattern: ^((/[-0-9A-Za-z_.+]+)+/?)$
+                              type: string
+                            host:
+                              description: Its Host. Omit it on a single machine.
+                              type: string
+                            id:
+                              description: 'The number in its file myid. Default: 1.'
+                              format: int64
+                              maximum: 2147483647
+                              minimum: 0
+                              type: integer
+                            server:
+                              description: Its entry in the list of servers. A standalone server has none.
+                              pattern: ^(([-0-9A-Za-z_.]+|\[[0-9A-Fa-f:.]+\]):[1-9][0-9]{0,4}:[1-9][0-9]{0,4})$
+                              type: string
+                            service:
+                              description: The systemd unit that ran it.
+                              type: string
+                          required:
+                          - service
+                          - dataDir
+                          type: object
+                        maxItems: 255
+                        minItems: 0
+                        type: array
+                      secureClientPort:
+                        description: 'The port for clients once internalTraffic is mtls. Default: 2182.'
+                        format: int64
+                        maximum: 65535
+                        minimum: 1024
+                        type: integer
+                    required:
+                    - connect
+                    type: object
+                required:
+                - clusterId
+                - version
+                - quorum
+                - nodes
+                type: object
               jmxTrans:
                 description: 'JmxTrans, which carried metrics elsewhere. Obsolete: accepted, and without effect.'
                 properties:
@@ -6111,6 +6272,10 @@ spec:
                 type: array
               droppedClaims:
                 description: Claims that version 0.2 kept (Kept), and the one that the annotation discard-claim no longer releases (Spent).
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
+              inheritedOverrides:
+                description: Dynamic options and default quotas that Kafka had at its adoption, each with the spec's value at that time. They stay until the spec has another value.
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               internalTopics:
@@ -8465,6 +8630,167 @@ spec:
                         type: integer
                     type: object
                 type: object
+              inherited:
+                description: What a cluster that was adopted on hosts keeps of its former installation. 'millctl adopt inspect' writes it, and it stays for good.
+                properties:
+                  clusterId:
+                    description: Id of the cluster.
+                    pattern: ^[-_A-Za-z0-9]{1,22}$
+                    type: string
+                  config:
+                    description: Options of all nodes, over which spec.kafka.config wins. Those that spec.kafka.config leaves out are allowed. A change causes a restart.
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
+                  files:
+                    description: Paths on the host that the options name, such as key stores.
+                    items:
+                      type: string
+                    type: array
+                  internalTraffic:
+                    description: 'With mtls, three rolls move the traffic between nodes to millrace''s own listeners, once the adoption has finished. The third cannot be undone. Default: inherited.'
+                    pattern: ^(^(inherited|mtls)$)$
+                    type: string
+                  listeners:
+                    description: For a name in spec.kafka.listeners, the name that Kafka has for it. Such a listener gets its addresses and security from the inherited options.
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
+                  nodes:
+                    description: The adopted brokers and controllers.
+                    items:
+                      properties:
+                        address:
+                          description: Where a node runs that is on none of millrace's hosts. It is probed and counted, and never changed.
+                          type: string
+                        config:
+                          description: Options of this node, which win over spec.kafka.config. Those that spec.kafka.config leaves out are allowed. A change causes a restart.
+                          type: object
+                          x-kubernetes-preserve-unknown-fields: true
+                        files:
+                          description: Paths on the host that the options name, such as key stores.
+                          items:
+                            type: string
+                          type: array
+                        host:
+                          description: Name of its Host, if there are several.
+                          type: string
+                        id:
+                          description: Id of the node. A node pool must have it.
+                          format: int64
+                          maximum: 2147483647
+                          minimum: 0
+                          type: integer
+                        logDirs:
+                          description: Its log.dirs. They stand for the volumes 0, 1 and so on of its pool.
+                          items:
+                            type: string
+                          type: array
+                        metadataLogDir:
+                          description: Its metadata.log.dir. Unless it is among logDirs, it stands for the next volume.
+                          pattern: ^(/[^/,[:cntrl:]]+)+$
+                          type: string
+                        secretConfig:
+                          description: Further options, whose values are in the Secret NAME-inherited under the key ID.OPTION, escaped as in a properties file.
+                          items:
+                            type: string
+                          type: array
+                        service:
+                          description: The systemd unit that ran it. An entry without service and address only gives options to a node that is added later.
+                          type: string
+                      required:
+                      - id
+                      type: object
+                    maxItems: 1000
+                    minItems: 1
+                    type: array
+                  quorum:
+                    description: 'What kept the metadata at the adoption: zookeeper, or a static or dynamic quorum of controllers.'
+                    pattern: ^(^(zookeeper|static|dynamic)$)$
+                    type: string
+                  secretConfig:
+                    description: Further options, whose values are in the Secret NAME-inherited under the key OPTION, escaped as in a properties file.
+                    items:
+                      type: string
+                    type: array
+                  version:
+                    description: Release of the former jars. The nodes keep these jars while spec.kafka.version is the same.
+                    type: string
+                  zookeeper:
+                    description: The ensemble that the brokers use.
+                    properties:
+                      config:
+                        description: Options of all members, including reserved ones such as those for SASL.
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      connect:
+                        description: The option zookeeper.connect of the brokers.
+                        pattern: ^(([-0-9A-Za-z_.]+|\[[0-9A-Fa-f:.]+\])(:[1-9][0-9]{0,4})?(, *([-0-9A-Za-z_.]+|\[[0-9A-Fa-f:.]+\])(:[1-9][0-9]{0,4})?)*(/[-0-9A-Za-z_./]*)?)$
+                        type: string
+                      files:
+                        description: Files on the hosts that the members read, such as a JAAS file.
+                        items:
+                          pattern: ^((/[-0-9A-Za-z_.+]+)+/?)$
+                          type: string
+                        type: array
+                      members:
+                        description: The adopted servers. The first is the node NAME-zookeeper-0, so keep their order. Without members, millrace does not run the ensemble.
+                        items:
+                          properties:
+                            clientPort:
+                              description: 'Its port for clients without TLS. Default: 2181.'
+                              format: int64
+                              maximum: 65535
+                              minimum: 1
+                              type: integer
+                            config:
+                              description: Options that only this member has.
+                              type: object
+                              x-kubernetes-preserve-unknown-fields: true
+                            dataDir:
+                              description: The directory of its snapshots. millrace never deletes it.
+                              pattern: ^((/[-0-9A-Za-z_.+]+)+/?)$
+                              type: string
+                            dataLogDir:
+                              description: The directory of its transaction log, if that is another one.
+                              pattern: ^((/[-0-9A-Za-z_.+]+)+/?)$
+                              type: string
+                            host:
+                              description: Its Host. Omit it on a single machine.
+                              type: string
+                            id:
+                              description: 'The number in its file myid. Default: 1.'
+                              format: int64
+                              maximum: 2147483647
+                              minimum: 0
+                              type: integer
+                            server:
+                              description: Its entry in the list of servers. A standalone server has none.
+                              pattern: ^(([-0-9A-Za-z_.]+|\[[0-9A-Fa-f:.]+\]):[1-9][0-9]{0,4}:[1-9][0-9]{0,4})$
+                              type: string
+                            service:
+                              description: The systemd unit that ran it.
+                              type: string
+                          required:
+                          - service
+                          - dataDir
+                          type: object
+                        maxItems: 255
+                        minItems: 0
+                        type: array
+                      secureClientPort:
+                        description: 'The port for clients once internalTraffic is mtls. Default: 2182.'
+                        format: int64
+                        maximum: 65535
+                        minimum: 1024
+                        type: integer
+                    required:
+                    - connect
+                    type: object
+                required:
+                - clusterId
+                - version
+                - quorum
+                - nodes
+                type: object
               jmxTrans:
                 description: 'JmxTrans, which carried metrics elsewhere. Obsolete: accepted, and without effect.'
                 properties:
@@ -12368,6 +12694,10 @@ spec:
                 type: array
               droppedClaims:
                 description: Claims that version 0.2 kept (Kept), and the one that the annotation discard-claim no longer releases (Spent).
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
+              inheritedOverrides:
+                description: Dynamic options and default quotas that Kafka had at its adoption, each with the spec's value at that time. They stay until the spec has another value.
                 type: object
                 x-kubernetes-preserve-unknown-fields: true
               internalTopics:

@@ -185,13 +185,30 @@ static bool has_listener(const Lowering *lowering, const Together *together, int
         return false;
 }
 
+/* Whether an existing node has none of its internal ports yet, as after an adoption. Its unit then
+ * begins with another port. */
+static bool lacks_internal(Lowering *lowering, const char *node) {
+        _cleanup_free_ char *key = mr_strf("%s/%s", lowering->ns, node);
+        const char *first = mr_arena_strf(
+                lowering->arena, "%lld",
+                (long long) mr_tree_get_int(lower_host(lowering, node)->first_ports, key, 0));
+
+        PART_EACH (part, lowering->parts, MR_PART_ENDPOINT)
+                if (is_of_node(part, node) && !is_internal(&part->endpoint) &&
+                    mr_streq(mr_pairs_get(&lowering->ports, name_of(lowering, &part->endpoint)),
+                             first))
+                        return true;
+        return false;
+}
+
 /* Allocates the node's internal ports if they must not have the usual offset. Sockets do not count
  * for an existing node: they may be its own, and its peers know its ports. */
 static void divert(Lowering *lowering, const char *node, int64_t usual) {
         const Together internal = {.node = node, .is_only_internal = true};
         int64_t offset = diverted_offset(lowering, node);
 
-        if (!mr_facts_node(lowering->facts, node) && has_listener(lowering, &internal, usual)) {
+        if ((!mr_facts_node(lowering->facts, node) || lacks_internal(lowering, node)) &&
+            has_listener(lowering, &internal, usual)) {
                 offset = usual + DIVERTED;
                 while (offset < PORT_MAX && (!fits(lowering, &internal, offset) ||
                                              has_listener(lowering, &internal, offset)))

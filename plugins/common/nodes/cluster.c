@@ -136,6 +136,7 @@ int cluster_identity(const MrResource *resource, const MrFacts *facts, bool of_z
                 }
         }
         id = id ?: id_on_other_claims(resource, facts, of_zookeeper, true, arena);
+        id = id ?: mr_tree_string(mr_tree_find(resource->tree, "spec.inherited.clusterId", false));
         id = id || of_zookeeper ? id : id_in_status(resource);
         id = id ?: id_on_other_claims(resource, facts, of_zookeeper, false, arena);
         if (id && strlen(id) < MR_KAFKA_ID_MAX)

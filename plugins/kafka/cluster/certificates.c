@@ -1,6 +1,7 @@
 /* Certificates of a cluster, from the authorities to the files of a node. */
 
 #include "certificates.h"
+#include "plugins/kafka/adoption/inherited.h"
 #include "plugins/kafka/config/ciphers.h"
 #include "plugins/kafka/config/entity.h"
 #include "plugins/kafka/config/metrics.h"
@@ -43,7 +44,7 @@ static bool node_rereads(const KafkaCluster *cluster, const KafkaNode *node) {
 
         if (node->is_controller)
                 result = result && link_rereads(cluster, LINK_CONTROL);
-        return result && link_rereads(cluster, LINK_BROKERS) &&
+        return result && cluster->traffic == TRAFFIC_OWN && link_rereads(cluster, LINK_BROKERS) &&
                link_rereads(cluster, LINK_LISTENER);
 }
 
@@ -173,8 +174,9 @@ static MrStrings endpoints_of(const KafkaCluster *cluster, bool with_client_cert
         const Listener *listener;
 
         for (size_t i = 0; (listener = listener_at(cluster, i)); i++)
-                if (with_client_certificates ? listener_has(listener, AUTHENTICATION_TLS)
-                                             : listener->tls && !has_own_pair(cluster, listener))
+                if (!listener->inherited &&
+                    (with_client_certificates ? listener_has(listener, AUTHENTICATION_TLS)
+                                              : listener->tls && !has_own_pair(cluster, listener)))
                         mr_strings_add(cluster->arena, &endpoints,
                                        listener_endpoint(cluster->arena, listener));
         return endpoints;
@@ -194,9 +196,10 @@ static const char *first_with_clients(const KafkaCluster *cluster) {
         const Listener *listener;
 
         for (size_t i = 0; (listener = listener_at(cluster, i)); i++)
-                if (listener->tls && listener_has(listener, AUTHENTICATION_TLS))
+                if (listener->tls && !listener->inherited &&
+                    listener_has(listener, AUTHENTICATION_TLS))
                         return listener_id(cluster->arena, listener);
-        return LISTENER_REPLICATION;
+        return cluster->replication_listener;
 }
 
 static void add_file(const KafkaCluster *cluster, const KafkaNode *node, MrFile file,
@@ -244,7 +247,7 @@ static void add_own_files(const KafkaCluster *cluster, const KafkaNode *node, Mr
                          .shows = MR_SHOWS_CERTIFICATE,
                          .shown_at = own_endpoints(cluster, node),
                  },
-                 told_by(cluster, LISTENER_REPLICATION, "keystore"), parts);
+                 told_by(cluster, cluster->replication_listener, "keystore"), parts);
         add_file(cluster, node,
                  (MrFile){
                          .name = "cluster-ca.crt",
@@ -253,7 +256,7 @@ static void add_own_files(const KafkaCluster *cluster, const KafkaNode *node, Mr
                          .shows = MR_SHOWS_TRUST,
                          .shown_at = replication,
                  },
-                 told_by(cluster, LISTENER_REPLICATION, "truststore"), parts);
+                 told_by(cluster, cluster->replication_listener, "truststore"), parts);
 }
 
 static void add_clients_file(const KafkaCluster *cluster, const KafkaNode *node,
@@ -302,7 +305,8 @@ void certificates_add_node(const KafkaCluster *cluster, const KafkaNode *node, M
         const Listener *listener;
 
         add_certificate(cluster, node, parts);
-        add_own_files(cluster, node, parts);
+        if (inherited_uses_own_tls(cluster))
+                add_own_files(cluster, node, parts);
         if (!node->is_broker)
                 return;
         add_clients_file(cluster, node, effect, parts);
@@ -319,8 +323,9 @@ static MrStrings looked_at(const KafkaCluster *cluster) {
         bool all = !cluster->is_kraft || cluster->migration.is_active;
 
         for (size_t i = 0; (listener = listener_at(cluster, i)); i++)
-                if (listener->tls && (all || has_own_pair(cluster, listener) ||
-                                      listener_has(listener, AUTHENTICATION_TLS)))
+                if (listener->tls &&
+                    (has_own_pair(cluster, listener) ||
+                     (!listener->inherited && (all || listener_has(listener, AUTHENTICATION_TLS)))))
                         mr_strings_add(cluster->arena, &endpoints,
                                        listener_endpoint(cluster->arena, listener));
         return all ? with_replication(cluster, endpoints) : endpoints;
@@ -350,7 +355,7 @@ void certificates_add_probe(const KafkaCluster *cluster, bool is_anybody_late, M
                                        mr_arena_strf(cluster->arena, "%s/%s", node->name,
                                                      endpoints.items[k]));
         }
-        if (probe.endpoints.n > 0)
+        if (probe.endpoints.n > 0 && inherited_uses_own_tls(cluster))
                 probes->items[probes->n++] = probe;
 }
 

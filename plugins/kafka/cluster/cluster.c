@@ -7,7 +7,9 @@
 
 #include "claim-fact.h"
 #include "ids.h"
+#include "plugins/kafka/adoption/inherited.h"
 #include "plugins/kafka/migration/migration.h"
+#include "sdk/adoption.h"
 
 const char *kafka_group(const KafkaCluster *cluster) {
         return mr_arena_strf(cluster->arena, "%s-kafka", cluster->resource->name);
@@ -210,6 +212,10 @@ int kafka_cluster_make(const MrResource *resource, const KafkaSpec *spec, const 
                         migration.version, migration.is_active || cluster_has_zookeeper(resource),
                         facts),
                 .migration = migration,
+                .is_frozen = mr_adoption_phase(facts) != MR_ADOPTION_NONE,
+                .traffic = TRAFFIC_OWN,
+                .replication_listener = LISTENER_REPLICATION,
+                .control_listener = LISTENER_CONTROL,
                 .holders = holders_find(resource->name, facts, arena),
                 .is_kraft = migration_wants_controllers(&migration, resource),
         };
@@ -222,12 +228,16 @@ int kafka_cluster_make(const MrResource *resource, const KafkaSpec *spec, const 
                 r = migration_select_nodes(&cluster, err);
         if (r >= 0 && !resource->is_deleted)
                 r = check_roles(&cluster, err);
+        if (r >= 0)
+                r = inherited_settle(&cluster, err);
         for (size_t i = 0; r >= 0 && i < cluster.n_nodes; i++)
                 kafka_storage_settle(&cluster, &cluster.nodes[i]);
         if (r >= 0)
                 r = kafka_quorum_check(&cluster, err);
         if (r >= 0)
                 r = migration_settle(&cluster, err);
+        if (r >= 0 && !resource->is_deleted)
+                r = inherited_check(&cluster, err);
         if (r >= 0)
                 r = kafka_release_check(&cluster, err);
         if (r >= 0 && cluster.is_kraft && !resource->is_deleted)
@@ -251,7 +261,7 @@ const char *kafka_directory_id(const KafkaCluster *cluster, const KafkaNode *nod
         char id[MR_KAFKA_ID_MAX];
 
         /* An empty claim that a user made counts as a new one. */
-        if ((claim.is_seen && !claim.is_empty) || node->joins)
+        if ((claim.is_seen && !claim.is_empty) || node->joins || inherited_is_adopted(node->entry))
                 return claim.identity.directory_id;
         mr_derived_id(mr_arena_strf(cluster->arena, "directory/%s/%s", cluster->id, node->name),
                       id);
@@ -262,7 +272,21 @@ const char *kafka_log_dir(const KafkaCluster *cluster, const KafkaNode *node, si
         const char *name = storage_volume_name(cluster->arena, node->storage,
                                                storage_volume_at(node->storage, volume));
 
+        if (inherited_directory(node, volume))
+                return mr_arena_strf(cluster->arena, "@{dir:%s}", name);
         return mr_arena_strf(cluster->arena, "@{dir:%s}/kafka-log%" PRId64, name, node->id);
+}
+
+bool kafka_is_adopted(const KafkaCluster *cluster, const KafkaNode *node) {
+        return inherited_is_adopted(node->entry) ||
+               mr_foreign_fact(cluster->facts, node->name).state != MR_FOREIGN_NONE;
+}
+
+void kafka_add_endpoint(const KafkaCluster *cluster, const KafkaNode *node, MrEndpoint endpoint,
+                        MrParts *parts) {
+        endpoint.node = node->name;
+        endpoint.group = kafka_group(cluster);
+        mr_parts_add(parts, (MrPart){.kind = MR_PART_ENDPOINT, .endpoint = endpoint});
 }
 
 void kafka_add_file(const KafkaNode *node, const char *name, const char *content,

@@ -35,6 +35,8 @@ typedef struct KafkaNode {
         size_t metadata;        /* its volume with the metadata log */
         const JavaOptions *jvm;
         const Resources *resources;
+        const InheritedNode *entry; /* in spec.inherited, or NULL */
+        MrPairs inherited;          /* its options from there */
 } KafkaNode;
 
 /* Whether it runs as a KRaft node, with process.roles. */
@@ -72,6 +74,14 @@ typedef struct KafkaVoters {
         const char *loss;  /* says that no majority has that log any more; or NULL */
 } KafkaVoters;
 
+/* The listeners between nodes. An adopted cluster passes these stages with one roll each. */
+typedef enum Traffic {
+        TRAFFIC_INHERITED,
+        TRAFFIC_OPENED,   /* millrace's listeners are open too */
+        TRAFFIC_SWITCHED, /* nodes connect to those */
+        TRAFFIC_OWN,      /* only those are left, as in every cluster that millrace has made */
+} Traffic;
+
 typedef struct KafkaCluster {
         const MrResource *resource;
         const KafkaSpec *spec;
@@ -85,6 +95,10 @@ typedef struct KafkaCluster {
         const ClusterView *migration_view; /* from the controllers, during a migration */
         const SeenQuorum *quorum;
         Migration migration;
+        bool is_frozen; /* an adoption is under way, so nothing irreversible may happen */
+        Traffic traffic;
+        const char *replication_listener, *control_listener; /* the names of millrace's own */
+        MrPairs inherited;                                   /* the options of an adopted broker */
         const char *idle_pool; /* of controllers that wait for a migration, or NULL */
         bool idle_pool_is_ephemeral;
         const char *zookeeper_id; /* the id on claims that were made with ZooKeeper */
@@ -208,6 +222,10 @@ const char *kafka_log_dir(const KafkaCluster *cluster, const KafkaNode *node, si
 /* A file of the node; `content` may hold references. */
 void kafka_add_file(const KafkaNode *node, const char *name, const char *content,
                     MrFileEffect effect, MrParts *parts);
+void kafka_add_endpoint(const KafkaCluster *cluster, const KafkaNode *node, MrEndpoint endpoint,
+                        MrParts *parts);
+/* Whether the node ran before millrace came, or still does. */
+bool kafka_is_adopted(const KafkaCluster *cluster, const KafkaNode *node);
 /* health/health.c */
 void kafka_probes(const KafkaCluster *cluster, MrParts *parts, MrProbes *ret);
 void kafka_health(const KafkaCluster *cluster, MrHealth *ret);

@@ -12,6 +12,8 @@
 #include "pitfalls.h"
 #include "plugins/common/java/properties.h"
 #include "plugins/common/java/variables.h"
+#include "plugins/kafka/adoption/frozen.h"
+#include "plugins/kafka/adoption/inherited.h"
 #include "plugins/kafka/config/authorization.h"
 #include "plugins/kafka/config/ciphers.h"
 #include "plugins/kafka/config/logging.h"
@@ -53,13 +55,16 @@ static void add_marker(const KafkaCluster *cluster, const KafkaNode *node, size_
         bool is_kraft = kafka_has_roles(node);
         MrArena *arena = cluster->arena;
 
-        volume->marker = mr_arena_strf(arena, "kafka-log%" PRId64 "/meta.properties", node->id);
+        volume->marker =
+                inherited_directory(node, i)
+                        ? "meta.properties"
+                        : mr_arena_strf(arena, "kafka-log%" PRId64 "/meta.properties", node->id);
         /* A migrated broker has broker.id, until it formats a replaced disk. */
         if (!is_kraft || !migration_is_old_claim(cluster, node, volume->claim))
                 mr_strings_add(arena, &volume->marker_lines,
                                mr_arena_strf(arena, "%s=%" PRId64,
                                              is_kraft ? "node.id" : "broker.id", node->id));
-        if (is_kraft)
+        if (is_kraft || inherited_directory(node, i))
                 mr_strings_add(arena, &volume->marker_lines,
                                mr_arena_strf(arena, "cluster.id=%s", cluster->id));
         volume->may_be_empty =
@@ -88,45 +93,29 @@ static void add_volumes(const KafkaCluster *cluster, const KafkaNode *node, MrPa
         }
 }
 
-static void add_endpoint(const KafkaCluster *cluster, const KafkaNode *node, MrEndpoint endpoint,
-                         MrParts *parts) {
-        endpoint.node = node->name;
-        endpoint.group = kafka_group(cluster);
-        mr_parts_add(parts, (MrPart){.kind = MR_PART_ENDPOINT, .endpoint = endpoint});
-}
-
 static void add_endpoints(const KafkaCluster *cluster, const KafkaNode *node, MrParts *parts) {
         const MrList *listeners = &cluster->spec->kafka->listeners;
 
-        if (node->is_controller)
-                add_endpoint(cluster, node,
-                             (MrEndpoint){.name = ENDPOINT_CONTROL,
-                                          .port = 9090,
-                                          .is_ready_check = !node->is_broker},
-                             parts);
-        if (!node->is_broker)
-                return;
-        add_endpoint(
-                cluster, node,
-                (MrEndpoint){.name = ENDPOINT_REPLICATION, .port = 9091, .is_ready_check = true},
-                parts);
-        for (size_t i = 0; i < listeners->n; i++) {
+        if (node->is_controller && cluster->traffic > TRAFFIC_INHERITED)
+                kafka_add_endpoint(cluster, node,
+                                   (MrEndpoint){.name = ENDPOINT_CONTROL,
+                                                .port = 9090,
+                                                .is_ready_check = !node->is_broker},
+                                   parts);
+        if (node->is_broker && cluster->traffic > TRAFFIC_INHERITED)
+                kafka_add_endpoint(cluster, node,
+                                   (MrEndpoint){.name = ENDPOINT_REPLICATION,
+                                                .port = 9091,
+                                                .is_ready_check = true},
+                                   parts);
+        inherited_add_endpoints(cluster, node, parts);
+        for (size_t i = 0; node->is_broker && i < listeners->n; i++) {
                 const Listener *listener = (const Listener *) listeners->items + i;
-                MrEndpoint endpoint = {
-                        .name = listener_endpoint(cluster->arena, listener),
-                        .port = listener_port(listener, node->id),
-                        .inner_port = listener->port,
-                        .is_fixed = listener_port_is_fixed(listener, node->id),
-                        .is_external = true,
-                        /* This also reports a port conflict before the JVM starts. */
-                        .is_ready_check = true,
-                        .listener = listener->name,
-                        .with_domain = listener_has_domain(listener),
-                };
                 if (listener_is_pinned(cluster->arena, listener, node))
-                        mr_parts_pin_endpoint(parts, endpoint.name);
-                listener_add_peers(cluster->arena, listener, &endpoint);
-                add_endpoint(cluster, node, endpoint, parts);
+                        mr_parts_pin_endpoint(parts, listener_endpoint(cluster->arena, listener));
+                if (!listener->inherited)
+                        kafka_add_endpoint(cluster, node,
+                                           listener_endpoint_part(cluster, listener, node), parts);
         }
 }
 
@@ -247,7 +236,9 @@ static void add_workload(const KafkaCluster *cluster, const KafkaNode *node,
         kafka_note_founders(cluster, &workload.notes);
         mr_strings_add(arena, &workload.arguments, "@{file:server.properties}");
         for (size_t i = 0; i < storage_volumes(node->storage); i++)
-                mr_strings_add(arena, &workload.directories, kafka_log_dir(cluster, node, i));
+                if (!inherited_directory(node, i))
+                        mr_strings_add(arena, &workload.directories,
+                                       kafka_log_dir(cluster, node, i));
         java_apply(parts, node->jvm, node->resources, &heap, &workload);
         java_apply_variables(parts, cluster->facts, node->jvm,
                              kafka_template(cluster, node, "kafkaContainer"), &workload);
@@ -257,7 +248,8 @@ static void add_workload(const KafkaCluster *cluster, const KafkaNode *node,
                 oauth_add_jar(cluster, &workload.jars);
         authorization_add_jar(cluster, &workload.jars);
         /* Kafka refuses an unformatted disk, even if a reboot starts the node. */
-        if (kafka_has_roles(node) && !kafka_format_waits(cluster, node))
+        if (kafka_has_roles(node) && !kafka_format_waits(cluster, node) &&
+            !(cluster->is_frozen && node->entry))
                 add_preparation(cluster, node, &workload);
         mr_parts_add(parts, (MrPart){.kind = MR_PART_WORKLOAD, .workload = workload});
 }
@@ -277,6 +269,16 @@ static int check_name(const MrResource *resource, MrError *err) {
         return mr_fail(err, MR_INVALID, "metadata.name",
                        "certificates limit a cluster's name to %zu characters; use a shorter one",
                        most);
+}
+
+static void add_settings(const KafkaCluster *cluster, const LogFile *log, MrParts *parts) {
+        if (cluster->is_frozen)
+                return frozen_report(cluster, parts);
+        options_add_settings(cluster, parts);
+        kafka_add_metadata(cluster, parts);
+        kafka_add_members(cluster, parts);
+        kafka_log_settings(cluster, log, parts);
+        quotas_add_settings(cluster, parts);
 }
 
 static int add_parts(KafkaCluster *cluster, MrParts *parts, MrError *err) {
@@ -319,11 +321,8 @@ static int add_parts(KafkaCluster *cluster, MrParts *parts, MrError *err) {
                 add_files(cluster, node, &properties.all, &log, parts);
                 add_workload(cluster, node, &properties.restart, &log, metrics, parts);
         }
-        options_add_settings(cluster, parts);
-        kafka_add_metadata(cluster, parts);
-        kafka_add_members(cluster, parts);
-        kafka_log_settings(cluster, &log, parts);
-        quotas_add_settings(cluster, parts);
+        inherited_add_origins(cluster, parts);
+        add_settings(cluster, &log, parts);
         quotas_warn(cluster, parts);
         mr_parts_add(parts, (MrPart){
                                     .kind = MR_PART_GUARD,
@@ -359,13 +358,16 @@ int kafka_desire(const MrResource *resource, const KafkaSpec *spec, const MrFact
         kafka_guard_data(&cluster, ret);
         faults_desire(&cluster, ret);
         survivors_elect_only_replicas(&cluster, ret);
+        inherited_keep_overrides(&cluster, ret);
         minimum_guard(&cluster, ret);
         ret->health.roll = kafka_pace(&cluster);
         dynamic_convert(&cluster, ret);
         kafka_serving(&cluster, ret);
         kafka_findings(&cluster, ret->parts);
-        migration_desire(&cluster, ret);
-        moves_desire(&cluster, ret);
+        if (!cluster.is_frozen) {
+                migration_desire(&cluster, ret);
+                moves_desire(&cluster, ret);
+        }
         kafka_status(&cluster, ret->status);
         overrides_record(&cluster, ret->status);
         losses_state(&cluster, ret->parts);

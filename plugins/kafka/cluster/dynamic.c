@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "plugins/kafka/adoption/inherited.h"
 #include "plugins/kafka/config/entity.h"
 #include "plugins/kafka/health/look.h"
 
@@ -30,6 +31,9 @@ int dynamic_admit(const MrResource *resource, MrError *err) {
 /* Kafka 4.0 can report the feature without having it (KAFKA-18992). Only the voters of a dynamic
  * quorum have directory ids. The nodes restart for the change, so it counts only on request. */
 bool dynamic_is_reached(const KafkaCluster *cluster) {
+        /* Inherited options may name bootstrap servers of a static quorum. */
+        if (!inherited_is_secured(cluster))
+                return false;
         for (size_t i = 0; i < cluster->n_nodes; i++)
                 if (mr_tree_get(told(cluster, cluster->nodes[i].name), BOOTSTRAP_SERVERS))
                         return true;
@@ -40,6 +44,10 @@ bool dynamic_is_reached(const KafkaCluster *cluster) {
 static const char *conversion_waits(const KafkaCluster *cluster, const MrHealth *health) {
         if (!cluster->is_kraft)
                 return "the cluster uses ZooKeeper; migrate it to KRaft first";
+        if (cluster->is_frozen)
+                return "the adoption ends first";
+        if (!inherited_is_secured(cluster))
+                return SECURE_FIRST;
         if (!kafka_version_is_at_least(cluster->version, 4, 1))
                 return "that needs Kafka 4.1 or newer; raise spec.kafka.version";
         if (!mr_streq(kafka_version_now(cluster), cluster->version->name))
@@ -73,6 +81,10 @@ void dynamic_convert(const KafkaCluster *cluster, MrDesired *out) {
 const char *dynamic_listener(const KafkaCluster *cluster, const MrTree *settings) {
         const char *name = mr_tree_get_string(settings, "controller.listener.names"),
                    *all = mr_tree_get_string(settings, "advertised.listeners");
+
+        /* Kafka advertises an inherited listener as it is bound, unless it is listed. */
+        if (cluster->traffic == TRAFFIC_INHERITED && mr_tree_get(settings, OPTION_BOUND))
+                all = list_append(cluster->arena, all, mr_tree_get_string(settings, OPTION_BOUND));
 
         for (const char *p = all; name && p && *p; p += strcspn(p, ","), p += *p == ',')
                 if (mr_starts_with(p, name) && mr_starts_with(p + strlen(name), "://"))
@@ -110,8 +122,9 @@ const char *dynamic_kept_servers(const KafkaCluster *cluster, const KafkaNode *n
         const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
         const char *servers = mr_tree_get_string(told(cluster, node->name), BOOTSTRAP_SERVERS);
 
-        /* An upgrade restarts the node anyway. */
-        if (!servers || (fact->version && !mr_streq(fact->version, cluster->version->name)))
+        /* An upgrade or a change of listeners restarts the node anyway. */
+        if (!servers || !inherited_is_secured(cluster) ||
+            (fact->version && !mr_streq(fact->version, cluster->version->name)))
                 return NULL;
         /* A voter has the other voters in its log. */
         bool is_kept = node->is_controller || (!dynamic_listener(cluster, mr_node_told(fact)) &&

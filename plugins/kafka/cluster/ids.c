@@ -5,6 +5,7 @@
 #include "claim.h"
 #include "environment.h"
 #include "plugins/common/nodes/pools.h"
+#include "plugins/kafka/adoption/inherited.h"
 
 #define REASON "NodeIdInUse"
 #define NAMED_MAX 6
@@ -273,12 +274,20 @@ static bool admit(KafkaCluster *cluster, const KafkaNode *node, const char *all,
         if (exists(cluster, node))
                 return !holder_yields_to(cluster->holders,
                                          holders_get(cluster->holders, node->name));
+        if (cluster->is_frozen && kafka_is_adopted(cluster, node))
+                return true;
         const char *common = is_moving(cluster, node) ? NULL
                              : has_run(cluster, node) ? all
                                                       : all ?: empty,
                    *why = common ? mr_arena_strf(cluster->arena, "new nodes wait: %s", common)
                                  : one_waits(cluster, node);
 
+        if (!why && !inherited_is_adopted(node->entry) && !has_run(cluster, node)) {
+                why = inherited_node_waits(cluster, node);
+                if (why)
+                        kafka_block(cluster, "InheritedOptions", "%s", why);
+                return !why;
+        }
         if (!why)
                 return true;
         kafka_block(cluster, REASON, "%s", why);

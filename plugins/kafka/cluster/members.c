@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "claim-fact.h"
+#include "plugins/kafka/adoption/inherited.h"
 
 #define CAUGHT_UP 1000 /* records; the leader itself waits for the rest */
 
@@ -81,6 +82,12 @@ static bool take_lost_vote(const KafkaCluster *cluster, MrParts *parts) {
 }
 
 static bool dismiss(const KafkaCluster *cluster, const KafkaNode *node, MrParts *parts) {
+        if (!inherited_is_secured(cluster)) {
+                mr_parts_block(parts, "ControllerScaling",
+                               "%s stays a voter, because inherited options name it; " SECURE_FIRST,
+                               node->name);
+                return false;
+        }
         return !dynamic_is_needed(cluster, node) && take_vote_of(cluster, node, parts);
 }
 

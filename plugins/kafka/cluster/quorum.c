@@ -8,6 +8,7 @@
 
 #include "claim-fact.h"
 #include "ids.h"
+#include "plugins/kafka/adoption/inherited.h"
 #include "plugins/kafka/rebalance/moves.h"
 
 /* The founders' directory ids. Recorded on every node until the quorum has formed. */
@@ -60,7 +61,11 @@ static int check_used_claims(KafkaCluster *cluster, MrError *err) {
 }
 
 int kafka_quorum_check(KafkaCluster *cluster, MrError *err) {
-        cluster->is_dynamic = cluster->is_kraft && founds_dynamic(cluster);
+        const Inherited *inherited = cluster->spec->inherited;
+
+        cluster->is_dynamic =
+                cluster->is_kraft &&
+                (inherited ? mr_streq(inherited->quorum, "dynamic") : founds_dynamic(cluster));
         int used = cluster->is_kraft ? check_used_claims(cluster, err) : 0;
         if (used < 0)
                 return used;
@@ -155,7 +160,8 @@ static bool is_left_behind(const KafkaCluster *cluster, const KafkaNode *node) {
 static bool is_founder(const KafkaCluster *cluster, const KafkaNode *node) {
         const char *directory = kafka_directory_id(cluster, node);
 
-        if (!directory || voters_seen(cluster) || !is_told_of(cluster, directory))
+        if (!directory || cluster->spec->inherited || voters_seen(cluster) ||
+            !is_told_of(cluster, directory))
                 return false;
         for (size_t i = 0; i < cluster->n_nodes; i++)
                 if (is_left_behind(cluster, &cluster->nodes[i]))
@@ -262,7 +268,7 @@ static bool may_be_made(KafkaCluster *cluster, KafkaNode *node, const char *vote
         const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
         bool is_there = fact && fact->state != MR_NODE_ABSENT;
 
-        if (!node->is_controller)
+        if (!node->is_controller || (cluster->is_frozen && kafka_is_adopted(cluster, node)))
                 return true;
         if (!cluster->is_dynamic)
                 return is_there || !voters || voters_name(voters, node->id);
@@ -270,6 +276,8 @@ static bool may_be_made(KafkaCluster *cluster, KafkaNode *node, const char *vote
                 node->joins = !kafka_may_vote(cluster, node->id) || has_new_disk(cluster, node);
                 return true;
         }
+        if (inherited_is_adopted(node->entry))
+                return true;
         /* The voters are unknown, so a node with a claim keeps its role. */
         MrClaimFact claim = metadata_claim(cluster, node);
         node->joins = claim.is_empty ? !is_founder(cluster, node)
@@ -314,7 +322,7 @@ void kafka_roles_settle(KafkaCluster *cluster) {
         cluster->founders = list_founders(cluster);
         for (size_t i = 0; i < n; i++) {
                 KafkaNode *node = &cluster->nodes[i];
-                node->founds = node->is_controller && !node->joins &&
+                node->founds = node->is_controller && !cluster->spec->inherited && !node->joins &&
                                kafka_directory_id(cluster, node) && !kafka_must_join(cluster, node);
         }
 }

@@ -45,7 +45,8 @@ static const MrNodeFact *first_of_another(const KafkaCluster *cluster) {
         for (size_t i = 0; i < cluster->n_nodes; i++) {
                 const MrNodeFact *fact = mr_facts_node(cluster->facts, cluster->nodes[i].name);
                 if (fact && fact->state != MR_NODE_ABSENT &&
-                    (fact->applied || fact->state == MR_NODE_UNKNOWN) &&
+                    (fact->applied || (cluster->is_frozen && fact->version) ||
+                     fact->state == MR_NODE_UNKNOWN) &&
                     !mr_streq(fact->version, cluster->version->name))
                         return fact;
         }
@@ -69,6 +70,11 @@ static void told_protocols(const KafkaCluster *cluster, const char **ret_highest
         for (size_t i = 0; i < cluster->n_nodes; i++) {
                 const MrNodeFact *fact = mr_facts_node(cluster->facts, cluster->nodes[i].name);
                 const char *told = fact ? mr_tree_get_string(fact->applied, PROTOCOL) : NULL;
+                /* A foreign broker has no settings, but reports its options. */
+                if (!told && cluster->is_frozen)
+                        told = mr_tree_get_string(
+                                view_tree(cluster->raw_view->configs, ID_KEY(cluster->nodes[i].id)),
+                                PROTOCOL);
                 if (!told)
                         continue;
                 if (!*ret_highest || compare(told, *ret_highest) > 0)
@@ -83,7 +89,7 @@ static void told_protocols(const KafkaCluster *cluster, const char **ret_highest
  * (https://kafka.apache.org/39/documentation.html#upgrade_3_9_0). */
 static int check_protocol(KafkaCluster *cluster, MrError *err) {
         const char *asked = mr_pairs_get(&cluster->spec->kafka->config, PROTOCOL);
-        const char *own = cluster->version->protocol, *wanted = asked ? asked : own;
+        const char *own = cluster->version->protocol, *wanted = asked ?: mr_pairs_get(&cluster->inherited, PROTOCOL) ?: own;
         const char *highest, *lowest;
 
         told_protocols(cluster, &highest, &lowest);
@@ -102,8 +108,10 @@ static int check_protocol(KafkaCluster *cluster, MrError *err) {
                                "the brokers have written with protocol %s already; use at least "
                                "that",
                                highest);
-        cluster->protocol =
-                lowest && compare(lowest, wanted) < 0 && !is_rolled_out(cluster) ? highest : wanted;
+        cluster->protocol = lowest && compare(lowest, wanted) < 0 &&
+                                            (cluster->is_frozen || !is_rolled_out(cluster))
+                                    ? highest
+                                    : wanted;
         return 0;
 }
 

@@ -84,6 +84,8 @@ static const char *certificate_of(const KafkaCluster *cluster, const Listener *l
         if (configuration && configuration->key_pair)
                 return mr_facts_secret(cluster->facts, configuration->key_pair->secret,
                                        configuration->key_pair->certificate);
+        if (listener->inherited)
+                return NULL;
         return mr_facts_secret(
                 cluster->facts,
                 mr_arena_strf(cluster->arena, "%s-cluster-ca-cert", cluster->resource->name),

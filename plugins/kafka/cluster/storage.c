@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "claim-fact.h"
+#include "plugins/kafka/adoption/inherited.h"
 #include "plugins/kafka/rebalance/scale-down.h"
 #include "sdk/claim.h"
 
@@ -100,7 +101,8 @@ static int64_t replicas_in(const Settling *s, const char *directory) {
 
         for (size_t i = 0; directory && i < dirs.n; i++) {
                 const char *path = dirs.items[i].key;
-                if (!mr_starts_with(path, directory) || path[n_directory] != '/')
+                if (!mr_starts_with(path, directory) ||
+                    (path[n_directory] && path[n_directory] != '/'))
                         continue;
                 int64_t replicas = mr_number_or(dirs.items[i].n, -1);
                 if (replicas < 0)
@@ -115,7 +117,7 @@ static bool is_of_metadata(const Settling *s, MrClaimFact claim) {
         const char *path = fact ? mr_tree_get_string(fact->applied, "metadata.log.dir") : NULL;
         const char *directory = claim.directory;
 
-        return path && directory && mr_below(path, directory);
+        return path && directory && (mr_streq(path, directory) || mr_below(path, directory));
 }
 
 /* An empty directory proves nothing while the broker does not show all its replicas. */
@@ -310,7 +312,8 @@ static size_t metadata_volume(const Settling *s) {
         for (size_t i = 0; i < storage_volumes(s->storage); i++) {
                 MrClaimFact claim =
                         mr_claim_fact(s->cluster->facts, kafka_claim(s->cluster, s->node, i));
-                bool is_here = is_of_metadata(s, claim) || claim.identity.directory_id;
+                bool is_here = is_of_metadata(s, claim) || claim.identity.directory_id ||
+                               inherited_has_metadata(s->node, i);
                 if (!is_here || i == asked)
                         continue;
                 if (storage_volume_at(s->storage, asked)->kraft_metadata == 0)
@@ -392,7 +395,10 @@ int kafka_storage_check(const KafkaCluster *cluster, MrError *err) {
                 /* An existing node may run a newer metadata version than the spec's. */
                 bool may_run = mr_facts_node(cluster->facts, node->name) != NULL &&
                                !kafka_metadata_is_seen(cluster);
-                if (node->is_broker && !may_run && storage_volumes(node->storage) > 1)
+                if (node->is_broker && !may_run &&
+                    storage_volumes(node->storage) -
+                                    inherited_has_only_metadata(node, node->metadata) >
+                            1)
                         return mr_fail(err, MR_INVALID, "spec.kafka.metadataVersion",
                                        "%s has %zu volumes, and with metadata version %s a broker "
                                        "starts only with one; use " SEVERAL_DISKS

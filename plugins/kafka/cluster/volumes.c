@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "plugins/kafka/adoption/inherited.h"
 #include "plugins/kafka/rebalance/scale-down.h"
 #include "sdk/approval.h"
 #include "sdk/stored.h"
@@ -12,6 +13,9 @@
 int64_t volume_of_path(const KafkaNode *node, const char *path) {
         int64_t id = -1;
 
+        for (int64_t i = 0; inherited_path(node->entry, i); i++)
+                if (mr_streq(path, inherited_path(node->entry, i)))
+                        return node->storage->type == STORAGE_JBOD ? i : -1;
         for (const char *at = path; (at = strstr(at, "data-")); at++) {
                 const char *digits = at + strlen("data-"),
                            *end = digits + strspn(digits, "0123456789");

@@ -93,25 +93,27 @@ void authorization_add_jar(const KafkaCluster *cluster, MrStrings *jars) {
                 mr_strings_add(cluster->arena, jars, jar);
 }
 
-static const char *super_users(const KafkaCluster *cluster, MrParts *parts) {
+static void add_super_user(MrArena *arena, const char *name, MrPairs *properties) {
+        const char *list = mr_pairs_get(properties, "super.users") ?: "";
+
+        mr_pairs_set(arena, properties, "super.users",
+                     mr_arena_strf(arena, "%s%sUser:%s", list,
+                                   *list && !mr_ends_with(list, ";") ? ";" : "", name));
+}
+
+/* They follow the inherited ones. */
+static void add_own_super_users(const KafkaCluster *cluster, MrPairs *properties) {
         static const char *const components[] = {"kafka", "entity-topic-operator",
                                                  "entity-user-operator", "kafka-exporter",
                                                  "cruise-control"};
-        const MrStrings *users = &cluster->spec->kafka->authorization->super_users;
         MrArena *arena = cluster->arena;
-        const char *list = NULL;
 
-        for (size_t i = 0; i < MR_ELEMENTS(components); i++) {
-                const char *user = mr_arena_strf(arena, "User:CN=%s-%s,O=" CLUSTER_ORGANIZATION,
-                                                 cluster->resource->name, components[i]);
-                list = list ? mr_arena_strf(arena, "%s;%s", list, user) : user;
-        }
-        list = mr_arena_strf(arena, "%s;User:CN=cluster-operator,O=" CLUSTER_ORGANIZATION, list);
-        for (size_t i = 0; i < users->n; i++)
-                list = mr_arena_strf(
-                        arena, "%s;User:%s", list,
-                        mr_parts_literal(parts, properties_value(arena, users->items[i])));
-        return list;
+        for (size_t i = 0; i < MR_ELEMENTS(components); i++)
+                add_super_user(arena,
+                               mr_arena_strf(arena, "CN=%s-%s,O=" CLUSTER_ORGANIZATION,
+                                             cluster->resource->name, components[i]),
+                               properties);
+        add_super_user(arena, "CN=cluster-operator,O=" CLUSTER_ORGANIZATION, properties);
 }
 
 static const char *number(MrArena *arena, int64_t value) {
@@ -177,6 +179,9 @@ void authorization_add_options(const KafkaCluster *cluster, const KafkaNode *nod
         const Authorization *authorization = cluster->spec->kafka->authorization;
         const char *own = kafka_has_roles(node) ? OF_KRAFT : OF_ZOOKEEPER;
 
+        if (cluster->traffic > TRAFFIC_INHERITED &&
+            (authorization || mr_pairs_get(properties, "authorizer.class.name")))
+                add_own_super_users(cluster, properties);
         if (!authorization)
                 return;
         if (authorization->type == AUTHORIZATION_KEYCLOAK)
@@ -188,7 +193,13 @@ void authorization_add_options(const KafkaCluster *cluster, const KafkaNode *nod
                              authorization->type == AUTHORIZATION_CUSTOM
                                      ? mr_parts_literal(parts, authorization->authorizer_class)
                                      : own);
-        mr_pairs_set(cluster->arena, properties, "super.users", super_users(cluster, parts));
+        for (size_t i = 0; i < authorization->super_users.n; i++)
+                add_super_user(
+                        cluster->arena,
+                        mr_parts_literal(parts,
+                                         properties_value(cluster->arena,
+                                                          authorization->super_users.items[i])),
+                        properties);
 }
 
 void authorization_add_files(const KafkaCluster *cluster, const KafkaNode *node, MrParts *parts) {

@@ -12,6 +12,7 @@
 #include "claim-fact.h"
 #include "entity.h"
 #include "options.h"
+#include "plugins/kafka/adoption/inherited.h"
 #include "plugins/kafka/health/look.h"
 #include "retention.h"
 #include "sdk/approval.h"
@@ -197,7 +198,9 @@ static bool lengthen_first(const Override *policy, const Override *time, MrParts
                 const KafkaNode *node = &policy->cluster->nodes[i];
                 const char *now = is_seen(policy, node) ? value_now(policy, node) : NULL;
                 if (!now || strstr(now, "delete") || !strstr(policy->goal, "delete") ||
-                    keeps_enough(time, value_now(time, node)) || !can_be_told(time->cluster, node))
+                    keeps_enough(time, value_now(time, node)) ||
+                    inherited_keeps(time->cluster, time->option->key) ||
+                    !can_be_told(time->cluster, node))
                         continue;
                 waits = true;
                 if (!time->asked && !top_value(time, node))
@@ -254,6 +257,8 @@ void overrides_add_settings(const KafkaCluster *cluster, MrParts *parts) {
         const Retention *option;
 
         for (size_t i = 0; !cluster->resource->is_deleted && (option = retention_at(i)); i++) {
+                if (inherited_keeps(cluster, option->key))
+                        continue;
                 Override o = override_of(cluster, option, status);
                 state_loss(&o, parts);
                 if (option->unit != RETENTION_POLICY || !lengthen_first(&o, &time, parts))

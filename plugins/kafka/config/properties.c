@@ -9,6 +9,7 @@
 #include "metrics.h"
 #include "options.h"
 #include "plugins/common/java/properties.h"
+#include "plugins/kafka/adoption/inherited.h"
 #include "plugins/kafka/cluster/dynamic.h"
 #include "plugins/kafka/health/look.h"
 #include "plugins/kafka/listeners/listener.h"
@@ -27,10 +28,6 @@ typedef struct Writer {
 
 static void set(Writer *writer, const char *key, const char *value) {
         mr_pairs_set(writer->cluster->arena, &writer->pairs, key, value);
-}
-
-static const char *append(MrArena *arena, const char *list, const char *item) {
-        return list ? mr_arena_strf(arena, "%s,%s", list, item) : item;
 }
 
 static void set_for(Writer *writer, const char *listener, const char *key, const char *value) {
@@ -79,6 +76,11 @@ static void set_listener(Writer *writer, const Listener *listener, MrParts *part
         const char *id = listener_id(arena, listener),
                    *file = listener_key_pair_file(arena, listener);
 
+        if (listener->inherited) {
+                if (file)
+                        set_keystore(writer, id, file);
+                return listener_add_limits(arena, listener, &writer->pairs);
+        }
         /* Custom options go first, so that the reserved options below override them. */
         if (listener_has(listener, AUTHENTICATION_CUSTOM))
                 set_custom(writer, id, listener, parts);
@@ -96,26 +98,33 @@ static void set_listener(Writer *writer, const Listener *listener, MrParts *part
         listener_add_limits(arena, listener, &writer->pairs);
 }
 
-typedef struct Addresses {
-        const char *bound, *advertised, *protocols;
-} Addresses;
+/* An inherited map may have the name already. */
+static void add_protocol(const Writer *writer, Addresses *addresses, const char *id,
+                         const char *protocol) {
+        MrArena *arena = writer->cluster->arena;
+        MrStrings known = inherited_split(arena, addresses->protocols);
+        const char *item = mr_arena_strf(arena, "%s:%s", id, protocol);
+
+        if (!mr_strings_has(&known, item))
+                addresses->protocols = list_append(arena, addresses->protocols, item);
+}
 
 static void add_address(const Writer *writer, Addresses *addresses, const char *id,
                         const char *endpoint, const char *protocol) {
         MrArena *arena = writer->cluster->arena;
 
-        addresses->bound = append(arena, addresses->bound,
-                                  mr_arena_strf(arena, "%s://0.0.0.0:@{bind:%s}", id, endpoint));
-        addresses->protocols =
-                append(arena, addresses->protocols, mr_arena_strf(arena, "%s:%s", id, protocol));
+        addresses->bound =
+                list_append(arena, addresses->bound,
+                            mr_arena_strf(arena, "%s://0.0.0.0:@{bind:%s}", id, endpoint));
+        add_protocol(writer, addresses, id, protocol);
 }
 
 static void advertise(const Writer *writer, Addresses *addresses, const char *id,
                       const char *address) {
         MrArena *arena = writer->cluster->arena;
 
-        addresses->advertised =
-                append(arena, addresses->advertised, mr_arena_strf(arena, "%s://%s", id, address));
+        addresses->advertised = list_append(arena, addresses->advertised,
+                                            mr_arena_strf(arena, "%s://%s", id, address));
 }
 
 static const char *address_of(const Writer *writer, const char *endpoint) {
@@ -140,23 +149,28 @@ static void add_listener_address(Writer *writer, Addresses *addresses, const Lis
 static void add_broker_addresses(Writer *writer, Addresses *addresses, MrParts *parts) {
         const MrList *listeners = &writer->cluster->spec->kafka->listeners;
 
-        add_address(writer, addresses, LISTENER_REPLICATION, ENDPOINT_REPLICATION, "SSL");
-        advertise(writer, addresses, LISTENER_REPLICATION,
-                  address_of(writer, ENDPOINT_REPLICATION));
-        set_internal(writer, LISTENER_REPLICATION);
-        set(writer, "inter.broker.listener.name", LISTENER_REPLICATION);
+        if (writer->cluster->traffic > TRAFFIC_INHERITED) {
+                add_address(writer, addresses, writer->cluster->replication_listener,
+                            ENDPOINT_REPLICATION, "SSL");
+                advertise(writer, addresses, writer->cluster->replication_listener,
+                          address_of(writer, ENDPOINT_REPLICATION));
+                set_internal(writer, writer->cluster->replication_listener);
+        }
+        if (writer->cluster->traffic >= TRAFFIC_SWITCHED)
+                set(writer, "inter.broker.listener.name", writer->cluster->replication_listener);
         for (size_t i = 0; i < listeners->n; i++) {
                 const Listener *listener = (const Listener *) listeners->items + i;
-                add_listener_address(writer, addresses, listener);
+                if (!listener->inherited)
+                        add_listener_address(writer, addresses, listener);
                 set_listener(writer, listener, parts);
         }
 }
 
 static void add_controller_address(Writer *writer, Addresses *addresses) {
-        add_address(writer, addresses, LISTENER_CONTROL, ENDPOINT_CONTROL, "SSL");
+        add_address(writer, addresses, writer->cluster->control_listener, ENDPOINT_CONTROL, "SSL");
         /* Controllers advertise an address since 3.9. Older releases reject it. */
         if (kafka_version_is_at_least(writer->cluster->version, 3, 9))
-                advertise(writer, addresses, LISTENER_CONTROL,
+                advertise(writer, addresses, writer->cluster->control_listener,
                           address_of(writer, ENDPOINT_CONTROL));
 }
 
@@ -164,25 +178,28 @@ static void set_addresses(Writer *writer, MrParts *parts) {
         const KafkaCluster *cluster = writer->cluster;
         Addresses addresses = {};
 
-        if (writer->node->is_controller)
+        inherited_add_addresses(cluster, writer->node, &addresses);
+        if (writer->node->is_controller && cluster->traffic > TRAFFIC_INHERITED)
                 add_controller_address(writer, &addresses);
         if (writer->node->is_broker)
                 add_broker_addresses(writer, &addresses, parts);
         /* A migrating controller sends the metadata to brokers that still use ZooKeeper. */
         if (!writer->node->is_broker && writer->node->mode == MODE_BOTH) {
-                addresses.protocols =
-                        append(cluster->arena, addresses.protocols, LISTENER_REPLICATION ":SSL");
-                set_internal(writer, LISTENER_REPLICATION);
-                set(writer, "inter.broker.listener.name", LISTENER_REPLICATION);
+                add_protocol(writer, &addresses, writer->cluster->replication_listener, "SSL");
+                set_internal(writer, writer->cluster->replication_listener);
+                set(writer, "inter.broker.listener.name", writer->cluster->replication_listener);
         }
-        if (writer->node->mode != MODE_ZOOKEEPER && !writer->node->is_controller)
-                addresses.protocols =
-                        append(cluster->arena, addresses.protocols, LISTENER_CONTROL ":SSL");
+        if (writer->node->mode != MODE_ZOOKEEPER && !writer->node->is_controller &&
+            cluster->traffic > TRAFFIC_INHERITED)
+                add_protocol(writer, &addresses, writer->cluster->control_listener, "SSL");
         set(writer, "listeners", addresses.bound);
         set(writer, "listener.security.protocol.map", addresses.protocols);
         if (addresses.advertised)
                 set(writer, "advertised.listeners", addresses.advertised);
-        set(writer, "sasl.enabled.mechanisms", "");
+        if (!cluster->spec->inherited)
+                set(writer, "sasl.enabled.mechanisms", "");
+        if (!inherited_uses_own_tls(cluster))
+                return;
         set(writer, "ssl.endpoint.identification.algorithm", "HTTPS");
         /* A reloaded certificate may have different names. */
         set(writer, "ssl.allow.dn.changes", "true");
@@ -263,10 +280,12 @@ static void set_kraft(Writer *writer) {
                     : node->is_broker    ? "broker,controller"
                                          : "controller");
         }
-        set(writer, "controller.listener.names", LISTENER_CONTROL);
+        set(writer, OPTION_OF_CONTROLLERS, inherited_controller_names(cluster, node));
         set(writer, "metadata.log.dir", kafka_log_dir(cluster, node, node->metadata));
-        set_internal(writer, LISTENER_CONTROL);
-        set_quorum(writer);
+        if (cluster->traffic > TRAFFIC_INHERITED)
+                set_internal(writer, writer->cluster->control_listener);
+        if (cluster->traffic >= TRAFFIC_SWITCHED)
+                set_quorum(writer);
 }
 
 /* Kafka reserves ids above reserved.broker.max.id for generated ids. A broker configured with one
@@ -299,8 +318,9 @@ static void set_log_dirs(Writer *writer) {
         const char *list = NULL;
 
         for (size_t i = 0; i < storage_volumes(writer->node->storage); i++)
-                list = append(writer->cluster->arena, list,
-                              kafka_log_dir(writer->cluster, writer->node, i));
+                if (!inherited_has_only_metadata(writer->node, i))
+                        list = list_append(writer->cluster->arena, list,
+                                           kafka_log_dir(writer->cluster, writer->node, i));
         set(writer, "log.dirs", list);
 }
 
@@ -339,16 +359,18 @@ void kafka_warn_of_options(const KafkaCluster *cluster, MrParts *parts) {
 
 /* Restart settings are world-readable and appear in reasons. So a value that may hold a password is
  * replaced by a digest, truncated too far to confirm a guess. */
-static const char *shown(MrArena *arena, const char *key, const char *value) {
+static const char *shown(const KafkaCluster *cluster, const char *key, const char *value) {
+        bool is_inherited = cluster->spec->inherited;
         char digest[MR_DIGEST_MAX];
 
-        if (!mr_starts_with(key, "listener.name.") ||
-            !(mr_ends_with(key, ".sasl.jaas.config") || strstr(key, "password") ||
+        if (!(is_inherited || mr_starts_with(key, "listener.name.")) ||
+            !((is_inherited && strstr(value, "@{secret:")) ||
+              mr_ends_with(key, "sasl.jaas.config") || strstr(key, "password") ||
               strstr(key, "secret") || mr_ends_with(key, ".key")) ||
-            mr_starts_with(value, "org.apache.kafka.common.security.scram."))
+            (!is_inherited && mr_starts_with(value, "org.apache.kafka.common.security.scram.")))
                 return value;
         mr_digest(value, strlen(value), digest);
-        return mr_arena_strf(arena, "(hidden, %.6s)", digest);
+        return mr_arena_strf(cluster->arena, "(hidden, %.6s)", digest);
 }
 
 /* The value to record in the restart settings, or NULL to omit it. Broker-only options do not
@@ -361,7 +383,7 @@ static const char *of_restart(const Writer *writer, const char *key, const char 
                 return dynamic_kept_servers(writer->cluster, writer->node) ?: value;
         if (writer->node->is_broker || !option_is_of_brokers(key) ||
             (writer->node->mode == MODE_BOTH && mr_starts_with(key, "zookeeper.")))
-                return shown(writer->cluster->arena, key, value);
+                return shown(writer->cluster, key, value);
         const char *told = fact ? mr_tree_get_string(mr_node_told(fact), key) : NULL;
         return told ? mr_arena_strdup(writer->cluster->arena, told) : NULL;
 }
@@ -372,6 +394,7 @@ ServerProperties kafka_properties(const KafkaCluster *cluster, const KafkaNode *
         ServerProperties result = {};
 
         set_user_options(&writer, parts);
+        inherited_add_options(cluster, node, &writer.pairs);
         set_log_dirs(&writer);
         set_addresses(&writer, parts);
         if (node->mode != MODE_ZOOKEEPER)
@@ -387,11 +410,13 @@ ServerProperties kafka_properties(const KafkaCluster *cluster, const KafkaNode *
         for (size_t i = 0; i < writer.pairs.n; i++) {
                 const char *key = writer.pairs.items[i].key;
                 const char *value = option_is_dynamic(key, cluster->version) &&
+                                                    !inherited_sets(cluster, key) &&
                                                     !providers_are_used(writer.pairs.items[i].value)
                                             ? NULL
                                             : of_restart(&writer, key, writer.pairs.items[i].value);
                 if (value)
                         mr_pairs_set(cluster->arena, &result.restart, key, value);
         }
+        inherited_record(cluster, node, &result.restart);
         return result;
 }

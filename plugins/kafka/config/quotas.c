@@ -229,6 +229,19 @@ void quotas_add_options(const KafkaCluster *cluster, const KafkaNode *node, MrPa
         add_admin(cluster, node, properties);
 }
 
+const char *quotas_wanted(const KafkaCluster *cluster, const char *key) {
+        const Quotas *asked = quotas_of(cluster);
+        Limit limits[LIMITS];
+
+        if (!asked || asked->type != QUOTAS_KAFKA)
+                return NULL;
+        limits_of(asked, limits);
+        for (size_t i = 0; i < LIMITS; i++)
+                if (mr_streq(limits[i].key, key))
+                        return number_text(cluster->arena, limits[i].value);
+        return NULL;
+}
+
 void quotas_add_settings(const KafkaCluster *cluster, MrParts *parts) {
         static const Quotas none = {
                 .producer_byte_rate = MR_INT_UNSET,

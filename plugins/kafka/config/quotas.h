@@ -17,3 +17,5 @@ void quotas_add_options(const KafkaCluster *cluster, const KafkaNode *node, MrPa
 /* Adds settings for Kafka's built-in quotas. Quotas absent from the spec are removed. */
 void quotas_add_settings(const KafkaCluster *cluster, MrParts *parts);
 void quotas_warn(const KafkaCluster *cluster, MrParts *parts);
+/* The default quota that the spec has for a key such as "producer_byte_rate", or NULL. */
+const char *quotas_wanted(const KafkaCluster *cluster, const char *key);

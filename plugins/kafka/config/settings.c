@@ -58,8 +58,7 @@ static const char *next_size(MrArena *arena, const char *wanted, const char *cur
         return mr_arena_strf(arena, "%" PRId64, to);
 }
 
-/* The dynamic options of the spec: those of all brokers, and the limits of listeners. */
-static MrPairs wanted_options(const KafkaCluster *cluster) {
+MrPairs options_wanted(const KafkaCluster *cluster) {
         const KafkaServer *server = cluster->spec->kafka;
         MrPairs pairs = {};
 
@@ -218,6 +217,7 @@ static void warn_of_remains(const KafkaCluster *cluster, const MrPairs *wanted,
                 const char *key = mr_tree_key(read, i);
                 int at = find_shared(key);
                 if (mr_pairs_get(wanted, key) || mr_starts_with(key, "listener.name.") ||
+                    mr_pairs_get(&node->inherited, key) ||
                     !option_is_dynamic(key, cluster->version) || (at >= 0 && shared[at].own))
                         continue;
                 list = mr_arena_strf(cluster->arena, "%s%s%s=%s", list ? list : "",
@@ -243,7 +243,7 @@ static void add_of_broker(const KafkaCluster *cluster, const MrPairs *wanted, co
 }
 
 void options_add_settings(const KafkaCluster *cluster, MrParts *parts) {
-        MrPairs wanted = wanted_options(cluster);
+        MrPairs wanted = options_wanted(cluster);
 
         add_shared(cluster, &wanted, parts);
         for (size_t i = 0; i < cluster->n_nodes; i++)

@@ -55,7 +55,8 @@ int tiered_storage_rule(const void *object, MrError *err) {
 static void add_client(const KafkaCluster *cluster, const char *file, MrPairs *properties) {
         MrArena *arena = cluster->arena;
 
-        mr_pairs_set(arena, properties, METADATA "manager.listener.name", LISTENER_REPLICATION);
+        mr_pairs_set(arena, properties, METADATA "manager.listener.name",
+                     cluster->replication_listener);
         mr_pairs_set(arena, properties, CLIENT "security.protocol", "SSL");
         mr_pairs_set(arena, properties, CLIENT "ssl.keystore.type", "PEM");
         mr_pairs_set(arena, properties, CLIENT "ssl.keystore.location",

@@ -2,6 +2,7 @@
 
 #include "faults.h"
 #include "former.h"
+#include "plugins/kafka/adoption/inherited.h"
 #include "plugins/kafka/cluster/certificates.h"
 #include "plugins/kafka/cluster/ids.h"
 #include "plugins/kafka/config/logging.h"
@@ -193,8 +194,9 @@ static void add_leftovers(const KafkaCluster *cluster, MrParts *parts, MrProbe *
         for (size_t i = 0; i < cluster->n_leftovers; i++) {
                 MrAddress address = {.node = cluster->leftovers[i].name,
                                      .endpoint = ENDPOINT_REPLICATION};
-                if (!kafka_leftover_address(cluster, &cluster->leftovers[i], LISTENER_REPLICATION,
-                                            &address.host, &address.port))
+                if (!kafka_leftover_address(cluster, &cluster->leftovers[i],
+                                            cluster->replication_listener, &address.host,
+                                            &address.port))
                         continue;
                 address.at = mr_facts_node(cluster->facts, address.node)->address;
                 address.at_port = address.port;
@@ -224,6 +226,7 @@ void kafka_probes(const KafkaCluster *cluster, MrParts *parts, MrProbes *ret) {
                 if (cluster->nodes[i].is_broker)
                         mr_strings_add(arena, &probe.nodes, cluster->nodes[i].name);
         add_leftovers(cluster, parts, &probe);
+        inherited_redirect(cluster, &probe);
         mr_strings_add(arena, &probe.also, "quotas");
         mr_strings_add(arena, &probe.also, "space");
         probe.exporter = mr_tree_find(resource->tree, "spec.kafkaExporter", false);

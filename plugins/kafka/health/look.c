@@ -26,12 +26,15 @@ static const char *item_after(const char *list, const char *prefix) {
 const char *look_former_address(const KafkaCluster *cluster, const KafkaNode *node) {
         const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
 
-        if (!fact)
+        /* Inherited addresses do not follow the host's. */
+        if (!fact || cluster->traffic < TRAFFIC_OWN)
                 return NULL;
         const char *advertised = mr_tree_get_string(fact->settings, "advertised.listeners"),
-                   *setting = item_after(advertised, LISTENER_REPLICATION "://");
+                   *setting = item_after(advertised, mr_arena_strf(cluster->arena, "%s://",
+                                                                   cluster->replication_listener));
         if (!setting)
-                setting = item_after(advertised, LISTENER_CONTROL "://");
+                setting = item_after(advertised, mr_arena_strf(cluster->arena, "%s://",
+                                                               cluster->control_listener));
         if (!setting && node->is_controller)
                 setting = item_after(mr_tree_get_string(fact->settings, "controller.quorum.voters"),
                                      mr_arena_strf(cluster->arena, "%" PRId64 "@", node->id));
@@ -93,6 +96,7 @@ bool kafka_majority_after(const KafkaCluster *cluster, const KafkaNode *node) {
 }
 
 bool look_may_unregister_controllers(const KafkaCluster *cluster) {
-        return cluster->is_kraft && mr_number_or(view_feature(cluster->view, "metadata.version"),
-                                                 -1) >= kafka_metadata("4.4-IV2")->level;
+        return cluster->is_kraft && cluster->traffic == TRAFFIC_OWN &&
+               mr_number_or(view_feature(cluster->view, "metadata.version"), -1) >=
+                       kafka_metadata("4.4-IV2")->level;
 }

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "environment.h"
+#include "plugins/kafka/adoption/inherited.h"
 #include "template.h"
 
 /* --- names */
@@ -24,6 +25,8 @@ const char *listener_endpoint(MrArena *arena, const Listener *listener) {
 }
 
 const char *listener_id(MrArena *arena, const Listener *listener) {
+        if (listener->inherited)
+                return listener->inherited;
         char *id = mr_arena_strf(arena, "%s-%" PRId64, listener->name, listener->port);
 
         for (char *c = id; *c; c++)
@@ -136,7 +139,8 @@ static bool asks_router(const KafkaCluster *cluster, const Listener *listener) {
 }
 
 const char *listener_host(MrArena *arena, const Listener *listener, const KafkaNode *node) {
-        const char *host = advertised_host(arena, listener, node);
+        const char *old = inherited_advertised(arena, node, listener->inherited).host,
+                   *host = mr_is_empty(old) ? advertised_host(arena, listener, node) : old;
 
         if (!host)
                 host = listener_routed_host(arena, listener, node);
@@ -166,7 +170,8 @@ static int64_t declared_port(const Listener *listener, int64_t id) {
 
 const char *listener_advertised_port(MrArena *arena, const Listener *listener,
                                      const KafkaNode *node) {
-        int64_t port = declared_port(listener, node->id);
+        int64_t port = inherited_advertised(arena, node, listener->inherited).port
+                               ?: declared_port(listener, node->id);
 
         if (port > 0)
                 return mr_arena_strf(arena, "%" PRId64, port);
@@ -308,7 +313,7 @@ void listeners_add_names(const KafkaCluster *cluster, const KafkaNode *node, MrS
 
 /* --- peers */
 
-void listener_add_peers(MrArena *arena, const Listener *listener, MrEndpoint *endpoint) {
+static void add_peers(MrArena *arena, const Listener *listener, MrEndpoint *endpoint) {
         const ListenerPeer *peers = listener->peers.items;
 
         endpoint->is_guarded = listener->peers.n > 0;
@@ -327,6 +332,24 @@ void listener_add_peers(MrArena *arena, const Listener *listener, MrEndpoint *en
 
 bool listener_is_pinned(MrArena *arena, const Listener *listener, const KafkaNode *node) {
         return listener_key_pair_file(arena, listener) || advertised_host(arena, listener, node);
+}
+
+MrEndpoint listener_endpoint_part(const KafkaCluster *cluster, const Listener *listener,
+                                  const KafkaNode *node) {
+        MrEndpoint endpoint = {
+                .name = listener_endpoint(cluster->arena, listener),
+                .port = listener_port(listener, node->id),
+                .inner_port = listener->port,
+                .is_fixed = listener_port_is_fixed(listener, node->id),
+                .is_external = true,
+                /* This also reports a port conflict before the JVM starts. */
+                .is_ready_check = true,
+                .listener = listener->name,
+                .with_domain = listener_has_domain(listener),
+        };
+
+        add_peers(cluster->arena, listener, &endpoint);
+        return endpoint;
 }
 
 const char *listener_key_pair_file(MrArena *arena, const Listener *listener) {

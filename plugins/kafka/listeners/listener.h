@@ -46,8 +46,9 @@ const char *listener_service(const KafkaCluster *cluster, const Listener *listen
 /* Adds the names of all listeners that the certificate of the broker needs. */
 void listeners_add_names(const KafkaCluster *cluster, const KafkaNode *node, MrStrings *names);
 
-/* Adds the allowed peers from networkPolicyPeers. */
-void listener_add_peers(MrArena *arena, const Listener *listener, MrEndpoint *endpoint);
+/* Its port on this broker, with the peers from networkPolicyPeers. */
+MrEndpoint listener_endpoint_part(const KafkaCluster *cluster, const Listener *listener,
+                                  const KafkaNode *node);
 
 /* "listener-external-9094.pem", or NULL if the listener uses the node's certificate. */
 const char *listener_key_pair_file(MrArena *arena, const Listener *listener);

@@ -126,6 +126,10 @@ static const MrField kafka_fields[] = {
                 .doc = "The ZooKeeper ensemble of a cluster before Kafka 4. Without it the cluster "
                        "runs in KRaft mode and "
                        "its nodes come from node pools."),
+        MR_OBJECT("inherited", KafkaSpec, inherited, Inherited, inherited_fields,
+                  .rule = inherited_rule,
+                  .doc = "What a cluster that was adopted on hosts keeps of its former "
+                         "installation. 'millctl adopt inspect' writes it, and it stays for good."),
         MR_OBJECT("clusterCa", KafkaSpec, cluster_ca, CertificateAuthority, authority_fields,
                   .rule = authority_rule,
                   .doc = "The CA that signs the certificates of all nodes."),
@@ -275,6 +279,10 @@ static const MrField kafka_status_fields[] = {
                 .doc = "For each option of retention, the values from the spec that brokers may "
                        "still have. Another override that keeps more changes only after an "
                        "approval."),
+        MR_MAP("inheritedOverrides", MrUnread, pairs,
+               .doc = "Dynamic options and default quotas that Kafka had at its adoption, each "
+                      "with the spec's value at that time. They stay until the spec has another "
+                      "value."),
         MR_STRING("minInsyncReplicas", MrUnread, text,
                   .doc = "The cluster-wide min.insync.replicas that Kafka last had from the spec."),
         MR_MAP("specifiedVolumes", MrUnread, pairs,

@@ -1,0 +1,112 @@
+#pragma once
+
+/* A cluster with spec.inherited. Its nodes run with their former options, to which millrace adds
+ * its own listeners only on request. Unless a function takes an Inherited, it does nothing for
+ * other clusters. */
+
+#include "plugins/kafka/cluster/cluster.h"
+
+#define OPTION_BOUND "listeners"
+#define OPTION_ADVERTISED "advertised.listeners"
+#define OPTION_PROTOCOLS "listener.security.protocol.map"
+#define OPTION_OF_BROKERS "inter.broker.listener.name"
+#define OPTION_OF_CONTROLLERS "controller.listener.names"
+#define OPTION_CONTROL_PLANE "control.plane.listener.name"
+#define OPTION_VOTERS "controller.quorum.voters"
+/* A restart setting of every node of such a cluster. */
+#define SETTING_TRAFFIC "inherited.traffic"
+#define SECURE_FIRST "set spec.inherited.internalTraffic: mtls first"
+
+/* --- nodes.c */
+
+const InheritedNode *inherited_entry(const Inherited *inherited, int64_t id); /* may be NULL */
+/* Gives listeners their names, and nodes their entries and options. */
+int inherited_settle(KafkaCluster *cluster, MrError *err);
+/* The existing directory that the volume of this id stands for, or NULL. `entry` may be NULL. */
+const char *inherited_path(const InheritedNode *entry, int64_t id);
+/* The same by the volume's index. */
+const char *inherited_directory(const KafkaNode *node, size_t volume);
+bool inherited_has_metadata(const KafkaNode *node, size_t volume);
+bool inherited_has_only_metadata(const KafkaNode *node, size_t volume);
+void inherited_add_origins(const KafkaCluster *cluster, MrParts *parts);
+
+/* --- listeners.c */
+
+typedef struct OldListener {
+        const char *name; /* in upper case; NULL: there is none */
+        const char *host; /* without brackets; may be empty */
+        int64_t port;
+} OldListener;
+
+/* The trimmed items of a list with commas, which may be NULL. */
+MrStrings inherited_split(MrArena *arena, const char *list);
+/* The same for an option, in upper case. */
+MrStrings inherited_words(MrArena *arena, const MrPairs *options, const char *key);
+/* "NAME://HOST:PORT" */
+OldListener inherited_parse(MrArena *arena, const char *text);
+/* The names of the listeners that these options open. */
+MrStrings inherited_names(MrArena *arena, const MrPairs *options);
+const char *inherited_protocol(MrArena *arena, const MrPairs *options, const char *name);
+const char *inherited_between_brokers(MrArena *arena, const MrPairs *options);
+bool inherited_is_of_controllers(MrArena *arena, const MrPairs *options, const char *name);
+/* None if the node was added later, or if `name` is NULL. */
+OldListener inherited_advertised(MrArena *arena, const KafkaNode *node, const char *name);
+/* The listener of the spec with this inherited name, or NULL. */
+const Listener *inherited_listener(const KafkaCluster *cluster, const char *name);
+/* The names of the inherited listeners that the node should have now. */
+MrStrings inherited_open(const KafkaCluster *cluster, const KafkaNode *node);
+const char *inherited_endpoint(const KafkaCluster *cluster, const char *name);
+void inherited_add_endpoints(const KafkaCluster *cluster, const KafkaNode *node, MrParts *parts);
+
+/* Values of OPTION_BOUND, OPTION_ADVERTISED and OPTION_PROTOCOLS; NULL while empty. */
+typedef struct Addresses {
+        const char *bound, *advertised, *protocols;
+} Addresses;
+
+void inherited_add_addresses(const KafkaCluster *cluster, const KafkaNode *node,
+                             Addresses *addresses);
+/* `list` may be NULL. */
+const char *list_append(MrArena *arena, const char *list, const char *item);
+
+/* --- options.c */
+
+/* The inherited options of a node, as text of a part. */
+MrPairs inherited_options(const KafkaCluster *cluster, const KafkaNode *node);
+/* Those of the first adopted broker. */
+MrPairs inherited_broker_options(const KafkaCluster *cluster);
+/* Joins them with those of spec.kafka.config, before millrace derives any. */
+void inherited_add_options(const KafkaCluster *cluster, const KafkaNode *node, MrPairs *pairs);
+/* Whether a node needs its certificate from the cluster CA. True for other clusters. */
+bool inherited_uses_own_tls(const KafkaCluster *cluster);
+
+/* --- traffic.c */
+
+/* Sets cluster->traffic. */
+int inherited_settle_traffic(KafkaCluster *cluster, MrError *err);
+/* Whether no node uses an inherited listener to reach another. True for other clusters. */
+bool inherited_is_secured(const KafkaCluster *cluster);
+const char *inherited_traffic_name(Traffic traffic);
+/* The value of OPTION_OF_CONTROLLERS, for any cluster. */
+const char *inherited_controller_names(const KafkaCluster *cluster, const KafkaNode *node);
+/* Lets the probe log in as the brokers do, until all have millrace's listener. */
+void inherited_redirect(const KafkaCluster *cluster, MrProbe *probe);
+
+/* --- checks.c */
+
+/* Refuses a spec that contradicts itself, or what the nodes record. */
+int inherited_check(const KafkaCluster *cluster, MrError *err);
+void inherited_record(const KafkaCluster *cluster, const KafkaNode *node, MrPairs *settings);
+/* Why a node cannot be added yet, or NULL. */
+const char *inherited_node_waits(const KafkaCluster *cluster, const KafkaNode *node);
+
+/* --- kept.c */
+
+#define KEPT_STATUS_KEY "inheritedOverrides"
+
+/* Whether a broker has this dynamic option from spec.inherited, so that only a restart changes it.
+ */
+bool inherited_sets(const KafkaCluster *cluster, const char *key);
+/* Whether millrace leaves this dynamic option or default quota as Kafka has it. */
+bool inherited_keeps(const KafkaCluster *cluster, const char *key);
+/* Withdraws the settings that would change those, and records them in the status. */
+void inherited_keep_overrides(const KafkaCluster *cluster, MrDesired *out);

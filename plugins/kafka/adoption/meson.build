@@ -1,0 +1,10 @@
+kafka_sources += files(
+  'checks.c',
+  'frozen.c',
+  'kept.c',
+  'listeners.c',
+  'nodes.c',
+  'options.c',
+  'spec.c',
+  'traffic.c',
+)

@@ -6,6 +6,7 @@ core_sources += files(
   'certificate.c',
   'fips.c',
   'issue.c',
+  'key-store.c',
   'key.c',
   'pem.c',
   'pkcs12.c',

@@ -83,6 +83,10 @@ extern const VerbGroup verb_groups[]; /* NULL title at the end */
 const Verb *verb_find(const char *name);
 void verb_print_help(Ctl *ctl, const Verb *verb);
 
+/* verbs/apply.c: prints each result, and returns the exit code. */
+int apply_documents(Ctl *ctl, const Documents *documents);
+
+int verb_adopt(Ctl *ctl);
 int verb_apply(Ctl *ctl);
 int verb_approve(Ctl *ctl);
 int verb_withdraw(Ctl *ctl);

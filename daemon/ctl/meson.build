@@ -23,6 +23,7 @@ ctl_sources += files(
 ctl_sources += custom_target('reasons.c', input: ['reasons.awk', 'reasons.txt'], output: 'reasons.c', capture: true,
   command: ['awk', '-f', '@INPUT0@', '@INPUT1@'])
 
+subdir('adopt')
 subdir('backup')
 subdir('check')
 subdir('host')

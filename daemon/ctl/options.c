@@ -24,7 +24,7 @@ const Option ctl_options[] = {
         {"lines", "N", "only the last N lines", 0, AT(lines)},
         {"since", "TIME", "only lines since this time, as journalctl takes it", 0, AT(since)},
         {"host", "NAME", "read on this host, for a node that has left it", 0, AT(host)},
-        {"no-wait", NULL, "do not wait until it is gone", 0, AT(no_wait)},
+        {"no-wait", NULL, "do not wait until it is done", 0, AT(no_wait)},
         {"wait", NULL, "wait until the host is drained, or is ok to stop", 0, AT(wait)},
         {"heap", "SIZE", "memory the nodes of this host will take together, for example 6Gi", 0,
          AT(heap)},
@@ -48,6 +48,8 @@ const Option ctl_options[] = {
         {"role", "ROLE", "view or edit", 0, AT(role)},
         {"expires", "TIME", "how long it is valid: 8h, 30d (default: 90d)", 0, AT(expires)},
         {"revoke", "NAME", "revoke all kubeconfigs of this user", 0, AT(revoke)},
+        {"name", "NAME", "the name of the new Kafka (default: my-cluster)", 0, AT(name)},
+        {"cluster-id", "ID", "which cluster, if the hosts run several", 0, AT(cluster_id)},
         {"help", NULL, "this text", 'h', AT(help)},
         {},
 };

@@ -39,6 +39,7 @@ typedef struct Options {
         const char *host;                    /* of `logs` */
         const char *from, *sha512;           /* of `install` */
         const char *role, *expires, *revoke; /* of `kubeconfig` */
+        const char *name, *cluster_id;       /* of `adopt` */
         bool help;
         char **arguments; /* positional arguments, borrowed */
         size_t n_arguments;

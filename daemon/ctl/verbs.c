@@ -126,6 +126,15 @@ static const Verb setup[] = {
          "promote [FILE]          on a standby: become the control host\n"
          "upgrade [NAME…]         install this host's package on the others, one by one\n",
          verb_host},
+        {"adopt", "filename namespace name cluster-id no-wait timeout dry-run", "COMMAND",
+         "take over a cluster that runs in your own units",
+         "inspect [HOST…]        print its resources, what will differ and what blocks; reads "
+         "only\n"
+         "start -f FILE | NAME   move its nodes to millrace one by one, or retry a failed one\n"
+         "undo NAME              move them back\n"
+         "finish NAME            give up the way back, and allow upgrades and scaling\n"
+         "The exit code is 1 if something blocks or a node fails, and 3 after a timeout.\n",
+         verb_adopt},
         {"crd", "", "[KIND…]",
          "print CustomResourceDefinitions, for kubectl apply --server-side -f -", NULL, verb_crd},
         {"secret", "namespace output owner", "list | get NAME",

@@ -20,6 +20,7 @@ library_sources += files(
   'foreign.c',
   'host-kind.c',
   'inline-secrets.c',
+  'java-properties.c',
   'kind-names.c',
   'manifests.c',
   'misplaced.c',

@@ -2,7 +2,6 @@ library_sources += files(
   'json-quick.c',
   'json-read.c',
   'json-write.c',
-  'properties-read.c',
   'tree-diff.c',
   'tree-flow.c',
   'tree-patch.c',

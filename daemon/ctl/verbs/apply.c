@@ -83,7 +83,7 @@ static int apply_one(Ctl *ctl, const Document *document, MrError *err) {
         return 0;
 }
 
-static int apply_all(Ctl *ctl, const Documents *documents) {
+int apply_documents(Ctl *ctl, const Documents *documents) {
         int code = CTL_OK;
 
         for (size_t i = 0; i < documents->n; i++) {
@@ -109,5 +109,5 @@ int verb_apply(Ctl *ctl) {
         if (ctl_documents(ctl, &registry, &documents, &err) < 0)
                 return ctl_fail(ctl, &err);
         losses_warn(ctl, &documents);
-        return apply_all(ctl, &documents);
+        return apply_documents(ctl, &documents);
 }

@@ -8,8 +8,8 @@
 #include <sys/syscall.h>
 
 #include "host/common/files.h"
+#include "sdk/java-properties.h"
 #include "sdk/str.h"
-#include "tree/properties-read.h"
 
 #define FILE_MAX ((off_t) 512 * 1024)
 #define FILES_MAX 256U
@@ -66,7 +66,7 @@ static int read_content(const Reader *reader, const char *path, MrBuf *out, MrTr
 }
 
 /* `ret_properties` may be NULL. */
-static void add_file(const Reader *reader, const char *path, MrTree **ret_properties) {
+static void add_file(const Reader *reader, const char *path, MrPairs *ret_properties) {
         _cleanup_buf_ MrBuf content = {}, encoded = {};
 
         if (mr_tree_get(reader->files, path) || mr_tree_size(reader->files) >= FILES_MAX)
@@ -80,7 +80,7 @@ static void add_file(const Reader *reader, const char *path, MrTree **ret_proper
         mr_base64(mr_buf_text(&content), content.size, &encoded);
         mr_tree_set_string(entry, "content", mr_buf_text(&encoded));
         if (ret_properties)
-                *ret_properties = properties_parse(mr_buf_text(&content), content.size);
+                *ret_properties = mr_properties_read_latin1(reader->arena, mr_buf_text(&content));
 }
 
 static void add_directory(const Reader *reader, const char *path, const char *marker) {
@@ -108,7 +108,7 @@ static void add_provided(const Reader *reader, const char *value) {
 }
 
 static void follow_option(const Reader *reader, const char *key, const char *value) {
-        _cleanup_(mr_tree_freep) MrTree *paths = properties_split(value, ',');
+        _cleanup_(mr_tree_freep) MrTree *paths = mr_properties_split(value, ',');
         const char *path;
 
         add_provided(reader, value);
@@ -155,7 +155,7 @@ static void add_jars(const Reader *reader, const char *entry) {
 }
 
 void host_jvm_files(const HostJvm *jvm, int top, MrArena *arena, MrTree *into) {
-        _cleanup_(mr_tree_freep) MrTree *options = NULL;
+        MrPairs options = {};
         Reader reader = {.jvm = jvm, .top = top, .arena = arena};
 
         reader.files = mr_tree_need_map(into, "files");
@@ -163,9 +163,8 @@ void host_jvm_files(const HostJvm *jvm, int top, MrArena *arena, MrTree *into) {
         reader.jars = mr_tree_need_list(into, "jars");
         if (jvm->arguments.n > 0)
                 add_file(&reader, jvm->arguments.items[0], &options);
-        for (size_t i = 0; i < mr_tree_size(options); i++)
-                follow_option(&reader, mr_tree_key(options, i),
-                              mr_tree_string(mr_tree_at(options, i)));
+        for (size_t i = 0; i < options.n; i++)
+                follow_option(&reader, options.items[i].key, options.items[i].value);
         follow_words(&reader, jvm->options);
         follow_words(&reader, jvm->arguments);
         for (size_t i = 0; i < jvm->class_path.n; i++)

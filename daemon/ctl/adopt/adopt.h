@@ -1,0 +1,61 @@
+#pragma once
+
+/* `millctl adopt`. It writes resources and sets an annotation. The daemon moves the nodes. */
+
+#include "ctl/adopt/translate/translate.h"
+#include "ctl/ctl-api.h"
+#include "kafka/trees.h"
+
+#define ADOPT_CLUSTER_LABEL "metadata.labels[\"strimzi.io/cluster\"]"
+
+static inline const char *adopt_text(const MrTree *tree, const char *path) {
+        return mr_tree_string(mr_tree_find(tree, path, false));
+}
+
+/* resources.c */
+
+/* One resource, or for a NULL name their list. *ret stays NULL if it does not exist. */
+int adopt_get(Ctl *ctl, const char *kind, const char *name, MrTree **ret,
+              MrError *err) _must_check_;
+/* Adds the pools of other clusters to a map: name → cluster. */
+int adopt_other_pools(Ctl *ctl, const char *cluster, MrTree *pools, MrError *err) _must_check_;
+/* Whether the user has made the Secret CLUSTER-SUFFIX. Returns 1, 0 or an error. */
+int adopt_secret_is_users(Ctl *ctl, const char *cluster, const char *suffix,
+                          MrError *err) _must_check_;
+/* Writes that Secret, unless it is the user's or there are no values. */
+int adopt_secret_write(Ctl *ctl, const char *cluster, const char *suffix, const MrTree *values,
+                       MrError *err) _must_check_;
+
+/* brokers.c */
+
+/* Adds the values of the Secret CLUSTER-login to a map. `login` is a translation's. */
+int adopt_login_convert(const MrTree *login, MrTree *values, MrError *err) _must_check_;
+/* Returns `live` of TranslateArgs, which the caller frees. */
+MrTree *adopt_brokers_ask(Ctl *ctl, const MrTree *login, const MrTree *values);
+
+/* inspect.c */
+
+typedef struct Inspection {
+        Translation translation;
+        MrTree *login; /* the values of CLUSTER-login */
+} Inspection;
+
+/* Reads the hosts in the keys of `names`, or all if it is empty, and asks the brokers. */
+int inspection_run(Ctl *ctl, const MrTree *names, TranslateArgs args, Inspection *ret,
+                   MrError *err) _must_check_;
+/* Prints the report. Fails if something blocks. */
+int inspection_report(Ctl *ctl, const Inspection *inspection, MrError *err) _must_check_;
+void inspection_done(Inspection *inspection);
+int adopt_inspect(Ctl *ctl, char **hosts, size_t n, MrError *err) _must_check_;
+
+/* steps.c. After a timeout, the result is -ETIME. */
+
+/* Whether the status shows a cluster that millrace runs outside an adoption. */
+bool adopt_is_ordinary(const MrTree *kafka);
+/* Sets the annotation, and prints the progress until that step has ended. */
+int adopt_request(Ctl *ctl, const char *name, const char *step, MrError *err) _must_check_;
+int adopt_undo(Ctl *ctl, const char *name, MrError *err) _must_check_;
+int adopt_finish(Ctl *ctl, const char *name, MrError *err) _must_check_;
+
+/* start.c: a NULL name stands for the Kafka in the files of -f. */
+int adopt_start(Ctl *ctl, const char *name, MrError *err) _must_check_;

@@ -1,0 +1,186 @@
+/* millctl adopt inspect. Only the resources go to standard output. */
+
+#include <string.h>
+#include <sys/utsname.h>
+
+#include "adopt.h"
+#include "ctl/host/hosts.h"
+#include "reconcile/offline.h"
+
+static void read_host(Ctl *ctl, const char *name, MrTree *answers) {
+        _cleanup_(mr_tree_freep) MrTree *request = mr_tree_new_map();
+        _cleanup_error_ MrError err = MR_ERROR_INIT;
+        _cleanup_reply_ ApiReply reply = {};
+
+        if (name && mr_tree_element(answers, "name", name))
+                return;
+        mr_tree_set_string(request, "host", name);
+        int r = api_call(ctl, "POST", "/apis/millrace.io/v1/inspections", "application/json",
+                         request, &reply, &err);
+        bool has_answer = r >= 0 && mr_tree_get(reply.body, "processes");
+        MrTree *answer = mr_tree_append(answers, has_answer ? TAKE(reply.body) : mr_tree_new_map());
+        mr_tree_set_string(answer, "name", name);
+        if (has_answer)
+                return;
+        _cleanup_free_ char *text = mr_strf("the host cannot be inspected: %s; 'millctl get hosts' must show it online, with this version", err.message ?: mr_tree_get_string(reply.body, "error") ?: "no answer");
+        mr_tree_set_string(answer, "error", text);
+}
+
+static bool is_this_machine(const char *name) {
+        struct utsname own;
+        size_t n = strcspn(name, ".");
+
+        return mr_streq(name, "localhost") ||
+               (uname(&own) == 0 && strcspn(own.nodename, ".") == n &&
+                strncmp(own.nodename, name, n) == 0);
+}
+
+static void read_named_host(Ctl *ctl, const MrTree *hosts, const char *name, MrTree *answers) {
+        if (mr_tree_get(hosts, name))
+                return read_host(ctl, name, answers);
+        TREE_EACH (host, hosts)
+                if (mr_streq(host_text(host, "spec.address"), name))
+                        return read_host(ctl, mr_tree_key(hosts, host_at), answers);
+        if (mr_tree_size(hosts) == 0 && is_this_machine(name))
+                return read_host(ctl, NULL, answers);
+        MrTree *answer = mr_tree_append(answers, mr_tree_new_map());
+        mr_tree_set_string(answer, "name", name);
+        mr_tree_set_string(answer, "error",
+                           "the host has not joined; run 'millctl host add USER@HOST…' with all "
+                           "hosts of the cluster, which leaves Kafka running");
+}
+
+static int read_hosts(Ctl *ctl, const MrTree *names, MrTree *answers, MrError *err) {
+        _cleanup_(mr_tree_freep) MrTree *hosts = NULL;
+
+        int r = hosts_list(ctl, &hosts, err);
+        if (r < 0)
+                return r;
+        if (mr_tree_size(names) == 0)
+                names = hosts;
+        if (mr_tree_size(names) == 0)
+                read_host(ctl, NULL, answers);
+        for (size_t i = 0; i < mr_tree_size(names); i++)
+                read_named_host(ctl, hosts, mr_tree_key(names, i), answers);
+        return 0;
+}
+
+static void block(Inspection *inspection, char *take_text) {
+        mr_tree_need_list(inspection->translation.blockers, take_text);
+        free(take_text);
+}
+
+/* A Secret of the user replaces the brokers' own login. */
+static int find_login(Ctl *ctl, const char *cluster, Inspection *inspection, MrError *err) {
+        _cleanup_free_ char *name = mr_strf("%s-login", cluster);
+        _cleanup_(mr_tree_freep) MrTree *secret = NULL;
+
+        int r = adopt_secret_is_users(ctl, cluster, "login", err);
+        if (r <= 0)
+                return r < 0 ? r
+                             : adopt_login_convert(inspection->translation.login, inspection->login,
+                                                   err);
+        r = adopt_get(ctl, "secrets", name, &secret, err);
+        TREE_EACH_IN (item, secret, "data") {
+                _cleanup_(mr_buf_wipe) MrBuf value = {};
+                const char *encoded = mr_tree_string(item) ?: "";
+                if (mr_unbase64(encoded, strlen(encoded), &value) >= 0)
+                        mr_tree_set_string(inspection->login,
+                                           mr_tree_key(mr_tree_get(secret, "data"), item_at),
+                                           value.data);
+        }
+        return r;
+}
+
+int inspection_run(Ctl *ctl, const MrTree *names, TranslateArgs args, Inspection *ret,
+                   MrError *err) {
+        _cleanup_(mr_tree_freep) MrTree *answers = mr_tree_new_list(), *live = NULL;
+        _cleanup_error_ MrError why = MR_ERROR_INIT;
+
+        int r = read_hosts(ctl, names, answers, err);
+        if (r < 0)
+                return r;
+        args.hosts = answers;
+        *ret = (Inspection){translate(&args), mr_tree_new_map()};
+        if (tree_count(ret->translation.login, "addresses") == 0)
+                return 0;
+        if (find_login(ctl, args.name, ret, &why) < 0) {
+                _cleanup_free_ char *text = mr_error_text(&why);
+                block(ret, mr_strf("the brokers' login cannot be copied: %s; create the Secret "
+                                   "%s-login for a super user, with ca.crt, user.crt, user.key, "
+                                   "username and password as needed",
+                                   text, args.name));
+                return 0;
+        }
+        args.live = live = adopt_brokers_ask(ctl, ret->translation.login, ret->login);
+        translation_done(&ret->translation);
+        ret->translation = translate(&args);
+        return 0;
+}
+
+int inspection_report(Ctl *ctl, const Inspection *inspection, MrError *err) {
+        _cleanup_buf_ MrBuf text = {};
+
+        translation_report(&inspection->translation, &text);
+        (void) fflush(ctl->out);
+        fputs(mr_buf_text(&text), ctl->errors);
+        if (mr_tree_size(inspection->translation.blockers) > 0)
+                return mr_fail(err, MR_INVALID, NULL,
+                               "the cluster cannot be adopted yet; nothing was changed");
+        return 0;
+}
+
+void inspection_done(Inspection *inspection) {
+        translation_done(&inspection->translation);
+        mr_tree_free(inspection->login);
+}
+
+/* The operands know the releases and the options. */
+static void check_resources(Ctl *ctl, const MrBuf *text, Inspection *inspection) {
+        _cleanup_documents_ Documents documents = {};
+        _cleanup_error_ MrError err = MR_ERROR_INIT;
+        _cleanup_buf_ MrBuf plan = {};
+
+        int r = documents_read_text(ctl->registry, text->data, text->size, "the spec", NULL,
+                                    &documents, &err);
+        for (size_t i = 0; r >= 0 && i < documents.n; i++)
+                r = document_admit(ctl->registry, documents.items[i], &err);
+        OfflineArgs args = {ctl->registry, plugins_find_platform(&ctl->plugins, "rhel-baremetal"),
+                            documents.items, documents.n};
+        bool is_blocked = mr_tree_size(inspection->translation.blockers) > 0;
+        if (r >= 0 && args.platform && !is_blocked)
+                r = offline_plan(&args, &plan, NULL, &err);
+        /* In a blocked cluster, most errors only repeat what blocks it. */
+        for (const MrError *one = &err; r < 0 && one; one = one->next)
+                if (!is_blocked || mr_starts_with(one->message, "Kafka "))
+                        block(inspection, mr_strf("%s: %s", one->path ?: "spec", one->message));
+}
+
+int adopt_inspect(Ctl *ctl, char **hosts, size_t n, MrError *err) {
+        _cleanup_(mr_tree_freep) MrTree *names = mr_tree_new_map(), *pools = mr_tree_new_map();
+        _cleanup_(inspection_done) Inspection inspection = {};
+        _cleanup_buf_ MrBuf text = {};
+        TranslateArgs args = {ctl->options.name ?: "my-cluster", ctl->options.ns,
+                              ctl->options.cluster_id, .taken_pools = pools};
+
+        for (size_t i = 0; i < n; i++)
+                mr_tree_set_bool(names, hosts[i], true);
+        int r = adopt_other_pools(ctl, args.name, pools, err);
+        if (r >= 0)
+                r = inspection_run(ctl, names, args, &inspection, err);
+        if (r < 0)
+                return r;
+        TREE_EACH (document, inspection.translation.documents) {
+                mr_buf_puts(&text, "---\n");
+                mr_yaml_write(document, &text);
+        }
+        if (text.size > 0)
+                check_resources(ctl, &text, &inspection);
+        ctl_print(ctl, &text);
+        r = inspection_report(ctl, &inspection, err);
+        if (r >= 0)
+                fputs("Nothing blocks the adoption. Review the resources, then run 'millctl adopt "
+                      "start -f FILE'.\n",
+                      ctl->errors);
+        return r;
+}

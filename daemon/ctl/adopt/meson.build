@@ -1,0 +1,10 @@
+ctl_sources += files(
+  'brokers.c',
+  'inspect.c',
+  'resources.c',
+  'start.c',
+  'steps.c',
+  'verb.c',
+)
+
+subdir('translate')

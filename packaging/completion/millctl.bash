@@ -73,7 +73,7 @@ _millctl() {
                 mapfile -t COMPREPLY < <(compgen -W "condition=Ready delete" -- "$cur")
                 return
                 ;;
-        -n | --namespace | -l | --selector | --reason | --replicas | --timeout | --lines | --since | --heap | --zones | --user | --sha512)
+        -n | --namespace | -l | --selector | --reason | --replicas | --timeout | --lines | --since | --heap | --zones | --user | --sha512 | --name | --cluster-id)
                 return
                 ;;
         esac
@@ -120,6 +120,13 @@ _millctl() {
                         _millctl_words nodes
                         mapfile -t -O ${#COMPREPLY[@]} COMPREPLY < <(compgen -W "$(millctl "${global[@]}" completion kinds 2>/dev/null)" -- "$cur")
                 fi
+                ;;
+        adopt)
+                case ${words[0]:-}:${#words[@]} in
+                :0) mapfile -t COMPREPLY < <(compgen -W "inspect start undo finish" -- "$cur") ;;
+                inspect:*) _millctl_words names hosts ;;
+                *:1) _millctl_words names kafkas ;;
+                esac
                 ;;
         host)
                 case ${words[0]:-}:${#words[@]} in

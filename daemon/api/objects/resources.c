@@ -4,7 +4,9 @@
 #include <string.h>
 
 #include "api/objects/objects.h"
+#include "sdk/adoption.h"
 #include "sdk/alloc.h"
+#include "sdk/annotation.h"
 #include "sdk/str.h"
 
 static void answer(Call *call, unsigned status, StoreResource *resource) {
@@ -108,13 +110,28 @@ static void handle_apply(Call *call) {
         answer(call, is_new ? 201 : 200, &resource);
 }
 
+/* The store would only advise kubectl, and the other operator would then wake up. */
+static bool refuses_resumption(Call *call, const MrTree *patched) {
+        const MrTree *annotations = mr_tree_find(patched, "metadata.annotations", false);
+
+        if (!mr_streq(mr_tree_get_string(annotations, MR_FOREIGN_ANNOTATION),
+                      MR_FOREIGN_ADOPTING) ||
+            mr_tree_get(annotations, MR_PAUSE_ANNOTATION))
+                return false;
+        call_fail(call, 403,
+                  "%s is being adopted, and its pause keeps Strimzi away; end the adoption with "
+                  "the annotation " MR_TAKE_OVER_ANNOTATION "=finish or undo",
+                  call->name);
+        return true;
+}
+
 static void handle_patch(Call *call) {
         _cleanup_resource_ StoreResource stored = {};
 
         if (mr_streq(call->request->content_type, APPLY_PATCH))
                 return handle_apply(call);
         if (call_get_stored(call, &stored) >= 0 && call_patch(call, &stored.tree) >= 0 &&
-            call_check_object(call, stored.tree) >= 0)
+            call_check_object(call, stored.tree) >= 0 && !refuses_resumption(call, stored.tree))
                 call_update(call, stored.tree);
 }
 
@@ -127,6 +144,29 @@ static void answer_gone(Call *call) {
         http_response_json(call->response, 200, status);
 }
 
+/* A cluster and its pools describe the way back of an adoption. */
+static bool refuses_deletion(Call *call, const MrTree *object) {
+        const MrKind *kind = call->kind;
+        _cleanup_resource_ StoreResource cluster = {};
+        const char *name =
+                kind->owner_kind
+                        ? mr_tree_get_string(mr_tree_find(object, "metadata.labels", false),
+                                             kind->owner_label)
+                        : call->name;
+
+        if (!name || kind->is_task || kind->about_kind ||
+            store_get(call->api->store, kind->owner_kind ?: kind->name, call->ns, name, &cluster,
+                      NULL) < 0 ||
+            mr_adoption_phase_of(mr_tree_find(cluster.tree, "status.procedure", false)) ==
+                    MR_ADOPTION_NONE)
+                return false;
+        call_fail(call, 403,
+                  "%s is being adopted; first run 'millctl adopt undo %s' or 'millctl adopt finish "
+                  "%s'",
+                  name, name, name);
+        return true;
+}
+
 static void handle_delete(Call *call) {
         _cleanup_resource_ StoreResource stored = {}, resource = {};
         _cleanup_error_ MrError err = MR_ERROR_INIT;
@@ -135,7 +175,7 @@ static void handle_delete(Call *call) {
         int r = store_get(store, call->kind->name, call->ns, call->name, &stored, &err);
         if (r < 0)
                 return call_fail_error(call, r, &err);
-        if (call_read_deletion(call, stored.tree) < 0)
+        if (call_read_deletion(call, stored.tree) < 0 || refuses_deletion(call, stored.tree))
                 return;
         store_rehearse(store, call->options.is_dry_run);
         r = store_delete(store, call->kind->name, call->ns, call->name, &err);

@@ -16,6 +16,7 @@
 #include "ctl/verdicts.h"
 #include "model/conditions.h"
 #include "reconcile/report/summary.h"
+#include "sdk/adoption.h"
 #include "sdk/alloc.h"
 #include "sdk/quantity.h"
 #include "sdk/str.h"
@@ -121,6 +122,9 @@ static void print_node(Ctl *ctl, const char *base, const MrTree *node, const MrT
                 fprintf(ctl->out, "%s held         %s\n", indent, mr_tree_get_string(node, "held"));
         if (mr_tree_get_string(node, "host"))
                 fprintf(ctl->out, "%s host         %s\n", indent, mr_tree_get_string(node, "host"));
+        if (mr_tree_get_string(node, "runBy"))
+                fprintf(ctl->out, "%s run by       %s\n", indent,
+                        mr_tree_get_string(node, "runBy"));
         print_unit(ctl, indent, node);
         print_address(ctl, indent, node);
         print_storage(ctl, indent, node);
@@ -182,6 +186,14 @@ static void print_verdict(Ctl *ctl, const MrKind *kind, const MrTree *status) {
                         message ? ": " : "", message ?: "");
 }
 
+static void print_adoption(Ctl *ctl, const MrTree *record) {
+        const char *message = mr_tree_string(mr_tree_find(record, "progress.message", false));
+
+        if (mr_adoption_phase_of(record) != MR_ADOPTION_NONE)
+                fprintf(ctl->out, "%s adoption    %s%s%s\n", branch(ctl)->line,
+                        mr_tree_get_string(record, "phase"), message ? ": " : "", message ?: "");
+}
+
 static void print_head(Ctl *ctl, const MrKind *kind, const MrTree *answer) {
         const MrTree *ready = condition(mr_tree_get(answer, "status"), "Ready"),
                      *paused = condition(mr_tree_get(answer, "status"), "ReconciliationPaused");
@@ -195,6 +207,7 @@ static void print_head(Ctl *ctl, const MrKind *kind, const MrTree *answer) {
                 kind->is_global ? "" : "/", mr_tree_get_string(answer, "name"));
         print_state(ctl, mr_tree_get(answer, "status"));
         print_verdict(ctl, kind, mr_tree_get(answer, "status"));
+        print_adoption(ctl, mr_tree_find(answer, "status.procedure", false));
         if (message && !mr_streq(value, "True"))
                 fprintf(ctl->out, "%s reason      %s\n", branch(ctl)->line, message);
         if (mr_streq(mr_tree_get_string(paused, "status"), "True"))

@@ -4,6 +4,7 @@
 #include "environment.h"
 #include "private.h"
 #include "reconcile/readiness.h"
+#include "sdk/adoption.h"
 
 static void add_ports(MrTree *node, const Desire *desire, const char *name) {
         for (size_t i = 0; i < mr_parts_size(desire->parts); i++) {
@@ -56,6 +57,10 @@ static void add_node(MrTree *list, const Desire *desire, const MrNodeWanted *wan
                 mr_tree_set_int(node, "restarts", fact->restarts);
                 mr_tree_set_int(node, "pid", fact->pid);
         }
+        if (mr_foreign_fact(facts, wanted->node).state != MR_FOREIGN_NONE)
+                mr_tree_set_string(node, "runBy",
+                                   mr_node_is_foreign(facts, wanted->node) ? "its old supervisor"
+                                                                           : "millrace");
         add_ports(node, desire, wanted->node);
         add_storage(node, desire, wanted->node);
 }

@@ -30,6 +30,7 @@
  * @property {boolean} ready
  * @property {string[]} [duties]
  * @property {boolean} [leads]
+ * @property {string} [runBy]
  * @property {string} [host]
  * @property {string} [waits]
  * @property {string} [message]

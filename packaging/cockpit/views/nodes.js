@@ -36,6 +36,7 @@ function nodeTile(cluster, node) {
     h("div", { class: "row spread" }, h("strong", {}, name), state(verdict)),
     h("div", { class: "tags" }, rolesOf(node).map(role => h("span", { class: role.leads && "leads" }, role.name))),
     verdict.reason && h("p", {}, verdict.reason),
+    node.runBy && h("p", {}, `Run by ${node.runBy}`),
     hold && h("p", {}, state({ tone: "idle", label: "Held" }), " ", hold.reason),
     storage.map(claim => disk(claim, storage.length > 1)),
     h("div", { class: "row" },

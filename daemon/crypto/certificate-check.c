@@ -67,6 +67,17 @@ static const char *stored(const Check *check, const char *secret, const char *ke
         return check->lookup(secret, key, check->userdata);
 }
 
+/* Strimzi gives a client no joined file and no chain, and may omit the key store. Clients mount
+ * that Secret, so it stays as it is until its renewal. */
+static bool is_inherited(const Check *check) {
+        const MrCertificate *wanted = check->wanted;
+
+        return wanted->with_authority && check->certificate && check->signer &&
+               !strstr(check->certificate, check->signer) &&
+               !stored(check, wanted->name,
+                       mr_arena_strf(check->arena, "%s.pem", wanted->key_prefix));
+}
+
 /* The first two values are the key and the certificate, and the rest derive from them. If either is
  * missing, everything is reissued. */
 static char *check_presence(Check *check) {
@@ -78,7 +89,7 @@ static char *check_presence(Check *check) {
              i++) {
                 if (!mr_is_empty(stored(check, secret, key)))
                         n_found++;
-                else if (!missing) {
+                else if (!missing && (i < 2 || !is_inherited(check))) {
                         missing = key;
                         check->need = i < 2 ? CERTIFICATE_MAKE : CERTIFICATE_COPY;
                 }
@@ -238,7 +249,7 @@ static char *check_copies(Check *check) {
                         secret_text_join(check->key, check->certificate, NULL);
                 const char *pem = mr_arena_strf(check->arena, "%s.pem", prefix);
 
-                if (!mr_streq(stored(check, secret, pem), both))
+                if (!is_inherited(check) && !mr_streq(stored(check, secret, pem), both))
                         return mr_strf("%s is damaged", pem);
                 if (wanted->with_authority &&
                     !mr_streq(stored(check, secret, "ca.crt"), check->signer))
@@ -249,7 +260,7 @@ static char *check_copies(Check *check) {
 
                 const char *text = stored(check, secret, store);
 
-                if (!secret_text_is_masked(text) && pkcs12_check_form(text, NULL) < 0)
+                if (text && !secret_text_is_masked(text) && pkcs12_check_form(text, NULL) < 0)
                         return mr_strf("%s is damaged", store);
         }
         return NULL;
@@ -263,7 +274,6 @@ static CertificateVerdict check_stored(Check *check) {
         };
         CertificateVerdict verdict = {};
 
-        check_load(check);
         for (size_t i = 0; i < MR_ELEMENTS(stages) && !verdict.reason; i++)
                 verdict.reason = stages[i](check);
         verdict.need = verdict.reason ? check->need : CERTIFICATE_SERVES;
@@ -287,6 +297,8 @@ CertificateVerdict certificate_check(const CertificateQuestion *question) {
                 .read = question->read,
                 .arena = arena,
         };
+
+        check_load(&check);
         char *reason = check_presence(&check);
 
         /* A missing derived value must not hide that the certificate itself needs reissuing. */

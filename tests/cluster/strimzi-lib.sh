@@ -32,9 +32,8 @@ reversible() { kubectl get "$1" -o 'jsonpath={.metadata.annotations.millrace\.io
 finalizers() { kubectl get kafkas,kafkausers -o 'jsonpath={..finalizers[*]}'; }
 errors() { jq -r 'select((.PRIORITY | tonumber) <= 3 or (.MESSAGE | contains("CRDs"))).MESSAGE' "$scratch/log"; }
 
-# The CAs and everything that users log in with. millrace appends the CA to user.crt, and builds the other forms from that.
+# The CAs and everything that users log in with.
 credentials() {
         kubectl get secrets my-cluster-{cluster,clients}-ca{,-cert} my-user ann -o json |
-                jq -r '.items[] | .metadata.name as $name | .data | del(.["user.pem", "user.p12"]) | to_entries[] |
-                        (select(.key == "user.crt").value |= (@base64d | split("-----END")[0] | @base64)) | "\($name) \(.key) \(.value)"'
+                jq -r '.items[] | .metadata.name as $name | .data | to_entries[] | "\($name) \(.key) \(.value)"'
 }

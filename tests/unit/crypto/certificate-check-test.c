@@ -5,6 +5,7 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <string.h>
 
 #include <cmocka.h>
 
@@ -111,6 +112,26 @@ static void a_leaf_whose_authority_is_gone_is_made_anew(void **state) {
         expect(vault, &node, NOW, "its CA c-cluster-ca is replaced");
 }
 
+static void a_user_secret_of_strimzi_stays_until_its_renewal(void **state) {
+        Vault *vault = *state;
+        const Secret *ours = vault_secret(vault, user.name);
+        const char *chain = secret_get(ours, "user.crt");
+        MrCertificate inherited = user;
+
+        inherited.name = "inherited";
+        Secret *theirs = vault_secret(vault, inherited.name);
+        secret_set(theirs, "ca.crt", secret_get(ours, "ca.crt"));
+        secret_set(theirs, "user.key", secret_get(ours, "user.key"));
+        secret_set(theirs, "user.crt", chain);
+        expect(vault, &inherited, NOW, "user.pem is missing");
+        secret_take(theirs, "user.crt",
+                    mr_strndup(chain, strlen(chain) - strlen(secret_get(ours, "ca.crt"))));
+        expect(vault, &inherited, NOW, NULL);
+        expect(vault, &inherited, NOW + user.validity_days * DAY, "it expired today");
+        secret_set(theirs, "ca.crt", "edited");
+        expect(vault, &inherited, NOW, "ca.crt is not that of its CA");
+}
+
 static void a_leaf_is_no_authority(void **state) {
         Vault *vault = *state;
         MrCertificate wanted = authority;
@@ -136,6 +157,8 @@ int main(void) {
                 cmocka_unit_test_setup_teardown(missing_and_damaged_values_are_named, fill_vault,
                                                 free_vault),
                 cmocka_unit_test_setup_teardown(a_leaf_whose_authority_is_gone_is_made_anew,
+                                                fill_vault, free_vault),
+                cmocka_unit_test_setup_teardown(a_user_secret_of_strimzi_stays_until_its_renewal,
                                                 fill_vault, free_vault),
                 cmocka_unit_test_setup_teardown(a_leaf_is_no_authority, fill_vault, free_vault),
         };

@@ -2,6 +2,7 @@
 
 #include "protocols/access.h"
 #include "private.h"
+#include "sdk/adoption.h"
 
 static char *not_running(const Tracked *cluster) {
         return mr_strf("the cluster %s does not answer yet", cluster->document->resource.name);
@@ -59,6 +60,31 @@ System *system_of_tenant(Tenants *tenants, const MrResource *resource) {
                        : NULL;
 }
 
+/* The next record counts, because a platform reports tenants as soon as that is saved. */
+static Custody custody_of(const Desire *desire, const MrFacts *facts) {
+        MrAdoptionPhase phase = desire->procedure.kind ? (MrAdoptionPhase) desire->procedure.phase
+                                                       : mr_adoption_phase(facts);
+
+        if (!desire->adoption || phase == MR_ADOPTION_ADOPTED || phase == MR_ADOPTION_FINISHING)
+                return CUSTODY_OURS;
+        return phase == MR_ADOPTION_NONE ? CUSTODY_FOREIGN : CUSTODY_MOVING;
+}
+
+static void set_custody(System *system, Custody custody) {
+        static const char why[] = "the adoption of its cluster has another phase";
+
+        if (system->custody == custody)
+                return;
+        system->custody = custody;
+        tenant_release_all(&system->to_write, 0, why);
+        TRACKED_EACH (tracked, cache_tenants(system->tenants->cache))
+                if (tracked->tenant->system == system)
+                        workqueue_add(tracked, WORK_READ, why);
+        system->has_new_strays = true;
+        system_sweep_soon(system);
+        workqueue_wake(system->tenants->queue);
+}
+
 void system_follow_cluster(Tenants *tenants, Tracked *cluster, const Desire *desire,
                            const MrFacts *facts) {
         const MrResource *resource = &cluster->document->resource;
@@ -66,7 +92,7 @@ void system_follow_cluster(Tenants *tenants, Tracked *cluster, const Desire *des
                 registry_operand_of(tenants->args->registry, resource->kind)->tenants;
         const MrProbe *probe = ops ? desire_probe(desire, ops->protocol) : NULL;
 
-        if (!probe && !cluster->system)
+        if (!probe && !cluster->system && !(ops && desire->adoption))
                 return;
         System *system = need_system(tenants, cluster, ops);
         const MrTree *view = probe ? mr_facts_view(facts, probe->name) : NULL;
@@ -74,6 +100,7 @@ void system_follow_cluster(Tenants *tenants, Tracked *cluster, const Desire *des
                                  ? access_of_probe(probe, desire->wanted, facts, NULL)
                                  : NULL;
         _cleanup_free_ char *down = access ? NULL : not_running(cluster);
+        set_custody(system, custody_of(desire, facts));
         system->sweep_ms = desire->sweep_ms;
         system_connect(system, access, down);
         system_retry_own(system);

@@ -115,7 +115,11 @@ static MrTree *view_of_entry(const System *system, const Entry *entry, const Ten
 
         if (manager && manager != tenant)
                 mr_tree_set_string(view, "owner", manager->tracked->key);
-        if (system_trouble(system) || error)
+        if (system->custody != CUSTODY_OURS)
+                mr_tree_set_string(
+                        view, "unknown",
+                        "it is left alone until millrace has adopted all nodes of its cluster");
+        else if (system_trouble(system) || error)
                 mr_tree_set_string(view, "unknown",
                                    system_trouble(system) ? system_trouble(system) : error);
         else if (entry->seen_usec == 0)
@@ -127,10 +131,12 @@ static MrTree *view_of_entry(const System *system, const Entry *entry, const Ten
         return view;
 }
 
-/* A resource whose deletion was declined sees no entities, so it leaves without removing any. */
-static bool abandons_entities(const MrResource *resource, const Tracked *known) {
+/* A resource whose deletion was declined sees no entities, so it leaves without removing any.
+ * So does one whose cluster millrace does not run. */
+static bool abandons_entities(const System *system, const MrResource *resource,
+                              const Tracked *known) {
         return resource->is_deleted &&
-               ((known && known->tenant->is_kept) ||
+               ((known && known->tenant->is_kept) || system->custody == CUSTODY_FOREIGN ||
                 mr_streq(mr_pairs_get(&resource->annotations, ANNOTATION_CONFIRM), "false"));
 }
 
@@ -142,8 +148,9 @@ void tenant_add_facts(Tenants *tenants, const MrResource *resource, MrFacts *fac
 
         if (!system)
                 return;
-        size_t n = abandons_entities(resource, known) ? 0
-                                                      : entries_of(system, resource, entries, NULL);
+        size_t n = abandons_entities(system, resource, known)
+                           ? 0
+                           : entries_of(system, resource, entries, NULL);
         const MrResource *cluster = system_resource(system);
         MrTree *view = mr_tree_new_map();
         mr_tree_set_string(view, "id", system->id);

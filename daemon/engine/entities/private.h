@@ -32,6 +32,13 @@ struct Tenant {
                        */
 };
 
+/* Who manages the entities of tenants, as far as an adoption of the cluster decides it. */
+typedef enum Custody {
+        CUSTODY_OURS,
+        CUSTODY_MOVING,
+        CUSTODY_FOREIGN,
+} Custody;
+
 /* Changes under way, and the tenants that wait for them. */
 typedef struct Write {
         System *system;
@@ -49,6 +56,7 @@ struct System {
         MrTree *access; /* see access.h */
         Link *link;
         bool is_link_outdated;
+        Custody custody;
         char *down;  /* why it cannot be asked; NULL: it can */
         char *error; /* why the last read failed; NULL: it did not */
         unsigned failures;

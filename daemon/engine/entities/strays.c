@@ -232,7 +232,7 @@ void system_judge_strays(System *system) {
             tenants->n_importing + system->to_read.n + system->to_write.n > 0)
                 return;
         system->has_new_strays = false;
-        if (!are_all_tenants_known(system) ||
+        if (!are_all_tenants_known(system) || system->custody != CUSTODY_OURS ||
             (system->cluster && resource_is_paused(system_resource(system))))
                 return;
         _cleanup_(pattern_freep) Pattern *ignored = ignored_pattern(system);

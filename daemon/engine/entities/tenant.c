@@ -115,7 +115,7 @@ static void retry_unknown(Tenant *tenant, const MrFacts *facts) {
 
         tenant->is_unknown = facts_entities_have(facts, "unknown");
         tenant->is_behind = facts_entities_have(facts, MR_ENTITY_BEHIND);
-        if (!system || system_trouble(system))
+        if (!system || system_trouble(system) || system->custody != CUSTODY_OURS)
                 return;
         if (tenant->is_unknown) {
                 workqueue_retry_after(tenant->tracked, UNKNOWN_RETRY_USEC);
@@ -159,7 +159,8 @@ bool tenant_keeps_status(const Tenant *tenant, const MrFacts *facts) {
         bool will_pass =
                 system_trouble(tenant->system) || facts_entities_have(facts, MR_ENTITY_BEHIND);
         return mr_streq(resource_last_reason(resource), REASON_UNCONFIRMED) ||
-               (will_pass && resource_is_said_in_force(resource));
+               (will_pass && tenant->system->custody == CUSTODY_OURS &&
+                resource_is_said_in_force(resource));
 }
 
 /* A cluster that was refused, or is not listed yet, is not gone. A tenant that never had a cluster

@@ -66,6 +66,14 @@ static bool is_two_way(const MrResource *kafka) {
         return operator_of(kafka, &topic_kind) && policy_allows_two_way(kafka);
 }
 
+static bool has_manual_users(const MrResource *kafka) {
+        return mr_tree_find(kafka->tree, "spec.inherited", false);
+}
+
+static bool asks_to_prune(const MrResource *kafka) {
+        return mr_streq(annotation(kafka, STRAY_USERS_ANNOTATION), "prune");
+}
+
 static KafkaPolicy policy_of_kafka(const MrResource *kafka, MrArena *arena) {
         const KafkaSpec *spec = kafka->spec;
 
@@ -73,7 +81,8 @@ static KafkaPolicy policy_of_kafka(const MrResource *kafka, MrArena *arena) {
                 .kafka = kafka,
                 .cluster = kafka->name,
                 .is_two_way = is_two_way(kafka),
-                .prunes = mr_streq(annotation(kafka, STRAY_USERS_ANNOTATION), "prune"),
+                .prunes = asks_to_prune(kafka) && !has_manual_users(kafka),
+                .has_manual_users = has_manual_users(kafka),
                 .has_acls = has_acls(spec->kafka->authorization),
                 .ignored_users = annotation(kafka, IGNORED_USERS_ANNOTATION),
                 .secret_prefix = mr_tree_get_string(operator_of(kafka, &user_kind), "secretPrefix"),
@@ -193,7 +202,8 @@ MrStrings policy_lists(const MrResource *kafka, MrArena *arena) {
 
         if (!kafka || is_two_way(kafka))
                 mr_strings_add(arena, &kinds, TOPIC_ENTITY);
-        if (!kafka || operator_of(kafka, &user_kind) || annotation(kafka, STRAY_USERS_ANNOTATION)) {
+        if (!kafka || operator_of(kafka, &user_kind) || annotation(kafka, STRAY_USERS_ANNOTATION) ||
+            has_manual_users(kafka)) {
                 mr_strings_add(arena, &kinds, ACL_ENTITY);
                 mr_strings_add(arena, &kinds, PASSWORD_ENTITY);
                 mr_strings_add(arena, &kinds, QUOTA_ENTITY);
@@ -229,6 +239,11 @@ int policy_admit(const MrResource *resource, MrError *err) {
                                        "%s has an unknown value; use %s", rules[i].key,
                                        rules[i].form);
         }
+        if (asks_to_prune(resource) && has_manual_users(resource))
+                return mr_fail(err, MR_INVALID, "metadata.annotations",
+                               "the users of an adopted cluster are never pruned; "
+                               "remove " STRAY_USERS_ANNOTATION
+                               ", and delete them with Kafka's tools");
         int r = kafka_pace_admit(resource, err);
         return r >= 0 && resource->kind == &kafka_kind ? admit_prefix(resource, err) : r;
 }

@@ -13,6 +13,7 @@ typedef struct KafkaPolicy {
         const char *cluster;     /* its name; may be NULL when standalone */
         const char *missing;     /* why there is no cluster; NULL: there is one */
         bool is_two_way, prunes, has_acls;
+        bool has_manual_users;     /* it was adopted from hosts, where users had no resources */
         const char *ignored_users; /* shell patterns with commas between them; may be NULL */
         const char *alterable; /* options of topics: ALL, NONE or a list with commas; NULL: ALL */
         const char *secret_prefix;

@@ -5,6 +5,7 @@
 
 #include "plugins/kafka/config/minimum.h"
 #include "plugins/kafka/rebalance/throttle.h"
+#include "sdk/adoption.h"
 #include "sdk/approval.h"
 
 #define MANAGED_ANNOTATION "strimzi.io/managed"
@@ -305,8 +306,10 @@ static bool has_base(const Topic *topic) {
                 mr_tree_size(mr_tree_get(sync, "agreed")) > 0);
 }
 
-/* Without a base, nothing shows that the author of the spec knew the topic's values. */
+/* Without a base, nothing shows that the author of the spec knew the topic's values. An adoption
+ * must not even make a harmless change that the other operator has left undone. */
 static bool needs_confirmation(const Topic *topic, const TopicMerge *merge) {
+        bool is_adopting = mr_adoption_phase(topic->facts) != MR_ADOPTION_NONE;
         MrStrings losses = {};
 
         if (!topic->fact.found || has_base(topic) ||
@@ -314,21 +317,22 @@ static bool needs_confirmation(const Topic *topic, const TopicMerge *merge) {
                 return false;
         for (size_t i = 0; i < merge->sending.n; i++) {
                 const char *field = merge->sending.items[i];
-                if (topic_change_loses(&topic->policy, field, mr_pairs_get(&merge->kafka, field),
+                if (is_adopting ||
+                    topic_change_loses(&topic->policy, field, mr_pairs_get(&merge->kafka, field),
                                        mr_pairs_get(&merge->target, field)))
                         mr_strings_add(topic->arena, &losses, field);
         }
         if (losses.n == 0)
                 return false;
         const char *words = words_of(topic, &losses, &merge->kafka, &merge->target);
-        MrApproval approval = {"FirstSync", topic->name,
-                               mr_arena_strf(topic->arena, "%s %s",
-                                             mr_tree_get_string(topic->fact.found, "id") ?: "",
-                                             words),
-                               mr_arena_strf(topic->arena,
-                                             "the topic exists, and this spec could lose its data "
-                                             "(%s); put Kafka's values in the spec to keep it",
-                                             words)};
+        MrApproval approval = {
+                "FirstSync", topic->name,
+                mr_arena_strf(topic->arena, "%s %s",
+                              mr_tree_get_string(topic->fact.found, "id") ?: "", words),
+                mr_arena_strf(topic->arena,
+                              "the topic exists, and this spec %s (%s); put Kafka's values in the "
+                              "spec to keep it",
+                              is_adopting ? "would change it" : "could lose its data", words)};
         const char *waits = mr_approval_wait(topic->out->parts, topic->facts, approval);
         if (waits)
                 desired_lacks(topic->out, "UnconfirmedChange", waits);

@@ -10,6 +10,7 @@
 #include "secret-notes.h"
 
 #define PASSWORD_KEY "password"
+#define JAAS_KEY "sasl.jaas.config"
 #define RENEW_ANNOTATION "strimzi.io/force-renew"
 
 /* What a secret of a node is called: "kafka-0", "POOL-3". */
@@ -139,13 +140,19 @@ static void add_password(const User *user) {
                      password ? mr_parts_literal(user->out->parts, password)
                               : mr_arena_strf(user->arena, "@{random:%d}",
                                               (int) user->policy.password_length));
-        mr_pairs_set(user->arena, &secret.values, "sasl.jaas.config",
+        mr_pairs_set(user->arena, &secret.values, JAAS_KEY,
                      mr_arena_strf(user->arena,
                                    "org.apache.kafka.common.security.scram.ScramLoginModule "
                                    "required username=\"%s\" password=\"%s\";",
                                    jaas_text(user, user->name),
                                    password ? jaas_text(user, password) : MR_SAME_RANDOM));
         mr_parts_add(user->out->parts, (MrPart){.kind = MR_PART_SECRET, .secret = secret});
+}
+
+bool user_has_published_password(const User *user) {
+        return mr_ends_with(
+                mr_facts_secret(user->facts, user->secret, JAAS_KEY) ?: "",
+                mr_arena_strf(user->arena, " password=\"%s\";", jaas_text(user, user->password)));
 }
 
 /* A chosen password may be weak. The uid of its Secret keeps readers of the status from guessing

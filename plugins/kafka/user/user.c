@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "plugins/common/nodes/cluster.h"
+#include "sdk/adoption.h"
 
 #define PRINCIPAL_PREFIX "User:"
 #define REVISION_LENGTH 16U
@@ -27,10 +28,20 @@ static const char *password_revision(const User *user) {
         return mr_arena_strndup(user->arena, digest, REVISION_LENGTH);
 }
 
+/* Strimzi writes the Secret and Kafka together, and then reports the user as ready. Outside an
+ * adoption, such a status may be old. */
+static bool has_adopted_password(const User *user) {
+        return mr_adoption_phase(user->facts) != MR_ADOPTION_NONE && user_is_inherited(user) &&
+               mr_streq(mr_tree_string(mr_tree_find(user->old, "conditions[Ready].status", false)),
+                        "True") &&
+               user_has_published_password(user);
+}
+
 static void want_password(const User *user, MrEntity *entity) {
         MrParts *parts = user->out->parts;
         MrTree *wanted = mr_parts_own(parts, mr_tree_new_map());
-        const char *written = mr_tree_get_string(entity->found, MR_ENTITY_REVISION);
+        const char *written = mr_tree_get_string(entity->found, MR_ENTITY_REVISION)
+                                      ?: mr_tree_get_string(user->old, "scramRevision");
 
         mr_tree_remove(user->out->status, "scramRevision");
         entity->wanted = wanted;
@@ -41,9 +52,7 @@ static void want_password(const User *user, MrEntity *entity) {
         }
         const char *revision = password_revision(user);
         mr_tree_set_string(wanted, MR_ENTITY_REVISION, revision);
-        if (entity->found &&
-            mr_streq(written ? written : mr_tree_get_string(user->old, "scramRevision"),
-                     revision)) {
+        if (entity->found && (written ? mr_streq(written, revision) : has_adopted_password(user))) {
                 entity->found = wanted;
                 mr_tree_set_string(user->out->status, "scramRevision", revision);
                 return;
@@ -136,7 +145,8 @@ void user_owns(const MrResource *resource, MrArena *arena, MrOwned *ret) {
 }
 
 bool user_is_inherited(const User *user) {
-        return mr_tree_get(user->old, "username") && !mr_tree_get(user->old, "manages");
+        return (mr_tree_get(user->old, "username") || user->policy.has_manual_users) &&
+               !mr_tree_get(user->old, "manages");
 }
 
 static void add(const User *user, const Section *section, MrEntity entity) {
@@ -174,7 +184,7 @@ static bool is_the_daemon(const User *user, const char *name) {
 }
 
 /* Returns false when nothing is left to remove. */
-static bool revoke(const User *user, const Section *section, const char *name) {
+static bool withdraw(const User *user, const Section *section, const char *name) {
         MrEntityFact fact = mr_facts_entity(user->facts, section->kind, name);
 
         if (fact.owner || (!fact.found && !fact.unknown))
@@ -221,7 +231,7 @@ static void desire_section(const User *user, const Section *section) {
         bool is_deleted = user->resource->is_deleted;
 
         if (managed && (is_deleted || !mr_streq(managed, asked))) {
-                if (revoke(user, section, managed))
+                if (withdraw(user, section, managed))
                         return;
                 mr_tree_remove(mr_tree_get(user->out->status, "manages"), section->key);
         }
@@ -229,7 +239,7 @@ static void desire_section(const User *user, const Section *section) {
                 grant(user, section, asked);
         /* The status may not have reached an API server before the daemon restarted. */
         else if (asked && mr_facts_entity(user->facts, section->kind, asked).found)
-                (void) revoke(user, section, asked);
+                (void) withdraw(user, section, asked);
 }
 
 int user_desire(const MrResource *resource, const MrFacts *facts, MrDesired *ret, MrError *err) {
@@ -265,7 +275,9 @@ int user_desire(const MrResource *resource, const MrFacts *facts, MrDesired *ret
                         ret, NULL,
                         user_why_not_adopted(
                                 &user, mr_arena_strf(arena, PRINCIPAL_PREFIX "%s", user.name)));
-        if (r < 0 || (user_is_inherited(&user) && ret->health.n > 0))
+        /* Entries that were set by hand do not go with a resource that never managed them. */
+        bool leaves_entries = resource->is_deleted && user.policy.has_manual_users;
+        if (r < 0 || (user_is_inherited(&user) && (ret->health.n > 0 || leaves_entries)))
                 return r;
         mr_tree_need_map(ret->status, "manages");
         for (const Section *section = sections; section->kind && !user.policy.missing; section++)

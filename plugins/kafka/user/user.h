@@ -77,10 +77,12 @@ int user_desire(const MrResource *resource, const MrFacts *facts, MrDesired *ret
 MrStrayFate user_stray(const MrStray *stray, const KafkaPolicy *policy);
 /* Whether a name stands for all users, or for a part of the cluster itself. */
 bool user_is_reserved(const char *name);
-/* Whether its status is from a program that kept no list of what it manages: release 0.1, or
- * Strimzi. */
+/* Whether Kafka may have entries for it that no status lists. Release 0.1, Strimzi or the
+ * administrator of an adopted cluster has set those. */
 bool user_is_inherited(const User *user);
 
+/* secret.c: whether its Secret already has the JAAS line for user->password. */
+bool user_has_published_password(const User *user);
 /* secret.c: adds the Secret, and sets user->password. */
 int user_add_secret(User *user, MrError *err);
 

@@ -4,6 +4,7 @@ test_support_sources += kafka_view_sources + rebalance_planner_sources + files(
 )
 
 unit_tests += [
+  'plugins/adopted-tenants',
   'plugins/common/cron',
   'plugins/golden',
   'plugins/operand-certificates',

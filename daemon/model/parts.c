@@ -33,7 +33,7 @@ struct MrParts {
         size_t n_addresses, allocated_addresses;
         MrTree *findings; /* among the trees; NULL: none */
         Asked *asked;
-        MrPairs inspections, restarts, pinned;
+        MrPairs inspections, restarts, pinned, deferred;
         MrPairs verdicts; /* claim → why it stays, or "" */
         MrTree *losses;   /* among the trees; NULL: none */
         MrEmptyStart *empty_starts;
@@ -219,6 +219,14 @@ void mr_parts_pin_endpoint(MrParts *parts, const char *endpoint) {
 
 bool mr_parts_is_pinned(const MrParts *parts, const char *endpoint) {
         return mr_pairs_get(&parts->pinned, endpoint);
+}
+
+void mr_parts_defer_alias(MrParts *parts, const char *node) {
+        mr_pairs_set(parts->arena, &parts->deferred, node, "");
+}
+
+bool mr_parts_alias_is_deferred(const MrParts *parts, const char *node) {
+        return mr_pairs_get(&parts->deferred, node);
 }
 
 MrArena *mr_parts_arena(MrParts *parts) {

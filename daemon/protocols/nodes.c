@@ -11,8 +11,8 @@
 /* What endpoints show changes only after a write, which ends the rest. */
 #define SHOWN_REST_USEC (600 * UINT64_C(1000000))
 
-static int look_at_ensemble(const MrProtocolArgs *args, const MrProbe *probe _unused_,
-                            MrProtocolDone done, void *userdata, void **ret, MrError *err) {
+static int look_at_ensemble(const MrProtocolArgs *args, const MrProbe *probe, MrProtocolDone done,
+                            void *userdata, void **ret, MrError *err) {
         const MrTree *addresses = mr_tree_get(args->access, "addresses");
         _cleanup_free_ FourLetterMember *members =
                 mr_new(FourLetterMember, mr_tree_size(addresses));
@@ -27,6 +27,7 @@ static int look_at_ensemble(const MrProtocolArgs *args, const MrProbe *probe _un
                         .node = mr_tree_get_string(address, "node"),
                         .host = mr_tree_get_string(address, "host"),
                         .server_name = mr_tree_get_string(address, "server_name"),
+                        .word = mr_strings_has(&probe->also, "conf") ? "conf" : NULL,
                         .port = (uint16_t) mr_tree_get_int(address, "port", 0),
                 };
         }

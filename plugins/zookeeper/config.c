@@ -114,6 +114,10 @@ static void add_user_config(const Ensemble *ensemble, int64_t i, MrParts *parts,
 }
 
 static void add_members(const Ensemble *ensemble, int64_t reader, MrPairs *ret) {
+        const char *version = ensemble_list_version(ensemble);
+
+        if (version)
+                mr_pairs_set(ensemble->arena, ret, ZOOKEEPER_LIST_VERSION, version);
         for (int64_t i = 0; i < ensemble->listed || i <= reader; i++) {
                 bool observes = ensemble->last_observes && i == ensemble->n - 1;
                 const char *node = ensemble_node(ensemble, i);

@@ -42,6 +42,7 @@ static void add_certificate(const Ensemble *ensemble, const char *node, MrParts 
                                   resource->ns);
         mr_strings_add(ensemble->arena, &certificate.names,
                        mr_arena_strf(ensemble->arena, "*.%s.%s.svc", nodes, resource->ns));
+        ensemble_add_reverse_names(ensemble, node, &certificate.names);
         mr_parts_add(parts, (MrPart){.kind = MR_PART_CERTIFICATE, .certificate = certificate});
 }
 
@@ -295,6 +296,7 @@ int zookeeper_desire(const MrResource *resource, const void *spec, const MrFacts
         zookeeper_probes(&ensemble, &ret->probes);
         zookeeper_health(&ensemble, &ret->health);
         ensemble_report_size(&ensemble, ret);
+        ensemble_prepare_adoption(&ensemble, parts);
         for (int64_t i = 0; i < ensemble.n; i++) {
                 const char *node = ensemble_node(&ensemble, i);
                 MrPairs config = zookeeper_config(&ensemble, i, parts);

@@ -140,6 +140,7 @@ void zookeeper_health(const Ensemble *ensemble, MrHealth *ret) {
                 health->has_expired = has_ended(ensemble, health->node);
                 judge_readiness(ensemble, health);
                 judge_stop(ensemble, health);
+                ensemble_judge_foreign(ensemble, health);
                 health->may_lose_data = ensemble_majority_without(ensemble, health->node);
                 if (!health->may_lose_data)
                         health->only_here = health->empty_waits =
@@ -189,8 +190,9 @@ void zookeeper_probes(const Ensemble *ensemble, MrProbes *ret) {
                 former_add_to_probe(arena, ensemble_node(ensemble, i), former_of(ensemble, i),
                                     &probe);
         }
-        ret->items = mr_arena_new_array(arena, MrProbe, 2);
+        ret->items = mr_arena_new_array(arena, MrProbe, 3);
         ret->items[ret->n++] = probe;
+        ensemble_probe_foreign(ensemble, ret);
         if (ensemble->tls.for_probes && is_anybody_late(ensemble)) {
                 MrProbe shown = {.name = "tls", .protocol = "tls"};
                 for (size_t i = 0; i < probe.nodes.n; i++)

@@ -1,6 +1,7 @@
 zookeeper_sources += files(
   'config.c',
   'desired.c',
+  'foreign.c',
   'health.c',
   'inherited.c',
   'objects.c',

@@ -20,6 +20,7 @@
 #define ZOOKEEPER_LEAVING "leaving"
 /* A setting that records ensemble_origin_text(). */
 #define ZOOKEEPER_INHERITED "inherited"
+#define ZOOKEEPER_LIST_VERSION "version"
 #define ZOOKEEPER_LOG_VOLUME "data-1"
 
 typedef struct ZooKeeperSpec {
@@ -85,6 +86,14 @@ bool ensemble_is_standalone(const Ensemble *ensemble);
 int ensemble_check_inherited(const Ensemble *ensemble, MrError *err) _must_check_;
 /* Adds an adopted member's origin and volumes, given the volume that a new member would have. */
 void ensemble_add_inherited(const Ensemble *ensemble, int64_t i, MrVolume volume, MrParts *parts);
+
+/* foreign.c. The version that all members must give their server list, or NULL. */
+const char *ensemble_list_version(const Ensemble *ensemble);
+/* May add a probe that is derived from the first. */
+void ensemble_probe_foreign(const Ensemble *ensemble, MrProbes *probes);
+void ensemble_judge_foreign(const Ensemble *ensemble, MrNodeHealth *health);
+void ensemble_add_reverse_names(const Ensemble *ensemble, const char *node, MrStrings *names);
+void ensemble_prepare_adoption(const Ensemble *ensemble, MrParts *parts);
 
 /* scaling.c: sets `plan` and the fields after it. */
 void ensemble_settle(Ensemble *ensemble);

@@ -128,7 +128,7 @@ class Cluster:
             for kind in ("key", "trust"):
                 options |= {f"{prefix}.{kind}Store.location": f"/tmp/kafka/cluster.{kind}store.p12", f"{prefix}.{kind}Store.type": "PEM"}
         for k in range(self.members):
-            name = "0.0.0.0" if k == i and self.members > 2 else f"my-cluster-zookeeper-{k}.my-cluster-zookeeper-nodes.default.svc"
+            name = "$own" if k == i else f"my-cluster-zookeeper-{k}.my-cluster-zookeeper-nodes.default.svc"
             options[f"server.{k + 1}"] = f"{name}:2888:3888:participant;127.0.0.1:12181"
         return lines(options | self.kafka["spec"]["zookeeper"].get("config", {}))
 
@@ -195,8 +195,12 @@ class Cluster:
             node = f"my-cluster-zookeeper-{i}"
             keys |= leaf(node, "my-cluster-zookeeper", node, *client, *(f"{node}.{name}" for name in headless),
                          *(f"*.{name}" for name in client[2:] + headless))
-            script = (f"mkdir -p /var/lib/zookeeper/data; echo {i + 1} >/var/lib/zookeeper/data/myid\n"
-                      f"echo '{self.zookeeper_config(i)}' >/tmp/zookeeper.properties\n"
+            # A member lists itself as 0.0.0.0, and then takes the ensemble's list. The real operator reconfigures that to have
+            # only names. Here the first start has them.
+            script = (f"own={node}.{headless[0]}; until (: </dev/udp/$own/1); do sleep 1; done\n"
+                      f"[ ! -e /var/lib/zookeeper/data -o {self.members} -lt 3 ] || own=0.0.0.0\n"
+                      f"mkdir -p /var/lib/zookeeper/data; echo {i + 1} >/var/lib/zookeeper/data/myid\n"
+                      f'echo "{self.zookeeper_config(i)}" >/tmp/zookeeper.properties\n'
                       f"exec {JAVA} org.apache.zookeeper.server.quorum.QuorumPeerMain /tmp/zookeeper.properties")
             pods.append(self.pod(node, labels, script, ZOOKEEPER_PORTS, {}))
             yield self.claim(f"data-{node}", labels)

@@ -44,10 +44,13 @@ MrTree *four_letter_parse(const char *text) {
                             *version = value_of(text, "Zookeeper version:");
         _cleanup_free_ char *zxid = value_of(text, "Zxid:"),
                             *outstanding = value_of(text, "Outstanding:");
+        _cleanup_free_ char *list_version = value_of(text, "version=");
         int64_t n_outstanding;
 
         if (mode)
                 mr_tree_set_string(member, "state", mode);
+        else if (list_version)
+                mr_tree_set_string(member, "list_version", list_version);
         else if (strstr(text, "not currently serving requests"))
                 mr_tree_set_string(member, "state", "looking");
         else if (strstr(text, "not in the whitelist"))
@@ -102,6 +105,7 @@ static const StreamOps stream_ops = {
 
 static int ask(sd_event *event, const FourLetterMember *member, TlsClient *tls,
                uint64_t timeout_usec, Asking *asking, MrError *err) {
+        const char *word = member->word ?: "srvr";
         StreamArgs args = {
                 .host = member->host,
                 .server_name = member->server_name,
@@ -114,7 +118,7 @@ static int ask(sd_event *event, const FourLetterMember *member, TlsClient *tls,
 
         int r = stream_new(event, &args, &asking->stream, err);
         if (r >= 0)
-                stream_write(asking->stream, "srvr", 4);
+                stream_write(asking->stream, word, strlen(word));
         return r;
 }
 

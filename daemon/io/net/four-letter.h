@@ -12,13 +12,14 @@ typedef struct FourLetterMember {
         const char *host;
         uint16_t port;
         const char *server_name; /* expected in the certificate; NULL: host */
+        const char *word;        /* "conf", or NULL for "srvr" */
 } FourLetterMember;
 
 typedef struct FourLetterView FourLetterView;
 
 /* The result is {"members": {NODE: {"state": "leader"|"follower"|"standalone"|"observer"|"looking",
- * "version", "zxid", "outstanding", "error"}}}. The callback owns it, and may free the
- * FourLetterView. */
+ * "version", "zxid", "outstanding", "error"}}}. For "conf" it has "list_version" instead. The
+ * callback owns it, and may free the FourLetterView. */
 typedef void (*FourLetterSeen)(void *userdata, MrTree *take_view);
 
 /* Queries all members in parallel, each for at most `timeout_usec`. Copies its arguments. `tls` may
@@ -29,5 +30,5 @@ int four_letter_view_new(sd_event *event, const FourLetterMember *members, size_
 /* Cancels the callback. Takes and returns NULL. */
 FourLetterView *four_letter_view_free(FourLetterView *view);
 
-/* The answer to "srvr" as a map; pure, for tests and fuzzing. */
+/* An answer as a map; pure, for tests and fuzzing. */
 MrTree *four_letter_parse(const char *text);

@@ -113,6 +113,10 @@ static MrTree *service_body(const Lowering *lowering, const MrWorkload *workload
         mr_tree_set_string(spec, "type", "ClusterIP");
         mr_tree_set_bool(spec, "publishNotReadyAddresses", true);
         object_set_labels(spec, "selector", &workload->selector);
+        if (mr_parts_alias_is_deferred(lowering->parts, workload->node))
+                mr_tree_set_string(mr_tree_need_map(spec, "selector"),
+                                   "statefulset.kubernetes.io/pod-name",
+                                   mr_arena_strf(lowering->arena, "%s-0", workload->node));
         add_ports(lowering, workload->node, spec);
         PART_EACH (part, lowering->parts, MR_PART_SERVICE)
                 if (mr_streq(part->service.name, workload->service))
@@ -154,10 +158,32 @@ static bool add_object(Lowering *lowering, const char *node, MrTree *take_body) 
         return observed && mr_manifests_find(observed, added->kind, added->ns, added->name);
 }
 
+/* Ours gives the name up as early as it can, because caches keep it for a while. */
+static bool leaves_name(const Lowering *lowering, const char *node) {
+        MrForeignFact foreign = mr_foreign_fact(lowering->facts, node);
+
+        return mr_parts_alias_is_deferred(lowering->parts, node) &&
+               foreign.state != MR_FOREIGN_NONE &&
+               (foreign.state != MR_FOREIGN_TAKEN || !foreign.has_own || foreign.is_withdrawn);
+}
+
+/* An adoption holds ordinary removals. */
+static void list_removal(const Lowering *lowering, const char *kind, const char *name) {
+        const MrManifests *observed = mr_parts_adoption(lowering->parts)->observed;
+
+        if (observed && mr_manifests_find(observed, kind, lowering->ns, name))
+                mr_adoption_add_step(
+                        lowering->parts,
+                        (MrAdoptionStep){mr_adoption_phase(lowering->facts),
+                                         MR_VERB_REMOVE,
+                                         {.kind = kind, .ns = lowering->ns, .name = name},
+                                         .reason = "the node's pod has the name again"});
+}
+
 /* Returns whether all its objects exist. The Services of listeners end in a number or in
  * "-bootstrap", so the name is free. */
 static bool add_alias(Lowering *lowering, const MrWorkload *workload) {
-        const char *service = mr_arena_strf(lowering->arena, "%s-alias", workload->node);
+        const char *service = mr_arena_strf(lowering->arena, "%s" MR_ALIAS_SUFFIX, workload->node);
         const MrTree *addresses = lower_seen_service(lowering, service).addresses;
         bool exists =
                 add_object(lowering, workload->node, service_body(lowering, workload, service));
@@ -168,6 +194,10 @@ static bool add_alias(Lowering *lowering, const MrWorkload *workload) {
                 const char *address = mr_tree_string(mr_tree_at(addresses, i)) ?: "";
                 const char *name = mr_arena_strf(lowering->arena, "%s-ipv%d", service,
                                                  strchr(address, ':') ? 6 : 4);
+                if (leaves_name(lowering, workload->node)) {
+                        list_removal(lowering, SLICE, name);
+                        continue;
+                }
                 /* It is wanted without its node, so a new address does not wait for a restart. */
                 exists &= add_object(lowering, NULL, slice_body(lowering, workload, name, address));
         }
@@ -203,13 +233,7 @@ static void list_removals(const Lowering *lowering) {
                 if (found->is_way && mr_streq(found->owner, owner) &&
                     mr_tree_get(mr_tree_find(found->body, "metadata.annotations", false),
                                 ALIAS_OF_ANNOTATION))
-                        mr_adoption_add_step(
-                                lowering->parts,
-                                (MrAdoptionStep){
-                                        MR_ADOPTION_RELEASING,
-                                        MR_VERB_REMOVE,
-                                        {.kind = found->kind, .ns = found->ns, .name = found->name},
-                                        .reason = "the node's pod has the name again"});
+                        list_removal(lowering, found->kind, found->name);
 }
 
 /* Beside the old pod, both addresses of a name lead to one process. So the name never vanishes if

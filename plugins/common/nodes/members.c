@@ -9,6 +9,7 @@ static const char *const states[] = {
 static const MrFactField member_fields[] = {
         MR_FACT_ENUM("state", MemberView, state, states, .unknown = MEMBER_LOOKING),
         MR_FACT("error", MemberView, error),
+        MR_FACT("list_version", MemberView, list_version),
         {},
 };
 

@@ -20,6 +20,7 @@ typedef struct MemberView {
         const char *key; /* its node */
         MemberState state;
         const char *error;
+        const char *list_version; /* only in the answer to "conf" */
 } MemberView;
 
 typedef struct EnsembleView {

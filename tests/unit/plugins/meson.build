@@ -12,6 +12,7 @@ unit_tests += [
   'plugins/operand-container',
   'plugins/operand-ensemble',
   'plugins/operand-ensemble-adopted',
+  'plugins/operand-ensemble-foreign',
   'plugins/operand-health',
   'plugins/operand-health-addresses',
   'plugins/operand-health-controllers',

@@ -39,6 +39,8 @@ static void answers_are_understood(void **state) {
                 "{\"outstanding\":3,\"state\":\"follower\",\"version\":\"3.8.4-9316c2a7, built on "
                 "2024-02-12 22:16 UTC\",\"zxid\":\"0x100000058\"}");
         expect_parsed("Mode: leader", "{\"state\":\"leader\"}");
+        expect_parsed("membership: \nserver.1=z:2888:3888:participant\nversion=10000000a",
+                      "{\"list_version\":\"10000000a\"}");
         expect_parsed(LOOKING, "{\"state\":\"looking\"}");
         expect_parsed("srvr is not executed because it is not in the whitelist.\n",
                       "{\"error\":\"the word srvr is not in 4lw.commands.whitelist; add it\"}");

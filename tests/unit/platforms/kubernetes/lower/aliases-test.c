@@ -112,6 +112,27 @@ static void an_adoption_waits_until_the_slices_exist(void **state _unused_) {
         assert_string_equal(adoption->steps[0].waits, "the alias of n");
 }
 
+static void a_deferred_alias_never_leads_to_a_foreign_pod(void **state _unused_) {
+        _cleanup_world_ w = voter("{" ASSIGNED "}");
+        MrAdoption *adoption = mr_parts_adoption(w.parts);
+
+        adopt(&w);
+        mr_parts_defer_alias(w.parts, "n");
+        kube_must_lower(&w);
+        _cleanup_(mr_manifests_freep) MrManifests *found = TAKE(w.out);
+        adoption->observed = found;
+        adoption->n_steps = 0;
+        facts_add_node(w.facts, "n", w.node = kube_json("{\"foreign\": \"runs\"}"));
+        kube_must_lower(&w);
+        assert_null(kube_find(&w, "EndpointSlice", "n-alias-ipv4"));
+        assert_int_equal(adoption->n_steps, 2);
+        assert_int_equal(adoption->steps[0].verb, MR_VERB_REMOVE);
+        const MrTree *selector =
+                mr_tree_find(kube_find(&w, "Service", "n-alias")->body, "spec.selector", false);
+        assert_string_equal(mr_tree_get_string(selector, "statefulset.kubernetes.io/pod-name"),
+                            "n-0");
+}
+
 static void an_alias_never_takes_the_name_of_a_pod(void **state _unused_) {
         _cleanup_world_ w = voter("{" ON "}");
         _cleanup_error_ MrError err = {};
@@ -130,6 +151,7 @@ int main(void) {
                 cmocka_unit_test(any_remaining_object_keeps_the_names_of_a_cluster),
                 cmocka_unit_test(a_pinned_endpoint_keeps_the_name_that_its_user_knows),
                 cmocka_unit_test(an_adoption_waits_until_the_slices_exist),
+                cmocka_unit_test(a_deferred_alias_never_leads_to_a_foreign_pod),
                 cmocka_unit_test(an_alias_never_takes_the_name_of_a_pod),
         };
 

@@ -1,0 +1,80 @@
+/* What a member needs to join members in Strimzi's pods; see README.md. */
+
+#include "zookeeper.h"
+
+#include <stdlib.h>
+
+#include "sdk/adoption.h"
+#include "sdk/alias.h"
+#include "str.h"
+
+#define LISTS_PROBE "zookeeper-lists"
+
+static bool is_adopted_from_pods(const Ensemble *ensemble) {
+        return java_is_in_container(ensemble->facts) &&
+               mr_adoption_phase(ensemble->facts) != MR_ADOPTION_NONE;
+}
+
+static const char *newer(const char *known, const char *other) {
+        if (!other || !mr_matches(other, "[0-9a-f]{1,16}"))
+                return known;
+        return known && strtoull(known, NULL, 16) >= strtoull(other, NULL, 16) ? known : other;
+}
+
+const char *ensemble_list_version(const Ensemble *ensemble) {
+        EnsembleView view =
+                members_read(mr_facts_view(ensemble->facts, LISTS_PROBE), ensemble->arena);
+        const char *version = NULL;
+
+        for (int64_t i = 0; i < ensemble->n; i++) {
+                const char *node = ensemble_node(ensemble, i);
+                const MrNodeFact *fact = mr_facts_node(ensemble->facts, node);
+                version = newer(version, MR_GET(view.members, node).list_version);
+                if (fact)
+                        version = newer(version, mr_tree_get_string(mr_node_told(fact),
+                                                                    ZOOKEEPER_LIST_VERSION));
+        }
+        return version ? mr_arena_strdup(ensemble->arena, version) : NULL;
+}
+
+void ensemble_probe_foreign(const Ensemble *ensemble, MrProbes *probes) {
+        MrProbe probe = probes->items[0];
+
+        probe.name = LISTS_PROBE;
+        probe.nodes = (MrStrings){};
+        mr_strings_add(ensemble->arena, &probe.also, "conf");
+        for (int64_t i = 0; is_adopted_from_pods(ensemble) && i < ensemble->n; i++)
+                if (mr_node_is_foreign(ensemble->facts, ensemble_node(ensemble, i)))
+                        mr_strings_add(ensemble->arena, &probe.nodes, ensemble_node(ensemble, i));
+        if (probe.nodes.n > 0)
+                probes->items[probes->n++] = probe;
+}
+
+void ensemble_judge_foreign(const Ensemble *ensemble, MrNodeHealth *health) {
+        if (!is_adopted_from_pods(ensemble) || !mr_node_is_foreign(ensemble->facts, health->node) ||
+            ensemble_list_version(ensemble))
+                return;
+        health->may_stop = false;
+        health->in_the_way = "no member has reported the version of its server list yet";
+}
+
+void ensemble_add_reverse_names(const Ensemble *ensemble, const char *node, MrStrings *names) {
+        const char *cluster = ensemble->resource->name;
+        const MrPair services[] = {{cluster, "-zookeeper-nodes"},
+                                   {cluster, "-zookeeper-client"},
+                                   {node, MR_ALIAS_SUFFIX}};
+
+        for (size_t i = 0; is_adopted_from_pods(ensemble) && i < MR_ELEMENTS(services); i++)
+                mr_strings_add(ensemble->arena, names,
+                               mr_arena_strf(ensemble->arena, "*.%s%s.%s.svc.%s", services[i].key,
+                                             services[i].value, ensemble->resource->ns,
+                                             mr_facts_domain(ensemble->facts)));
+}
+
+void ensemble_prepare_adoption(const Ensemble *ensemble, MrParts *parts) {
+        if (ensemble->n == 2 && java_is_in_container(ensemble->facts))
+                mr_adoption_refuse(parts, "two ZooKeeper members have no quorum while one moves; "
+                                          "set spec.zookeeper.replicas to 3 first");
+        for (int64_t i = 0; is_adopted_from_pods(ensemble) && i < ensemble->n; i++)
+                mr_parts_defer_alias(parts, ensemble_node(ensemble, i));
+}

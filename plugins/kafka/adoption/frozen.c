@@ -35,3 +35,7 @@ void frozen_report(const KafkaCluster *cluster, MrParts *parts) {
         MR_EACH (voter, cluster->quorum->voters)
                 need_node(cluster, voter->key, true, parts);
 }
+
+bool frozen_has_control_plane(const KafkaCluster *cluster) {
+        return cluster->is_frozen && !cluster->is_kraft && !cluster->spec->inherited;
+}

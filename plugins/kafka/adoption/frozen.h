@@ -6,3 +6,7 @@
 
 /* Says what is frozen, and stops the adoption if the spec does not describe the running cluster. */
 void frozen_report(const KafkaCluster *cluster, MrParts *parts);
+/* Whether brokers open the listener of controllers. With ZooKeeper, a controller that Strimzi runs
+ * reaches brokers only there. Ours do not get control.plane.listener.name, so one roll can close
+ * it. */
+bool frozen_has_control_plane(const KafkaCluster *cluster);

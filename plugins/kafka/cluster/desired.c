@@ -96,7 +96,8 @@ static void add_volumes(const KafkaCluster *cluster, const KafkaNode *node, MrPa
 static void add_endpoints(const KafkaCluster *cluster, const KafkaNode *node, MrParts *parts) {
         const MrList *listeners = &cluster->spec->kafka->listeners;
 
-        if (node->is_controller && cluster->traffic > TRAFFIC_INHERITED)
+        if ((node->is_controller || frozen_has_control_plane(cluster)) &&
+            cluster->traffic > TRAFFIC_INHERITED)
                 kafka_add_endpoint(cluster, node,
                                    (MrEndpoint){.name = ENDPOINT_CONTROL,
                                                 .port = 9090,

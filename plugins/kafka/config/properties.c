@@ -9,6 +9,7 @@
 #include "metrics.h"
 #include "options.h"
 #include "plugins/common/java/properties.h"
+#include "plugins/kafka/adoption/frozen.h"
 #include "plugins/kafka/adoption/inherited.h"
 #include "plugins/kafka/cluster/dynamic.h"
 #include "plugins/kafka/health/look.h"
@@ -146,16 +147,21 @@ static void add_listener_address(Writer *writer, Addresses *addresses, const Lis
                                    listener_advertised_port(arena, listener, writer->node)));
 }
 
+static void add_internal_address(Writer *writer, Addresses *addresses, const char *id,
+                                 const char *endpoint) {
+        add_address(writer, addresses, id, endpoint, "SSL");
+        advertise(writer, addresses, id, address_of(writer, endpoint));
+        set_internal(writer, id);
+}
+
 static void add_broker_addresses(Writer *writer, Addresses *addresses, MrParts *parts) {
         const MrList *listeners = &writer->cluster->spec->kafka->listeners;
 
-        if (writer->cluster->traffic > TRAFFIC_INHERITED) {
-                add_address(writer, addresses, writer->cluster->replication_listener,
-                            ENDPOINT_REPLICATION, "SSL");
-                advertise(writer, addresses, writer->cluster->replication_listener,
-                          address_of(writer, ENDPOINT_REPLICATION));
-                set_internal(writer, writer->cluster->replication_listener);
-        }
+        if (frozen_has_control_plane(writer->cluster))
+                add_internal_address(writer, addresses, LISTENER_CONTROL, ENDPOINT_CONTROL);
+        if (writer->cluster->traffic > TRAFFIC_INHERITED)
+                add_internal_address(writer, addresses, writer->cluster->replication_listener,
+                                     ENDPOINT_REPLICATION);
         if (writer->cluster->traffic >= TRAFFIC_SWITCHED)
                 set(writer, "inter.broker.listener.name", writer->cluster->replication_listener);
         for (size_t i = 0; i < listeners->n; i++) {

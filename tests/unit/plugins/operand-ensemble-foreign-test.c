@@ -4,6 +4,7 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <string.h>
 
 #include <cmocka.h>
 
@@ -20,7 +21,7 @@
         " zookeeper: {replicas: " members ", " DISK "}}\n"
 #define MEMBER(i, more)                                                                            \
         "\"c-zookeeper-" i "\": {\"state\": \"running\", \"owner\": \"Kafka/default/c\", "         \
-                           "\"role\": \"zookeeper\", " more "}"
+        "\"role\": \"zookeeper\", " more "}"
 #define FOREIGN "\"foreign\": \"runs\""
 
 static World *in_pods(const char *spec) {
@@ -87,6 +88,19 @@ static void a_certificate_covers_the_reverse_names_of_all_services(void **state 
         assert_true(mr_strings_has(&names, "*.c-zookeeper-1-alias.default.svc.cluster.local"));
 }
 
+static void brokers_open_the_control_plane_only_during_an_adoption(void **state _unused_) {
+        _cleanup_(world_freep) World *during = adopting(), *after = in_pods(CLUSTER("3"));
+        _cleanup_(mr_parts_freep) MrParts *with = parts_of(during), *without = parts_of(after);
+
+        assert_non_null(strstr(setting_of(with, "c-kafka-0", "advertised.listeners"),
+                               "CONTROLPLANE-9090://"));
+        assert_string_equal(
+                setting_of(with, "c-kafka-0", "listener.name.controlplane-9090.ssl.client.auth"),
+                "required");
+        assert_null(setting_of(with, "c-kafka-0", "control.plane.listener.name"));
+        assert_null(strstr(setting_of(without, "c-kafka-0", "listeners"), "CONTROLPLANE"));
+}
+
 static void an_ensemble_of_two_is_not_adopted(void **state _unused_) {
         _cleanup_(world_freep) World *world = in_pods(CLUSTER("2"));
         _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
@@ -99,6 +113,7 @@ int main(void) {
                 cmocka_unit_test(a_member_moves_with_the_newest_version_of_the_server_list),
                 cmocka_unit_test(a_later_member_gets_that_version_from_the_others),
                 cmocka_unit_test(a_certificate_covers_the_reverse_names_of_all_services),
+                cmocka_unit_test(brokers_open_the_control_plane_only_during_an_adoption),
                 cmocka_unit_test(an_ensemble_of_two_is_not_adopted),
         };
 

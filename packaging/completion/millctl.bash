@@ -34,7 +34,7 @@ _millctl() {
                         global=("${COMP_WORDS[i]}" "${COMP_WORDS[++i]}")
                         ;;
                 -n | --namespace | -o | --output | -f | --filename | --platform | --reason | --replicas | --for | --timeout | -l | --selector | \
-                        --zones | --package | --user | --host | --from | --sha512)
+                        --zones | --package | --user | --host | --from | --sha512 | --name | --cluster-id)
                         ((i++))
                         ;;
                 -*) ;;

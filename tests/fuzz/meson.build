@@ -1,4 +1,5 @@
 fuzzers = [
+  'adoption',
   'api-formats',
   'build-state',
   'connect-answer',
@@ -9,6 +10,7 @@ fuzzers = [
   'install',
   'json',
   'kafka-wire',
+  'key-store',
   'launch',
   'masks',
   'move-text',

@@ -1,4 +1,5 @@
 golden_tests += [
+  'adopt-inspect',
   'fields',
   'growth',
   'mutations',

@@ -69,11 +69,12 @@ void api_handle_inspections(Call *call) {
                 return;
         if (!call->api->ops->inspect)
                 return call_fail(call, 501, "hosts cannot be inspected here");
+        answer_later(call, stream);
+        HttpStream *pending = TAKE(stream);
         int r = call->api->ops->inspect(call->api->userdata, mr_tree_get_string(body, "host"),
-                                        page_write, stream, &err);
+                                        page_write, pending, &err);
         if (r < 0)
-                return call_fail_error(call, r, &err);
-        answer_later(call, TAKE(stream));
+                page_write(pending, r, &err, NULL);
 }
 
 /* `missing` is the error for a body without a name. */

@@ -46,6 +46,8 @@ int inspection_run(Ctl *ctl, const MrTree *names, TranslateArgs args, Inspection
 /* Prints the report. Fails if something blocks. */
 int inspection_report(Ctl *ctl, const Inspection *inspection, MrError *err) _must_check_;
 void inspection_done(Inspection *inspection);
+/* Whether the operands accept these resources. They know the releases and the options. */
+int adopt_check_text(const Registry *registry, const MrBuf *text, MrError *err) _must_check_;
 int adopt_inspect(Ctl *ctl, char **hosts, size_t n, MrError *err) _must_check_;
 
 /* steps.c. After a timeout, the result is -ETIME. */

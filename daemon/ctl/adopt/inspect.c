@@ -135,24 +135,35 @@ void inspection_done(Inspection *inspection) {
         mr_tree_free(inspection->login);
 }
 
-/* The operands know the releases and the options. */
-static void check_resources(Ctl *ctl, const MrBuf *text, Inspection *inspection) {
+static int lower_nothing(const MrPlatformOps *ops _unused_, const char *ns _unused_,
+                         const MrParts *parts _unused_, const MrFacts *facts _unused_,
+                         MrManifests *ret _unused_, MrError *err _unused_) {
+        return 0;
+}
+
+/* It leaves out the platform, whose offline plan has all nodes on one host. */
+int adopt_check_text(const Registry *registry, const MrBuf *text, MrError *err) {
+        const MrPlatformOps ops = {sizeof(ops), .lower = lower_nothing};
+        const MrPlugin platform = {MR_PLUGIN_HEADER, .name = "hosts", .platform = &ops};
         _cleanup_documents_ Documents documents = {};
-        _cleanup_error_ MrError err = MR_ERROR_INIT;
         _cleanup_buf_ MrBuf plan = {};
 
-        int r = documents_read_text(ctl->registry, text->data, text->size, "the spec", NULL,
-                                    &documents, &err);
+        int r = documents_read_text(registry, text->data, text->size, "the spec", NULL, &documents,
+                                    err);
         for (size_t i = 0; r >= 0 && i < documents.n; i++)
-                r = document_admit(ctl->registry, documents.items[i], &err);
-        OfflineArgs args = {ctl->registry, plugins_find_platform(&ctl->plugins, "rhel-baremetal"),
-                            documents.items, documents.n};
+                r = document_admit(registry, documents.items[i], err);
+        OfflineArgs args = {registry, &platform, documents.items, documents.n};
+        return r < 0 ? r : offline_plan(&args, &plan, NULL, err);
+}
+
+/* In a blocked cluster, errors other than an old release only repeat what blocks it. */
+static void check_resources(Ctl *ctl, const MrBuf *text, Inspection *inspection) {
+        _cleanup_error_ MrError err = MR_ERROR_INIT;
         bool is_blocked = mr_tree_size(inspection->translation.blockers) > 0;
-        if (r >= 0 && args.platform && !is_blocked)
-                r = offline_plan(&args, &plan, NULL, &err);
-        /* In a blocked cluster, most errors only repeat what blocks it. */
+
+        int r = adopt_check_text(ctl->registry, text, &err);
         for (const MrError *one = &err; r < 0 && one; one = one->next)
-                if (!is_blocked || mr_starts_with(one->message, "Kafka "))
+                if (!is_blocked || mr_streq(one->path, "spec.kafka.version"))
                         block(inspection, mr_strf("%s: %s", one->path ?: "spec", one->message));
 }
 

@@ -6,6 +6,7 @@ unit_tests += [
   'crypto/certificate',
   'crypto/certificate-check',
   'crypto/issue',
+  'crypto/key-store',
   'crypto/pem',
   'crypto/pkcs12',
   'crypto/scram',

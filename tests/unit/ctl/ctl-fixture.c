@@ -19,6 +19,7 @@
 
 #include "../store/one-secret.h"
 #include "api/api.h"
+#include "base/file.h"
 #include "ctl/ctl-api.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
@@ -29,6 +30,7 @@
 typedef struct Server {
         Store *store;
         const Registry *registry;
+        const char *folder;
         int n_describes, n_readings;
 } Server;
 
@@ -221,9 +223,25 @@ static int traffic(Engine *engine, const char *kind _unused_, const char *ns _un
         return 0;
 }
 
+/* The host answers with the test's file "inspected". */
+static int inspect(void *userdata, const char *host _unused_, MrAnswered done, void *done_userdata,
+                   MrError *err) {
+        _cleanup_free_ char *path = mr_strf("%s/inspected", ((Server *) userdata)->folder);
+        _cleanup_(mr_tree_freep) MrTree *list = NULL;
+        _cleanup_buf_ MrBuf text = {};
+
+        int r = read_file_capped(path, MR_DOCUMENT_MAX, &text, err);
+        if (r >= 0)
+                r = mr_yaml_read(text.data, text.size, NULL, &list, NULL, err);
+        if (r >= 0)
+                done(done_userdata, 0, NULL, mr_tree_at(list, 0));
+        return r;
+}
+
 static void serve(CtlFixture *fixture, int ready_fd) {
         static const ApiOps ops = {.admit = admit,
                                    .plan = plan,
+                                   .inspect = inspect,
                                    .traffic = traffic,
                                    .preview = preview,
                                    .fresh = fresh,
@@ -234,7 +252,7 @@ static void serve(CtlFixture *fixture, int ready_fd) {
                                    .restart = restart};
         static const StoreSecretValue values[] = {{"user.key", "KEY", 3}, {"user.crt", "CERT", 4}};
         Ctl kinds = {.errors = stderr};
-        Server server = {};
+        Server server = {.folder = fixture->folder};
         sd_event *event = NULL;
         HttpServer *http = NULL;
         Api *api = NULL;

@@ -6,6 +6,7 @@ unit_tests += [
   'ctl/backup/backup',
   'ctl/check/check',
   'ctl/ctl',
+  'ctl/ctl-adopt',
   'ctl/ctl-cluster',
   'ctl/ctl-data',
   'ctl/ctl-edit',

@@ -21,6 +21,7 @@ unit_tests += [
   'host/fetch/source',
   'host/fetch/unpack',
   'host/hostd/brain',
+  'host/hostd/inspect',
   'host/hostd/observe/cause',
   'host/hostd/observe/facts',
   'host/hostd/observe/growth',

@@ -80,15 +80,27 @@ static void check_software(Survey *survey, const Found *node) {
                              node->version);
 }
 
+const char *directory_obstacle(Survey *survey, const char *path) {
+        if (mr_matches(path, "/(tmp|var/tmp|run)(/.*)?"))
+                return mr_arena_strf(survey->arena,
+                                     "the data is in %s, which the system cleans up; move it, one "
+                                     "stopped node at a time",
+                                     path);
+        if (!mr_matches(path, "/[A-Za-z0-9._@+/-]+"))
+                return mr_arena_strf(survey->arena,
+                                     "millrace cannot use the data directory \"%s\"; give it an "
+                                     "absolute path of letters, digits and ._@+-",
+                                     path);
+        return NULL;
+}
+
 static void check_directories(Survey *survey, const Found *node) {
         TREE_EACH (dir, node->log_dirs) {
                 const char *path =
                         mr_arena_strf(survey->arena, "%s/meta.properties", mr_tree_string(dir));
-                if (mr_matches(path, "(/var)?/tmp/.*"))
-                        survey_block(survey, node->title,
-                                     "the data is in %s, which the system cleans up; node by node, "
-                                     "stop it, move the directory and set log.dirs",
-                                     mr_tree_string(dir));
+                const char *obstacle = directory_obstacle(survey, mr_tree_string(dir));
+                if (obstacle)
+                        survey_block(survey, node->title, "%s", obstacle);
                 else if (node->id < 0 ||
                          !mr_tree_get(found_properties(survey, node, path), "cluster.id"))
                         survey_block(survey, node->title, "%s", unreadable(survey, node, path));

@@ -98,11 +98,10 @@ static const char *member_obstacle(Survey *survey, const Found *member) {
                         return mr_arena_strf(survey->arena, "millrace cannot keep its option %s",
                                              key);
         }
-        if (mr_matches(found_option(member, "dataDir") ?: "", "((/var)?/tmp/.*)?"))
-                return "its dataDir is a temporary directory";
         if (mr_tree_get(member->host, "name") && mr_matches(client_endpoint(survey, member).host ?: found_option(member, "clientPortAddress") ?: "", LOOPBACK))
                 return "it listens only on loopback, where millraced cannot ask it";
-        return found_obstacle(survey, member);
+        return found_obstacle(survey, member)
+                       ?: directory_obstacle(survey, found_option(member, "dataDir") ?: "");
 }
 
 /* Keeps the members of that ensemble. Returns why it stays external, or NULL. */

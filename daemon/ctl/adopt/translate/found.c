@@ -101,7 +101,8 @@ MrTree *found_entry(Survey *survey, const Found *node, const char *role, MrTree 
         if (node->id >= 0)
                 mr_tree_set_int(entry, "id", node->id);
         tree_carry(entry, "host", node->host, "name");
-        tree_carry(entry, "service", node->process, "unit");
+        mr_tree_set_string(entry, "service",
+                           mr_tree_get_string(node->process, "unit") ?: "missing.service");
         mr_tree_append(survey->out.nodes, mr_tree_new_string(line));
         return entry;
 }

@@ -68,6 +68,7 @@ bool survey_choose(Survey *survey);
 void survey_check(Survey *survey);
 /* Why millrace cannot run this process, with the way forward; or NULL. */
 const char *found_obstacle(Survey *survey, const Found *node);
+const char *directory_obstacle(Survey *survey, const char *path); /* the same */
 void found_note_changes(Survey *survey, const Found *node);
 
 /* listeners.c */

@@ -61,8 +61,7 @@ static void add_notes(Survey *survey) {
         if (error)
                 survey_note(survey, NULL,
                             "the brokers could not be asked: %s. millraced must reach them from "
-                            "this host. Until you inspect again, the spec may lack nodes, and "
-                            "options that were set at run time",
+                            "this host. The spec may lack nodes, so correct that and inspect again",
                             error);
 }
 

@@ -1,0 +1,53 @@
+#!/bin/bash
+# `millctl adopt` on one host: a broker with SCRAM over TLS, JKS stores and a JAAS file is inspected, adopted and handed back.
+# patience: 1200
+. "$(dirname "$0")/../stack/lib.sh"
+. "$(dirname "$0")/own-units-lib.sh"
+
+ctl() { on h1 millctl "$@"; }
+slowly() { "$@" || { sleep 3; false; }; }
+refuses() { local said && ! said=$("${@:2}" 2>&1) && contains "$1" <<<"$said"; } # TEXT CMD...
+client() { ctl kafka -b h1:9092 "$@"; }
+stores=$MILLRACE_REPOSITORY/tests/golden/stores
+
+install_by_hand() {
+        own_install h1 3.9.1 &&
+                own_write h1 0644 /etc/streams/key.jks <"$stores/key.jks" && own_write h1 0644 /etc/streams/trust.jks <"$stores/trust.jks" &&
+                own_write h1 0644 /etc/streams/jaas.conf <<<'KafkaServer {
+                        org.apache.kafka.common.security.scram.ScramLoginModule required username="admin" password="hush-scram"; };' &&
+                OWN_OPTIONS=-Djava.security.auth.login.config=/etc/streams/jaas.conf OWN_FORMAT='-S SCRAM-SHA-512=[name=admin,password=hush-scram]' \
+                        own_kraft h1 7 MkU3OEVBNTcwNTJENDM2Qg controller.quorum.voters=7@h1:9093 \
+                        listeners=PLAINTEXT://h1:9092,CONTROLLER://h1:9093,SASL_SSL://h1:9094 security.inter.broker.protocol=SASL_SSL \
+                        sasl.{enabled.mechanisms,mechanism.inter.broker.protocol}=SCRAM-SHA-512 ssl.key.password=hush-key \
+                        ssl.{keystore.location=/etc/streams/key.jks,truststore.location=/etc/streams/trust.jks} \
+                        ssl.{key,trust}store.password=hush-store offsets.topic.replication.factor=1 &&
+                own_start h1 kafka
+}
+
+host_with_package h1
+set_up "Kafka is installed by hand" install_by_hand
+check "it gets a topic" wait_for 300 "the broker" slowly client topics create orders -p 1 -r 1
+check "it gets an option at run time" on h1 "$OWN_HOME/bin/kafka-run-class.sh" kafka.admin.ConfigCommand --bootstrap-server h1:9092 \
+        --alter --broker-defaults --add-config log.retention.ms=999999999
+
+check "inspect refuses a host that has not joined" refuses "has not joined" ctl adopt inspect h1 h2
+check "inspect writes the spec" on h1 sh -c 'millctl adopt inspect >/root/kafka.yaml 2>/root/report || ! cat /root/report'
+check "the spec has the option that was set at run time" on h1 grep -q "log.retention.ms: 999999999" /root/kafka.yaml
+check "neither the spec nor the report has a password" lacks hush -- on h1 cat /root/kafka.yaml /root/report
+check "a dry run of start succeeds" ctl adopt start -f /root/kafka.yaml --dry-run
+check "nothing was created so far" lacks my-cluster -- ctl get kafkas,secrets
+
+check "start moves the node" ctl adopt start -f /root/kafka.yaml --timeout 8m || bail "the node has not moved"
+check "describe shows who runs it" eval 'ctl describe kafka my-cluster | contains "run by       millrace"'
+check "the request survives an apply" eval 'ctl apply -f /root/kafka.yaml && ctl get kafka my-cluster -o yaml | contains "take-over: start"'
+check "the cluster cannot be deleted meanwhile" refuses "millctl adopt undo" ctl delete -f /root/kafka.yaml
+check "the topic is imported" wait_for 120 "the topic" slowly ctl get kafkatopic orders
+
+check "undo hands the node back" ctl adopt undo my-cluster --timeout 8m
+check "finish is refused after undo" refuses "must succeed first" ctl adopt finish my-cluster
+pid=$(on h1 systemctl show -P MainPID kafka)
+check "the imported topic's resource is deleted" ctl delete kafkatopic orders --timeout 1m
+check "the other resources are deleted" ctl delete -f /root/kafka.yaml --timeout 1m
+check "the old process still runs" prints "$pid" on h1 systemctl show -P MainPID kafka
+check "it still has its topic" client topics describe orders
+check "no password is in the journal" lacks hush -- on h1 journalctl -q

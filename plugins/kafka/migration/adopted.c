@@ -7,6 +7,7 @@
 #include "plugins/common/nodes/ensemble-tls.h"
 #include "plugins/common/nodes/inherited-ensemble.h"
 #include "plugins/common/nodes/members.h"
+#include "plugins/kafka/adoption/inherited.h"
 #include "retained.h"
 
 static bool has_node_with(const KafkaCluster *cluster, const char *option) {
@@ -25,6 +26,8 @@ const char *migration_obstacle_of_adopted(const KafkaCluster *cluster) {
         const MrTree *config = mr_tree_find(resource->tree, "spec.zookeeper.config", false);
         bool has_acls = has_node_with(cluster, "zookeeper.set.acl");
 
+        if (!inherited_is_secured(cluster))
+                return "the controllers need millrace's own listeners; " SECURE_FIRST;
         if (inherited_ensemble_is_external(resource))
                 return has_acls || has_node_with(cluster, ZOOKEEPER_CLIENT_TLS)
                                ? "millrace has no login to the external ensemble; let the brokers "

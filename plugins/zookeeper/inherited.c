@@ -4,19 +4,26 @@
 
 #include <inttypes.h>
 
+#include "claim-fact.h"
 #include "sdk/adoption.h"
 #include "str.h"
 
 /* ZooKeeper makes this directory in dataDir and in dataLogDir. Its files have no fixed names. */
 #define DATA_MARKER "version-2/"
 
-const InheritedMember *ensemble_inherited(const Ensemble *ensemble, int64_t i) {
+static const InheritedMember *entry_of(const Ensemble *ensemble, int64_t i) {
         return (size_t) i < ensemble->inherited.members.n ? &ensemble->inherited.members.items[i]
                                                           : NULL;
 }
 
+const InheritedMember *ensemble_inherited(const Ensemble *ensemble, int64_t i) {
+        const InheritedMember *entry = entry_of(ensemble, i);
+
+        return entry && entry->service ? entry : NULL;
+}
+
 const char *ensemble_id(const Ensemble *ensemble, int64_t i) {
-        const InheritedMember *own = ensemble_inherited(ensemble, i);
+        const InheritedMember *own = entry_of(ensemble, i);
         int64_t highest = 0;
 
         MR_EACH (member, ensemble->inherited.members)
@@ -63,6 +70,16 @@ const char *ensemble_origin_text(const Ensemble *ensemble, int64_t i) {
                              ensemble_has_log_dir(ensemble, i) ? "a" : "no");
 }
 
+/* A member whose directories are gone may begin anew in a claim, under its old id. */
+static bool is_replaced(const Ensemble *ensemble, int64_t i, const char *had) {
+        const char *claim = mr_arena_strf(ensemble->arena, "data-%s", ensemble_node(ensemble, i));
+
+        return had && entry_of(ensemble, i) && !ensemble_inherited(ensemble, i) &&
+               mr_starts_with(had,
+                              mr_arena_strf(ensemble->arena, "id %s ", ensemble_id(ensemble, i))) &&
+               !mr_claim_has_data(mr_claim_fact(ensemble->facts, claim));
+}
+
 /* A member under another id would vote twice, and one without its log would lose transactions. */
 int ensemble_check_inherited(const Ensemble *ensemble, MrError *err) {
         if (ensemble->resource->is_deleted)
@@ -74,7 +91,8 @@ int ensemble_check_inherited(const Ensemble *ensemble, MrError *err) {
         for (int64_t i = 0; i < ensemble->n; i++) {
                 const MrTree *told = told_to(ensemble, i);
                 const char *had = mr_tree_get_string(told, ZOOKEEPER_INHERITED);
-                if (told && !mr_streq(had ?: "", ensemble_origin_text(ensemble, i) ?: ""))
+                if (told && !mr_streq(had ?: "", ensemble_origin_text(ensemble, i) ?: "") &&
+                    !is_replaced(ensemble, i, had))
                         return mr_fail(err, MR_INVALID, INHERITED_ENSEMBLE ".members",
                                        "%s has inherited %s; put the list back as it was",
                                        ensemble_node(ensemble, i), had ?: "nothing");

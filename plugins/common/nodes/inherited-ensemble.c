@@ -13,9 +13,10 @@ static const MrField member_fields[] = {
         MR_INT("id", InheritedMember, id, .min = 0, .max = INT32_MAX, .fallback = "1",
                .doc = "The number in its file myid."),
         MR_STRING("host", InheritedMember, host, .doc = "Its Host. Omit it on a single machine."),
-        MR_STRING("service", InheritedMember, service, .flags = MR_REQUIRED,
-                  .doc = "The systemd unit that ran it."),
-        MR_STRING("dataDir", InheritedMember, data_dir, PATH, .flags = MR_REQUIRED,
+        MR_STRING("service", InheritedMember, service,
+                  .doc = "The systemd unit that ran it. If its host is lost, keep only the id; the "
+                         "member then gets storage from millrace."),
+        MR_STRING("dataDir", InheritedMember, data_dir, PATH,
                   .doc = "The directory of its snapshots. millrace never deletes it."),
         MR_STRING("dataLogDir", InheritedMember, data_log_dir, PATH,
                   .doc = "The directory of its transaction log, if that is another one."),
@@ -72,10 +73,14 @@ static int check_member(const InheritedEnsemble *ensemble, const InheritedMember
                 if (other->id == member->id)
                         return mr_fail(err, MR_INVALID, "id",
                                        "another member has this id; copy it from the file myid");
+        if (member->service ? !member->data_dir : member->data_dir || member->server)
+                return mr_fail(err, MR_INVALID, NULL,
+                               "an adopted member needs service and dataDir; add both, or keep "
+                               "only its id");
         if (member->server)
                 inherited_server_ports(member->server, ports);
-        if ((!member->server && ensemble->members.n > 1) || ports[0] > UINT16_MAX ||
-            ports[1] > UINT16_MAX)
+        if ((member->service && !member->server && ensemble->members.n > 1) ||
+            ports[0] > UINT16_MAX || ports[1] > UINT16_MAX)
                 return mr_fail(err, MR_INVALID, "server",
                                "a member of a quorum needs a host and two ports; copy them from "
                                "its line server.%lld",

@@ -66,6 +66,8 @@ static void apply(const char *members, int replicas, const char *traffic, MrTree
                 mr_tree_set_string(node, "owner", "Kafka/default/c");
                 mr_tree_set_string(node, "role", part->workload.role);
                 mr_tree_set(node, "applied", mr_pairs_tree(&part->workload.settings));
+                /* The broker's listeners stay, because their last roll cannot be undone. */
+                mr_tree_set_string(mr_tree_get(node, "applied"), "inherited.traffic", "inherited");
                 if (!mr_tree_get(node, "state"))
                         restart(node);
         }
@@ -236,6 +238,18 @@ static void a_member_cannot_lose_its_id_or_its_log_by_an_edit(void **state _unus
         }
 }
 
+static void only_a_member_without_data_may_give_up_its_directories(void **state _unused_) {
+        _cleanup_(mr_tree_freep) MrTree *nodes = adopted(THREE, 3);
+        _cleanup_(world_freep) World *world =
+                world_with("{id: 0}, " PEER("7", "") PEER("40", ""), 3, "inherited", nodes);
+        _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
+
+        assert_null(mr_parts_origin(parts, "c-zookeeper-0"));
+        assert_true(mr_starts_with(setting_of(parts, "c-zookeeper-1", "server.0"), "@{addr:"));
+        world_see_claims(world, "{\"default/data-c-zookeeper-0\": {\"prepared\": true}}");
+        assert_refused(world, NULL, "put the list back");
+}
+
 static void brokers_keep_their_link_to_an_external_ensemble(void **state _unused_) {
         _cleanup_(mr_tree_freep) MrTree *nodes = adopted("", 0);
         _cleanup_(world_freep) World *world = world_with("", 3, "inherited", NULL);
@@ -257,6 +271,7 @@ int main(void) {
                 cmocka_unit_test(a_standalone_server_becomes_a_quorum_before_it_gets_peers),
                 cmocka_unit_test(an_adoption_freezes_the_size_and_tls_of_the_ensemble),
                 cmocka_unit_test(a_member_cannot_lose_its_id_or_its_log_by_an_edit),
+                cmocka_unit_test(only_a_member_without_data_may_give_up_its_directories),
                 cmocka_unit_test(brokers_keep_their_link_to_an_external_ensemble),
         };
 

@@ -174,8 +174,10 @@ static bool is_wanted_name(const MrStrings *names, const char *normal) {
 static char *check_names(Check *check) {
         const MrStrings *names = &check->wanted->names;
 
+        /* An adopted certificate lacks the bare name of its node, which no client uses. */
         for (size_t i = 0; i < names->n; i++)
-                if (!certificate_facts_has_name(&check->facts, names->items[i]))
+                if (!certificate_facts_has_name(&check->facts, names->items[i]) &&
+                    !mr_streq(names->items[i], check->wanted->name))
                         return mr_strf("name %s is missing", names->items[i]);
         for (size_t i = 0; i < check->facts.n_names; i++)
                 if (!is_wanted_name(names, check->facts.names[i]))

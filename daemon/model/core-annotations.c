@@ -3,8 +3,8 @@
 #include "annotation-table.h"
 #include "annotations.h"
 #include "approval.h"
+#include "foreign-names.h"
 #include "secret-notes.h"
-#include "take-over.h"
 
 const MrAnnotation core_annotations[] = {
         {MR_APPROVE_ANNOTATION, .on = MR_ON_CLUSTERS | MR_ON_TENANTS, .use = MR_ANNOTATION_ACTION,
@@ -38,6 +38,13 @@ const MrAnnotation core_annotations[] = {
                 "`stopped` does that once its pods are gone, and `undo` hands it back"},
         {MR_REVERSIBLE_ANNOTATION, .use = MR_ANNOTATION_OWN,
          .doc = "says that a cluster can still [go back to Strimzi](strimzi.md#going-back)"},
+        {MR_ADOPTION_STATUS_ANNOTATION, .use = MR_ANNOTATION_OWN,
+         .doc = "the status of a cluster during its [adoption from "
+                "Strimzi](strimzi.md#adopting-a-running-cluster)"},
+        {MR_ADOPTED_IMAGES_ANNOTATION, .use = MR_ANNOTATION_OWN,
+         .doc = "the images that an adopted cluster keeps until its version changes"},
+        {MR_COPY_OF_ANNOTATION, .use = MR_ANNOTATION_OWN,
+         .doc = "the pod or NetworkPolicy of Strimzi that an adoption has saved in this object"},
         {MR_FOREIGN_ANNOTATION, .use = MR_ANNOTATION_OWN,
          .doc = "marks the daemon's own copy of a resource that Strimzi runs"},
         {MR_OWNER_NOTE, .use = MR_ANNOTATION_OWN,

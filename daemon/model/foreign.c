@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "annotations.h"
+#include "foreign-names.h"
 #include "spelling.h"
 
 /* As Strimzi writes it into labels and owner references. */
@@ -78,4 +79,27 @@ MrTree *mr_foreign_notes(const MrTree *secret) {
         for (size_t i = 0; i < MR_ELEMENTS(keys); i++)
                 mr_tree_set_string(notes, keys[i], tag(secret, "annotations", keys[i]));
         return notes;
+}
+
+/* Strimzi keeps the former certificate of the cluster CA until all pods use the new key. */
+static bool has_former_certificate(const MrTree *secret) {
+        const char *name = mr_tree_get_string(mr_tree_get(secret, "metadata"), "name");
+        const MrTree *data = mr_tree_get(secret, "data");
+
+        for (size_t i = 0; name && mr_ends_with(name, "-cluster-ca-cert") && i < mr_tree_size(data);
+             i++)
+                if (mr_matches(mr_tree_key(data, i), "ca-[0-9]{4}-.*\\.crt"))
+                        return true;
+        return false;
+}
+
+const char *mr_foreign_work(const MrTree *object) {
+        if (has_former_certificate(object) ||
+            mr_is_word(tag(object, "annotations", "strimzi.io/force-replace"), "true"))
+                return "the replacement of a CA key";
+        /* The state is 0 before a migration, and 4 after it. */
+        if (mr_matches(mr_tree_get_string(mr_tree_get(object, "data"), "metadata.state") ?: "",
+                       "[1-3]"))
+                return "a migration";
+        return mr_tree_find(object, "status.conditions[Rebalancing]", false) ? "a rebalance" : NULL;
 }

@@ -33,9 +33,12 @@
  * each reported foreign cluster to a map:
  * - pods: the names of its foreign pods
  * - survey: absent while it is unknown, else a map:
- *   - objects: a list of {kind, name, last}. The cluster is foreign while one with `last` is
+ *   - objects: a list of {kind, name, last, serves}. The cluster is foreign while one with `last`
+ *     is. Each serves the "cluster", a "tenant", or only the other "operator"
  *   - set: the name of a set that could start pods
- *   - problems: why requests of a take-over would fail */
+ *   - problems: why requests of a take-over would fail
+ *   - adoption_problems, work: what blocks only an adoption
+ * - adoption: the platform's own facts for one */
 
 /* Both operators give it the same name and another role. The role is immutable, and only its holder
  * may patch the binding. So it is deleted in both directions. */
@@ -44,7 +47,7 @@
 /* A manifest of these procedures names an object, and has only this key in its body. */
 #define MR_TRANSFER_KEY "transfer"
 typedef enum MrTransfer {
-        MR_TRANSFER_TAKE,   /* marks a foreign object as ours, or deletes a foreign binding */
-        MR_TRANSFER_RETURN, /* marks our object as foreign */
+        MR_TRANSFER_TAKE,           /* marks a foreign object as ours, or in a removal deletes it */
+        MR_TRANSFER_RETURN,         /* marks our object as foreign */
         MR_TRANSFER_SET_REVERSIBLE, /* the object is the resource */
 } MrTransfer;

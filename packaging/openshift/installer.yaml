@@ -12,7 +12,7 @@ rules:
   verbs: [get, list, watch, create, update, patch, delete, deletecollection]
 - apiGroups: [core.strimzi.io]
   resources: [strimzipodsets]
-  verbs: [list]
+  verbs: [list, watch, patch, delete]
 - apiGroups: [""]
   resources: [pods/resize]
   verbs: [patch]

@@ -93,8 +93,7 @@ static int on_look(sd_event_source *source, void *userdata) {
                                                       "EndpointSlice"));
                 note_unreadable(platform, observation.host);
                 if (platform->follow)
-                        mr_tree_set(observation.host, MR_ENVIRONMENT_KEY(foreign),
-                                    shown_fact(platform));
+                        shown_observe(platform, &observation);
                 observation.unseen = TAKE(unseen);
                 platform->has_observed = true;
                 finish(platform, 0, NULL, &observation);

@@ -10,6 +10,7 @@
 #include "model/facts.h"
 #include "model/manifests.h"
 #include "reconcile/references.h"
+#include "sdk/adoption.h"
 #include "str.h"
 
 static const char *lookup_fact(const char *secret, const char *key, void *userdata) {
@@ -65,13 +66,21 @@ static bool is_any_stored(Lowering *lowering, const MrCertificate *certificate) 
         return false;
 }
 
+/* It passes for a user's until the adoption has labelled it, and no step runs before that. */
+static bool awaits_adoption(const Lowering *lowering, const char *name) {
+        const MrResource *secret = mr_facts_resource(lowering->facts, "Secret", name);
+        _cleanup_free_ char *owner = secret ? mr_foreign_owner(secret->tree) : NULL;
+
+        return owner && mr_parts_adoption(lowering->loading.parts)->is_open;
+}
+
 /* Never overwrite a user's Secret. */
 static int check_written(Lowering *lowering, const MrCertificate *certificate, const char *reason,
                          MrError *err) {
         const char *secret;
 
         for (size_t i = 0; certificate_key_at(certificate, i, lowering->arena, &secret); i++)
-                if (facts_is_written(lowering->facts, secret))
+                if (facts_is_written(lowering->facts, secret) && !awaits_adoption(lowering, secret))
                         return mr_fail(err, MR_INVALID, NULL,
                                        "the Secret %s, which a user supplied, is not usable: %s; "
                                        "correct it, or rename this resource if the Secret serves "

@@ -80,7 +80,7 @@ bool take_over_asks_operands(const MrResource *resource, const MrFacts *facts) {
 }
 
 bool take_over_has_secret(const MrResource *resource, const MrFacts *facts, const char *name) {
-        if (!take_over_is_foreign(resource, facts))
+        if (!entry_of(resource, facts))
                 return false;
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
         ForeignFact fact = foreign_fact(resource, facts, arena);

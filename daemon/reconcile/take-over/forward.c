@@ -2,6 +2,7 @@
  * foreign. Those that make the cluster foreign come last, so the operands get all or none. */
 
 #include "private.h"
+#include "sdk/adoption.h"
 
 enum { PREPARING, CLAIMING };
 
@@ -66,6 +67,22 @@ static void copy_warnings(const Desire *usual, MrParts *parts) {
                         mr_manifests_warning_at(usual->wanted, i - n, &reason, &message);
                 mr_parts_warn(parts, reason, "%s", message);
         }
+}
+
+/* An inspection also answers for the adoption of the running cluster. */
+static void report_adoption(const MrAdoption *adoption, Desire *out) {
+        _cleanup_buf_ MrBuf text = {};
+
+        for (size_t i = 0; i < adoption->problems.n; i++)
+                mr_buf_printf(&text, "; %s", adoption->problems.items[i]);
+        if (text.size > 0)
+                mr_parts_warn(out->parts, "AdoptionWaits", "it cannot be adopted while it runs: %s",
+                              mr_buf_text(&text) + 2);
+        else if (!adoption->unknown)
+                out->state = (DesireState){"TakeOverPossible",
+                                           "nothing blocks its adoption while it runs; read its "
+                                           "warnings, and annotate it with " MR_TAKE_OVER_ANNOTATION
+                                           "=" MR_TAKE_OVER_START};
 }
 
 /* --- steps */
@@ -143,7 +160,8 @@ void transfer_forward(Transfer *transfer, const Desire *usual, const MrError *fa
         if (why) {
                 out->state = (DesireState){
                         "TakeOverWaits",
-                        mr_arena_strf(out->arena, "millrace does not take it over yet: %s", why),
+                        mr_arena_strf(out->arena, "millrace does not take it over %s: %s",
+                                      is_inspected ? "as a stopped cluster" : "yet", why),
                         .is_quiet = true};
                 mr_parts_block(out->parts, "TakeOverWaits", "%s", out->state.message);
         } else {
@@ -156,6 +174,8 @@ void transfer_forward(Transfer *transfer, const Desire *usual, const MrError *fa
                                               ? ", but read its warnings first"
                                               : "")};
         }
+        if (is_inspected && !failure && !transfer->own_node && transfer->foreign.pods.n > 0)
+                report_adoption(mr_parts_adoption(usual->parts), out);
         add_steps(transfer, plan_wait(out->plan, (Wait){WAIT_HOLD, "TakeOverWaits",
                                                         .message = why ?: "it is only inspected"}));
 }

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "act.h"
+#include "kubernetes/foreign/shown.h"
 #include "kubernetes/observe/keep.h"
 
 /* No object has this version. An apply that names it can create an object, but not change one. */
@@ -26,10 +27,23 @@ static bool is_copy(const Act *act) {
         return tag_of(action_of(act)->manifest->body, "annotations", KEPT_ANNOTATION);
 }
 
+/* The other operator may have taken the node back since the plan was made. */
+static bool is_set_of_foreign_node(const Act *act, const MrTree *object) {
+        const Inventory *inventory = shown_inventory(
+                act->batch->platform, tag_of(object, "annotations", RESOURCE_ANNOTATION));
+
+        if (!inventory || !mr_streq(act->kind->kind, "StatefulSet"))
+                return false;
+        ForeignNode node = inventory_node(inventory, act->name);
+        return node.pod || node.entry;
+}
+
 int act_add_precondition(Act *act, const Object *known, MrTree *object, MrError *err) {
         MrTree *metadata = mr_tree_need_map(object, "metadata");
         bool is_update = action_of(act)->verb == MR_VERB_UPDATE;
 
+        if (is_set_of_foreign_node(act, object))
+                return mr_fail(err, MR_CONFLICT, NULL, MR_FOREIGN_OPERATOR " runs this node");
         /* The values of a deleted Secret must not come back. */
         if (is_update && is_copy(act) && !known)
                 return mr_fail(err, MR_CONFLICT, NULL, "it was deleted meanwhile");

@@ -51,12 +51,14 @@ static void on_read(void *userdata, int r, const MrError *err, unsigned status _
         act->request = NULL;
         if (!owner)
                 return end_take(act, r, err);
-        if (!shown_is_stopped(act->batch->platform, manifest_of(act)->owner))
+        if (!shown_may_be_taken(act->batch->platform, manifest_of(act)->owner))
                 return act_done(act,
                                 mr_fail(&why, MR_CONFLICT, NULL,
                                         "the cluster's pods or its request have changed meanwhile"),
                                 &why);
-        Mark mark = mark_request(act->batch->platform->follow, act->kind, object, owner);
+        Mark mark = act->batch->actions[act->at].verb == MR_VERB_REMOVE
+                            ? mark_removal(object)
+                            : mark_request(act->batch->platform->follow, act->kind, object, owner);
         act_send(act, mark.method, QUERY, mark.type, mark.content, on_taken);
         mr_tree_free(mark.content);
 }

@@ -9,7 +9,6 @@
 #include "kubernetes/observe/owned.h"
 
 #define TIMEOUT_SEC 30
-#define APPLY_TYPE "application/apply-patch+yaml"
 /* An apply always refuses unknown fields. Validation would only add a search for duplicate keys,
  * for which the server parses the body a second time. */
 #define APPLY_QUERY "?fieldManager=" FIELD_MANAGER "&force=true&fieldValidation=Ignore"
@@ -462,6 +461,8 @@ static int change_pod(Act *act) {
 int act_begin(Act *act, MrError *err) {
         const MrManifest *manifest = action_of(act)->manifest;
 
+        if (act_is_adoption(act))
+                return act_adoption(act, err);
         if (act_is_transfer(act))
                 return act_transfer(act);
         switch (action_of(act)->verb) {

@@ -4,6 +4,8 @@
 
 #include "kubernetes/live.h"
 
+#define APPLY_TYPE "application/apply-patch+yaml"
+
 typedef struct Act {
         Batch *batch;
         size_t at;
@@ -14,6 +16,7 @@ typedef struct Act {
         bool is_creation; /* the write fails if the object exists */
         bool is_checked;  /* it exists, and was read to find its owner */
         unsigned n_looks; /* polls for the end of that deletion */
+        unsigned stage;   /* of a step with several requests */
 } Act;
 
 struct Batch {
@@ -63,5 +66,12 @@ bool act_is_transfer(const Act *act);
 int act_transfer(Act *act);
 /* evict.c: evicts the node's pod. Returns like act_begin(). */
 int act_evict(Act *act);
+void act_send_eviction(Act *act, const char *uid, bool is_dry_run, ClientDone done);
+/* Whether the cluster's own budget for a pod with these labels has maxUnavailable 0. */
+bool budget_forbids_all(const Cache *cache, const char *ns, const char *cluster,
+                        const MrTree *labels);
+/* act-adoption.c. It returns like act_begin(). */
+bool act_is_adoption(const Act *act);
+int act_adoption(Act *act, MrError *err) _must_check_;
 /* apply.c */
 void act_done(Act *act, int r, const MrError *err);

@@ -17,9 +17,8 @@ static Object *pod_of(const Act *act) {
         return cache_find(&act->batch->platform->cache, act->kind, action->ns, act->name);
 }
 
-static bool selects(const Object *budget, const Object *pod) {
-        const MrTree *selector = mr_tree_find(budget->body, "spec.selector.matchLabels", false),
-                     *labels = mr_tree_get(mr_tree_get(pod->state, "object"), "labels");
+static bool selects(const Object *budget, const MrTree *labels) {
+        const MrTree *selector = mr_tree_find(budget->body, "spec.selector.matchLabels", false);
 
         for (size_t i = 0; i < mr_tree_size(selector); i++)
                 if (!mr_tree_equal(mr_tree_at(selector, i),
@@ -30,14 +29,13 @@ static bool selects(const Object *budget, const Object *pod) {
 
 /* Our own budget with maxUnavailable 0 always refuses, so do not try. Each group of nodes in a
  * cluster has its own budget. */
-static bool budget_forbids_all(const Cache *cache, const Object *pod) {
-        const char *cluster = object_cluster(cache, pod);
-
+bool budget_forbids_all(const Cache *cache, const char *ns, const char *cluster,
+                        const MrTree *labels) {
         for (size_t i = 0; i < cache->n; i++) {
                 const Object *budget = cache->items[i];
                 if (mr_streq(budget->kind->kind, "PodDisruptionBudget") &&
-                    mr_streq(budget->ns, pod->ns) &&
-                    mr_streq(object_cluster(cache, budget), cluster) && selects(budget, pod) &&
+                    mr_streq(budget->ns, ns) && mr_streq(object_cluster(cache, budget), cluster) &&
+                    selects(budget, labels) &&
                     mr_tree_get_int(mr_tree_get(budget->body, "spec"), "maxUnavailable", 1) == 0)
                         return true;
         }
@@ -107,20 +105,30 @@ static void on_evicted(void *userdata, int r, const MrError *err, unsigned statu
 }
 
 int act_evict(Act *act) {
+        const Cache *cache = &act->batch->platform->cache;
         const Object *pod = pod_of(act);
-        _cleanup_(mr_tree_freep) MrTree *eviction = mr_tree_new_map();
-        _cleanup_free_ char *path = api_path(act->kind, pod->ns, pod->name);
-        _cleanup_free_ char *url = mr_strf("%s/eviction", path);
 
-        if (pod->is_deleting || budget_forbids_all(&act->batch->platform->cache, pod))
+        if (pod->is_deleting ||
+            budget_forbids_all(cache, pod->ns, object_cluster(cache, pod),
+                               mr_tree_find(pod->state, "object.labels", false)))
                 return act_remove(act);
+        act_send_eviction(act, pod->uid, false, on_evicted);
+        return 1;
+}
+
+void act_send_eviction(Act *act, const char *uid, bool is_dry_run, ClientDone done) {
+        const char *ns = act->batch->actions[act->at].ns;
+        _cleanup_(mr_tree_freep) MrTree *eviction = mr_tree_new_map();
+        _cleanup_free_ char *path = api_path(act->kind, ns, act->name);
+        _cleanup_free_ char *url = mr_strf("%s/eviction%s", path, is_dry_run ? "?dryRun=All" : "");
+
         mr_tree_set_string(eviction, "apiVersion", "policy/v1");
         mr_tree_set_string(eviction, "kind", "Eviction");
         MrTree *metadata = mr_tree_need_map(eviction, "metadata"),
                *options = mr_tree_need_map(eviction, "deleteOptions");
-        mr_tree_set_string(metadata, "name", pod->name);
-        mr_tree_set_string(metadata, "namespace", pod->ns);
-        mr_tree_set_string(mr_tree_need_map(options, "preconditions"), "uid", pod->uid);
+        mr_tree_set_string(metadata, "name", act->name);
+        mr_tree_set_string(metadata, "namespace", ns);
+        mr_tree_set_string(mr_tree_need_map(options, "preconditions"), "uid", uid);
         act_set_grace(act, options);
         act->request =
                 client_request(act->batch->platform->client, &(RequestArgs){
@@ -129,8 +137,7 @@ int act_evict(Act *act) {
                                                                      .content = eviction,
                                                                      .takes_429 = true,
                                                                      .timeout_sec = TIMEOUT_SEC,
-                                                                     .done = on_evicted,
+                                                                     .done = done,
                                                                      .userdata = act,
                                                              });
-        return 1;
 }

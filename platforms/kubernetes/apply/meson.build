@@ -1,4 +1,5 @@
 kubernetes_sources += files(
+  'act-adoption.c',
   'act-claim.c',
   'act-create.c',
   'act-fixed.c',

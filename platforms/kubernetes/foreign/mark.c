@@ -47,8 +47,12 @@ static MrTree *patch_of(const Follow *follow, const ApiKind *kind, const MrTree 
 
 Mark mark_request(const Follow *follow, const ApiKind *kind, const MrTree *object,
                   const char *owner) {
-        if (!mr_streq(kind->kind, MR_FOREIGN_BINDING))
-                return (Mark){"PATCH", MERGE_TYPE, patch_of(follow, kind, object, owner)};
+        return mr_streq(kind->kind, MR_FOREIGN_BINDING)
+                       ? mark_removal(object)
+                       : (Mark){"PATCH", MERGE_TYPE, patch_of(follow, kind, object, owner)};
+}
+
+Mark mark_removal(const MrTree *object) {
         _cleanup_free_ char *uid =
                 mr_strdup(mr_tree_get_string(mr_tree_get(object, "metadata"), "uid"));
         return (Mark){"DELETE", .content = removal_of(&(Object){.uid = uid})};

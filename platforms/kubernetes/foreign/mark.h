@@ -12,5 +12,6 @@ typedef struct Mark {
 /* The key of the resource in `ns` that the other operator made the object for, or NULL. The caller
  * frees it. */
 char *mark_owner(const ApiKind *kind, const char *ns, MrTree *object);
+Mark mark_removal(const MrTree *object);
 Mark mark_request(const Follow *follow, const ApiKind *kind, const MrTree *object,
                   const char *owner);

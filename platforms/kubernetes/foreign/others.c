@@ -156,6 +156,13 @@ static const char *cluster_kind(const MrKind *kind) {
         return kind->owner_kind ? kind->owner_kind : kind->about_kind;
 }
 
+static bool has_our_tenants(const Watched *cluster) {
+        MrAdoptionPhase phase = watched_adoption_phase(cluster);
+
+        return cluster->is_shown &&
+               (phase == MR_ADOPTION_ADOPTED || phase == MR_ADOPTION_FINISHING);
+}
+
 bool others_have(const Others *others, const Watched *watched) {
         const MrKind *kind = watched->of->kind;
         const char *parent = cluster_kind(kind), *name = parent ? watched->owner : watched->name,
@@ -164,9 +171,13 @@ bool others_have(const Others *others, const Watched *watched) {
         if (!others || !name)
                 return false;
         _cleanup_free_ char *key = mr_resource_key(parent ? parent : kind->name, watched->ns, name);
+        const Watched *cluster =
+                parent ? follow_find(watched->of->follow, parent, watched->ns, name) : watched;
+        if (watched_adoption_phase(cluster))
+                return !kind->about_kind || !has_our_tenants(cluster);
         if (!is_listed(others, watched->ns) || object_of(others, key, &found))
                 return true;
-        if (!kind->about_kind || follow_find(watched->of->follow, parent, watched->ns, name))
+        if (!kind->about_kind || cluster)
                 return false;
         for (size_t i = 0; i < MR_ELEMENTS(kinds); i++)
                 if (is_served_elsewhere(&others->indexes[i], watched))
@@ -242,12 +253,14 @@ static bool has_request(const Watched *cluster, const MrTree *pods) {
         const char *request = watched_annotation(cluster, MR_TAKE_OVER_ANNOTATION);
 
         return mr_streq(request, MR_TAKE_OVER_STOPPED) || mr_streq(request, MR_TAKE_OVER_INSPECT) ||
+               mr_streq(request, MR_TAKE_OVER_START) ||
                (mr_streq(request, MR_TAKE_OVER_UNDO) && mr_tree_size(pods) == 0);
 }
 
 /* On the tenants of any other foreign cluster, our finalizers are those of a standalone daemon. */
 static bool was_ours(const Watched *cluster) {
         return mr_streq(watched_annotation(cluster, MR_TAKE_OVER_ANNOTATION), MR_TAKE_OVER_UNDO) ||
+               watched_adoption_phase(cluster) == MR_ADOPTION_RELEASING ||
                watched_annotation(cluster, MR_REVERSIBLE_ANNOTATION);
 }
 
@@ -256,9 +269,11 @@ static void attend(Others *others, Watched *cluster, bool leads) {
         _cleanup_free_ char *key =
                 mr_resource_key(cluster->of->kind->name, cluster->ns, cluster->name);
         _cleanup_(mr_tree_freep) MrTree *pods = pods_of(others, key);
+        bool is_adopted = watched_adoption_phase(cluster);
         const char *kind;
 
-        if (!object_of(others, key, &kind) || !watched_is_selected(cluster, cluster->held))
+        if (!(is_adopted || object_of(others, key, &kind)) ||
+            !watched_is_selected(cluster, cluster->held))
                 return watched_hide(cluster);
         bool is_shared = has_own(others, cluster, key, "StatefulSet") ||
                          has_own(others, cluster, key, MR_FOREIGN_BINDING);
@@ -266,11 +281,11 @@ static void attend(Others *others, Watched *cluster, bool leads) {
                 watched_disown(cluster);
         if (cluster->is_deleting)
                 return watched_hide(cluster);
-        if (leads && !has_request(cluster, pods))
+        if (leads && !is_adopted && !has_request(cluster, pods))
                 tell_left_alone(others, key);
-        if (is_shared || has_request(cluster, pods) ||
+        if (is_shared || is_adopted || has_request(cluster, pods) ||
             (mr_tree_size(pods) > 0 && watched_annotation(cluster, MR_REVERSIBLE_ANNOTATION)))
-                shown_keep(others->platform, cluster, TAKE(pods), leads);
+                shown_keep(others->platform, cluster, TAKE(pods), leads, is_shared);
         else
                 watched_hide(cluster);
 }

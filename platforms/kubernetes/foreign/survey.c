@@ -37,8 +37,9 @@ struct Survey {
         size_t stage;  /* counts through `sets`, then `marked` */
         bool is_tried; /* an object of this stage had its dry run */
         MrTree *page;
-        size_t next;    /* in the page */
-        MrTree *rights; /* list of those still to ask for, as resourceAttributes */
+        size_t next;          /* in the page */
+        MrTree *rights;       /* list of those still to ask for, as resourceAttributes */
+        size_t n_of_adoption; /* so many of the first rights serve only an adoption */
         MrTree *result;
         Request *request;
         SurveyDone done;
@@ -47,8 +48,8 @@ struct Survey {
 
 static void go_on(Survey *survey);
 
-static void add_problem(Survey *survey, char *take_text) {
-        MrTree *problems = mr_tree_need_list(survey->result, "problems");
+static void add_problem(Survey *survey, const char *key, char *take_text) {
+        MrTree *problems = mr_tree_need_list(survey->result, key);
 
         if (mr_tree_size(problems) < PROBLEMS_MAX && !mr_tree_has_string(problems, take_text))
                 mr_tree_append(problems, mr_tree_new_string(take_text));
@@ -56,7 +57,7 @@ static void add_problem(Survey *survey, char *take_text) {
 }
 
 static void add_failure(Survey *survey, int r, const MrError *err) {
-        add_problem(survey, mr_strdup(err->message ?: strerror(-r)));
+        add_problem(survey, "problems", mr_strdup(err->message ?: strerror(-r)));
 }
 
 static void send_request(Survey *survey, RequestArgs args) {
@@ -102,6 +103,21 @@ static void need_rights_of_nodes(Survey *survey) {
         mr_tree_set_string(need_right(survey, "patch", &survey->of->api), "subresource", "status");
 }
 
+static void need_rights_of_adoption(Survey *survey, const Inventory *inventory) {
+        static const char *const verbs[] = {"list", "watch", "patch", "delete"};
+
+        for (size_t i = 0; i < MR_ELEMENTS(verbs); i++) {
+                need_right(survey, verbs[i], inventory_kind(inventory, MR_FOREIGN_SET_KIND));
+                need_right(survey, verbs[i], inventory_kind(inventory, "Deployment"));
+        }
+        need_right(survey, "create", api_kind_of_manifest("EndpointSlice"));
+        need_right(survey, "patch", api_kind_of_manifest("EndpointSlice"));
+        need_right(survey, "delete", api_kind_of_manifest("EndpointSlice"));
+        mr_tree_set_string(need_right(survey, "create", api_kind_of_manifest("Pod")), "subresource",
+                           "eviction");
+        survey->n_of_adoption = mr_tree_size(survey->rights);
+}
+
 static void ask_next_right(Survey *survey);
 
 static void on_reviewed(void *userdata, int r, const MrError *err, unsigned status _unused_,
@@ -116,11 +132,13 @@ static void on_reviewed(void *userdata, int r, const MrError *err, unsigned stat
         if (r < 0)
                 add_failure(survey, r, err);
         else if (!mr_tree_get_bool(mr_tree_get(answer, "status"), "allowed", false))
-                add_problem(survey, mr_strf("give the daemon the right to %s %s%s%s",
-                                            mr_tree_get_string(right, "verb"),
-                                            mr_tree_get_string(right, "resource"), part ? "/" : "",
-                                            part ?: ""));
+                add_problem(survey, survey->n_of_adoption > 0 ? "adoption_problems" : "problems",
+                            mr_strf("give the daemon the right to %s %s%s%s",
+                                    mr_tree_get_string(right, "verb"),
+                                    mr_tree_get_string(right, "resource"), part ? "/" : "",
+                                    part ?: ""));
         mr_tree_remove_at(survey->rights, 0);
+        survey->n_of_adoption -= survey->n_of_adoption > 0;
         ask_next_right(survey);
 }
 
@@ -220,12 +238,25 @@ static bool is_of_cluster(const Survey *survey, const MrTree *object) {
         return of && (of == survey->of || mr_streq(of->kind->about_kind, survey->of->kind->name));
 }
 
-static void add_object(Survey *survey, const char *name) {
+static const char *served_by(const Survey *survey, const MrTree *object) {
+        if (!mr_streq(foreign_tag(object, "labels", MR_FOREIGN_KIND_LABEL), survey->of->kind->name))
+                return "tenant";
+        bool is_companion =
+                kind_of(survey)->rank != RANK_CLAIM &&
+                mr_matches(foreign_tag(object, "labels", "app.kubernetes.io/name") ?: "",
+                           MR_FOREIGN_COMPANIONS);
+
+        return is_companion || kind_of(survey)->is_global ? "operator" : "cluster";
+}
+
+static void add_object(Survey *survey, const MrTree *object, const char *name) {
         MrTree *entry =
                 mr_tree_append(mr_tree_need_list(survey->result, "objects"), mr_tree_new_map());
 
         mr_tree_set_string(entry, "kind", kind_of(survey)->manifest);
         mr_tree_set_string(entry, "name", name);
+        mr_tree_set_string(survey->result, "work", mr_foreign_work(object));
+        mr_tree_set_string(entry, "serves", served_by(survey, object));
         mr_tree_set_bool(entry, "last", others_watch(kind_of(survey)));
 }
 
@@ -243,7 +274,7 @@ static void go_on(Survey *survey) {
                         mr_tree_set_string(survey->result, "set", name);
                         continue;
                 }
-                add_object(survey, name);
+                add_object(survey, object, name);
                 if (!survey->is_tried)
                         return try_mark(survey, object, name, owner);
         }
@@ -256,7 +287,8 @@ static void go_on(Survey *survey) {
                 ask_next_right(survey);
 }
 
-Survey *survey_new(MrPlatform *platform, const Watched *cluster, SurveyDone done, void *userdata) {
+Survey *survey_new(MrPlatform *platform, const Watched *cluster, const Inventory *inventory,
+                   SurveyDone done, void *userdata) {
         Survey *survey = mr_new(Survey, 1);
 
         *survey = (Survey){.platform = platform,
@@ -267,6 +299,8 @@ Survey *survey_new(MrPlatform *platform, const Watched *cluster, SurveyDone done
                            .result = mr_tree_new_map(),
                            .done = done,
                            .userdata = userdata};
+        if (inventory)
+                need_rights_of_adoption(survey, inventory);
         need_rights_of_nodes(survey);
         list(survey, NULL);
         return survey;

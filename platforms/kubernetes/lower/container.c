@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "lower.h"
+#include "adoption.h"
 
 /* A busy machine may take long to run a probe. That must not count as a failure. */
 #define PROBE_SLACK_SEC 60
@@ -214,7 +214,8 @@ int check_image(const Lowering *lowering, const MrWorkload *workload, MrError *e
         const MrTree *images = images_of(lowering, workload);
         _cleanup_buf_ MrBuf known = {};
 
-        if (workload->image || !images || mr_tree_get_string(images, workload->version))
+        if (workload->image || !images || adoption_image(lowering, workload) ||
+            mr_tree_get_string(images, workload->version))
                 return 0;
         for (size_t i = 0; i < mr_tree_size(images); i++)
                 mr_buf_printf(&known, "%s%s", i > 0 ? ", " : "", mr_tree_key(images, i));
@@ -226,7 +227,9 @@ int check_image(const Lowering *lowering, const MrWorkload *workload, MrError *e
 }
 
 const char *lower_image(const Lowering *lowering, const MrWorkload *workload) {
-        const char *named = mr_tree_get_string(images_of(lowering, workload), workload->version);
+        const char *named =
+                adoption_image(lowering, workload)
+                        ?: mr_tree_get_string(images_of(lowering, workload), workload->version);
 
         if (workload->image || named)
                 return workload->image ? workload->image : named;

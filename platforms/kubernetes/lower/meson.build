@@ -1,4 +1,6 @@
 kubernetes_sources += files(
+  'adoption-steps.c',
+  'adoption.c',
   'aliases.c',
   'build-pod.c',
   'build.c',

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "adoption.h"
 #include "aliases.h"
 #include "build.h"
 #include "kubernetes/observe/reader.h"
@@ -75,10 +76,14 @@ int kubernetes_lower(const MrPlatformOps *ops, const char *ns, const MrParts *pa
         lowering.aliases = aliases_choose(&lowering);
         tracking_warn(&lowering);
         lower_readers(&lowering);
+        lowering.identity_waits = adoption_awaited(&lowering) ?: lowering.identity_waits;
         for (size_t i = 0; r >= 0 && i < mr_parts_size(parts); i++)
                 r = lower_part(&lowering, mr_parts_at(parts, i), err);
         for (size_t i = 0; r >= 0 && i < mr_parts_size(parts); i++)
                 if (mr_parts_at(parts, i)->kind == MR_PART_WORKLOAD)
                         r = lower_workload(&lowering, &mr_parts_at(parts, i)->workload, err);
-        return r < 0 ? r : lower_aliases(&lowering, err);
+        if (r >= 0)
+                r = lower_aliases(&lowering, err);
+        lower_adoption(&lowering);
+        return r < 0 ? r : 0;
 }

@@ -6,6 +6,7 @@
 
 #include <string.h>
 
+#include "adoption.h"
 #include "kubernetes/observe/keep.h"
 
 bool lower_is_live(const Lowering *lowering) {
@@ -115,5 +116,6 @@ int kubernetes_lower_secrets(const MrPlatformOps *ops, const char *ns, const MrP
                 else if (part->kind == MR_PART_CERTIFICATE)
                         fill_authority(&lowering, &part->certificate);
         }
+        adoption_hold_objects(&lowering);
         return 0;
 }

@@ -8,6 +8,7 @@
 #include "kubernetes/observe/watch.h"
 #include "namespaces.h"
 #include "platform.h"
+#include "sdk/adoption.h"
 #include "sdk/list.h"
 
 /* This finalizer keeps a resource until its cluster-scoped objects are removed. */
@@ -28,6 +29,12 @@ typedef struct Watched {
         bool is_foreign;  /* another operator has it, or may; see foreign/others.h */
         bool is_shown;    /* the core sees it, although it is foreign */
         bool is_disowned; /* it is foreign, and loses our finalizer */
+        /* Of a cluster; see adoption.c. */
+        struct {
+                MrAdoptionPhase saved, wanted; /* on the server, and in the core's last status */
+                bool is_active;                /* the core sees it as being adopted */
+                bool is_confirmed; /* the other operator's status says that it is paused */
+        } adoption;
         bool is_deleting;
         bool orphans_objects; /* deleted with --cascade=orphan: its objects stay */
         MrTree *finalizers;   /* list; NULL: none */
@@ -145,9 +152,13 @@ bool watched_is_selected(const Watched *watched, const MrTree *resource);
 /* These move resources out of scope and into it, as others_have() says. */
 void follow_exclude_foreign(Follow *follow);
 void follow_include_own(Follow *follow);
+/* Whether a foreign pool of the namespace is being listed again. */
+bool follow_lacks_member(const Follow *follow, const char *ns);
 /* Whether enough is listed to decide which resources of this kind are in scope. */
 bool followed_knows_scope(const Followed *kind);
 
+/* Makes it the owner of the object with this metadata. */
+void watched_own(const Watched *watched, MrTree *metadata);
 /* Calls `found` for the pools, tasks and tenants of a cluster. */
 void watched_each_part(const Watched *owner, void (*found)(Watched *part));
 
@@ -159,6 +170,17 @@ void watched_disown(Watched *watched);
 void watched_show_change(Watched *watched, const MrTree *before);
 const char *watched_annotation(const Watched *watched, const char *key);
 bool watched_takes_status(const Watched *watched, const MrTree *status);
+
+/* adoption.c */
+MrAdoptionPhase status_adoption_phase(const MrTree *status);
+/* Replaces the status of `resource` with the saved one, if it has any. */
+void watched_read_adoption(Watched *watched, MrTree *resource);
+/* The merge patch that saves the wanted status. The caller frees it. */
+MrTree *watched_adoption_patch(const Watched *watched);
+/* It accepts NULL, and outlasts the loss of the annotation. */
+MrAdoptionPhase watched_adoption_phase(const Watched *watched);
+/* Whether the other operator has confirmed a pause that still holds. */
+bool watched_is_quiet(const Watched *watched);
 
 /* write-queue.c */
 int writes_new(Follow *follow, MrError *err) _must_check_;

@@ -12,6 +12,12 @@ const char *watched_annotation(const Watched *watched, const char *key) {
 bool watched_takes_status(const Watched *watched, const MrTree *status) {
         const char *kind = mr_tree_get_string(mr_tree_get(status, MR_PROCEDURE_KEY), "kind");
 
+        /* Only the last phases end an adoption. Any other status without its record is a refusal.
+         */
+        if (watched->is_shown && watched->adoption.is_active)
+                return status_adoption_phase(status) ||
+                       watched->adoption.saved == MR_ADOPTION_FINISHING ||
+                       watched->adoption.saved == MR_ADOPTION_RELEASING;
         return !watched->is_foreign ||
                (watched->is_shown &&
                 (mr_streq(kind, MR_TAKE_OVER_PROCEDURE) || mr_streq(kind, MR_HAND_BACK_PROCEDURE)));
@@ -30,7 +36,8 @@ static void report(Watched *watched) {
         _cleanup_(mr_tree_freep) MrTree *copy = mr_tree_copy(watched->held);
 
         mr_tree_set_string(mr_tree_need_map(mr_tree_get(copy, "metadata"), "annotations"),
-                           MR_FOREIGN_ANNOTATION, "true");
+                           MR_FOREIGN_ANNOTATION,
+                           watched->adoption.is_active ? MR_FOREIGN_ADOPTING : "true");
         watched->is_shown = true;
         core->seen(core->userdata, watched->of->kind, copy);
 }

@@ -1,4 +1,5 @@
 kubernetes_sources += files(
+  'adoption.c',
   'edit.c',
   'follow.c',
   'foreign.c',

@@ -152,9 +152,7 @@ static void on_saved(void *userdata, int r, const MrError *err, unsigned status,
 static void create(Watched *watched) {
         _cleanup_(mr_tree_freep) MrTree *map = mr_tree_new_map();
         _cleanup_free_ char *name = pruned_name(watched);
-        MrTree *metadata = mr_tree_need_map(map, "metadata"),
-               *owner = mr_tree_append(mr_tree_need_list(metadata, "ownerReferences"),
-                                       mr_tree_new_map());
+        MrTree *metadata = mr_tree_need_map(map, "metadata");
 
         mr_tree_set_string(map, "apiVersion", "v1");
         mr_tree_set_string(map, "kind", "ConfigMap");
@@ -165,10 +163,7 @@ static void create(Watched *watched) {
                            "millrace");
         mr_tree_set_string(mr_tree_need_map(metadata, "annotations"), PRUNED_OWNER_ANNOTATION,
                            watched->uid);
-        mr_tree_set_string(owner, "apiVersion", api_version(&watched->of->api));
-        mr_tree_set_string(owner, "kind", watched->of->kind->name);
-        mr_tree_set_string(owner, "name", watched->name);
-        mr_tree_set_string(owner, "uid", watched->uid);
+        watched_own(watched, metadata);
         send_request(watched, "POST", map, on_saved);
 }
 

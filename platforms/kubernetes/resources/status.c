@@ -61,6 +61,8 @@ bool watched_has_our_finalizer(const Watched *watched) {
 
 /* The server may normalize a status. Its form of what we sent counts as equal. */
 static bool wants_status(const Watched *watched) {
+        if (watched->adoption.is_active)
+                return watched->wanted && watched->wanted_digest != watched->status;
         if (!watched->wanted || (watched->wanted_digest == watched->status && !watched->pruned))
                 return false;
         return watched->wanted_digest != watched->sent || watched->became != watched->status ||
@@ -158,6 +160,8 @@ void watched_want_status(Watched *watched, const MrTree *status) {
         free(watched->wanted);
         watched->wanted = mr_strdup(mr_buf_text(&json));
         watched->wanted_digest = digest;
+        if (watched->adoption.is_active)
+                watched->adoption.wanted = status_adoption_phase(status);
         watched_check(watched);
 }
 
@@ -200,12 +204,13 @@ void patch_add(MrTree *patch, const char *operation, const char *path, MrTree *t
 static Request *send_patch(const Watched *watched, const char *subresource, const MrTree *patch,
                            ClientDone done, void *userdata) {
         _cleanup_free_ char *path = api_path(&watched->of->api, watched->ns, watched->name);
+        const char *type = mr_tree_type(patch) == MR_TREE_LIST ? PATCH_TYPE : MERGE_TYPE;
         _cleanup_free_ char *url = mr_strf("%s%s?fieldManager=millrace", path, subresource);
 
         return client_request(watched->of->follow->client, &(RequestArgs){
                                                                    .method = "PATCH",
                                                                    .path = url,
-                                                                   .type = PATCH_TYPE,
+                                                                   .type = type,
                                                                    .content = patch,
                                                                    .timeout_sec = TIMEOUT_SEC,
                                                                    .done = done,
@@ -357,7 +362,21 @@ void watched_send_status(Watched *watched) {
         watched->request = send_patch(watched, "/status", patch, on_status, watched);
 }
 
+static void on_adoption_saved(void *userdata, int r, const MrError *err, unsigned status _unused_,
+                              MrTree *take_answer) {
+        (void) end_write(userdata, r, err, take_answer);
+        go_on(userdata);
+}
+
+static void save_adoption(Watched *watched) {
+        _cleanup_(mr_tree_freep) MrTree *patch = watched_adoption_patch(watched);
+
+        watched->request = send_patch(watched, "", patch, on_adoption_saved, watched);
+}
+
 static void begin_status(Watched *watched) {
+        if (watched->adoption.is_active)
+                return save_adoption(watched);
         /* A cancelled write leaves its status behind. */
         mr_tree_free(watched->sending);
         watched->sending = mr_json_parse(watched->wanted);

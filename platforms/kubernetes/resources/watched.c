@@ -91,6 +91,16 @@ Watched *follow_find(const Follow *follow, const char *kind, const char *ns, con
         return followed && ns && name ? find(followed, ns, name) : NULL;
 }
 
+void watched_own(const Watched *watched, MrTree *metadata) {
+        MrTree *owner =
+                mr_tree_append(mr_tree_need_list(metadata, "ownerReferences"), mr_tree_new_map());
+
+        mr_tree_set_string(owner, "apiVersion", api_version(&watched->of->api));
+        mr_tree_set_string(owner, "kind", watched->of->kind->name);
+        mr_tree_set_string(owner, "name", watched->name);
+        mr_tree_set_string(owner, "uid", watched->uid);
+}
+
 /* --- scope */
 
 /* A resource with a parent is in scope when its parent is. */
@@ -107,7 +117,7 @@ bool watched_is_selected(const Watched *watched, const MrTree *resource) {
         if (!owner_kind || !follow_find_kind(follow, owner_kind))
                 return mr_labels_match(follow->selector, resource);
         const Watched *owner = follow_find(follow, owner_kind, watched->ns, watched->owner);
-        return owner && owner->is_reported;
+        return owner && (owner->is_reported || owner->is_shown);
 }
 
 bool followed_knows_scope(const Followed *kind) {
@@ -173,6 +183,7 @@ void watched_leave(Watched *watched) {
         watched->is_reported = watched->is_shown = false;
         free(TAKE(watched->wanted));
         watched->wanted_digest = 0;
+        watched->adoption.wanted = MR_ADOPTION_NONE;
         core->left(core->userdata, watched->of->kind, watched->ns, watched->name);
 }
 
@@ -211,8 +222,10 @@ static void hold_back(Watched *watched, const MrTree *resource) {
 
 /* Pending writes are dropped. That keeps the finalizer of a topic, which both operators use. */
 static void set_foreign(Watched *watched, bool is_foreign) {
-        if (!is_foreign)
+        if (!is_foreign) {
                 watched_hide(watched);
+                watched->adoption.is_active = false;
+        }
         if (!watched->is_shown)
                 free(TAKE(watched->wanted));
         watched->is_foreign = is_foreign;
@@ -223,6 +236,15 @@ static void set_foreign(Watched *watched, bool is_foreign) {
 static bool lacks_document(const Watched *watched) {
         return watched->is_foreign && !watched->held && !watched->orphans_objects &&
                !is_reading(watched);
+}
+
+bool follow_lacks_member(const Follow *follow, const char *ns) {
+        for (size_t i = 0; i < follow->n_kinds; i++)
+                for (size_t k = 0; follow->kinds[i].kind->owner_kind && k < follow->kinds[i].n; k++)
+                        if (lacks_document(follow->kinds[i].items[k]) &&
+                            mr_streq(follow->kinds[i].items[k]->ns, ns))
+                                return true;
+        return false;
 }
 
 void follow_exclude_foreign(Follow *follow) {
@@ -374,6 +396,7 @@ static void on_put(void *userdata, MrTree *resource) {
         /* A fresh list wins even with a lower version, as after an etcd restore. */
         if (watched->is_seen && watched->number >= number)
                 return;
+        watched_read_adoption(watched, resource);
         fill(watched, metadata, mr_tree_get(resource, "status"));
         strip(resource);
         if (pruned_merge(watched, resource))

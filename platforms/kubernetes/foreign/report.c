@@ -1,0 +1,215 @@
+/* Converts an inventory to facts. A foreign pod is reported as the node that will replace it. */
+
+#include <string.h>
+
+#include "claim-fact.h"
+#include "inventory.h"
+#include "kubernetes/lower/adoption.h"
+#include "kubernetes/observe/state.h"
+
+/* Facts are recorded and shown, so they must not have the values of these options. */
+#define SECRET_OPTIONS ".*(password|secret|jaas|token|credential|\\.key).*"
+
+typedef struct Report {
+        const Inventory *inventory;
+        const Watched *cluster;
+        Cache *cache;
+        MrObservation *out;
+        MrArena *arena;
+        MrTree *fact;
+} Report;
+
+static const char *key_of(const Report *report, const char *name) {
+        return mr_arena_strf(report->arena, "%s/%s", report->cluster->ns, name);
+}
+
+/* The next observation converts the object again, and so drops what is added here. */
+static void touch(const Report *report, const char *kind, const char *name) {
+        cache_touch(report->cache, &(Object){api_kind_of_manifest(kind), report->cluster->ns,
+                                             mr_arena_strdup(report->arena, name)});
+}
+
+static const char *file_of(const Report *report, const char *node, const char *key) {
+        return mr_tree_get_string(
+                mr_tree_get(mr_tree_get(inventory_all(report->inventory, "ConfigMap"), node),
+                            "data"),
+                key);
+}
+
+static MrTree *read_options(MrArena *arena, const char *line) {
+        MrTree *options = line ? mr_tree_new_map() : NULL;
+
+        while (!mr_is_empty(line)) {
+                size_t size = strcspn(line, "\n"), n = strcspn(line, "=\n");
+                const char *key = mr_arena_strndup(arena, line, n);
+                bool goes_on = size > 0 && line[size - 1] == '\\';
+                if (n < size && !goes_on && mr_matches(key, "[a-z][A-Za-z0-9._-]*") &&
+                    !mr_matches(key, SECRET_OPTIONS))
+                        mr_tree_set(options, key, mr_tree_new_string_n(line + n + 1, size - n - 1));
+                while (size > 0 && line[size - 1] == '\\' && line[size])
+                        size += 1 + strcspn(line + size + 1, "\n");
+                line += size + (line[size] == '\n');
+        }
+        return options;
+}
+
+static int64_t id_of(const MrTree *pod, const char *key, int64_t otherwise) {
+        return mr_tree_get_int(
+                mr_tree_find(pod, "spec.containers[0].securityContext", false), key,
+                mr_tree_get_int(mr_tree_find(pod, "spec.securityContext", false), key, otherwise));
+}
+
+/* No reader can mount a claim that is in use. The node's pod and files tell what it would find. */
+static void report_claims(const Report *report, const char *node, const MrTree *pod,
+                          const MrTree *mounts) {
+        for (size_t i = 0; i < mr_tree_size(mounts); i++) {
+                const char *name = mr_tree_key(mounts, i), *key = key_of(report, name);
+                MrClaimFact claim = mr_claim_read(mr_tree_get(report->out->claims, key));
+                if (!claim.is_seen || !mr_ends_with(name, node))
+                        continue;
+                if (claim.is_unread)
+                        claim.identity = (MrIdentity){
+                                .cluster_id = file_of(report, node, MR_FOREIGN_ID_KEY),
+                                .user = mr_number(id_of(pod, "runAsUser", MR_FOREIGN_USER)),
+                                .group = mr_number(id_of(pod, "fsGroup", 0))};
+                claim.node = node;
+                claim.directory = claim.directory ?: mr_tree_string(mr_tree_at(mounts, i));
+                claim.held_data = mr_truth(true);
+                claim.is_unread = claim.is_blank = false;
+                mr_tree_set(report->out->claims, key, mr_claim_write(&claim));
+                mr_tree_remove(mr_tree_get(report->out->host, KUBE_KEY(readers)), key);
+                touch(report, "PersistentVolumeClaim", name);
+        }
+}
+
+static MrNodeState state_of_node(ForeignNode node, const MrTree *state) {
+        if (!node.pod)
+                return node.entry ? MR_NODE_STARTING : MR_NODE_ABSENT;
+        if (mr_tree_find(node.pod, "metadata.deletionTimestamp", false))
+                return MR_NODE_STOPPING;
+        if (mr_tree_get_bool(state, "ready", false))
+                return MR_NODE_RUNNING;
+        return mr_tree_get_bool(state, "failed", false) ? MR_NODE_FAILED : MR_NODE_STARTING;
+}
+
+static MrNodeFact fact_of(const Report *report, const char *name, ForeignNode node,
+                          const MrTree *state, const MrTree *options) {
+        bool is_awaited = node.entry && !node.pod;
+
+        return (MrNodeFact){
+                .state = state_of_node(node, state),
+                .since = mr_tree_get_int(state, "since", 0),
+                .moved = mr_tree_get_int(state, "moved", 0),
+                .message = is_awaited ? MR_FOREIGN_OPERATOR
+                                   "'s operator has not created its pod; it must run, and have "
+                                   "this cluster in its scope"
+                                      : mr_tree_get_string(state, "message"),
+                .address = mr_tree_get_string(state, "address"),
+                .machine = mr_tree_get_string(state, "machine"),
+                .where = mr_arena_strf(report->arena, "pod %s", name),
+                .owner = inventory_owner(report->inventory),
+                .role = mr_tree_get_string(state, "role"),
+                .version = foreign_tag(node.pod, "annotations", MR_FOREIGN_VERSION_ANNOTATION),
+                .settings = node.pod ? options : NULL,
+                .applied = options,
+        };
+}
+
+static MrForeignFact foreign_of(const Report *report, const char *name, ForeignNode node) {
+        const Object *set = cache_set(report->cache, report->cluster->ns, name);
+        bool has_own = set || cache_pod(report->cache, report->cluster->ns, name),
+             is_ending = mr_tree_find(node.pod, "metadata.deletionTimestamp", false);
+
+        return (MrForeignFact){.state = node.entry || (node.pod && !is_ending) ? MR_FOREIGN_RUNS
+                                        : node.pod                             ? MR_FOREIGN_STOPPING
+                                                                               : MR_FOREIGN_TAKEN,
+                               .has_own = has_own,
+                               .is_withdrawn = has_own && (!set || set->is_deleting)};
+}
+
+static void report_node(const Report *report, const char *name) {
+        ForeignNode node = inventory_node(report->inventory, name);
+        _cleanup_(mr_tree_freep) MrTree *saved =
+                mr_json_parse(mr_tree_get_string(node.saved, SAVED_POD_KEY));
+        const MrTree *entry = node.entry ?: saved, *pod = node.pod ?: entry;
+        _cleanup_(mr_tree_freep)
+                MrTree *state = state_of(api_kind_of_manifest("Pod"), pod),
+                       *options = read_options(report->arena,
+                                               file_of(report, name, MR_FOREIGN_OPTIONS_KEY));
+        MrTree *fact = mr_tree_need_map(mr_tree_need_map(report->fact, "nodes"), name);
+
+        object_copy(fact, mr_tree_find(entry, "spec.containers[0]", false), "image");
+        object_copy(fact, state, "claims");
+        mr_tree_set(fact, "options", options ? mr_tree_share(options) : NULL);
+        if (node.entry &&
+            !mr_streq(foreign_tag(pod, "annotations", MR_FOREIGN_REVISION_ANNOTATION),
+                      foreign_tag(entry, "annotations", MR_FOREIGN_REVISION_ANNOTATION)))
+                mr_tree_set_string(report->fact, "work", "an upgrade or a rolling restart");
+        if (!report->cluster->adoption.is_active)
+                return;
+        MrObservedNode seen = mr_node_read(mr_tree_get(report->out->nodes, key_of(report, name)));
+        if (node.pod || node.entry || !seen.is_seen)
+                seen = (MrObservedNode){
+                        .fact = fact_of(report, name, node, state, options),
+                        .run = mr_tree_get_string(mr_tree_get(node.pod, "metadata"), "uid")};
+        seen.foreign = foreign_of(report, name, node);
+        mr_tree_set(report->out->nodes, key_of(report, name), mr_node_write(&seen));
+        touch(report, "StatefulSet", name);
+        report_claims(report, name, pod, mr_tree_get(state, "claims"));
+}
+
+static void report_object(const Report *report, const char *kind, const MrTree *object) {
+        const MrTree *spec = mr_tree_get(object, "spec");
+        const char *original = foreign_tag(object, "annotations", MR_COPY_OF_ANNOTATION);
+
+        if (original && inventory_copy(report->inventory, kind, original) == object)
+                mr_tree_set_string(mr_tree_need_map(report->fact, "copies"), foreign_name(object),
+                                   kind);
+        if (!foreign_is(object) || mr_streq(kind, "ConfigMap"))
+                return;
+        MrTree *fact = mr_tree_need_map(mr_tree_need_map(report->fact, kind), foreign_name(object));
+        object_copy(fact, spec, "replicas");
+        object_copy(fact, mr_tree_find(spec, "selector.matchLabels", false), PROBE_LABEL);
+        mr_tree_set_bool(fact, "saved",
+                         inventory_copy(report->inventory, kind, foreign_name(object)));
+        mr_tree_set_bool(fact, "narrow", foreign_is_narrow(object));
+        mr_tree_set_bool(fact, "answered",
+                         mr_tree_equal(mr_tree_find(object, "metadata.generation", false),
+                                       mr_tree_find(object, "status.observedGeneration", false)));
+}
+
+static void report_tasks(const Report *report) {
+        const Follow *follow = report->cluster->of->follow;
+
+        for (size_t i = 0; i < follow->n_kinds; i++) {
+                const Followed *of = &follow->kinds[i];
+                for (size_t k = 0; of->kind->is_task && k < of->n; k++)
+                        if (follow_find(follow, of->kind->owner_kind, of->items[k]->ns,
+                                        of->items[k]->owner) == report->cluster)
+                                mr_tree_set_string(report->fact, "work",
+                                                   mr_foreign_work(of->items[k]->held));
+        }
+}
+
+MrTree *inventory_report(const Inventory *inventory, const Watched *cluster, Cache *cache,
+                         MrObservation *observation) {
+        static const char *const kinds[] = {MR_FOREIGN_SET_KIND, "Deployment", "NetworkPolicy",
+                                            "ConfigMap"};
+        _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
+        _cleanup_(mr_tree_freep) MrTree *nodes = inventory_nodes(inventory);
+        Report report = {inventory, cluster, cache, observation, arena, mr_tree_new_map()};
+        _cleanup_error_ MrError err = {};
+
+        if (inventory_state(inventory, &err) <= 0)
+                mr_tree_set_string(report.fact, "unknown", err.message ?: BEING_READ);
+        mr_tree_set_bool(report.fact, "paused", watched_is_quiet(cluster));
+        mr_tree_set_string(report.fact, "companion", inventory_companion(inventory));
+        for (size_t i = 0; i < mr_tree_size(nodes); i++)
+                report_node(&report, mr_tree_key(nodes, i));
+        for (size_t i = 0; i < MR_ELEMENTS(kinds); i++)
+                for (size_t k = 0; k < mr_tree_size(inventory_all(inventory, kinds[i])); k++)
+                        report_object(&report, kinds[i],
+                                      mr_tree_at(inventory_all(inventory, kinds[i]), k));
+        report_tasks(&report);
+        return report.fact;
+}

@@ -1,0 +1,58 @@
+/* The status of a cluster during its adoption. The other operator replaces a status at each change
+ * of the resource, also while it is paused. So ours is kept in an annotation. */
+
+#include "sdk/adoption.h"
+
+#include "follow.h"
+#include "foreign-names.h"
+#include "procedure.h"
+#include "spelling.h"
+#include "str.h"
+
+MrAdoptionPhase status_adoption_phase(const MrTree *status) {
+        return mr_adoption_phase_of(mr_tree_get(status, MR_PROCEDURE_KEY));
+}
+
+void watched_read_adoption(Watched *watched, MrTree *resource) {
+        MrTree *metadata = mr_tree_get(resource, "metadata"),
+               *annotations = mr_tree_get(metadata, "annotations");
+
+        if (!mr_foreign_may_run(watched->of->kind))
+                return;
+        _cleanup_(mr_tree_freep) MrTree *saved =
+                mr_json_parse(mr_tree_get_string(annotations, MR_ADOPTION_STATUS_ANNOTATION));
+        /* A backup may bring the annotation back, but not the uid. */
+        bool is_own =
+                mr_streq(mr_tree_get_string(saved, "uid"), mr_tree_get_string(metadata, "uid"));
+
+        watched->adoption.is_confirmed =
+                mr_tree_find(resource, "status.conditions[" MR_FOREIGN_PAUSED_CONDITION "]", false);
+        watched->adoption.saved =
+                is_own ? status_adoption_phase(mr_tree_get(saved, "status")) : MR_ADOPTION_NONE;
+        if (watched->adoption.saved)
+                mr_tree_set(resource, "status", mr_tree_copy(mr_tree_get(saved, "status")));
+        if (saved)
+                mr_tree_remove(annotations, MR_ADOPTION_STATUS_ANNOTATION);
+}
+
+MrTree *watched_adoption_patch(const Watched *watched) {
+        _cleanup_free_ char *text =
+                watched->adoption.wanted
+                        ? mr_strf("{\"uid\":\"%s\",\"status\":%s}", watched->uid, watched->wanted)
+                        : NULL;
+        MrTree *patch = mr_tree_new_map(), *metadata = mr_tree_need_map(patch, "metadata");
+
+        mr_tree_set_string(metadata, "uid", watched->uid);
+        mr_tree_set(mr_tree_need_map(metadata, "annotations"), MR_ADOPTION_STATUS_ANNOTATION,
+                    mr_tree_new_string(text));
+        return patch;
+}
+
+MrAdoptionPhase watched_adoption_phase(const Watched *watched) {
+        return watched ? watched->adoption.saved ?: watched->adoption.wanted : MR_ADOPTION_NONE;
+}
+
+bool watched_is_quiet(const Watched *watched) {
+        return watched->adoption.is_confirmed &&
+               mr_is_word(watched_annotation(watched, MR_PAUSE_ANNOTATION), "true");
+}

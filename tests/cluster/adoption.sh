@@ -1,0 +1,96 @@
+#!/bin/bash
+# The checks, the preparation and both ends of an adoption from Strimzi, with this script as Strimzi. No node runs, so none may be
+# taken. pods-adopt.sh moves real ones.
+. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/daemons-lib.sh"
+. "$(dirname "$0")/strimzi-lib.sh"
+. "$(dirname "$0")/adoption-lib.sh"
+
+server_up
+set=strimzipodset/my-cluster-dual
+all="my-cluster-dual-0 my-cluster-dual-2 my-cluster-dual-5"
+
+fill_set() {
+        kubectl patch "$set" --type=json -p "$(jq '[{op: "add", path: "/spec", value: {selector: {matchLabels: {"strimzi.io/cluster": "my-cluster"}},
+                pods: [.items[] | {metadata: (.metadata | {name, labels}), spec}]}}]' "$scratch/pods")" && prints "$all" listed
+}
+make_cluster() {
+        strimzi_crds v1 && strimzi kafka v1 "$scratch" && kubectl label --overwrite pods --all strimzi.io/controller=strimzipodset &&
+                kubectl get pods -o json >"$scratch/pods" && fill_set
+}
+versions() { kubectl get strimzipodsets,kafkanodepools,kafkausers,pods,pvc,secrets,cm,svc,netpol -o 'jsonpath={.items[*].metadata.resourceVersion}'; }
+confirm_pause() { wait_for 30 "the pause" prints true annotation strimzi.io/pause-reconciliation && strimzi wake v1 "$scratch"; }
+is_narrow() { wait_for 30 "the selector" prints strimzipodset kubectl get "$set" -o 'jsonpath={.spec.selector.matchLabels.strimzi\.io/controller}'; }
+identities() { kubectl get pvc -o json | jq -r '.items[].metadata.annotations["millrace.io/identity"] // empty | fromjson | "\(.cluster_id) \(.quorum) \(.user):\(.group)"' | uniq -c | xargs; }
+storage() { kubectl patch kafkanodepool dual --type=merge -p "{\"spec\": {\"storage\": {\"volumes\": [{\"id\": 0, $1}]}}}"; } # FIELDS
+drop_rights() { jq 'del(.items[].rules[] | select(.resources == ["deployments"]))' "$scratch/rights" | kubectl apply -f -; }
+inspect() { request kafka/my-cluster - && request kafka/my-cluster =inspect; }
+# Leaves what a daemon leaves that crashes after it has stopped the node.
+stop_node() { # NODE
+        local uid entry
+        uid=$(kubectl get kafka my-cluster -o 'jsonpath={.metadata.uid}')
+        entry=$(kubectl get "$set" -o json | jq -c --arg node "$1" '.spec.pods | to_entries[] | select(.value.metadata.name == $node)')
+        jq --arg name "$1-saved-${uid:0:8}" '.value | {apiVersion: "v1", kind: "ConfigMap", data: {set: "my-cluster-dual", pod: tojson}, metadata: {name: $name,
+                labels: {"strimzi.io/kind": "Kafka", "strimzi.io/cluster": "my-cluster"}, annotations: {"millrace.io/copy-of": .metadata.name}}}' <<<"$entry" |
+                kubectl apply -f - && kubectl patch "$set" --type=json -p "$(jq '[{op: "remove", path: "/spec/pods/\(.key)"}]' <<<"$entry")" &&
+                kubectl delete pod "$1" --ignore-not-found && wait_for 30 "its StatefulSet" kubectl get sts "$1"
+}
+# There is no garbage collector here.
+is_withdrawn() { # NODE
+        wait_for 30 "its deletion" eval "kubectl get sts $1 -o 'jsonpath={.metadata.deletionTimestamp}' | grep ." && listed >"$scratch/listed" &&
+                kubectl patch sts "$1" --type=merge -p '{"metadata": {"finalizers": null}}'
+}
+# Skips the phases that need ready nodes.
+resume_in() { # PHASE
+        daemon_down && kubectl annotate --overwrite kafka my-cluster \
+                "millrace.io/adoption-status=$(annotation millrace.io/adoption-status | jq -c ".status.procedure.phase = \"$1\"")" && restart_without_state
+}
+
+check "Strimzi has a cluster" make_cluster || bail "there is no cluster"
+credentials >"$scratch/credentials"
+"$kube/kube" certificate "$MILLRACE_STACK" daemon /CN=daemon
+check "the daemon starts with too few rights" eval 'give daemon && drop_rights && daemon_config "$directory/daemon.conf" && daemon_up'
+check "an inspection names a missing right and a CA replacement" eval 'kubectl annotate secret my-cluster-cluster-ca strimzi.io/force-replace=true &&
+        inspect && gets_event my-cluster AdoptionWaits "patch deployments" && has_event my-cluster AdoptionWaits "replacement of a CA key"'
+check "an adoption does not begin with ephemeral storage" eval 'kubectl apply -f "$scratch/rights" && kubectl annotate secret my-cluster-cluster-ca strimzi.io/force-replace- &&
+        storage "\"type\": \"ephemeral\"" && request kafka/my-cluster =start && gets_event my-cluster AdoptionWaits "does not begin: my-cluster-dual-0 has ephemeral" &&
+        prints_nothing annotation strimzi.io/pause-reconciliation'
+check "the mended cluster passes the inspection" eval 'inspect && storage "\"type\": \"persistent-claim\", \"size\": \"1Gi\"" &&
+        versions >"$scratch/versions" && gets_event my-cluster TakeOverPossible "nothing blocks its adoption"'
+check "no object changes until Strimzi has confirmed its pause" eval 'request kafka/my-cluster =start && reports "must confirm its pause" &&
+        versions | diff "$scratch/versions" -'
+check "the pod set is narrowed before nodes move" eval 'confirm_pause && reaches Moving && is_narrow' || bail "$(tail -n 20 "$scratch/log")"
+check "the claims get Strimzi's cluster id, quorum and file owner" wait_for 30 "the claims" prints "3 $cluster_id kraft-static 1001:0" identities
+check "the port of Strimzi's agent stays open" eval 'kubectl get networkpolicies -o "jsonpath={..port}" | contains 8443'
+check "the record survives Strimzi's status and a crash without state" eval 'since=$(adoption .procedure.since) && strimzi wake v1 "$scratch" && crash_without_state &&
+        wait_for 30 "the progress" eval "millctl --socket $scratch/api.sock describe kafka my-cluster | contains \"0 of 3 nodes adopted\"" && prints "$since" adoption .procedure.since'
+check "no node is taken while the cluster is not ready" eval 'prints "$all" listed && prints_nothing kubectl get sts -o name && binds strimzi-kafka-broker'
+check "a stopped node starts with Strimzi's image and user" eval 'stop_node my-cluster-dual-2 && prints "localhost/millrace/kafka:4.3.1 1001" \
+        kubectl get sts -o "jsonpath={..containers[0].image} {..spec.securityContext.runAsUser}"'
+check "millrace gives the node up when Strimzi wakes up" eval 'set_pause - && gets_event my-cluster TwoOperators "gives up" && strimzi wake v1 "$scratch" && fill_set &&
+        kubectl label --overwrite pods --all strimzi.io/controller=strimzipodset && is_withdrawn my-cluster-dual-2'
+check "the adoption goes on after a new pause" eval 'set_pause =true && confirm_pause && is_narrow && stop_node my-cluster-dual-5'
+check "undo lists a node again only after its StatefulSet is gone" eval 'request kafka/my-cluster =undo && is_withdrawn my-cluster-dual-5 &&
+        lacks dual-5 -- cat "$scratch/listed" && wait_for 30 "its entry" prints "$all" listed'
+check "undo leaves nothing behind" eval 'ends && is_released'
+
+probe() { kubectl get "$set" -o json | jq -er '.spec.selector.matchLabels["millrace-probe"]'; }
+age_probe() { kubectl patch "$set" --type=merge -p '{"spec": {"selector": {"matchLabels": {"millrace-probe": "1"}}}}'; }
+answer() { kubectl patch "$set" --subresource=status --type=merge -p "$(kubectl get "$set" -o json | jq '{status: {observedGeneration: .metadata.generation}}')"; }
+
+check "a second adoption gets all nodes" eval 'request kafka/my-cluster =start && confirm_pause && reaches Moving &&
+        stop_node my-cluster-dual-0 && stop_node my-cluster-dual-2 && stop_node my-cluster-dual-5' || bail "$(tail -n 20 "$scratch/log")"
+check "users are managed only after all nodes have moved" eval '! millctl --socket "$scratch/api.sock" get kafkauser ann && resume_in Settling && reaches Adopted &&
+        wait_for 30 "the user" millctl --socket "$scratch/api.sock" get kafkauser ann'
+check "finish waits while Strimzi answers a change of its pod set" eval 'request kafka/my-cluster =finish && wait_for 30 "the test" probe && daemon_down &&
+        age_probe && answer && daemon_up && wait_for 30 "a new test" eval "probe | grep -vx 1" && reports "must ignore the cluster"'
+check "that wait ends when Strimzi stays silent" eval 'age_probe && wait_for 30 "its end" lacks "must ignore" -- adoption .'
+check "finish removes the pod set and the pause, and replaces the binding" eval 'resume_in Finishing && ends && binds millrace-machine-reader &&
+        prints_nothing kubectl get strimzipodsets -o name && prints_nothing annotation strimzi.io/pause-reconciliation &&
+        wait_for 30 "the end of the request" prints_nothing annotation millrace.io/take-over'
+check "a start that is left in Git does nothing, and new nodes get Strimzi's image" eval 'request kafka/my-cluster =start && kubectl delete sts my-cluster-dual-0 &&
+        wait_for 30 "the repair" prints localhost/millrace/kafka:4.3.1 kubectl get sts my-cluster-dual-0 -o "jsonpath={..containers[0].image}" &&
+        prints_nothing annotation millrace.io/adoption-status'
+check "CAs and credentials are unchanged" eval 'credentials | diff "$scratch/credentials" -'
+check "the log has no error" prints_nothing errors
+check "the daemon stops" daemon_down

@@ -1,0 +1,57 @@
+#!/bin/bash
+# A running cluster of Strimzi 1.2 is adopted while clients count over mTLS and SCRAM. It goes back after one node and after all,
+# and gives way when Strimzi wakes up. The daemon has the rights of an installation.
+# patience: 4000
+. "$(dirname "$0")/nodes-lib.sh"
+. "$(dirname "$0")/daemons-lib.sh"
+. "$(dirname "$0")/strimzi-lib.sh"
+. "$(dirname "$0")/strimzi-live-lib.sh"
+. "$(dirname "$0")/adoption-lib.sh"
+
+nodes_up 1 strimzi-4.3.1
+
+kept() {
+        identity && kubectl get pvc,services -l strimzi.io/cluster=my-cluster -o json |
+                jq -r '.items[] | "\(.metadata.name) \(.metadata.uid) \(.spec.clusterIP) \([.spec.ports[]?.nodePort // empty])"' &&
+                kubectl get secrets my-cluster-dual-{0,2,5} -o json | jq -r '.items[] | .data["\(.metadata.name).key"]'
+}
+is_unchanged() { kept | diff "$scratch/kept" -; }
+our_pod() { kubectl get pods -l app.kubernetes.io/managed-by=millrace -o name | grep -m 1 .; }
+# Without the request, it takes no further node.
+takes_one() {
+        request kafka/my-cluster =start && wait_for 200 "a pod of ours" our_pod && request kafka/my-cluster - &&
+                wait_for 200 "its turn to end" prints null adoption .procedure.data.node && counting_goes_on
+}
+undoes() { request kafka/my-cluster =undo && ends 400 && strimzi_is_ready && is_released && counting_goes_on; }
+pod_returns() {
+        local pod
+        pod=$(our_pod) && kubectl delete "$pod" && wait_for 200 "the new pod" kubectl wait --for=condition=Ready "$pod" && counting_goes_on
+}
+
+check "Strimzi runs a cluster with counting clients" eval 'strimzi_up 1.2 && counting_begin && kept >"$scratch/kept"' || bail "there is no cluster"
+"$kube/kube" certificate "$MILLRACE_STACK" daemon /CN=daemon
+check "the daemon starts beside it" eval 'give daemon && KUBECONFIG=$directory/daemon.conf daemon_config && daemon_up'
+check "the cluster passes the inspection" eval 'request kafka/my-cluster =inspect && gets_event my-cluster TakeOverPossible "nothing blocks its adoption"'
+check "one node moves" takes_one || bail "$(adoption .)"
+check "undo hands that node back" undoes || bail "$(adoption .)"
+
+check "one node moves again" takes_one || bail "$(adoption .)"
+check "an adopted pod comes back while the daemon is down" eval 'daemon_down && pod_returns && daemon_up'
+check "millrace gives way when Strimzi wakes up" eval 'reports "1 of 3" && set_pause - && gets_event my-cluster TwoOperators "gives up" &&
+        wait_for 120 "the end of our node" prints_nothing kubectl get sts -o name && strimzi_is_ready && counting_goes_on'
+check "all nodes move after a new pause, despite a crash" eval 'set_pause =true && request kafka/my-cluster =start &&
+        wait_for 200 "a stop" eval "listed | wc -w | grep -x 2" && crash_without_state && reaches Adopted 400' || bail "$(adoption .)"
+check "millrace manages the users in place of the Entity Operator" eval 'lacks entity-operator -- kubectl get pods -o name &&
+        wait_for 60 "the users" eval "finalizers | contains millrace.io/user" && is_unchanged'
+check "undo hands all nodes back" undoes || bail "$(adoption .)"
+
+check "the cluster is adopted once more" eval 'request kafka/my-cluster =start && reaches Adopted 400' || bail "$(adoption .)"
+pods=$(kubectl get pods -l strimzi.io/name=my-cluster-kafka -o 'jsonpath={.items[*].metadata.uid}')
+check "finish waits while Strimzi sees the cluster" eval 'request kafka/my-cluster =finish && reports "must ignore the cluster"'
+check "the adoption finishes without Strimzi" eval 'strimzi_scale 0 && ends 200 && settled 200 && binds millrace-machine-reader &&
+        prints_nothing kubectl get strimzipodsets,deployments -l strimzi.io/cluster=my-cluster -o name'
+check "the finish restarts no node" prints "$pods" kubectl get pods -l strimzi.io/name=my-cluster-kafka -o 'jsonpath={.items[*].metadata.uid}'
+check "no send has failed, and no message is lost" counting_end
+check "ids, offsets, credentials, claims, addresses and node keys are unchanged" is_unchanged
+check "the log has no error" prints_nothing errors
+check "the daemon stops" daemon_down

@@ -32,6 +32,7 @@ static const Key keys[] = {
         {"java", KEY_PATH, offsetof(Launch, java)},
         {"other-java", KEY_PATHS, offsetof(Launch, other_java)},
         {"libs", KEY_PATH, offsetof(Launch, libs)},
+        {"class-path", KEY_TEXT, offsetof(Launch, class_path)},
         {"extras", KEY_PATH, offsetof(Launch, extras)},
         {"archive", KEY_PATH, offsetof(Launch, archive)},
         {"directory", KEY_PATHS, offsetof(Launch, directories)},
@@ -167,10 +168,10 @@ static int line_parse(const Place *place, char *line, Launch *launch, Failure *f
 }
 
 static int launch_check(const char *path, const Launch *launch, Failure *failure) {
-        const char *missing = !launch->java         ? "java"
-                              : !launch->libs       ? "libs"
-                              : !launch->main_class ? "class"
-                                                    : NULL;
+        const char *missing = !launch->java                          ? "java"
+                              : !launch->libs && !launch->class_path ? "libs"
+                              : !launch->main_class                  ? "class"
+                                                                     : NULL;
 
         if (missing)
                 return failure_set(failure, LAUNCH_BAD_FILE, "%s: '%s' is missing" ADVICE, path,

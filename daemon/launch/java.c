@@ -39,6 +39,9 @@ bool launch_is_in_image(const Launch *launch) {
 
 /* The HTTP bridge is compiled for Java 21 from its release 1.0 on. */
 static int java_needed(const Launch *launch) {
+        /* An adopted node has run with its java before. */
+        if (launch->class_path)
+                return 0;
         _cleanup_(owned_done) Words jars = paths_matching(launch->libs, "*kafka-bridge-[1-9]*.jar");
 
         return jars.n > 0 ? 21 : 17;
@@ -48,6 +51,8 @@ static int java_needed(const Launch *launch) {
 static char *java_remedy(const Launch *launch) {
         int needed = java_needed(launch);
 
+        if (launch->class_path)
+                return text_format("the node was adopted with it, so install it again");
         if (launch_is_in_image(launch))
                 return text_format("name an image with Java %d, in the spec or in the settings of "
                                    "the platform",
@@ -124,7 +129,9 @@ void java_find(Launch *launch) {
 int java_check(const Launch *launch, Failure *failure) {
         char *fault = java_fault(launch);
 
-        return fault ? java_fail(launch, fault, failure) : libs_check(launch, failure);
+        if (fault)
+                return java_fail(launch, fault, failure);
+        return launch->class_path ? 0 : libs_check(launch, failure);
 }
 
 static void owned_add(Words *words, Words *owned, char *take_word) {
@@ -177,7 +184,10 @@ static char *class_path(const Launch *launch) {
 
 static void class_add(const Launch *launch, const char *class, Words *words, Words *owned) {
         words_add(words, "-cp");
-        owned_add(words, owned, class_path(launch));
+        if (launch->class_path)
+                words_add(words, launch->class_path);
+        else
+                owned_add(words, owned, class_path(launch));
         words_add(words, class);
 }
 

@@ -64,7 +64,8 @@ typedef struct Launch {
         Words other_java;     /* fallback paths, which vary by image */
         const char *runtimes; /* the directory in which an error looks for a better java, or NULL */
         const char *libs;
-        const char *extras; /* directory with more jars, or NULL */
+        const char *class_path; /* of an adopted node, instead of `libs` */
+        const char *extras;     /* directory with more jars, or NULL */
         const char *archive;
         const char *prepared;
         const char *prepare_class;

@@ -9,6 +9,9 @@
 /* Each operation has a table of its own, so a member that belongs to another operation is refused,
  * not ignored. */
 
+#define ID_PATTERN "^[A-Za-z0-9_=+/.-]{1,100}$"
+#define VOLUMES_MAX 100
+
 #define INSTANCE_FIELD                                                                             \
         MR_STRING("instance", HostStep, instance, .flags = MR_REQUIRED,                            \
                   .doc = "Name of the instance.")
@@ -25,7 +28,7 @@
 static const MrField identity_fields[] = {
         MR_STRING("cluster", HostIdentity, cluster, .pattern = HOST_OWNER_PATTERN,
                   .flags = MR_REQUIRED, .doc = "[KIND/]NAMESPACE/NAME of the cluster."),
-        MR_STRING("cluster_id", HostIdentity, cluster_id, .pattern = "^[A-Za-z0-9_=+/.-]{1,100}$",
+        MR_STRING("cluster_id", HostIdentity, cluster_id, .pattern = ID_PATTERN,
                   .flags = MR_REQUIRED, .doc = "Identity of the cluster."),
         MR_STRING("role", HostIdentity, role, .pattern = "^[a-z][a-z0-9-]{0,60}$",
                   .flags = MR_REQUIRED, .doc = "What the node does."),
@@ -52,6 +55,8 @@ static const MrField claim_create_fields[] = {
                   .doc = "File beneath data/ that exists once the claim holds data."),
         MR_BOOL("anew", HostStep, begins_anew, .fallback = "false",
                 .doc = "Data that was there once may be missing from now on."),
+        MR_STRING("instance", HostStep, instance, .doc = "Its node, if that has an origin."),
+        MR_STRING("directory", HostStep, directory, .doc = "The adopted directory with its data."),
         MR_OBJECT("identity", HostStep, identity, HostIdentity, identity_fields,
                   .flags = MR_REQUIRED, .doc = "Who owns the data."),
         {},
@@ -124,6 +129,35 @@ static const MrField artifacts_fields[] = {
         {},
 };
 
+static const MrField adopted_volume_fields[] = {
+        MR_STRING("claim", HostMarker, claim, .flags = MR_REQUIRED, .doc = "Name of the claim."),
+        MR_STRING("directory", HostMarker, directory, .flags = MR_REQUIRED,
+                  .doc = "Where the data is."),
+        MR_STRING("marker", HostMarker, path, .flags = MR_REQUIRED, .doc = "A file in it."),
+        MR_STRINGS("lines", HostMarker, lines, .doc = "Lines that the file must have."),
+        {},
+};
+
+static const MrField prepare_fields[] = {
+        INSTANCE_FIELD,
+        CLASS_FIELD,
+        MR_STRING("service", HostStep, service,
+                  .pattern = "^[A-Za-z0-9_][A-Za-z0-9_.:@-]{0,200}[.]service$",
+                  .flags = MR_REQUIRED, .doc = "The unit that runs the node."),
+        MR_STRING("owner", HostStep, owner, .pattern = HOST_OWNER_PATTERN, .flags = MR_REQUIRED,
+                  .doc = "KIND/NAMESPACE/NAME of the cluster."),
+        MR_STRING("cluster_id", HostStep, cluster_id, .pattern = ID_PATTERN, .flags = MR_REQUIRED,
+                  .doc = "Identity of the cluster."),
+        MR_STRING("version", HostStep, version, .pattern = ID_PATTERN, .flags = MR_REQUIRED,
+                  .doc = "Version of its jars."),
+        MR_LIST("volumes", HostStep, volumes, HostMarker, adopted_volume_fields,
+                .flags = MR_REQUIRED, .doc = "All its data directories."),
+        MR_STRINGS("files", HostStep, files, .doc = "Other paths that it reads."),
+        {},
+};
+
+static const MrField origin_fields[] = {INSTANCE_FIELD, {}};
+
 static const struct {
         const char *name;
         const MrField *fields;
@@ -142,6 +176,12 @@ static const struct {
         [HOST_CLAIM_RESTORE] = {"claim.restore", aside_fields},
         [HOST_CLAIM_PURGE] = {"claim.purge", aside_fields},
         [HOST_RESERVE_FREE] = {"reserve.free", reserve_fields},
+        [HOST_ORIGIN_PREPARE] = {"origin.prepare", prepare_fields},
+        [HOST_ORIGIN_TAKE] = {"origin.take", origin_fields},
+        [HOST_ORIGIN_WITHDRAW] = {"origin.withdraw", origin_fields},
+        [HOST_ORIGIN_RETURN] = {"origin.return", origin_fields},
+        [HOST_ORIGIN_RELEASE] = {"origin.release", origin_fields},
+        [HOST_ORIGIN_FINISH] = {"origin.finish", origin_fields},
 };
 
 typedef struct Document {
@@ -190,6 +230,20 @@ int host_table_decode(const MrField *fields, const MrTree *tree, MrArena *arena,
                                        "there is no such member here; remove it, or update "
                                        "millrace on this host");
         }
+        return 0;
+}
+
+static int volumes_check(const MrList *list, MrError *err) {
+        const HostMarker *volumes = list->items;
+
+        if (list->n == 0 || list->n > VOLUMES_MAX)
+                return mr_fail(err, MR_INVALID, "volumes", "a node needs 1 to %d", VOLUMES_MAX);
+        for (size_t i = 0; i < list->n; i++)
+                if (!host_name_is_valid(volumes[i].claim) ||
+                    !host_directory_is_plain(volumes[i].directory))
+                        return mr_fail(err, MR_INVALID, "volumes",
+                                       "each needs a claim name, and an absolute path of letters, "
+                                       "digits and ._@+-; name a link to the directory instead");
         return 0;
 }
 
@@ -276,6 +330,8 @@ static int step_decode(MrTree *step_tree, const HostConfig *config, MrArena *are
                 return r;
         step->op = op;
         r = names_check(step, err);
+        if (r >= 0 && op == HOST_ORIGIN_PREPARE)
+                r = volumes_check(&step->volumes, err);
         if (r >= 0 && op == HOST_ARTIFACTS_ENSURE)
                 r = host_artifacts_parse(step->content, arena, &(MrList){}, err);
         return r < 0 ? r : step_resolve(step, config, err);

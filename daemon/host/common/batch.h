@@ -34,6 +34,12 @@ typedef enum HostOp {
         HOST_CLAIM_RESTORE,
         HOST_CLAIM_PURGE,
         HOST_RESERVE_FREE,
+        HOST_ORIGIN_PREPARE,
+        HOST_ORIGIN_TAKE,
+        HOST_ORIGIN_WITHDRAW,
+        HOST_ORIGIN_RETURN,
+        HOST_ORIGIN_RELEASE,
+        HOST_ORIGIN_FINISH,
         _HOST_OP_MAX,
 } HostOp;
 
@@ -49,13 +55,16 @@ typedef struct HostIdentity {
         int64_t node_id;
 } HostIdentity;
 
+typedef struct HostOrigin HostOrigin; /* see origin.h */
+
 typedef struct HostVolume {
         const char *name;
         const char *claim;
         const char *storage_class;
-        const char *base; /* computed: directory of the storage class */
-        const char *data; /* computed: BASE/CLAIM/data */
-        bool is_mounted;  /* computed: BASE/CLAIM is a disk of its own */
+        const char *directory; /* of an adopted claim; else NULL */
+        const char *base;      /* computed: directory of the storage class */
+        const char *data;      /* computed: BASE/CLAIM/data, or `directory` */
+        bool is_mounted;       /* computed: BASE/CLAIM is a disk of its own */
 } HostVolume;
 
 /* A file, and lines in it, that a volume with data must have. */
@@ -63,8 +72,9 @@ typedef struct HostMarker {
         const char *volume;
         const char *path; /* beneath the volume */
         MrStrings lines;
-        const char *claim; /* computed */
-        const char *full;  /* computed: BASE/CLAIM/data/PATH */
+        const char *claim;     /* computed */
+        const char *full;      /* computed: BASE/CLAIM/data/PATH */
+        const char *directory; /* only in origin.prepare, which also gives the claim */
 } HostMarker;
 
 typedef struct HostProperties {
@@ -94,7 +104,9 @@ typedef struct HostProperties {
         const char *artifacts;                /* id of the set that the node uses; may be NULL */
         const MrTree *settings;               /* a map, kept for the observer; may be NULL */
         const MrTree *tree;                   /* the original tree, borrowed from the document */
-        const HostDistribution *distribution; /* computed */
+        int keeps_jars;                       /* those of its origin */
+        const HostDistribution *distribution; /* computed; may be NULL with `keeps_jars` */
+        const HostOrigin *origin;             /* may be NULL */
 } HostProperties;
 
 typedef struct HostStep {
@@ -119,6 +131,11 @@ typedef struct HostStep {
         int purges;         /* a removal sets nothing aside */
         const char *group;  /* the id that the claims of a deleted cluster share; may be NULL */
         const char *aside;  /* the name of data that is set aside */
+        const char *directory; /* of an adopted claim */
+        const char *service, *owner;
+        MrList volumes; /* HostMarker */
+        MrStrings files;
+        HostOrigin *origin; /* of the instance, read when the step begins; may be NULL */
         HostIdentity *identity;
         HostProperties *properties;
         const HostClass *class;               /* computed, borrowed from the configuration */
@@ -147,6 +164,9 @@ DEFINE_CLEANUP(HostBatch *, host_batch_free);
  * earlier. Strings live in the arena, trees are borrowed from `tree`. */
 int host_properties_decode(const MrTree *tree, const HostConfig *config, MrArena *arena,
                            HostProperties **ret, MrError *err) _must_check_;
+/* Completes the properties with the origin of their instance, which may be NULL. */
+int host_properties_inherit(HostProperties *properties, const HostOrigin *origin,
+                            MrError *err) _must_check_;
 /* Decodes an identity.json. */
 int host_identity_decode(const MrTree *tree, MrArena *arena, HostIdentity **ret,
                          MrError *err) _must_check_;
@@ -160,4 +180,5 @@ int host_table_decode(const MrField *fields, const MrTree *tree, MrArena *arena,
 bool host_name_is_valid(const char *name);      /* of an instance or a claim */
 bool host_file_name_is_valid(const char *name); /* of a file clients may write */
 bool host_path_is_plain(const char *path);      /* components without "." and ".." */
+bool host_directory_is_plain(const char *path); /* the same, but absolute */
 bool host_text_is_line(const char *text);       /* no control character, so it stays one line */

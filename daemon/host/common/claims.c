@@ -195,10 +195,10 @@ static int data_ensure(const HostDir *claim, const HostClass *class, MrError *er
 static int markers_forget(const char *root, const HostConfig *config, const HostStep *step,
                           MrError *err) {
         const HostStorageClass *classes = config->storage_classes.items;
-        int r = 0;
+        int r = step->directory ? host_markers_forget(root, step->directory, err) : 0;
 
         for (size_t i = 0; r >= 0 && i < config->storage_classes.n; i++) {
-                _cleanup_free_ char *path = mr_strf("%s/%s", classes[i].path, step->claim);
+                _cleanup_free_ char *path = mr_strf("%s/%s/data", classes[i].path, step->claim);
                 r = host_markers_forget(root, path, err);
         }
         return r;
@@ -292,6 +292,8 @@ int host_claim_create(const char *root, const HostConfig *config, const HostStep
                 r = host_dir_make(&base, step->claim, getegid(), 0755, &claim, err);
         if (r >= 0)
                 r = mount_check(step, &base, &claim, err);
+        if (r >= 0)
+                r = host_claim_adopt(&claim, step->directory, err);
         if (r < 0)
                 return r;
         label_inherit(&base, &claim);
@@ -307,7 +309,7 @@ int host_claim_create(const char *root, const HostConfig *config, const HostStep
         if (r < 0)
                 return r;
         changed |= r;
-        r = data_ensure(&claim, step->class, err);
+        r = step->directory ? 0 : data_ensure(&claim, step->class, err);
         return r < 0 ? r : changed | r;
 }
 
@@ -383,10 +385,13 @@ static int empty_disk(HostDir *claim, const char *hidden, HostDir *ret, MrError 
 /* A deleted cluster comes back only with all its claims, also those that have only metadata. */
 static bool is_set_aside(const HostConfig *config, const HostStep *step, const HostDir *claim) {
         _cleanup_fd_ int data = host_open_beneath(claim->fd, "data", O_RDONLY | O_DIRECTORY);
+        _cleanup_free_ char *adopted = host_claim_adopted(claim);
         char found[CONTENT_PATH_MAX];
 
-        if (config->set_aside_hours == 0 || step->purges == 1 || data == -ENOENT)
+        if (config->set_aside_hours == 0 || step->purges == 1)
                 return false;
+        if (data == -ENOENT)
+                return adopted != NULL;
         return step->group ? !directory_is_empty(data) : !volume_is_empty(claim->fd, "data", found);
 }
 
@@ -457,6 +462,8 @@ int host_claim_check(const char *root, const HostVolume *volume, const HostClass
         r = claim.fd < 0 ? 0 : identity_read(&claim, arena, &identity, err);
         if (r < 0)
                 return r;
+        if (r > 0 && volume->directory)
+                return host_claim_check_place(&claim, volume->directory, err);
         if (r == 0 || fstatat(claim.fd, "data", &st, AT_SYMLINK_NOFOLLOW) < 0 ||
             !S_ISDIR(st.st_mode))
                 return mr_fail(err, MR_INVALID, NULL,

@@ -40,6 +40,18 @@ bool host_claim_held_data(const char *root, const HostVolume *volume);
 /* Records that the claim has held data. `asked` is the current content of claim.json. */
 int host_claim_mark(const HostDir *claim, const MrTree *asked, MrError *err) _must_check_;
 
+/* claims-adopted.c. The directory of an adopted claim, or NULL. The caller frees it. */
+char *host_claim_adopted(const HostDir *claim);
+/* Opens the data of either kind of claim, only to look at it. Negative on failure. */
+int host_claim_open_data(const char *root, const HostDir *claim);
+/* Fails unless the claim's data is in `directory`, or for NULL in the claim. */
+int host_claim_check_place(const HostDir *claim, const char *directory, MrError *err) _must_check_;
+/* The same, but a new claim gets that directory. */
+int host_claim_adopt(const HostDir *claim, const char *directory, MrError *err) _must_check_;
+/* Removes the claim if it is an adopted one. */
+int host_claim_release(const char *root, const HostConfig *config, const char *name,
+                       MrError *err) _must_check_;
+
 /* Caches the disk usage of claims, so that not every observation walks all files. */
 typedef struct HostUsage HostUsage;
 HostUsage *host_usage_new(void);

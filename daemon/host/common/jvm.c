@@ -10,6 +10,7 @@
 #include "sdk/str.h"
 
 #define TEXT_MAX ((size_t) 256 * 1024)
+#define NS INT64_C(1000000000)
 #define JVMS_MAX 256U
 #define DELETED " (deleted)"
 
@@ -113,13 +114,15 @@ static const char *read_unit(int process, MrArena *arena) {
 static int64_t read_start(int process, MrArena *arena) {
         enum { START_FIELD = 21 };
         MrStrings fields = read_pieces(process, "stat", ' ', arena);
-        struct timespec uptime;
+        struct timespec uptime, now;
         int64_t ticks;
 
         if (fields.n <= START_FIELD || mr_parse_int(fields.items[START_FIELD], &ticks) < 0 ||
-            clock_gettime(CLOCK_BOOTTIME, &uptime) < 0)
+            clock_gettime(CLOCK_BOOTTIME, &uptime) < 0 || clock_gettime(CLOCK_REALTIME, &now) < 0)
                 return time(NULL);
-        return time(NULL) - uptime.tv_sec + ticks / sysconf(_SC_CLK_TCK);
+        /* Whole seconds would differ from one reading to the next. */
+        int64_t boot_ns = (now.tv_sec - uptime.tv_sec) * NS + now.tv_nsec - uptime.tv_nsec;
+        return (boot_ns + ticks * (NS / sysconf(_SC_CLK_TCK))) / NS;
 }
 
 const char *host_jvm_path(const HostJvm *jvm, MrArena *arena, const char *path) {

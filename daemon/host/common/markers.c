@@ -72,12 +72,12 @@ const char *host_markers_find(const MrTree *markers, const char *claim_path) {
         return NULL;
 }
 
-static int forget_of(const HostDir *node, const char *claim_path, MrError *err) {
+static int forget_of(const HostDir *node, const char *data, MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *found = mr_tree_new_map(), *kept = mr_tree_new_map();
 
         int r = host_markers_read(node, found, err);
         for (size_t i = 0; i < mr_tree_size(found); i++)
-                if (!within(mr_tree_key(found, i), claim_path))
+                if (!mr_below(mr_tree_key(found, i), data))
                         mr_tree_set(kept, mr_tree_key(found, i), mr_tree_new_null());
         if (r < 0 || mr_tree_size(kept) == mr_tree_size(found))
                 return r < 0 ? r : 0;
@@ -85,7 +85,7 @@ static int forget_of(const HostDir *node, const char *claim_path, MrError *err) 
         return r < 0 ? r : host_dir_sync(node, err);
 }
 
-int host_markers_forget(const char *root, const char *claim_path, MrError *err) {
+int host_markers_forget(const char *root, const char *data, MrError *err) {
         _cleanup_dir_ HostDir nodes = HOST_DIR_INIT;
         _cleanup_names_ HostNames names = {};
 
@@ -94,7 +94,7 @@ int host_markers_forget(const char *root, const char *claim_path, MrError *err) 
                 _cleanup_dir_ HostDir node = HOST_DIR_INIT;
                 r = host_dir_open_beneath(&nodes, names.items[i], &node, err);
                 if (r >= 0 && node.fd >= 0)
-                        r = forget_of(&node, claim_path, err);
+                        r = forget_of(&node, data, err);
         }
         return r < 0 ? r : 0;
 }

@@ -18,5 +18,5 @@ int host_markers_write(const HostDir *node, const MrTree *markers, MrError *err)
 void host_markers_read_all(const char *root, MrTree *markers);
 /* The marker of the claim at this path, relative to its data; NULL: none was seen. Borrowed. */
 const char *host_markers_find(const MrTree *markers, const char *claim_path);
-/* Removes the claim's markers from the lists of all nodes. */
-int host_markers_forget(const char *root, const char *claim_path, MrError *err) _must_check_;
+/* Removes the markers beneath a data directory from the lists of all nodes. */
+int host_markers_forget(const char *root, const char *data, MrError *err) _must_check_;

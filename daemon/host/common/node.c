@@ -9,6 +9,7 @@
 
 #include "claims.h"
 #include "markers.h"
+#include "origin.h"
 #include "sdk/str.h"
 
 #define NODE_MODE 0750
@@ -97,6 +98,10 @@ static int volumes_check(const char *root, const HostConfig *config, const HostS
         }
         for (size_t i = 0; i < step->properties->volumes.n; i++) {
                 int r = host_claim_check(root, &volumes[i], step->class, err);
+                if (r >= 0 && volumes[i].directory &&
+                    !(step->origin && mr_pairs_get(&step->origin->directories, volumes[i].claim)))
+                        r = mr_fail(err, MR_INVALID, NULL, "claim %s was adopted with another node",
+                                    volumes[i].claim);
                 if (r < 0)
                         return mr_error_within(err, r, "properties.volumes[%zu]", i);
         }

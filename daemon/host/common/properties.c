@@ -55,6 +55,7 @@ static const MrField volume_fields[] = {
                   .doc = "Claim that holds the volume."),
         MR_STRING("storage_class", HostVolume, storage_class, .flags = MR_REQUIRED,
                   .doc = "Storage class of the claim, from hostd.yaml."),
+        MR_STRING("directory", HostVolume, directory, .doc = "The directory of an adopted claim."),
         {},
 };
 
@@ -71,6 +72,8 @@ static const MrField properties_fields[] = {
                   .doc = "Software of the distribution."),
         MR_STRING("version", HostProperties, version, .flags = MR_REQUIRED,
                   .doc = "Version of the distribution."),
+        MR_BOOL("keeps_jars", HostProperties, keeps_jars, .fallback = "false",
+                .doc = "An adopted node runs with the java and jars of its old unit."),
         MR_STRING("main_class", HostProperties, main_class, .pattern = CLASS_PATTERN,
                   .flags = MR_REQUIRED, .doc = "Class java runs."),
         MR_STRINGS("arguments", HostProperties, arguments, .doc = "Arguments of the main class."),
@@ -169,6 +172,10 @@ bool host_path_is_plain(const char *path) {
         return strlen(path) < 1000 && components_are_plain(bare);
 }
 
+bool host_directory_is_plain(const char *path) {
+        return path[0] == '/' && host_path_is_plain(path + 1);
+}
+
 static bool is_beneath(const char *path, const char *directory, bool or_equal) {
         if (!mr_starts_with(path, directory))
                 return false;
@@ -229,7 +236,8 @@ static const char *const options_denied[] = {
 };
 
 static int option_check(const char *option, const HostDistribution *distribution, MrError *err) {
-        _cleanup_free_ char *directory = host_distribution_directory(distribution);
+        _cleanup_free_ char *directory = distribution ? host_distribution_directory(distribution)
+                                                      : mr_strdup(HOST_DIST_DIRECTORY);
 
         for (size_t i = 0; i < MR_ELEMENTS(options_denied); i++)
                 if (mr_starts_with(option, options_denied[i]))
@@ -238,7 +246,7 @@ static int option_check(const char *option, const HostDistribution *distribution
                                        options_denied[i]);
         if (mr_starts_with(option, "-javaagent:")) {
                 if (!agent_is_allowed(option + strlen("-javaagent:"), directory,
-                                      distribution->extras))
+                                      distribution ? distribution->extras : NULL))
                         return mr_fail(err, MR_INVALID, NULL,
                                        "a Java agent must be under %s or the extras of the "
                                        "distribution; place it there",
@@ -272,8 +280,11 @@ static int volume_resolve(HostVolume *volume, const HostConfig *config, MrArena 
         if (!class)
                 return mr_fail(err, MR_INVALID, "storage_class",
                                "this host has no such storage class; add it to " HOST_CONFIG_PATH);
+        if (volume->directory && !host_directory_is_plain(volume->directory))
+                return mr_fail(err, MR_INVALID, "directory", "this is not a plain absolute path");
         volume->base = class->path;
-        volume->data = mr_arena_strf(arena, "%s/%s/data", class->path, volume->claim);
+        volume->data =
+                volume->directory ?: mr_arena_strf(arena, "%s/%s/data", class->path, volume->claim);
         volume->is_mounted = class->devices.n > 0;
         return 0;
 }
@@ -332,7 +343,7 @@ static int markers_resolve(HostProperties *p, MrArena *arena, MrError *err) {
 
 static int distribution_resolve(HostProperties *p, const HostConfig *config, MrError *err) {
         p->distribution = host_config_distribution(config, p->software, p->version);
-        if (!p->distribution)
+        if (!p->distribution && p->keeps_jars != 1)
                 return mr_fail(err, MR_INVALID, "version",
                                "this host has no such distribution; run 'millctl install %s %s' "
                                "there, or add it to distributions in " HOST_CONFIG_PATH,
@@ -404,5 +415,12 @@ int host_properties_decode(const MrTree *tree, const HostConfig *config, MrArena
                 return r;
         p->tree = tree;
         *ret = p;
+        return 0;
+}
+
+int host_properties_inherit(HostProperties *p, const HostOrigin *origin, MrError *err) {
+        p->origin = origin;
+        if (p->keeps_jars == 1 && !origin)
+                return mr_fail(err, MR_INVALID, "keeps_jars", "this host has not adopted the node");
         return 0;
 }

@@ -2,6 +2,7 @@
 
 #include <inttypes.h>
 
+#include "origin.h"
 #include "sdk/str.h"
 
 #define FIRST "millrace-first.target"
@@ -48,7 +49,22 @@ static void render_paths(const HostProperties *p, const HostConfig *config, MrBu
         for (size_t i = 0; i < config->storage_classes.n; i++)
                 line_with_path(out, "TemporaryFileSystem", classes[i].path, ":ro");
         for (size_t i = 0; i < p->volumes.n; i++)
-                line_with_path(out, "BindPaths", volumes[i].data, "");
+                line_with_path(out, volumes[i].directory ? "ReadWritePaths" : "BindPaths",
+                               volumes[i].data, "");
+}
+
+/* Nothing is bound into the unit, so it reaches only what its user could reach before. That user
+ * may have other processes, whose IPC objects must stay. */
+static void render_origin(const HostOrigin *origin, const HostClass *class, MrBuf *out) {
+        mr_buf_printf(out, "User=%s\nGroup=%" PRId64 "\nSupplementaryGroups=%s", origin->user,
+                      origin->gid, class->group);
+        for (size_t i = 0; i < origin->groups.n; i++)
+                mr_buf_printf(out, " %" PRId64, origin->groups.items[i]);
+        mr_buf_puts(out, "\nRemoveIPC=no\n");
+        if (origin->cwd)
+                mr_buf_printf(out, "WorkingDirectory=-%s\n", origin->cwd);
+        if (origin->reads_home)
+                mr_buf_puts(out, "ProtectHome=read-only\n");
 }
 
 /* The weight is in hundredths of a core, so the default weight 100 equals one core. */
@@ -123,6 +139,8 @@ void host_render_dropin(const char *class_name, const char *instance, const Host
                 }
         render_order(p, out);
         mr_buf_puts(out, "\n[Service]\n");
+        if (p->origin)
+                render_origin(p->origin, host_config_class(config, class_name), out);
         render_paths(p, config, out);
         render_limits(p, out);
         render_networks(p, out);
@@ -138,16 +156,24 @@ static void launch_lines(MrBuf *out, const char *key, const MrStrings *values) {
                 launch_line(out, key, values->items[i]);
 }
 
-void host_render_launch(const HostProperties *p, const HostConfig *config, MrBuf *out) {
+static void render_distribution(const HostProperties *p, const HostConfig *config, MrBuf *out) {
         _cleanup_free_ char *directory = host_distribution_directory(p->distribution);
         _cleanup_free_ char *libs = mr_strf("%s/libs", directory);
         _cleanup_free_ char *classes = host_distribution_classes(p->distribution);
 
-        launch_line(out, "fingerprint", p->fingerprint);
         launch_line(out, "java", config->java);
         launch_line(out, "libs", libs);
         launch_line(out, "extras", p->distribution->extras);
         launch_line(out, "archive", classes);
+}
+
+void host_render_launch(const HostProperties *p, const HostConfig *config, MrBuf *out) {
+        launch_line(out, "fingerprint", p->fingerprint);
+        if (p->keeps_jars == 1 && p->origin) {
+                launch_line(out, "java", p->origin->java);
+                launch_line(out, "class-path", p->origin->class_path);
+        } else if (p->distribution)
+                render_distribution(p, config, out);
         launch_lines(out, "directory", &p->directories);
         for (size_t i = 0; i < p->contents.n; i++)
                 mr_buf_printf(out, "content %s %s\n", p->contents.items[i].key,

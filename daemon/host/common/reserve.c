@@ -92,7 +92,7 @@ static void tend_class(const HostDir *base, const HostConfig *config, const Host
         for (size_t i = 0; i < mr_tree_size(claims); i++) {
                 _cleanup_dir_ HostDir dir = HOST_DIR_INIT;
                 MrTree *claim = mr_tree_at(claims, i);
-                if (!is_in(class, claims, i) ||
+                if (!is_in(class, claims, i) || mr_tree_get(claim, "directory") ||
                     host_dir_open_beneath(base, mr_tree_key(claims, i), &dir, NULL) < 0)
                         continue;
                 if (host_claim_is_mounted(base, &dir))

@@ -44,3 +44,7 @@ int job_run_claim_restore(HostJob *job, const HostStep *step, MrError *err);
 int job_run_claim_purge(HostJob *job, const HostStep *step, MrError *err);
 /* job-remove.c: returns as those do. */
 int job_run_unit_remove(HostJob *job, const HostStep *step, MrError *err);
+/* adopt/steps.c: the same. */
+int job_run_origin(HostJob *job, const HostStep *step, MrError *err);
+/* Completes any step with the origin of its instance, and refuses what that forbids. */
+int job_origin_resolve(HostJob *job, HostStep *step, MrError *err);

@@ -63,7 +63,7 @@ int job_run_unit_remove(HostJob *job, const HostStep *step, MrError *err) {
 
         if (job->phase == 0) {
                 r = host_units_stop(job->args.units, job->unit, job_part_done, job, err);
-                if (job->at >= job->n_told)
+                if (step->op == HOST_UNIT_REMOVE && job->at >= job->n_told)
                         stop_together(job);
         } else if (job->phase == 1)
                 r = host_units_disable(job->args.units, job->unit, job_part_done, job, err);

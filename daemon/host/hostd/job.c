@@ -255,7 +255,7 @@ static int step_run(HostJob *job, MrError *err) {
         case HOST_ARTIFACTS_ENSURE:
                 return run_artifacts(job, step, err);
         default:
-                return 0;
+                return job_run_origin(job, step, err);
         }
 }
 
@@ -294,10 +294,12 @@ static int job_turn(sd_event_source *source, void *userdata) {
                         job_end(job);
                 return 0;
         }
-        if (!job->unit && job->batch->steps[job->at].class_name)
-                job->unit = host_unit_name(job->batch->steps[job->at].class_name,
-                                           job->batch->steps[job->at].instance);
-        r = step_run(job, &err);
+        HostStep *step = &job->batch->steps[job->at];
+        r = job->phase == 0 ? job_origin_resolve(job, step, &err) : 0;
+        if (!job->unit && step->class_name)
+                job->unit = host_unit_name(step->class_name, step->instance);
+        if (r >= 0)
+                r = step_run(job, &err);
         if (r > 0)
                 return 0;
         if (r < 0)

@@ -17,3 +17,4 @@ host_sources += files(
 
 subdir('observe')
 subdir('inspect')
+subdir('adopt')

@@ -240,8 +240,8 @@ typedef enum Wait {
         WAIT_DOWN,
 } Wait;
 
-static int job_call(HostUnits *units, const char *member, const char *unit, Wait wait,
-                    HostUnitsDone done, void *userdata, MrError *err) {
+static int job_call_in(HostUnits *units, const char *member, const char *unit, const char *mode,
+                       Wait wait, HostUnitsDone done, void *userdata, MrError *err) {
         UnitsCall *call = call_new(units, unit, done, userdata);
         _cleanup_message_ sd_bus_message *m = NULL;
 
@@ -249,8 +249,41 @@ static int job_call(HostUnits *units, const char *member, const char *unit, Wait
         call->absent_is_done = wait == WAIT_DOWN;
         int r = message_new(units, member, &m);
         if (r >= 0)
-                r = sd_bus_message_append(m, "ss", unit, "replace");
+                r = sd_bus_message_append(m, "ss", unit, mode);
         return call_send(call, r, m, err);
+}
+
+static int job_call(HostUnits *units, const char *member, const char *unit, Wait wait,
+                    HostUnitsDone done, void *userdata, MrError *err) {
+        return job_call_in(units, member, unit, "replace", wait, done, userdata, err);
+}
+
+int host_units_stop_alone(HostUnits *units, const char *unit, bool restarts, HostUnitsDone done,
+                          void *userdata, MrError *err) {
+        return job_call_in(units, restarts ? "RestartUnit" : "StopUnit", unit,
+                           "ignore-dependencies", restarts ? WAIT_UP : WAIT_DOWN, done, userdata,
+                           err);
+}
+
+int host_units_describe(HostUnits *units, const char *unit, char **ret_user, bool *ret_is_bound,
+                        MrError *err) {
+        static const char *const bonds[] = {"BoundBy", "RequisiteOf"};
+        _cleanup_free_ char *path = NULL;
+
+        *ret_is_bound = false;
+        int r = sd_bus_path_encode(SYSTEMD_PATH "/unit", unit, &path);
+        for (size_t i = 0; r >= 0 && i < MR_ELEMENTS(bonds); i++) {
+                _cleanup_message_ sd_bus_message *m = NULL;
+                r = sd_bus_get_property(units->bus, SYSTEMD_NAME, path, SYSTEMD_UNIT, bonds[i],
+                                        NULL, &m, "as");
+                if (r >= 0)
+                        r = sd_bus_message_enter_container(m, 'a', "s");
+                *ret_is_bound |= r >= 0 && sd_bus_message_at_end(m, 0) == 0;
+        }
+        if (r >= 0)
+                r = sd_bus_get_property_string(units->bus, SYSTEMD_NAME, path, SYSTEMD_SERVICE,
+                                               "User", NULL, ret_user);
+        return r < 0 ? mr_fail_errno(err, -r, NULL, "cannot ask systemd about %s", unit) : 0;
 }
 
 int host_units_start(HostUnits *units, const char *unit, HostUnitsDone done, void *userdata,

@@ -3,6 +3,7 @@
 /* Asynchronous calls to systemd. Each function starts one operation. The event loop later calls
  * `done` once, with a result of 0 or more, or with a negative errno and an error. */
 
+#include <stdbool.h>
 #include <systemd/sd-bus.h>
 
 #include "sdk/error.h"
@@ -38,6 +39,13 @@ int host_units_stop(HostUnits *units, const char *unit, HostUnitsDone done, void
 /* Done when systemd has queued the stop. The unit may still be running. */
 int host_units_begin_stop(HostUnits *units, const char *unit, HostUnitsDone done, void *userdata,
                           MrError *err) _must_check_;
+/* Stops or restarts the unit, but not those that require it. Done when the job is over. */
+int host_units_stop_alone(HostUnits *units, const char *unit, bool restarts, HostUnitsDone done,
+                          void *userdata, MrError *err) _must_check_;
+/* Reads a service's User=, which the caller frees, and whether another unit needs it to stay
+ * active. Unlike the other calls, it waits for the answer. */
+int host_units_describe(HostUnits *units, const char *unit, char **ret_user, bool *ret_is_bound,
+                        MrError *err) _must_check_;
 /* Sends SIGKILL to the main process. */
 int host_units_kill(HostUnits *units, const char *unit, HostUnitsDone done, void *userdata,
                     MrError *err) _must_check_;

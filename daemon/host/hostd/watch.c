@@ -7,6 +7,7 @@
 #include "base/log.h"
 #include "host/common/distribution.h"
 #include "host/common/files.h"
+#include "host/common/origin.h"
 #include "host/common/render.h"
 #include "sdk/str.h"
 #include "units.h"
@@ -178,6 +179,22 @@ static void distributions_watch(HostWatch *watch, const HostConfig *config) {
         }
 }
 
+static void origins_watch(HostWatch *watch) {
+        _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
+        MrList list;
+
+        (void) !host_origins_read(watch->root, arena, &list, NULL);
+        for (size_t i = 0; i < list.n; i++) {
+                const HostOrigin *origin = (const HostOrigin *) list.items + i;
+                if (origin->is_finished)
+                        continue;
+                unit_watch(watch, origin->service, origin->instance);
+                directory_watch(watch,
+                                mr_arena_strf(arena, HOST_UNITS_DIRECTORY "/%s.d", origin->service),
+                                origin->instance, WATCH_MASK);
+        }
+}
+
 static void unseen_drop(HostWatch *watch) {
         size_t kept = 0;
 
@@ -210,6 +227,7 @@ void host_watch_refresh(HostWatch *watch, const HostConfig *config) {
                 if (host_name_is_valid(names.items[i]))
                         instance_watch(watch, config, names.items[i]);
         distributions_watch(watch, config);
+        origins_watch(watch);
         unseen_drop(watch);
 }
 

@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "adoption.h"
 #include "aside.h"
 #include "rhel-baremetal/names.h"
 #include "space.h"
@@ -103,6 +104,18 @@ static void add_unit(Batch *batch, MrVerb verb, const MrManifest *manifest) {
                             mr_tree_copy(mr_tree_get(manifest->body, "properties")));
 }
 
+static void add_origin(Batch *batch, const MrManifest *manifest) {
+        static const char *const moves[] = {[MR_NODE_TAKE] = "origin.take",
+                                            [MR_NODE_WITHDRAW] = "origin.withdraw",
+                                            [MR_NODE_RETURN] = "origin.return"};
+        const MrTree *move = mr_tree_get(manifest->body, MR_TRANSFER_KEY);
+        MrTree *step = move ? add_step(batch, moves[mr_tree_int(move, 0)])
+                            : mr_tree_append(batch->steps, mr_tree_copy(manifest->body));
+
+        mr_tree_set_string(step, "instance",
+                           instance_name(batch->arena, manifest->ns, manifest->node));
+}
+
 static void add_node_verb(Batch *batch, const MrAction *action) {
         MrTree *step = add_step(batch, mr_verb_name(action->verb));
 
@@ -125,6 +138,8 @@ static void add_action(Batch *batch, const MrAction *action) {
                 add_aside(batch, action->verb, manifest);
         else if (mr_streq(manifest->kind, MR_RESERVE_KIND))
                 add_reserve(batch, manifest);
+        else if (mr_streq(manifest->kind, "Origin") || mr_streq(manifest->kind, MR_FOREIGN_NODE))
+                add_origin(batch, manifest);
         else if (mr_streq(manifest->kind, "File"))
                 add_file(batch, action->verb, manifest);
         else

@@ -3,6 +3,7 @@
 /* Encodes actions as a batch for millrace-hostd (daemon/host/README.md), and decodes its reply to
  * Observe. Pure. */
 
+#include "node-fact.h"
 #include "platform.h"
 
 /* The newest and oldest supported protocol versions. During a package upgrade, one of the two
@@ -21,6 +22,6 @@ int answer_check(const MrTree *observed, MrError *err) _must_check_;
 /* Converts all of a reply but its nodes. */
 int answer_objects(const MrTree *observed, MrObservation *ret, MrError *err) _must_check_;
 /* Converts one node of a reply, and returns its "NS/NODE". NULL beyond the last. */
-const char *answer_node(MrArena *arena, const MrTree *observed, size_t i, MrNodeFact *ret);
+const char *answer_node(MrArena *arena, const MrTree *observed, size_t i, MrObservedNode *ret);
 /* Both, for a single host. `observed` is consumed. */
 int observation_of_host(MrTree *take_observed, MrObservation *ret, MrError *err) _must_check_;

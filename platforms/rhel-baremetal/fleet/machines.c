@@ -188,7 +188,8 @@ static void redirect_advice(const Merge *merge, const char *key, MrNodeFact *nod
                                               merge->machine->name);
 }
 
-static void merge_node(const Merge *merge, const char *key, MrNodeFact node) {
+static void merge_node(const Merge *merge, const char *key, MrNodeFact node,
+                       MrForeignFact foreign) {
         const Machine *machine = merge->machine;
 
         node.host = machine->name;
@@ -202,7 +203,8 @@ static void merge_node(const Merge *merge, const char *key, MrNodeFact node) {
                                           machine->offline));
         else if (node.since > 0)
                 node.since -= machine->clock_sec;
-        mr_tree_set(merge->out->nodes, key, mr_node_write(&(MrObservedNode){.fact = node}));
+        mr_tree_set(merge->out->nodes, key,
+                    mr_node_write(&(MrObservedNode){.fact = node, .foreign = foreign}));
         add_resident(merge, key, node.role);
 }
 
@@ -238,19 +240,20 @@ static void add_nodes(const Merge *merge) {
         const MrTree *answer = merge->machine->answer,
                      *listed = mr_tree_find(merge->machine->document, "status.nodes", false);
         const char *key;
-        MrNodeFact node;
+        MrObservedNode node;
 
         note_twins_of_claims(merge);
         for (size_t i = 0; (key = answer_node(merge->arena, answer, i, &node)); i++) {
                 if (mr_tree_get(merge->out->nodes, key))
                         note_twin(merge, key);
                 if (!mr_tree_get(merge->twins, key))
-                        merge_node(merge, key, node);
+                        merge_node(merge, key, node.fact, node.foreign);
         }
         for (size_t i = 0; !answer && i < mr_tree_size(listed); i++) {
                 key = mr_tree_string(mr_tree_at(listed, i));
                 if (key && strchr(key, '/') && !mr_tree_get(merge->out->nodes, key))
-                        merge_node(merge, key, (MrNodeFact){.state = MR_NODE_UNKNOWN});
+                        merge_node(merge, key, (MrNodeFact){.state = MR_NODE_UNKNOWN},
+                                   (MrForeignFact){});
         }
 }
 

@@ -76,7 +76,40 @@ static void add_unit(Seen *seen, const MrTree *instance, const char *ns, const c
                                            });
 }
 
-const char *answer_node(MrArena *arena, const MrTree *observed, size_t i, MrNodeFact *ret) {
+/* If the block is removed and the old unit starts, it fails on the ports of our running node. So
+ * that node stays taken. */
+static void add_origin(MrArena *arena, const MrTree *origin, bool has_unit, MrObservedNode *node) {
+        const char *service = mr_tree_get_string(origin, "service");
+        int64_t pid = mr_tree_get_int(origin, "pid", 0);
+
+        if (!service || mr_tree_get_bool(origin, "finished", false))
+                return;
+        node->fact.owner = mr_tree_get_string(origin, "owner");
+        node->foreign =
+                (MrForeignFact){MR_FOREIGN_TAKEN, .has_own = has_unit || node->fact.pid > 0};
+        if (mr_tree_get_bool(origin, "taken", false) &&
+            (pid == 0 || node->fact.state == MR_NODE_RUNNING))
+                return;
+        node->foreign.state = MR_FOREIGN_RUNS;
+        node->fact = (MrNodeFact){
+                .state = pid > 0 ? MR_NODE_RUNNING : MR_NODE_STOPPED,
+                .since = mr_tree_get_int(origin, "since", 0),
+                .message =
+                        pid > 0 ? ""
+                                : mr_arena_strf(
+                                          arena,
+                                          "its old unit does not run it; see: systemctl status %s",
+                                          service),
+                .pid = pid,
+                .version = mr_tree_get_string(origin, "version"),
+                .address = node->fact.address,
+                .where = service,
+                .owner = node->fact.owner,
+                .role = node->fact.role,
+        };
+}
+
+const char *answer_node(MrArena *arena, const MrTree *observed, size_t i, MrObservedNode *ret) {
         const MrTree *instances = mr_tree_get(observed, "instances"),
                      *instance = mr_tree_at(instances, i),
                      *running = mr_tree_get(instance, "running"),
@@ -86,7 +119,8 @@ const char *answer_node(MrArena *arena, const MrTree *observed, size_t i, MrNode
 
         if (!instance)
                 return NULL;
-        *ret = (MrNodeFact){
+        *ret = (MrObservedNode){};
+        ret->fact = (MrNodeFact){
                 .state = state < 0 ? MR_NODE_UNKNOWN : (MrNodeState) state,
                 .since = mr_tree_get_int(instance, "since", 0),
                 .message = mr_tree_get_string(instance, "message"),
@@ -103,6 +137,8 @@ const char *answer_node(MrArena *arena, const MrTree *observed, size_t i, MrNode
                 .order = (int) mr_tree_get_int(unit, "order", 0),
                 .applied = mr_tree_get(unit, "settings"),
         };
+        add_origin(arena, mr_tree_get(mr_tree_get(host, "origins"), mr_tree_key(instances, i)),
+                   mr_tree_type(unit) == MR_TREE_MAP, ret);
         instance_split(arena, mr_tree_key(instances, i), &ns, &node);
         return mr_arena_strf(arena, "%s/%s", ns, node);
 }
@@ -152,7 +188,9 @@ static MrClaimFact claim_fact(const Seen *seen, const char *name, const MrTree *
                 .is_seen = true,
                 .identity = mr_identity_read(mr_tree_get(record, "identity")),
                 .node = user_of(seen, name, "unit"),
-                .directory = path ? mr_arena_strf(seen->arena, "%s/data", path) : NULL,
+                .directory = mr_tree_get_string(record, "directory")
+                                     ?: path ? mr_arena_strf(seen->arena, "%s/data", path)
+                                             : NULL,
                 .held_data = mr_tree_get_truth(record, "prepared"),
                 .lost_data = mr_tree_get_truth(record, "lost"),
                 .ephemeral = mr_tree_get_truth(record, "ephemeral"),
@@ -365,7 +403,7 @@ int observation_of_host(MrTree *take_observed, MrObservation *ret, MrError *err)
         const char *key;
         int r = answer_objects(observed, ret, err);
 
-        for (size_t i = 0; r >= 0 && (key = answer_node(arena, observed, i, &node.fact)); i++)
+        for (size_t i = 0; r >= 0 && (key = answer_node(arena, observed, i, &node)); i++)
                 mr_tree_set(ret->nodes, key, mr_node_write(&node));
         return r;
 }

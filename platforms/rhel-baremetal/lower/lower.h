@@ -10,6 +10,7 @@
  * Unit          NODE                 3     —   (body.properties is what millrace-hostd applies)
  */
 
+#include "adoption.h"
 #include "facts.h"
 #include "platform.h"
 #include "rhel-baremetal/placement/homes.h"
@@ -29,8 +30,9 @@ typedef struct Lowering {
         MrManifests *out;
         MrArena *arena; /* of out */
         Homes homes;
-        MrPairs ports; /* "NODE/ENDPOINT" → port */
-        MrPairs given; /* set: "MACHINE PORT" */
+        MrPairs ports;     /* "NODE/ENDPOINT" → port */
+        MrPairs given;     /* set: "MACHINE PORT" */
+        bool is_unadopted; /* see lower_is_unadopted() */
 } Lowering;
 
 int rhel_lower(const MrPlatformOps *ops, const char *ns, const MrParts *parts, const MrFacts *facts,
@@ -98,3 +100,15 @@ const char *lower_class_text(const Lowering *lowering, const MrVolume *volume);
 bool lower_is_first_of_class(const Lowering *lowering, size_t first, uint64_t *ret_asked);
 void lower_warn_of_sizes(Lowering *lowering);
 int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err) _must_check_;
+
+/* origin.c. Whether the nodes have origins, and no adoption of them has begun to finish. */
+bool lower_is_unadopted(const Lowering *lowering);
+/* What the node's host has recorded of its origin, or NULL. */
+const MrTree *lower_origin_record(const Lowering *lowering, const char *node);
+/* NULL for a volume whose data is in its claim. */
+const char *lower_adopted_directory(const Lowering *lowering, const MrVolume *volume);
+/* How the spec contradicts an adopted claim, or NULL. */
+const char *lower_origin_problem(const Lowering *lowering, const MrVolume *volume);
+bool lower_keeps_jars(const Lowering *lowering, const MrWorkload *workload);
+/* Fills the MrAdoption, after the volumes are lowered. */
+void lower_adoption(const Lowering *lowering);

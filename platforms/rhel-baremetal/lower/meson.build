@@ -4,6 +4,7 @@ rhel_baremetal_sources += files(
   'guard.c',
   'host.c',
   'networks.c',
+  'origin.c',
   'parts.c',
   'ports.c',
   'text.c',

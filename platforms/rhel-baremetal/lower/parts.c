@@ -81,6 +81,7 @@ static void warn_about_sharing(Lowering *lowering) {
                 for (size_t k = 0; k < mr_parts_size(parts); k++) {
                         const MrPart *other = mr_parts_at(parts, k);
                         if (other->kind != MR_PART_WORKLOAD ||
+                            homes_elsewhere(parts, other->workload.node) ||
                             !mr_streq(other->workload.group, part->workload.group))
                                 continue;
                         is_first = is_first && (n > 0 || k == i);
@@ -98,10 +99,13 @@ static void warn_about_sharing(Lowering *lowering) {
 static int lower_part(Lowering *lowering, const MrPart *part, MrError *err) {
         switch (part->kind) {
         case MR_PART_VOLUME:
-                lower_volume(lowering, &part->volume);
+                if (!homes_elsewhere(lowering->parts, part->volume.node))
+                        lower_volume(lowering, &part->volume);
                 return 0;
         case MR_PART_FILE:
-                return lower_file(lowering, &part->file, err);
+                return homes_elsewhere(lowering->parts, part->file.node)
+                               ? 0
+                               : lower_file(lowering, &part->file, err);
         case MR_PART_WORKLOAD:
                 lower_artifacts(lowering, &part->workload);
                 return 0;
@@ -121,6 +125,7 @@ int rhel_lower(const MrPlatformOps *ops _unused_, const char *ns, const MrParts 
                 .homes = homes_make(ns, parts, facts, ret),
         };
 
+        lowering.is_unadopted = lower_is_unadopted(&lowering);
         int r = lower_check_host(&lowering, err);
         if (r >= 0)
                 r = lower_ports(&lowering, err);
@@ -129,7 +134,7 @@ int rhel_lower(const MrPlatformOps *ops _unused_, const char *ns, const MrParts 
         /* Units come last: their fingerprints cover the files. */
         for (size_t i = 0; r >= 0 && i < mr_parts_size(parts); i++) {
                 const MrPart *part = mr_parts_at(parts, i);
-                if (part->kind != MR_PART_WORKLOAD)
+                if (part->kind != MR_PART_WORKLOAD || homes_elsewhere(parts, part->workload.node))
                         continue;
                 r = lower_guard(&lowering, part->workload.node, err);
                 if (r >= 0)
@@ -141,6 +146,7 @@ int rhel_lower(const MrPlatformOps *ops _unused_, const char *ns, const MrParts 
         }
         if (r < 0)
                 return r;
+        lower_adoption(&lowering);
         lower_supplied_agent(&lowering);
         /* With several machines, placement knows more. */
         if (!mr_environment(facts)->machines)

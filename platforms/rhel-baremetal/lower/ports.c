@@ -90,8 +90,11 @@ static bool is_taken(const Lowering *lowering, const char *node, int64_t port) {
 static void give(Lowering *lowering, const MrEndpoint *endpoint, int64_t port) {
         MrArena *arena = lowering->arena;
         const char *address = lower_address(lowering, endpoint->node);
+        bool is_here = !homes_elsewhere(lowering->parts, endpoint->node);
 
-        mr_pairs_set(arena, &lowering->given, given_key(lowering, endpoint->node, port), "");
+        if (is_here)
+                mr_pairs_set(arena, &lowering->given, given_key(lowering, endpoint->node, port),
+                             "");
         mr_pairs_set(arena, &lowering->ports, name_of(lowering, endpoint),
                      mr_arena_strf(arena, "%lld", (long long) port));
         if (!address)
@@ -102,8 +105,10 @@ static void give(Lowering *lowering, const MrEndpoint *endpoint, int64_t port) {
                                                         .host = address,
                                                         .port = port,
                                                 });
-        mr_record_set(lowering->out, MR_RECORD_PORT, lowering->ns, name_of(lowering, endpoint),
-                      mr_port_record_text(arena, (MrPortRecord){endpoint->port, port}));
+        if (is_here)
+                mr_record_set(lowering->out, MR_RECORD_PORT, lowering->ns,
+                              name_of(lowering, endpoint),
+                              mr_port_record_text(arena, (MrPortRecord){endpoint->port, port}));
 }
 
 /* Fixed ports are allocated first. */
@@ -252,7 +257,10 @@ int lower_ports(Lowering *lowering, MrError *err) {
         const MrParts *parts = lowering->parts;
 
         PART_EACH (part, parts, MR_PART_ENDPOINT) {
-                if (!part->endpoint.is_fixed)
+                bool is_elsewhere = homes_elsewhere(parts, part->endpoint.node);
+                if (is_elsewhere)
+                        give(lowering, &part->endpoint, part->endpoint.port);
+                if (is_elsewhere || !part->endpoint.is_fixed)
                         continue;
                 int r = give_fixed(lowering, &part->endpoint, err);
                 if (r < 0)
@@ -260,7 +268,8 @@ int lower_ports(Lowering *lowering, MrError *err) {
         }
         for (size_t i = 0; i < mr_parts_size(parts); i++) {
                 const MrPart *part = mr_parts_at(parts, i);
-                int64_t port = part->kind == MR_PART_ENDPOINT
+                int64_t port = part->kind == MR_PART_ENDPOINT &&
+                                               !homes_elsewhere(parts, part->endpoint.node)
                                        ? remembered_port(lowering, &part->endpoint)
                                        : 0;
                 /* The spec may have fixed this port for another node since. */

@@ -15,7 +15,7 @@ typedef struct Scope {
 
 const char *lower_address(const Lowering *lowering, const char *node) {
         const MrMachine *host = lower_home(lowering, node).facts;
-        const char *address = host->address;
+        const char *address = homes_elsewhere(lowering->parts, node) ?: host->address;
 
         if (!address)
                 address = host->fqdn;
@@ -26,8 +26,10 @@ const char *lower_claim_directory(Lowering *lowering, const MrVolume *volume) {
         const char *base = mr_tree_get_string(lower_host(lowering, volume->node)->storage_classes,
                                               storage_class_of(volume));
 
-        return mr_arena_strf(lowering->arena, "%s/%s/data", base ? base : DATA_BASE,
-                             instance_name(lowering->arena, lowering->ns, volume->claim));
+        return lower_adopted_directory(lowering, volume)
+                       ?: mr_arena_strf(
+                                  lowering->arena, "%s/%s/data", base ? base : DATA_BASE,
+                                  instance_name(lowering->arena, lowering->ns, volume->claim));
 }
 
 MrDistribution lower_distribution(const Lowering *lowering, const MrWorkload *workload) {
@@ -141,13 +143,16 @@ static int wait_for_address(Scope *scope, const char *node, MrBuf *out) {
         return 1;
 }
 
-/* Another name than that of a node stands for the host of the text's own node. */
 static int resolve_address(Scope *scope, const char *argument, MrBuf *out) {
         const char *node = node_of(scope, argument);
 
-        node = homes_find(&scope->lowering->homes, node) ? node : scope->node;
+        const char *elsewhere = homes_elsewhere(scope->lowering->parts, node);
+        if (elsewhere) {
+                mr_buf_printf(out, strchr(elsewhere, ':') ? "[%s]" : "%s", elsewhere);
+                return 0;
+        }
         const char *address = lower_address(scope->lowering, node);
-        if (!address)
+        if (!address || !homes_find(&scope->lowering->homes, node))
                 return wait_for_address(scope, node, out);
         mr_buf_printf(out, lower_host(scope->lowering, node)->needs_brackets ? "[%s]" : "%s",
                       address);

@@ -38,7 +38,9 @@ static const char *foreign(Lowering *lowering, const MrVolume *volume, MrClaimFa
 
 const char *lower_volume_problem(Lowering *lowering, const MrVolume *volume) {
         MrClaimFact found = mr_claim_fact(lowering->facts, volume->claim);
-        const char *problem = found.is_seen ? foreign(lowering, volume, found) : NULL;
+        const char *problem = found.is_seen ? foreign(lowering, volume, found)
+                                                      ?: lower_origin_problem(lowering, volume)
+                                            : NULL;
 
         return problem || lower_home(lowering, volume->node).replaces_lost
                        ? problem
@@ -57,6 +59,10 @@ static void add_making(Lowering *lowering, const MrVolume *volume, const char *c
         mr_tree_set_string(making, "marker", volume->marker);
         if (mr_claim_is_lost(lowering->facts, lowering->ns, volume))
                 mr_tree_set_bool(making, "anew", true);
+        mr_tree_set_string(making, "directory", lower_adopted_directory(lowering, volume));
+        if (lower_origin_record(lowering, volume->node))
+                mr_tree_set_string(making, "instance",
+                                   instance_name(lowering->arena, lowering->ns, volume->node));
         mr_json_write(making, 0, out);
 }
 
@@ -128,7 +134,8 @@ static void warn_of_claim(Lowering *lowering, const MrVolume *volume, MrClaimFac
                  used = (uint64_t) mr_number_or(found.used, 0);
 
         if (is_nearly_full(capacity, capacity > used ? capacity - used : 0) ||
-            (capacity > 0 && mr_space_fill(found.space) >= MR_FILL_NEARLY_FULL))
+            ((capacity > 0 || lower_adopted_directory(lowering, volume)) &&
+             mr_space_fill(found.space) >= MR_FILL_NEARLY_FULL))
                 warn_of_full(lowering, volume, volume->claim);
         /* Allow 5% for file system overhead. */
         if (capacity == 0 || capacity + capacity / 20 >= volume->size)
@@ -213,7 +220,8 @@ bool lower_is_first_of_class(const Lowering *lowering, size_t first, uint64_t *r
                         continue;
                 if (i < first)
                         return false;
-                *ret_asked += part->volume.size;
+                if (!lower_adopted_directory(lowering, &part->volume))
+                        *ret_asked += part->volume.size;
         }
         return true;
 }

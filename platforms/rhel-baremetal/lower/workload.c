@@ -97,6 +97,7 @@ static void set_volumes(Lowering *lowering, const char *node, MrTree *properties
                 mr_tree_set_string(entry, "claim",
                                    instance_name(lowering->arena, lowering->ns, volume->claim));
                 mr_tree_set_string(entry, "storage_class", storage_class_of(volume));
+                mr_tree_set_string(entry, "directory", lower_adopted_directory(lowering, volume));
         }
 }
 
@@ -177,7 +178,7 @@ static void need_distribution(Lowering *lowering, const MrWorkload *workload) {
         const char *name =
                 mr_arena_strf(lowering->arena, "%s-%s", workload->software, workload->version);
 
-        if (home.waits)
+        if (home.waits || lower_keeps_jars(lowering, workload))
                 return;
         MrTree *body = mr_tree_new_map();
         mr_tree_set_string(body, "software", workload->software);
@@ -197,7 +198,8 @@ static void need_distribution(Lowering *lowering, const MrWorkload *workload) {
 
 /* Why the distribution is not usable yet, or NULL. An offline plan assumes that it is. */
 static const char *distribution_pending(Lowering *lowering, const MrWorkload *workload) {
-        if (!lower_host(lowering, workload->node)->distributions)
+        if (!lower_host(lowering, workload->node)->distributions ||
+            lower_keeps_jars(lowering, workload))
                 return NULL;
         MrDistribution entry = lower_distribution(lowering, workload);
         const char *name = name_on_machine(lowering->arena,
@@ -252,6 +254,8 @@ static int set_running(Lowering *lowering, const MrWorkload *workload, MrTree *p
 
         mr_tree_set_string(properties, "software", workload->software);
         mr_tree_set_string(properties, "version", workload->version);
+        if (lower_keeps_jars(lowering, workload))
+                mr_tree_set_bool(properties, "keeps_jars", true);
         mr_tree_set_string(properties, "main_class", workload->main_class);
         mr_tree_set_string(properties, "artifacts", lower_artifacts_id(lowering, workload->node));
         set_volumes(lowering, workload->node, properties);

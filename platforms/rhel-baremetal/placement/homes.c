@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adoption.h"
 #include "claim.h"
 #include "homes-private.h"
 #include "records.h"
@@ -46,6 +47,23 @@ static const MrMachine *decode_machines(MrArena *arena, const MrTree *map) {
 }
 
 /* --- where a node is */
+
+const char *homes_origin(const MrParts *parts, const MrFacts *facts, const char *node) {
+        const MrTree *machines = mr_environment(facts)->machines;
+        const MrOrigin *origin = machines ? mr_parts_origin(parts, node) : NULL;
+
+        for (size_t i = 0; origin && !origin->host && i < mr_tree_size(machines); i++)
+                if (mr_tree_size(machines) == 1 ||
+                    mr_machine_read(mr_tree_at(machines, i)).is_local)
+                        return mr_tree_key(machines, i);
+        return origin ? origin->host : NULL;
+}
+
+const char *homes_elsewhere(const MrParts *parts, const char *node) {
+        const MrOrigin *origin = node ? mr_parts_origin(parts, node) : NULL;
+
+        return origin ? origin->address : NULL;
+}
 
 /* Iterates over the volumes of a node. Start with *cursor 0. */
 static const MrVolume *next_volume(const Housing *housing, const Home *home, size_t *cursor) {
@@ -155,6 +173,8 @@ static void find(const Housing *housing, Home *home) {
         const bool is_observed = home->machine;
         if (!is_observed && last)
                 find_absent(housing, home, last);
+        else if (!is_observed)
+                home->machine = homes_origin(housing->parts, housing->facts, home->workload->node);
         /* The state follows a node whose successor is drained before the node began there. It also
          * outlasts the node's run on a replaced host that came back. */
         const bool is_up_here = is_up(housing, home) && mr_streq(observed, home->machine);
@@ -373,14 +393,20 @@ static void advise(const Housing *housing, PlaceInput *board, MrManifests *out) 
                 mr_manifests_hint(out, hints.items[i]);
 }
 
+static bool needs_home(const MrParts *parts, size_t i) {
+        const MrPart *part = mr_parts_at(parts, i);
+
+        return part->kind == MR_PART_WORKLOAD && !homes_elsewhere(parts, part->workload.node);
+}
+
 static Homes homes_of_workloads(const MrParts *parts, const MrMachine *facts, MrArena *arena) {
         Homes homes = {};
 
         for (size_t i = 0; i < mr_parts_size(parts); i++)
-                homes.n += mr_parts_at(parts, i)->kind == MR_PART_WORKLOAD;
+                homes.n += needs_home(parts, i);
         homes.items = mr_arena_new_array(arena, Home, homes.n);
         for (size_t i = 0, n = 0; i < mr_parts_size(parts); i++)
-                if (mr_parts_at(parts, i)->kind == MR_PART_WORKLOAD)
+                if (needs_home(parts, i))
                         homes.items[n++] = (Home){.workload = &mr_parts_at(parts, i)->workload,
                                                   .facts = facts,
                                                   .keeps_ports = true};

@@ -32,3 +32,7 @@ typedef struct Homes {
 Homes homes_make(const char *ns, const MrParts *parts, const MrFacts *facts, MrManifests *out);
 /* NULL if there is no workload of this name. */
 const Home *homes_find(const Homes *homes, const char *node);
+/* The machine on which the node ran before its adoption, or NULL. */
+const char *homes_origin(const MrParts *parts, const MrFacts *facts, const char *node);
+/* The address of a node that runs elsewhere, and so has neither a home nor objects. Else NULL. */
+const char *homes_elsewhere(const MrParts *parts, const char *node);

@@ -115,6 +115,10 @@ static MrTree *describe(const char *root, const HostJvm *jvm, MrArena *arena, Bu
         return process;
 }
 
+MrTree *host_inspect_one(const char *root, const HostJvm *jvm, MrArena *arena) {
+        return describe(root, jvm, arena, &(Budget){now_usec() + PATIENCE_USEC, ANSWER_MAX});
+}
+
 static bool is_never(const HostDistribution *distribution _unused_, void *userdata _unused_) {
         return false;
 }

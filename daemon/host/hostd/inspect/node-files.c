@@ -115,7 +115,7 @@ static void follow_option(const Reader *reader, const char *key, const char *val
         for (size_t i = 0; (path = mr_tree_string(mr_tree_at(paths, i))); i++)
                 if (mr_matches(key, "log\\.dirs?|metadata\\.log\\.dir"))
                         add_directory(reader, path, "meta.properties");
-                else if (mr_streq(key, "dataDir"))
+                else if (mr_matches(key, "data(Log)?Dir"))
                         add_directory(reader, path, "myid");
                 else if (mr_ends_with(key, "store.location"))
                         add_file(reader, path, NULL);

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "host/common/node.h"
+#include "host/common/origin.h"
 #include "sdk/str.h"
 
 #define RUNNING_MAX (1024U * 1024)
@@ -193,15 +194,20 @@ MrTree *host_node_markers(const HostProperties *properties) {
 }
 
 /* Renders the drop-in and launch description, unless the manifest is unchanged. */
-static int render(Digest *digest, const char *hex, const HostConfig *config, const char *instance,
-                  const HostNode *node, MrError *err) {
+static int render(const char *root, Digest *digest, const char *hex, const HostConfig *config,
+                  const char *instance, const HostNode *node, MrError *err) {
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
         _cleanup_buf_ MrBuf dropin = {}, launch = {};
         HostProperties *properties = NULL;
+        HostOrigin *origin = NULL;
 
         if (mr_streq(digest->rendered_from, hex))
                 return 0;
         int r = host_properties_decode(node->properties, config, arena, &properties, err);
+        if (r >= 0)
+                r = host_origin_read(root, instance, arena, &origin, err);
+        if (r >= 0)
+                r = host_properties_inherit(properties, origin, err);
         if (r < 0)
                 return r;
         host_render_dropin(node->class_name, instance, properties, config, &dropin);
@@ -217,16 +223,16 @@ static int render(Digest *digest, const char *hex, const HostConfig *config, con
 }
 
 /* The drop-in's state also covers the launch description. Both are generated files. */
-static int dropin_observe(const HostDir *units, const HostDir *dir, const HostConfig *config,
-                          HostDigests *digests, const char *instance, HostNode *node,
-                          MrError *err) {
+static int dropin_observe(const char *root, const HostDir *units, const HostDir *dir,
+                          const HostConfig *config, HostDigests *digests, const char *instance,
+                          HostNode *node, MrError *err) {
         _cleanup_dir_ HostDir dropins = HOST_DIR_INIT;
         _cleanup_free_ char *unit = host_unit_name(node->class_name, instance);
         _cleanup_free_ char *name = mr_strf("%s.d", unit);
         _cleanup_free_ char *manifest = mr_strf("%s/manifest.json", dir->path);
         Digest *digest = digest_find(digests, manifest);
 
-        int r = render(digest, node->manifest_digest, config, instance, node, err);
+        int r = render(root, digest, node->manifest_digest, config, instance, node, err);
         if (r < 0)
                 return r;
         node->markers = mr_tree_copy(digest->markers);
@@ -306,7 +312,7 @@ static void unit_observe(const char *root, const HostDir *dir, const HostConfig 
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 
         if (host_dir_open(root, HOST_UNITS_DIRECTORY, true, &units, &err) < 0 ||
-            dropin_observe(&units, dir, config, digests, instance, node, &err) < 0) {
+            dropin_observe(root, &units, dir, config, digests, instance, node, &err) < 0) {
                 node->dropin = HOST_DROPIN_EDITED;
                 node->message = mr_error_text(&err);
         }

@@ -11,6 +11,7 @@
 #include "host/common/claims.h"
 #include "host/common/distribution.h"
 #include "host/common/node.h"
+#include "host/hostd/adopt/adopt.h"
 #include "host/hostd/brain.h"
 #include "host/hostd/units.h"
 #include "known.h"
@@ -196,6 +197,7 @@ static void observation_complete(Observation *o) {
         mr_tree_set(host, "filling",
                     host_storage_filling(o->observer->growth, o->config,
                                          mr_tree_get(answer, "claims")));
+        host_origins_observe(root, answer);
         mr_json_write(answer, 0, &text);
         observation_finish(o, 0, NULL, mr_buf_text(&text));
 }

@@ -49,6 +49,7 @@ MrTree *host_storage_filling(HostGrowth *growth, const HostConfig *config, const
         for (size_t i = 0; i < mr_tree_size(claims); i++) {
                 _cleanup_free_ char *name = mr_strf("claim/%s", mr_tree_key(claims, i));
                 const MrTree *claim = mr_tree_at(claims, i);
+                mr_tree_set_string(paths, name, mr_tree_get_string(claim, "directory"));
                 if (mr_tree_get(claim, "capacity"))
                         mr_tree_set_string(paths, name, mr_tree_get_string(claim, "path"));
         }

@@ -93,7 +93,7 @@ static Used *used_find(HostUsage *usage, const char *path) {
         return used;
 }
 
-static int64_t claim_used(HostUsage *usage, const HostDir *claim) {
+static int64_t claim_used(HostUsage *usage, const HostDir *claim, int data) {
         Used *used = used_find(usage, claim->path);
         uint64_t now = now_usec();
         Walk walk = {};
@@ -101,7 +101,7 @@ static int64_t claim_used(HostUsage *usage, const HostDir *claim) {
         /* A new claim is about to fill, and costs nothing to measure. */
         if (used->at_usec > 0 && used->bytes != 0 && now - used->at_usec < USED_MAX_AGE_USEC)
                 return used->bytes;
-        int fd = host_open_beneath(claim->fd, "data", O_RDONLY | O_DIRECTORY);
+        int fd = host_open_beneath(data, ".", O_RDONLY | O_DIRECTORY);
         used->at_usec = now;
         used->bytes = fd >= 0 && walk_directory(&walk, fd, 0) >= 0 ? walk.bytes : -1;
         return used->bytes;
@@ -131,10 +131,9 @@ static void copy_members(MrTree *to, const MrTree *from) {
 }
 
 /* Whether the claim's marker exists. It is a file, unless it ends with a slash. */
-static bool marker_exists(const HostDir *claim, const char *marker) {
-        _cleanup_free_ char *path = mr_strf("data/%s", marker);
+static bool marker_exists(int data, const char *marker) {
         struct stat st;
-        _cleanup_fd_ int fd = host_open_beneath(claim->fd, path, O_PATH);
+        _cleanup_fd_ int fd = host_open_beneath(data, marker, O_PATH);
 
         return fd >= 0 && fstat(fd, &st) == 0 &&
                (mr_ends_with(marker, "/") ? S_ISDIR(st.st_mode) : S_ISREG(st.st_mode));
@@ -143,7 +142,7 @@ static bool marker_exists(const HostDir *claim, const char *marker) {
 /* Detects lost data: a claim that once had its marker must still have it. This is recorded in
  * claim.json and in the node's marker list, from which `known` comes. A claim without a marker
  * cannot be checked. */
-static void data_observe(const HostDir *claim, const MrTree *asked, const char *known,
+static void data_observe(const HostDir *claim, int data, const MrTree *asked, const char *known,
                          MrTree *out) {
         const char *wanted = mr_tree_get_string(asked, "marker"), *marker = wanted ? wanted : known;
         bool is_noted = mr_tree_get_bool(asked, "prepared", false);
@@ -151,7 +150,7 @@ static void data_observe(const HostDir *claim, const MrTree *asked, const char *
 
         if (!marker || !host_path_is_plain(marker))
                 return;
-        bool is_there = marker_exists(claim, marker);
+        bool is_there = marker_exists(data, marker);
         if (wanted && !is_noted && (is_there || known) && host_claim_mark(claim, asked, &err) < 0)
                 log_warning(NULL, NULL, "%s", err.message);
         mr_tree_set_bool(out, "prepared", is_there || is_noted || known);
@@ -174,10 +173,10 @@ static void capacity_observe(const char *root, const HostDir *base, const HostDi
 }
 
 /* The claim's file system, which other claims may share. */
-static void space_observe(const HostDir *claim, MrTree *out) {
+static void space_observe(int fd, MrTree *out) {
         struct statvfs st;
 
-        if (fstatvfs(claim->fd, &st) < 0)
+        if (fstatvfs(fd, &st) < 0)
                 return;
         MrTree *space = mr_tree_need_map(out, "space");
         mr_tree_set_int(space, "size", (int64_t) st.f_blocks * (int64_t) st.f_frsize);
@@ -195,14 +194,17 @@ static void claim_observe(const Look *look, const HostDir *claim, const char *pa
         _cleanup_free_ char *message = NULL;
         _cleanup_(mr_tree_freep) MrTree *asked = json_of(claim, "claim.json", NULL);
         MrTree *identity = json_of(claim, "identity.json", &message);
-        int64_t used = claim_used(look->usage, claim);
+        _cleanup_free_ char *adopted = host_claim_adopted(claim);
+        _cleanup_fd_ int data = host_claim_open_data(look->root, claim);
+        int64_t used = claim_used(look->usage, claim, data);
 
         mr_tree_set_string(out, "path", path);
         mr_tree_set(out, "used", used < 0 ? NULL : mr_tree_new_int(used));
         mr_tree_set(out, "identity", identity);
-        space_observe(claim, out);
+        mr_tree_set_string(out, "directory", adopted);
+        space_observe(adopted ? data : claim->fd, out);
         copy_members(out, asked);
-        data_observe(claim, asked, host_markers_find(look->markers, path), out);
+        data_observe(claim, data, asked, host_markers_find(look->markers, path), out);
         mr_tree_set_string(out, "message", message);
 }
 

@@ -1,0 +1,25 @@
+#pragma once
+
+/* Takes nodes from other units, and gives them back. README.md has the rules. */
+
+#include "host/common/jvm.h"
+#include "host/common/origin.h"
+
+/* admit.c: checks an origin.prepare against the running process, and describes that process.
+ * `unit_user` is the service's User=. The result borrows from the step and the arena. */
+int host_origin_admit(const char *root, const HostStep *step, const char *unit_user, MrArena *arena,
+                      HostOrigin *ret, MrError *err) _must_check_;
+/* Fails if the service runs something else than what was recorded. */
+int host_origin_check_unchanged(const char *root, const HostOrigin *origin, MrArena *arena,
+                                MrError *err) _must_check_;
+
+/* directories.c: the step must name exactly the data directories of the process. */
+int host_directories_check(const char *root, const HostJvm *jvm, const HostStep *step,
+                           MrArena *arena, MrError *err) _must_check_;
+int host_directories_check_unlocked(const char *root, const HostOrigin *origin,
+                                    MrError *err) _must_check_;
+/* Whether a path means the same to the process as to this service. */
+bool host_jvm_shares_path(const char *root, const HostJvm *jvm, const char *path);
+
+/* observe.c: adds the origins to a complete answer of Observe. */
+void host_origins_observe(const char *root, MrTree *answer);

@@ -1,0 +1,6 @@
+host_sources += files(
+  'admit.c',
+  'directories.c',
+  'observe.c',
+  'steps.c',
+)

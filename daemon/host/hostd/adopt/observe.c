@@ -1,0 +1,39 @@
+/* Observes the old services through /proc. A unit's state does not tell whether its JVM runs: a
+ * script may have left it behind, or may outlive it. */
+
+#include "adopt.h"
+
+static void open_observe(const char *root, const HostOrigin *origin, MrArena *arena, MrTree *out,
+                         MrTree *instance) {
+        HostJvm *jvm;
+
+        if (host_jvms_list(root, origin->service, arena, &jvm) > 0) {
+                mr_tree_set_int(out, "pid", jvm->pid);
+                mr_tree_set_int(out, "since", jvm->since);
+        }
+        /* The next unit.write restores the block. */
+        if (origin->is_taken && !host_origin_is_blocked(root, origin))
+                mr_tree_set_string(instance, "dropin", "edited");
+}
+
+void host_origins_observe(const char *root, MrTree *answer) {
+        _cleanup_(mr_arena_wipep) MrArena *arena = mr_arena_new();
+        _cleanup_error_ MrError err = MR_ERROR_INIT;
+        MrTree *host = mr_tree_get(answer, "host"), *origins = mr_tree_need_map(host, "origins");
+        MrList list;
+
+        if (host_origins_read(root, arena, &list, &err) < 0)
+                (void) host_problem_add(mr_tree_get(host, "problems"), NULL, NULL, &err);
+        for (size_t i = 0; i < list.n; i++) {
+                const HostOrigin *origin = (const HostOrigin *) list.items + i;
+                MrTree *out = mr_tree_set(origins, origin->instance, host_origin_summary(origin));
+                if (origin->is_finished)
+                        continue;
+                MrTree *instance =
+                        mr_tree_need_map(mr_tree_get(answer, "instances"), origin->instance);
+                if (!mr_tree_get(instance, "state"))
+                        mr_tree_set_string(instance, "state", "absent");
+                mr_tree_set_string(instance, "class", origin->class_name);
+                open_observe(root, origin, arena, out, instance);
+        }
+}

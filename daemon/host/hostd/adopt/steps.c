@@ -1,0 +1,221 @@
+/* The steps of an adoption. An origin is "taken" from before its service is blocked until after it
+ * was started again, so each step can be repeated after a crash. */
+
+#include <string.h>
+
+#include "adopt.h"
+#include "host/common/claims.h"
+#include "host/common/node.h"
+#include "host/hostd/job-private.h"
+
+static bool runs_jvm(const HostJob *job, const char *unit) {
+        _cleanup_(mr_arena_wipep) MrArena *arena = mr_arena_new();
+        HostJvm *jvms;
+
+        return host_jvms_list(job->args.root, unit, arena, &jvms) > 0;
+}
+
+static bool has_unit(const HostJob *job, const char *instance) {
+        _cleanup_free_ char *path =
+                mr_strf("%s" HOST_NODES_DIRECTORY "/%s/manifest.json", job->args.root, instance);
+
+        return access(path, F_OK) == 0;
+}
+
+static int own_check_gone(const HostJob *job, const HostStep *step, MrError *err) {
+        if (has_unit(job, step->instance) || runs_jvm(job, job->unit))
+                return mr_fail(err, MR_TRANSIENT, NULL,
+                               "millrace runs %s already; remove that node first", job->unit);
+        return 0;
+}
+
+/* --- ordinary steps on an adopted node */
+
+/* Our unit is written or started only while nothing else can use the data. */
+static int unit_admit(HostJob *job, const HostOrigin *origin, MrError *err) {
+        if (!origin->is_taken || (!origin->is_finished && runs_jvm(job, origin->service)))
+                return mr_fail(err, MR_TRANSIENT, NULL,
+                               "%s still runs this node; it must stop first", origin->service);
+        int r = origin->is_finished ? 0 : host_origin_block(job->args.root, origin, err);
+        if (r > 0) {
+                job->needs_reload = true;
+                job_stale_add(job, origin->service);
+        }
+        if (r < 0 || has_unit(job, origin->instance))
+                return r;
+        return host_directories_check_unlocked(job->args.root, origin, err);
+}
+
+static int claim_admit(HostJob *job, HostStep *step, MrError *err) {
+        HostOrigin *origin = step->origin;
+
+        if (step->directory &&
+            (!origin ||
+             !mr_streq(mr_pairs_get(&origin->directories, step->claim), step->directory)))
+                return mr_fail(err, MR_INVALID, "directory",
+                               "no adopted process has used it; send origin.prepare first");
+        if (step->directory && step->storage->devices.n > 0)
+                return mr_fail(err, MR_INVALID, "storage_class",
+                               "an adopted directory needs no disk; use a class without devices");
+        if (!origin || !origin->is_finished || step->directory || has_unit(job, step->instance) ||
+            mr_streq(origin->cluster_id, step->identity->cluster_id))
+                return 0;
+        /* A new cluster reuses the name of a deleted one. */
+        step->origin = NULL;
+        return host_origin_remove(job->args.root, step->instance, err);
+}
+
+/* The node keeps its user. Its files keep the group of the class, which has no other members. */
+static int class_resolve(HostJob *job, HostStep *step, MrError *err) {
+        const HostClass *class = host_config_class(job->args.config, step->origin->class_name);
+        HostClass *own = mr_arena_new_array(job->batch->arena, HostClass, 1);
+
+        if (!class || (step->class_name && !mr_streq(step->class_name, class->name)))
+                return mr_fail(err, MR_INVALID, "class", "%s was adopted with the class %s",
+                               step->instance, step->origin->class_name);
+        *own = (HostClass){class->name, step->origin->user, class->group};
+        step->class = own;
+        step->class_name = class->name;
+        return 0;
+}
+
+int job_origin_resolve(HostJob *job, HostStep *step, MrError *err) {
+        int r = step->instance ? host_origin_read(job->args.root, step->instance, job->batch->arena,
+                                                  &step->origin, err)
+                               : 0;
+        if (r >= 0 && step->op == HOST_CLAIM_CREATE)
+                r = claim_admit(job, step, err);
+        if (r >= 0 && step->properties)
+                r = host_properties_inherit(step->properties, step->origin, err);
+        if (r < 0 || !step->origin)
+                return r;
+        r = class_resolve(job, step, err);
+        if (r >= 0 && (step->properties || step->op == HOST_START || step->op == HOST_RESTART))
+                r = unit_admit(job, step->origin, err);
+        return r;
+}
+
+/* --- its own steps */
+
+static int run_prepare(HostJob *job, const HostStep *step, MrError *err) {
+        _cleanup_(mr_arena_wipep) MrArena *arena = mr_arena_new();
+        const char *instance = strchr(step->service, '@');
+        _cleanup_free_ char *user = NULL;
+        HostOrigin origin = {};
+        bool is_bound = false;
+        int r;
+
+        if (step->origin && !step->origin->is_finished)
+                return 0;
+        if (instance && has_unit(job, mr_arena_strndup(arena, instance + 1,
+                                                       strlen(instance + 1) - strlen(".service"))))
+                return mr_fail(err, MR_INVALID, "service", "%s is a unit of millrace",
+                               step->service);
+        if ((r = own_check_gone(job, step, err)) < 0 ||
+            (r = host_units_describe(job->args.units, step->service, &user, &is_bound, err)) < 0 ||
+            (r = host_origin_admit(job->args.root, step, user, arena, &origin, err)) < 0)
+                return r;
+        origin.is_bound = is_bound;
+        return host_origin_write(job->args.root, &origin, err);
+}
+
+static int take_begin(HostJob *job, HostOrigin *origin, MrError *err) {
+        _cleanup_(mr_arena_wipep) MrArena *arena = mr_arena_new();
+        const char *root = job->args.root;
+        int r;
+
+        origin->is_taken = true;
+        if ((r = host_origin_check_unchanged(root, origin, arena, err)) < 0 ||
+            (r = host_origin_write(root, origin, err)) < 0 ||
+            (r = host_origin_block(root, origin, err)) < 0)
+                return r;
+        return host_units_reload(job->args.units, job_part_done, job, err);
+}
+
+static int run_take(HostJob *job, HostOrigin *origin, MrError *err) {
+        if (job->phase > 1)
+                return 0;
+        int r = job->phase == 0 ? take_begin(job, origin, err)
+                                : host_units_stop_alone(job->args.units, origin->service,
+                                                        origin->is_bound, job_part_done, job, err);
+        return r < 0 ? r : 1;
+}
+
+static int unblock(const HostJob *job, const HostOrigin *origin, MrError *err) {
+        return host_dropin_remove(job->args.root, origin->service, HOST_BLOCK_NAME, err);
+}
+
+/* A bound service is active, so its restart begins with a stop. */
+static int return_begin(HostJob *job, const HostStep *step, MrError *err) {
+        const char *root = job->args.root;
+        int r;
+
+        job->has_new_peers = job->has_new_ports = true;
+        if ((r = own_check_gone(job, step, err)) < 0 ||
+            (r = host_node_unit_remove(root, step, &(bool){false}, err)) < 0)
+                return r;
+        r = step->origin->is_bound ? host_origin_ease(root, step->origin, err)
+                                   : unblock(job, step->origin, err);
+        return r < 0 ? r : host_units_reload(job->args.units, job_part_done, job, err);
+}
+
+static int run_return(HostJob *job, const HostStep *step, MrError *err) {
+        HostOrigin *origin = step->origin;
+        int r;
+
+        if (!origin->is_taken)
+                return 0;
+        if (job->phase == 0)
+                r = return_begin(job, step, err);
+        else if (job->phase == 1)
+                r = origin->is_bound && !runs_jvm(job, origin->service)
+                            ? host_units_stop_alone(job->args.units, origin->service, true,
+                                                    job_part_done, job, err)
+                            : host_units_start(job->args.units, origin->service, job_part_done, job,
+                                               err);
+        else {
+                r = unblock(job, origin, err);
+                job_stale_add(job, origin->service);
+                origin->is_taken = false;
+                return r < 0 ? r : host_origin_write(job->args.root, origin, err);
+        }
+        return r < 0 ? r : 1;
+}
+
+static int run_release(HostJob *job, const HostStep *step, MrError *err) {
+        const MrPairs *claims = &step->origin->directories;
+
+        int r = run_return(job, step, err);
+        for (size_t i = 0; r == 0 && i < claims->n; i++)
+                r = host_claim_release(job->args.root, job->args.config, claims->items[i].key, err);
+        return r != 0 ? r : host_origin_remove(job->args.root, step->instance, err);
+}
+
+static int run_finish(HostJob *job, HostOrigin *origin, MrError *err) {
+        int r = unit_admit(job, origin, err);
+
+        origin->is_finished = true;
+        return r < 0 ? r : host_origin_write(job->args.root, origin, err);
+}
+
+int job_run_origin(HostJob *job, const HostStep *step, MrError *err) {
+        if (step->op == HOST_ORIGIN_PREPARE)
+                return run_prepare(job, step, err);
+        if (step->op == HOST_ORIGIN_RELEASE && !step->origin)
+                return 0;
+        if (!step->origin || (step->origin->is_finished && step->op != HOST_ORIGIN_FINISH))
+                return mr_fail(err, MR_CONFLICT, "instance", "%s is not being adopted",
+                               step->instance);
+        switch (step->op) {
+        case HOST_ORIGIN_TAKE:
+                return run_take(job, step->origin, err);
+        case HOST_ORIGIN_WITHDRAW:
+                return job_run_unit_remove(job, step, err);
+        case HOST_ORIGIN_RETURN:
+                return run_return(job, step, err);
+        case HOST_ORIGIN_RELEASE:
+                return run_release(job, step, err);
+        default:
+                return run_finish(job, step->origin, err);
+        }
+}

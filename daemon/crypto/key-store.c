@@ -170,7 +170,7 @@ int key_store_read(const KeyStoreArgs *args, KeyStore *ret, MrError *err) {
         ERR_clear_error();
         if (!is_read)
                 return mr_fail(err, MR_INVALID, NULL,
-                               "it is no JKS, PKCS#12 or PEM store that its password opens");
+                               "it is not a JKS, PKCS#12 or PEM store that its password opens");
         if (args->wants_key && !ret->key)
                 return mr_fail(err, MR_INVALID, NULL, "it has no key that its password opens");
         return ret->certificates.size > 0 ? 0

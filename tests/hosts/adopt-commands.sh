@@ -18,6 +18,7 @@ install_by_hand() {
                 OWN_OPTIONS=-Djava.security.auth.login.config=/etc/streams/jaas.conf OWN_FORMAT='-S SCRAM-SHA-512=[name=admin,password=hush-scram]' \
                         own_kraft h1 7 MkU3OEVBNTcwNTJENDM2Qg controller.quorum.voters=7@h1:9093 \
                         listeners=PLAINTEXT://h1:9092,CONTROLLER://h1:9093,SASL_SSL://h1:9094 security.inter.broker.protocol=SASL_SSL \
+                        listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL_SSL:SASL_SSL \
                         sasl.{enabled.mechanisms,mechanism.inter.broker.protocol}=SCRAM-SHA-512 ssl.key.password=hush-key \
                         ssl.{keystore.location=/etc/streams/key.jks,truststore.location=/etc/streams/trust.jks} \
                         ssl.{key,trust}store.password=hush-store offsets.topic.replication.factor=1 &&

@@ -81,8 +81,7 @@ static int judge(Follower *follower, const MrTree *kafka, MrError *err) {
         if (!kafka)
                 return mr_fail(err, MR_INVALID, NULL, "%s was deleted", follower->name);
         if (asked && !mr_streq(asked, follower->step))
-                return mr_fail(err, MR_INVALID, NULL, "somebody has asked for '%s' meanwhile",
-                               asked);
+                return mr_fail(err, MR_INVALID, NULL, "the request has changed to '%s'", asked);
         if (phase == (starts ? MR_ADOPTION_ADOPTED : MR_ADOPTION_NONE))
                 return 1;
         follower->n_obstructed = obstacle ? follower->n_obstructed + 1 : 0;
@@ -165,7 +164,7 @@ int adopt_request(Ctl *ctl, const char *name, const char *step, MrError *err) {
                                 ? "each node would stop in its turn, and start under millrace"
                         : mr_streq(step, MR_TAKE_OVER_UNDO)
                                 ? "each node that has moved would go back in its turn"
-                                : "the way back would be removed for good");
+                                : "the way back would be removed permanently");
                 return 0;
         }
         int r = ctl_kind(ctl, "Kafka", &kind, err);

@@ -81,7 +81,7 @@ static void prepare(Survey *survey, Found *node) {
                 if (!mr_matches(key, "listeners|[A-Za-z0-9_-]+(\\.[A-Za-z0-9_-]+)+")) {
                         /* It may be the rest of a password, after a missing backslash. */
                         survey_note(survey, node->title,
-                                    "lines of the configuration that are no options of Kafka are "
+                                    "lines of the configuration that are not options of Kafka are "
                                     "dropped");
                         mr_tree_remove(node->options, key);
                 } else if (strstr(value, "${"))

@@ -7,6 +7,7 @@
 #include "crypto/certificate-memo.h"
 #include "model/facts.h"
 #include "references.h"
+#include "sdk/adoption.h"
 #include "str.h"
 
 typedef enum Shown {
@@ -171,12 +172,13 @@ const char *loaded_waits_for(const Loading *loading, const char *secret, const c
         return NULL;
 }
 
+/* A foreign process has files of its own, so a reload would not help. */
 static bool is_late(const Loading *loading, const MrFile *file) {
         const MrNodeFact *fact = mr_facts_node(loading->facts, file->node);
         bool result = false;
 
         if (!fact || fact->state != MR_NODE_RUNNING || file->shows == MR_SHOWS_NOTHING ||
-            !is_written(loading, file))
+            mr_node_is_foreign(loading->facts, file->node) || !is_written(loading, file))
                 return false;
         (void) shown(loading, file, &result);
         return result;

@@ -2,7 +2,6 @@
 
 #include <fcntl.h>
 #include <grp.h>
-#include <poll.h>
 #include <pwd.h>
 #include <signal.h>
 #include <string.h>
@@ -70,10 +69,7 @@ static MrTree *child_answer(int fd, Budget *budget) {
         _cleanup_(mr_buf_wipe) MrBuf text = {};
         char chunk[4096];
 
-        for (uint64_t now; (now = now_usec()) < budget->deadline && text.size < budget->bytes;) {
-                struct pollfd waited = {.fd = fd, .events = POLLIN};
-                if (poll(&waited, 1, (int) ((budget->deadline - now) / 1000) + 1) <= 0)
-                        continue;
+        while (text.size < budget->bytes) {
                 ssize_t n = read(fd, chunk, sizeof(chunk));
                 if (n <= 0) {
                         budget->bytes -= text.size;
@@ -86,14 +82,17 @@ static MrTree *child_answer(int fd, Budget *budget) {
 
 /* A child does the reading, because a file system may hang. NULL if it fails. */
 static MrTree *read_as_user(const char *root, const HostJvm *jvm, MrArena *arena, Budget *budget) {
+        uint64_t now = now_usec();
         int ends[2];
 
-        if (pipe2(ends, O_CLOEXEC) < 0)
+        if (now >= budget->deadline || pipe2(ends, O_CLOEXEC) < 0)
                 return NULL;
         _cleanup_fd_ int from = ends[0];
         pid_t child = fork();
-        if (child == 0)
+        if (child == 0) {
+                alarm((unsigned) ((budget->deadline - now) / 1000000) + 1);
                 _exit(!child_run(root, jvm, arena, ends[1]));
+        }
         fd_close(&ends[1]);
         if (child < 0)
                 return NULL;

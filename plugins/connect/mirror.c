@@ -80,13 +80,19 @@ static void set_patterns(MrArena *arena, const Mirror *mirror, MrPairs *config) 
                         mr_pairs_set(arena, config, patterns[i].key, patterns[i].value);
 }
 
-/* Each worker reads its own rack from a file. */
+/* Each worker reads its own rack from a file. Strimzi's connectors name another one. */
 static void set_rack(Workers *workers, MrPairs *config) {
         const char *rack = rack_reference(workers->arena, workers->spec->rack, workers->facts);
 
         if (!rack)
                 return;
         workers_share(workers, "rack", rack);
+        if (workers->are_adopted) {
+                workers_share(workers, "rack.properties",
+                              mr_arena_strf(workers->arena, "consumer.client.rack=%s\n", rack));
+                mr_pairs_set(workers->arena, &workers->space.links,
+                             "/tmp/strimzi-connect.properties", "rack.properties");
+        }
         mr_pairs_set(workers->arena, config, "consumer.client.rack",
                      workers_value(workers, "rack"));
 }

@@ -80,6 +80,9 @@ static bool is_frozen(const Adoption *adoption, const PlanInput *input, const St
         }
         if (!manifest)
                 return false;
+        /* An entity without a probe is like a tenant's, as the connector of a mirror is. */
+        if (manifest->carrier == MR_CARRIER_SYSTEM && !manifest->probe)
+                return adoption->phase != MR_ADOPTION_ADOPTED;
         if (manifest->carrier == MR_CARRIER_SYSTEM)
                 return !mr_tree_get(manifest->body, ENTITY_RELOADS);
         /* Where the other supervisor shares no secrets with us, a first CA replaces none. */

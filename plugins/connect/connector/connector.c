@@ -219,7 +219,9 @@ static void synchronize(Connector *connector) {
         mr_tree_remove(found, MR_ENTITY_REVISION);
         mr_tree_remove(found, MR_ENTITY_ANSWER);
         connector->wanted = mr_parts_own(parts, mr_tree_new_map());
-        mr_tree_set(connector->wanted, "config", config_of(connector));
+        mr_tree_set(connector->wanted, "config",
+                    found && connector->keeps_config ? mr_tree_copy(mr_tree_get(found, "config"))
+                                                     : config_of(connector));
         if (found) {
                 compare_config(connector);
                 connector_guard_traces(connector);

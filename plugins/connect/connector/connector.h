@@ -24,6 +24,7 @@ typedef struct Connector {
         const MrFacts *facts;
         MrDesired *out;
         const char *name, *class;
+        bool keeps_config; /* `config` is only for a connector that does not exist */
         MrPairs config;
         const MrTree *spec;      /* the fields of CONNECTOR_ROWS in the document */
         const char *offsets_key; /* in a ConfigMap */

@@ -6,6 +6,7 @@
 #include "connector.h"
 #include "desired.h"
 #include "plugins/connect/mirror.h"
+#include "sdk/adoption.h"
 #include "verdict.h"
 
 #define RESTART_ANNOTATION "strimzi.io/restart-connector"
@@ -86,6 +87,21 @@ static void find_failures(MrDesired *out) {
         mr_parts_finding(out->parts, (MrFinding){MR_VERDICT_FAILED, message, names});
 }
 
+/* Until an adoption has finished, a connector keeps options that Strimzi's workers can run too.
+ * Before Strimzi 1.1 those may name files that only its start script makes. */
+static bool keeps_config(const MrFacts *facts, const char *name) {
+        if (mr_adoption_phase(facts) == MR_ADOPTION_NONE)
+                return false;
+        const MrTree *config =
+                mr_tree_get(mr_facts_entity(facts, CONNECTOR_ENTITY, name).found, "config");
+        for (size_t i = 0; i < mr_tree_size(config); i++)
+                if (mr_matches(mr_tree_string(mr_tree_at(config, i)) ?: "",
+                               ".*(/tmp/kafka/clusters/|/tmp/strimzi-mirrormaker2-|/opt/kafka/"
+                               "mm2-).*"))
+                        return false;
+        return true;
+}
+
 static void plan_one(const MrResource *resource, const MrFacts *facts,
                      const MirrorConnector *wanted, MrDesired *ret) {
         const char *name = wanted->name,
@@ -98,6 +114,7 @@ static void plan_one(const MrResource *resource, const MrFacts *facts,
                 .name = name,
                 .class = wanted->class,
                 .config = wanted->config,
+                .keeps_config = keeps_config(facts, name),
                 .spec = wanted->tree,
                 .offsets_key = offsets_key(mr_parts_arena(ret->parts), name),
                 .restart = {RESTART_ANNOTATION, meant_for(resource, RESTART_ANNOTATION, name)},
@@ -144,7 +161,10 @@ static void make_literal(MrParts *parts, MrTree *tree) {
 /* Connectors outlive their resource in Connect's topics, so a new one goes on where they were. */
 void connectors_of_mirror(const MrResource *resource, const MrFacts *facts,
                           const MirrorConnectors *wanted, MrDesired *ret) {
-        if (resource->is_deleted || ret->probes.n == 0) {
+        MrAdoptionPhase phase = mr_adoption_phase(facts);
+        bool is_moving = phase != MR_ADOPTION_NONE && phase != MR_ADOPTION_ADOPTED;
+
+        if (resource->is_deleted || ret->probes.n == 0 || is_moving) {
                 const MrTree *memory =
                         mr_tree_find(resource->tree, "status." CONNECTOR_MEMORY, false);
                 if (memory)

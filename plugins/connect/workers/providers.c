@@ -30,13 +30,15 @@ void workers_provide(Workers *workers, MrPairs *options, const MrTree *others) {
         MrArena *arena = workers->arena;
 
         warn_of_aliases(workers, options, others);
-        /* Secrets need a jar and the account's token, so pods get that provider only if it is used.
+        /* Secrets need a jar and the account's token, so pods get that provider only if it may be
+         * used.
          */
         for (const MrPair *provider = strimzi_providers; provider->key; provider++)
                 if (!mr_streq(provider->key, SECRETS_ALIAS) ||
                     !java_is_in_container(workers->facts))
                         provider_add(arena, options, *provider, "");
-                else if (provider_placeholders(arena, SECRETS_ALIAS, options, others).n > 0)
+                else if (workers->are_adopted ||
+                         provider_placeholders(arena, SECRETS_ALIAS, options, others).n > 0)
                         provider_add(arena, options, *provider, "@{with:" PROVIDER_JAR "}");
         for (size_t i = 0; i < options->n; i++) {
                 const char *alias = class_provider_alias(arena, &options->items[i]);

@@ -8,11 +8,23 @@
 #include "plugins/common/java/properties.h"
 #include "plugins/common/java/variables.h"
 #include "plugins/common/nodes/cluster.h"
+#include "sdk/adoption.h"
+#include "strays.h"
 
 #define USUAL_HEAP (UINT64_C(1) << 30)
 #define HEAP_PERCENT 75
 #define STOP_TIMEOUT_SEC 30
 #define ORDER 2 /* after controllers and brokers */
+#define ADOPTED_SETTING "adopted"
+
+static bool are_adopted(const MrResource *resource, const MrFacts *facts) {
+        const MrNodeFact *node;
+
+        for (size_t i = 0; (node = mr_facts_next_node_of(facts, resource, &i));)
+                if (mr_tree_get(mr_node_told(node), ADOPTED_SETTING))
+                        return true;
+        return mr_adoption_phase(facts) != MR_ADOPTION_NONE;
+}
 
 Workers workers_of(const WorkersKind *kind, const WorkersSpec *spec, const MrResource *resource,
                    const MrFacts *facts, MrParts *parts) {
@@ -24,6 +36,7 @@ Workers workers_of(const WorkersKind *kind, const WorkersSpec *spec, const MrRes
                          .facts = facts,
                          .parts = parts,
                          .arena = arena,
+                         .are_adopted = are_adopted(resource, facts),
                          .space = workspace_of(resource, facts, parts),
                          .group = mr_arena_strf(arena, "%s-%s", resource->name, kind->suffix)};
 }
@@ -145,6 +158,8 @@ static void add_endpoints(const Workers *workers, const char *node) {
 }
 
 void workers_add(const Workers *workers, MrWorkload *workload) {
+        if (workers->are_adopted)
+                mr_pairs_set(workers->arena, &workload->settings, ADOPTED_SETTING, "true");
         add_endpoints(workers, workload->node);
         workers_add_files(workers, workload->node);
         metrics_add_agent(workers->parts, workers->metrics_rules, workers->group, workload);

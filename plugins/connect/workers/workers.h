@@ -86,6 +86,8 @@ typedef struct Workers {
         MrStrings jars, jvm_options;
         const char *supplied_jar;
         bool has_reporter; /* a reporter inside the process serves the metrics port */
+        /* They came from Strimzi, so stored connectors may rely on what its workers offer. */
+        bool are_adopted;
 } Workers;
 
 /* workers.c */

@@ -17,6 +17,8 @@
 #define MR_FOREIGN_ID_KEY "cluster.id"
 /* The label app.kubernetes.io/name of the processes whose work millraced does itself. */
 #define MR_FOREIGN_COMPANIONS "entity(-topic|-user)?-operator|cruise-control|kafka-exporter"
+/* Strimzi answers each change of such a tenant, also while its cluster is paused. */
+#define MR_FOREIGN_UNPAUSED_KIND "KafkaConnector"
 #define MR_FOREIGN_PAUSED_CONDITION "ReconciliationPaused"
 /* A cluster with this field gets this annotation, which keeps Strimzi's handling of topics. */
 #define MR_FOREIGN_SYNC_FIELD "spec.entityOperator.topicOperator"

@@ -6,6 +6,7 @@
 
 #include "artifacts.h"
 #include "plugins/common/nodes/pools.h"
+#include "sdk/adoption.h"
 #include "strays.h"
 
 #define OPTIONS_FILE "connect.properties"
@@ -20,6 +21,10 @@ static const MrServicePort ports[] = {{.name = REST_ENDPOINT, .port = 8083}};
 int connect_begin(Workers *workers, MrError *err) {
         workers->ports = ports;
         workers->n_ports = MR_ELEMENTS(ports);
+        /* They keep their image, and nothing else tells which version it has. */
+        if (!workers->spec->version)
+                mr_adoption_refuse(workers->parts, "spec.version is missing; set it to the version "
+                                                   "of Kafka that the workers run");
         int r = workers_choose_kafka(workers, false, err);
         return r < 0 ? r : workers_begin(workers, err);
 }

@@ -1,5 +1,5 @@
 # What the tests of an adoption from Strimzi share; sourced after strimzi-lib.sh.
-annotation() { kubectl get kafka my-cluster -o json | jq -r --arg key "$1" '.metadata.annotations[$key] // empty'; } # KEY
+annotation() { kubectl get "${adopted:-kafka/my-cluster}" -o json | jq -r --arg key "$1" '.metadata.annotations[$key] // empty'; } # KEY
 adoption() { annotation millrace.io/adoption-status | jq -r ".status | $1"; }                                        # FILTER
 reaches() { wait_for "${2:-30}" "the phase $1" prints "$1" adoption .procedure.phase || { adoption .conditions && false; }; } # PHASE [SECONDS]
 reports() { wait_for "${2:-30}" "'$1'" eval "adoption . | contains '$1'" || { adoption .conditions && false; }; }    # TEXT [SECONDS]

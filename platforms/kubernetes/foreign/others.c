@@ -2,10 +2,10 @@
 
 #include <string.h>
 
+#include "foreign-names.h"
 #include "kubernetes/client/pace.h"
 #include "kubernetes/live.h"
 #include "shown.h"
-#include "take-over.h"
 #include "timer.h"
 
 #define SELECTOR                                                                                   \
@@ -174,7 +174,8 @@ bool others_have(const Others *others, const Watched *watched) {
         const Watched *cluster =
                 parent ? follow_find(watched->of->follow, parent, watched->ns, name) : watched;
         if (watched_adoption_phase(cluster))
-                return !kind->about_kind || !has_our_tenants(cluster);
+                return !kind->about_kind || !has_our_tenants(cluster) ||
+                       mr_streq(kind->name, MR_FOREIGN_UNPAUSED_KIND);
         if (!is_listed(others, watched->ns) || object_of(others, key, &found))
                 return true;
         if (!kind->about_kind || cluster)

@@ -47,7 +47,8 @@ const char *adoption_images(const Adopting *adopting) {
         _cleanup_buf_ MrBuf text = {};
 
         PART_EACH (part, adopting->lowering->parts, MR_PART_WORKLOAD)
-                if (!part->workload.image)
+                if (!part->workload.image &&
+                    !lower_built(adopting->lowering, &part->workload).image)
                         mr_tree_set_string(
                                 images, image_key(adopting->lowering, &part->workload),
                                 mr_tree_get_string(node_of(adopting, part->workload.node),
@@ -62,6 +63,9 @@ const char *adoption_image(const Lowering *lowering, const MrWorkload *workload)
         const MrResource *resource = mr_parts_adoption(lowering->parts)->resource;
         Adopting adopting = adopting_of(lowering);
 
+        /* The base of a build has no node. */
+        if (!workload->node)
+                return NULL;
         if (adopting.fact && node_of(&adopting, workload->node))
                 return mr_tree_get_string(node_of(&adopting, workload->node), "image");
         _cleanup_(mr_tree_freep) MrTree *images =
@@ -72,6 +76,15 @@ const char *adoption_image(const Lowering *lowering, const MrWorkload *workload)
                 images ? mr_tree_get_string(images, image_key(lowering, workload)) : NULL;
 
         return mr_is_empty(image) ? NULL : mr_arena_strdup(lowering->arena, image);
+}
+
+const char *adoption_built_image(const Lowering *lowering, const char *group) {
+        Adopting adopting = adopting_of(lowering);
+
+        PART_EACH (part, lowering->parts, MR_PART_WORKLOAD)
+                if (mr_streq(part->workload.group, group))
+                        return mr_tree_get_string(node_of(&adopting, part->workload.node), "image");
+        return NULL;
 }
 
 /* --- checks */

@@ -43,6 +43,8 @@ void adoption_hold_objects(const Lowering *lowering);
 bool adoption_has_pause(const Adopting *adopting);
 /* The image that the node ran before its adoption, while it has that version; or NULL. */
 const char *adoption_image(const Lowering *lowering, const MrWorkload *workload);
+/* The image that the other operator built for the group, until its adoption ends; or NULL. */
+const char *adoption_built_image(const Lowering *lowering, const char *group);
 /* The value of MR_ADOPTED_IMAGES_ANNOTATION, or NULL. */
 const char *adoption_images(const Adopting *adopting);
 

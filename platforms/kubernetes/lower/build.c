@@ -4,6 +4,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "adoption.h"
 #include "build.h"
 
 /* A failed run stays this long, so that its log can be read. Then it is repeated. */
@@ -73,6 +74,7 @@ static MrTree *record_new(const BuildJob *job) {
         round += asked && !mr_streq(asked, mr_tree_get_string(found, "asked"));
         object_copy(record, found, "revision");
         object_copy(record, found, "image");
+        object_copy(record, found, "adopted");
         mr_tree_set_string(record, "asked", asked);
         mr_tree_set_int(record, "round", round);
         return record;
@@ -88,6 +90,17 @@ static const char *revision_of(const BuildJob *job, const MrTree *record) {
 
         mr_digest(text, strlen(text), digest);
         return mr_arena_strndup(arena, digest, REVISION_LENGTH);
+}
+
+/* The image of the other operator counts as built from the spec, so an adoption builds nothing. */
+static void adopt_image(const BuildJob *job, MrTree *record) {
+        const char *image = adoption_built_image(job->lowering, job->artifacts->group);
+
+        if (!image || mr_streq(image, mr_tree_get_string(record, "adopted")))
+                return;
+        mr_tree_set_string(record, "adopted", image);
+        mr_tree_set_string(record, "image", image);
+        mr_tree_set_string(record, "revision", job->revision);
 }
 
 static int write_dockerfile(BuildJob *job, MrError *err) {
@@ -246,6 +259,7 @@ int lower_build(Lowering *lowering, const MrArtifacts *artifacts, MrError *err) 
         }
         if (r < 0)
                 return mr_error_within(err, r, "%s", asked->where);
+        adopt_image(&job, record);
         add_build(&job, record);
         return 0;
 }

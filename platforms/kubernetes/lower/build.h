@@ -15,7 +15,8 @@
 
 /* On all three objects: the group. */
 #define BUILD_ANNOTATION "millrace.io/build"
-/* On the recipe, as JSON: {revision, image, asked, round}. `round` counts requests to rebuild. */
+/* On the recipe, as JSON: {revision, image, asked, round, adopted}. `round` counts requests to
+ * rebuild. `adopted` is the image that an adoption found. */
 #define RECORD_ANNOTATION "millrace.io/build-record"
 /* On a run: the generation of the resource that it was created for. */
 #define GENERATION_ANNOTATION "millrace.io/generation"

@@ -120,9 +120,12 @@ static MrTree *run_of(const MrTree *state, const MrTree *object, bool is_pod) {
 static MrTree *record_of(const char *text) {
         MrTree *record = mr_json_parse(text);
         const char *image = mr_tree_get_string(record, "image");
+        const char *pattern = mr_streq(image, mr_tree_get_string(record, "adopted"))
+                                      ? MR_IMAGE_PATTERN
+                                      : BUILT_PATTERN;
 
         if (mr_tree_type(record) == MR_TREE_MAP &&
-            (image ? mr_matches(image, BUILT_PATTERN) : !mr_tree_get(record, "revision")))
+            (image ? mr_matches(image, pattern) : !mr_tree_get(record, "revision")))
                 return record;
         mr_tree_free(record);
         return mr_tree_new_map();

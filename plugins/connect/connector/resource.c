@@ -6,13 +6,16 @@
 #include "desired.h"
 #include "plugins/common/nodes/pools.h"
 #include "plugins/connect/connect.h"
+#include "sdk/take-over.h"
 
 #define USE_ANNOTATION "strimzi.io/use-connector-resources"
 #define RESTART_ANNOTATION "strimzi.io/restart"
 #define RESTART_TASK_ANNOTATION "strimzi.io/restart-task"
 
+/* Until an adoption has finished, the resources are Strimzi's and are not reported. */
 static bool uses_resources(const MrResource *cluster) {
         return cluster && cluster->kind == &connect_kind &&
+               !mr_pairs_get(&cluster->annotations, MR_FOREIGN_ANNOTATION) &&
                mr_streq(mr_pairs_get(&cluster->annotations, USE_ANNOTATION), "true");
 }
 

@@ -38,6 +38,7 @@ typedef struct Fixture {
         MrDesired desired;
         MrTree *status;
         int64_t elapsed;
+        const char *procedure;
 } Fixture;
 
 static int setup(void **state) {
@@ -69,6 +70,8 @@ static void plan(Fixture *f, const char *yaml, const char *kind, const char *vie
         if (world_read(f->world, yaml, &err) < 0 ||
             mr_yaml_read(view, strlen(view), NULL, &views, NULL, &err) < 0)
                 fail_msg("%s", err.message);
+        if (f->procedure)
+                facts_remember(f->world->facts, "procedure", f->procedure);
         facts_take_system(f->world->facts, mr_tree_copy(mr_tree_at(views, 0)));
         mr_tree_free(f->status);
         f->status = mr_tree_new_map();
@@ -295,6 +298,31 @@ static void a_mirror_names_its_failed_connector_for_the_verdict(void **state) {
         assert_at(finding, "message", SOURCE " has failed");
 }
 
+#define STORED(option) "{entities: {'Connector/" SOURCE "': {found: {config: {" option "}}}}}"
+
+static void an_adoption_rewrites_a_mirror_only_if_it_needs_the_old_workers(void **state) {
+        static const char portable[] = STORED(PLACEHOLDER),
+                          local[] = STORED("store: /tmp/kafka/clusters/s.truststore.p12");
+        static const struct {
+                const char *phase, *view;
+                bool is_written;
+        } cases[] = {{"Moving", local, false},
+                     {"Adopted", local, true},
+                     {"Adopted", portable, false},
+                     {NULL, portable, true}};
+        Fixture *f = *state;
+
+        for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
+                _cleanup_free_ char *record =
+                        cases[i].phase ? mr_strf("{\"kind\": \"Adoption\", \"phase\": \"%s\"}",
+                                                 cases[i].phase)
+                                       : NULL;
+                f->procedure = record;
+                plan(f, MIRROR(""), "KafkaMirrorMaker2", cases[i].view);
+                assert_int_equal(entity_of(f, SOURCE) != NULL, cases[i].is_written);
+        }
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
 
 int main(void) {
@@ -307,6 +335,7 @@ int main(void) {
                 TEST(offsets_go_through_config_maps),
                 TEST(secrets_are_masked_and_followed),
                 TEST(a_mirror_owns_its_connectors),
+                TEST(an_adoption_rewrites_a_mirror_only_if_it_needs_the_old_workers),
                 TEST(a_mirror_names_its_failed_connector_for_the_verdict),
         };
 

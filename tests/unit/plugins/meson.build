@@ -17,6 +17,7 @@ unit_tests += [
   'plugins/operand-health-addresses',
   'plugins/operand-health-controllers',
   'plugins/operand-ids',
+  'plugins/operand-inherited',
   'plugins/operand-knobs',
   'plugins/operand-lacks',
   'plugins/operand-listeners',

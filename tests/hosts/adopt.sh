@@ -1,0 +1,206 @@
+#!/bin/bash
+# Three KRaft nodes with TLS, SCRAM and ACLs run in hand-written units. They are adopted, with a crash of the daemon and an undo on
+# the way, under counting producers over mTLS and SCRAM whose configuration never changes. adopt-later.sh and adopt-old.sh add stages.
+# With MILLRACE_KEEP, MILLRACE_STAGES="secure end" goes on with those stages.
+# patience: 1800
+. "$(dirname "$0")/../stack/lib.sh"
+. "$(dirname "$0")/../stack/cluster.sh"
+OWN_HOME=/srv/bus/kafka
+. "$(dirname "$0")/own-units-lib.sh"
+
+release=${RELEASE:-4.3.1}
+[[ $release == 4.* ]] && brokers=3 || brokers=2
+id=MkU3OEVBNTcwNTJENDM2Qg
+keys=/etc/bus
+by_certificate=h1:7293,h1:7393
+by_password=h1:7294,h1:7394
+scram=org.apache.kafka.common.security.scram.ScramLoginModule
+
+must() { check "$@" || { ctl describe kafka my-cluster | sed 's/^/# /'; bail "the next steps depend on that"; }; }
+slowly() { "$@" || { sleep 2; false; }; }
+eventually() { wait_for 200 "$*" slowly "$@"; }
+admin() { ctl kafka -b "$by_certificate" --ca-file $keys/ca.crt --cert-file $keys/node.crt --key-file $keys/node.key "$@"; }
+configs() { java_tool kafka.admin.ConfigCommand --bootstrap-server "$by_certificate" --command-config $keys/admin.properties --entity-type brokers "$@"; }
+changed() { ctl get "$1" "$2" -o json | jq "del(.status, .metadata.resourceVersion) | $3"; } # KIND NAME JQ-FILTER
+change() { changed kafka my-cluster "$1" | ctl apply -f -; } # JQ-FILTER
+running() { h1 systemctl list-units --plain --no-legend --state=active "$1" | wc -l; } # PATTERN
+supervise() { same "$1 $2" "$(running 'bus-*') $(running 'kafka@*')"; } # OLD-UNITS OUR-UNITS
+has_brokers() { same "$1" "$(admin brokers list -o json | jq length)"; }
+has_unit() { units | grep .; }
+
+make_keys() (
+        set -e
+        mkdir -p "$(root_of h1)$keys" && cd "$(root_of h1)$keys"
+        new=(openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 30)
+        "${new[@]}" -subj /CN=bus-ca -keyout ca.key -out ca.crt
+        for name in node user; do
+                "${new[@]}" -subj "/O=Bus/CN=$name" -CA ca.crt -CAkey ca.key -addext subjectAltName=DNS:h1 \
+                        -addext basicConstraints=CA:FALSE -keyout $name.key -out $name.crt
+        done
+        openssl pkcs12 -export -in node.crt -inkey node.key -passout pass:store-secret -out node.p12
+        keytool -importcert -noprompt -file ca.crt -storetype JKS -keystore trust.jks -storepass trust-secret
+        printf '%s\n' security.protocol=SSL "${stores[@]}" >admin.properties
+        echo 'internal.KafkaServer { org.apache.kafka.common.security.plain.PlainLoginModule required
+                username="node" password="node-secret" user_node="node-secret"; };' >jaas.conf
+        chmod 0644 node.p12
+        cp -r . "$(root_of h2)$keys"
+)
+stores=(ssl.keystore.{type=PKCS12,location=$keys/node.p12,password=store-secret} ssl.truststore.{location=$keys/trust.jks,password=trust-secret})
+
+# Kafka 4 has a dynamic quorum, and two disks beside that of the metadata. Kafka 3 has a static quorum, a node that is only a
+# controller, and PLAIN from a JAAS file between the brokers, one of which has port 9091.
+install_node() { # ID
+        local format="--add-scram SCRAM-SHA-512=[name=alice,password=alice-secret]" options= lines
+        local clients=APPS://h1:7${1}93,LOGIN://h1:7${1}94,INTERNAL://h1:$((9089 + $1)) control=QUORUM://h1:7${1}95
+        if [[ $release == 4.* ]]; then
+                format+=" --add-scram SCRAM-SHA-256=[name=node,password=node-secret] --initial-controllers "
+                format+=1@h1:7195:JEXY6aqzQY-32P5TStzaFg,2@h1:7295:MvDxzVmcRsaTz33bUuRU6A,3@h1:7395:07R5amHmR32VDA6jHkGbTA
+                lines=(controller.quorum.bootstrap.servers=h1:7195,h1:7295,h1:7395 "log.dirs=/srv/bus/$1-a,/srv/bus/$1-b"
+                        {sasl.mechanism.inter.broker.protocol,listener.name.internal.sasl.enabled.mechanisms}=SCRAM-SHA-256
+                        "listener.name.internal.scram-sha-256.sasl.jaas.config=$scram required username=\"node\" password=\"node-secret\";")
+        else
+                options=-Djava.security.auth.login.config=$keys/jaas.conf
+                lines=(controller.quorum.voters=1@h1:7195,2@h1:7295,3@h1:7395
+                        {sasl.mechanism.inter.broker.protocol,listener.name.internal.sasl.enabled.mechanisms}=PLAIN)
+        fi
+        if [[ $release == 3.* && $1 == 1 ]]; then
+                lines+=(process.roles=controller "listeners=$control")
+        else
+                lines+=("listeners=$clients,$control" "advertised.listeners=$clients" "metadata.log.dir=/srv/bus/$1-metadata")
+        fi
+        OWN_UNIT=bus-$1 OWN_FORMAT=$format OWN_OPTIONS=$options own_kraft h1 "$1" $id "${lines[@]}" "${stores[@]}" \
+                listener.security.protocol.map=APPS:SSL,LOGIN:SASL_SSL,INTERNAL:SASL_SSL,QUORUM:SSL controller.listener.names=QUORUM \
+                inter.broker.listener.name=INTERNAL ssl.client.auth=required 'ssl.principal.mapping.rules=RULE:^CN=(\\w+),O=Bus$/$1/' \
+                sasl.enabled.mechanisms=SCRAM-SHA-512 "listener.name.login.scram-sha-512.sasl.jaas.config=$scram required;" \
+                authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer super.users=User:node \
+                offsets.topic.replication.factor=2 message.max.bytes=2000000 initial.broker.registration.timeout.ms=300000
+}
+
+fill() {
+        admin topics create by-certificate by-password -p 3 -r 2 &&
+                admin acls add User:user User:alice --operation All --topic '*' --group '*' &&
+                admin quotas alter default-user --set producer_byte_rate=9000000 &&
+                configs --entity-default --alter --add-config message.max.bytes=3000000,log.retention.ms=9999999999
+}
+
+produce() {
+        local -x CREDENTIALS=$keys KEYS=16 DELIVERY_TIMEOUT=900000
+        producer start h1 "$by_certificate" by-certificate 5 &&
+                LOGIN=alice:alice-secret READ_FROM=$by_certificate producer start h2 "$by_password" by-password 5
+}
+
+identity() {
+        h1 sh -c 'find /srv/bus/?-* /var/lib/bus-? -name meta.properties -o -path "*/by-*/partition.metadata" 2>/dev/null |
+                xargs grep -hE "^(cluster.id|directory.id|topic_id)" | sort -u' &&
+                admin groups describe readers -o json | jq -ce '[.. | objects | select(.committed) | [.partition, .committed]] | select(length > 0)' &&
+                admin users list && admin acls list && admin quotas list
+}
+options() { configs --entity-name 2 --describe --all | sed -n 's/ sensitive=.*//p' | sort | grep .; }
+record() { "$1" >"$(root_of h1)/root/$1"; } # FUNCTION
+is_as_before() { "$1" | diff "$(root_of h1)/root/$1" -; } # FUNCTION
+
+stage_build() {
+        MILLRACE_VERSIONS=$(printf '%s\n' 3.9.1 4.3.1 "$release" | sort -u) host_with_package h1
+        set_up "a host for clients" host up h2
+        set_up "the keys" make_keys
+        must "Kafka is installed by hand" eval 'own_install h1 $release && install_node 1 && install_node 2 && install_node 3'
+        must "it starts" own_start h1 bus-{1,2,3}
+        must "its brokers answer" eventually has_brokers $brokers
+}
+
+stage_load() {
+        must "it gets topics, ACLs, a quota and dynamic options" fill
+        must "the producers start" produce
+        must "a group commits offsets" h1 timeout 200 kcat -q -b "$by_certificate" $(tls_options ..$keys) \
+                -X auto.offset.reset=earliest -c 5 -G readers by-certificate
+        must "ids, offsets, credentials and options are recorded" eval 'record identity && record options'
+}
+
+stage_inspect() {
+        must "inspect writes the spec" h1 sh -c 'millctl adopt inspect >/root/kafka.yaml'
+        check "the spec has no password" lacks -E '(store|trust|node)-secret' -- h1 cat /root/kafka.yaml
+}
+
+stage_one() {
+        must "the adoption starts" ctl adopt start -f /root/kafka.yaml --no-wait
+        must "the first node gets its unit" wait_for 100 "a unit" has_unit
+        check "the daemon is killed" h1 systemctl kill -s KILL millraced
+        must "the daemon is back" wait_for 30 "the daemon" ctl get kafka my-cluster
+        must "millrace runs one node" wait_for 100 "the node" supervise 2 1
+}
+
+stage_undo() {
+        must "the adoption is undone" ctl adopt undo my-cluster --timeout 15m
+        check "the old units run all nodes" supervise 3 0
+}
+
+stage_failure() {
+        h1 sed '/^  inherited:/,$ s/^    config:$/&\n      num.replica.fetchers: many/' /root/kafka.yaml >"$(root_of h1)/root/bad.yaml"
+        must "a node with a wrong option fails" eval '{ ctl adopt start -f /root/bad.yaml --timeout 10m 2>&1 || :; } | contains "handed back"'
+        must "its old unit runs it again" eventually supervise 3 0
+}
+
+stage_adopt() {
+        must "all nodes move" ctl adopt start -f /root/kafka.yaml --timeout 15m
+        check "only millrace runs nodes" supervise 0 3
+        check "they keep their user and their jars" prints 3 h1 pgrep -c -u "$OWN_USER" -f "$OWN_HOME.*kafka.Kafka"
+        check "millctl kafka logs in as the brokers do" eval 'ctl kafka groups list | contains readers'
+        check "other users can read no password" prints_nothing h1 sh -c \
+                'runuser -u nobody -- grep -rlsE "(store|trust|node)-secret" /etc/millrace /etc/systemd /run/millrace* || :'
+}
+
+stage_finish() {
+        local before
+        before=$(all_pids)
+        must "the adoption is finished" ctl adopt finish my-cluster --timeout 5m
+        must "the adopted cluster is ready" eventually is_settled
+        check "a broker reports the same options as before" is_as_before options
+        check "the topics are imported" wait_for 60 "the topics" slowly ctl get kafkatopic by-password
+        check "a spec without the inherited section is refused" eval \
+                '{ changed kafka my-cluster "del(.spec.inherited)" | ctl plan -f - 2>&1 || :; } | contains "put it back"'
+        check "no node has restarted for the end" kept_running "$before"
+}
+
+stage_grow() {
+        must "a broker is added" ctl apply -f - < <(changed kafkanodepool kafka '.metadata = {name: "more", labels: .metadata.labels} |
+                .spec += {replicas: 1, roles: ["broker"], storage: {type: "persistent-claim", size: "1Gi"}}')
+        must "clients see it on their listener" eventually has_brokers $((brokers + 1))
+        must "the grown cluster is ready" eventually is_settled
+}
+
+stage_shrink() {
+        must "the added broker is dropped" eval 'changed kafkanodepool more ".spec.replicas = 0" | ctl apply -f -'
+        must "it leaves" eventually supervise 0 3
+}
+
+stage_secure() {
+        must "mTLS is asked for, without the old listener of the brokers" change \
+                '.spec.inherited.internalTraffic = "mtls" | del(.spec.kafka.listeners[] | select(.name == "internal"))'
+        must "the second roll begins" eventually warning "roll 2 of 3"
+        check "the daemon is killed" h1 systemctl kill -s KILL millraced
+        must "the third roll begins" eventually warning "roll 3 of 3"
+        must "the secured cluster is ready" eventually is_settled
+        check "the old internal ports are closed" lacks -E ':(7[123]95|9092) ' -- h1 ss -Hltn
+}
+
+stage_upgrade() {
+        must "Kafka 4 is asked for" change '.spec.kafka.version = "4.3.1"'
+        must "the upgraded cluster is ready" eventually is_settled
+        check "the nodes run the new jars" prints 3 h1 pgrep -c -u "$OWN_USER" -f "kafka-4.3.1/libs.*kafka.Kafka"
+}
+
+stage_end() {
+        check "ids, offsets, credentials, ACLs and quotas are the same" is_as_before identity
+        check "Kafka reports its first id" same $id "$(ctl get kafka my-cluster -o json | jq -r .status.clusterId)"
+        for client in h1:mTLS h2:SCRAM; do
+                check "the producer with ${client#*:} ends" producer stop "${client%:*}"
+                check "none of its messages failed or was lost" producer report "${client%:*}"
+                note "$(tail -n 1 "$scratch/check")"
+        done
+}
+
+for stage in ${MILLRACE_STAGES:-build load inspect one undo adopt finish end}; do
+        from=$(seconds)
+        "stage_$stage"
+        note "$stage: $(since "$from") s"
+done

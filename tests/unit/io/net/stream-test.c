@@ -265,6 +265,19 @@ static void a_stranger_is_refused(void **state) {
                    "certificate is refused");
 }
 
+static void a_client_that_accepts_any_name_still_checks_the_ca(void **state) {
+        Fixture *fixture = *state;
+        TestPeerArgs args = {.mode = TEST_PEER_ECHO, .identity = &fixture->server};
+        TlsClientArgs client = {.trust = fixture->authority.certificate, .accepts_any_name = true};
+        TlsClient *tls = NULL;
+
+        assert_int_equal(tls_client_new(&client, &tls, NULL), 0);
+        expect_tls(&args, tls, "other.test", NULL);
+        client.trust = fixture->stranger.certificate;
+        assert_int_equal(tls_client_new(&client, &tls, NULL), 0);
+        expect_tls(&args, tls, "other.test", "certificate is refused");
+}
+
 static void any_of_several_authorities_will_do(void **state) {
         Fixture *fixture = *state;
         TestPeerArgs args = {.mode = TEST_PEER_ECHO, .identity = &fixture->server};
@@ -364,6 +377,7 @@ int main(void) {
                 cmocka_unit_test(another_name_is_refused),
                 cmocka_unit_test(another_address_is_refused),
                 cmocka_unit_test(a_stranger_is_refused),
+                cmocka_unit_test(a_client_that_accepts_any_name_still_checks_the_ca),
                 cmocka_unit_test(any_of_several_authorities_will_do),
                 cmocka_unit_test(a_peer_that_refuses_us_is_denied),
                 cmocka_unit_test(deadlines_end_a_silent_peer),

@@ -24,7 +24,7 @@ typedef struct World {
         sd_event *event;
         FakeBroker *broker;
         const char *password; /* what the broker knows */
-        const char *mechanism_error;
+        const char *mechanism, *mechanism_error;
         bool cheats; /* it lets everybody in, but cannot prove that it knows the password */
         char *first; /* the conversation so far */
         char *server_first;
@@ -88,7 +88,8 @@ static MrTree *handle(FakeBroker *broker, KafkaApi api, const MrTree *request, v
 
         (void) broker;
         if (api == KAFKA_SASL_HANDSHAKE) {
-                assert_string_equal(mr_tree_get_string(request, "mechanism"), "SCRAM-SHA-512");
+                assert_string_equal(mr_tree_get_string(request, "mechanism"),
+                                    world->mechanism ?: "SCRAM-SHA-512");
                 answer = mr_tree_new_map();
                 mr_tree_set_int(answer, "error_code", world->mechanism_error ? 33 : 0);
                 return answer;
@@ -97,6 +98,8 @@ static MrTree *handle(FakeBroker *broker, KafkaApi api, const MrTree *request, v
                 return api == KAFKA_API_VERSIONS ? NULL : mr_tree_new_map();
         const char *text = mr_tree_get_string(request, "auth_bytes");
         assert_int_equal(mr_unbase64(text, strlen(text), &message), 0);
+        if (mr_streq(world->mechanism, "PLAIN"))
+                return answer_text("", mr_streq(text, "AHRpbQB0YW5zdGFhZnRhbnN0YWFm") ? 0 : 58);
         return world->first ? answer_proof(world, mr_buf_text(&message))
                             : answer_first(world, mr_buf_text(&message));
 }
@@ -151,7 +154,7 @@ static void talk(World *world, const char *user, const char *password) {
         KafkaConnectionArgs args = {
                 .host = "127.0.0.1",
                 .port = fake_broker_port(world->broker),
-                .security = {.user = user, .password = password},
+                .security = {.user = user, .password = password, .mechanism = world->mechanism},
                 .connect_timeout_usec = 2000000,
                 .closed = on_closed,
                 .userdata = world,
@@ -183,6 +186,16 @@ static void the_right_password_opens(void **state) {
         assert_null(world->error);
         assert_int_equal(fake_broker_asked(world->broker, KAFKA_SASL_AUTHENTICATE), 2);
         assert_true(mr_starts_with(world->first, "n=CN=3Da=2Cb,r="));
+}
+
+/* The example of RFC 4616. */
+static void a_login_with_plain_takes_one_message(void **state) {
+        World *world = *state;
+
+        world->mechanism = "PLAIN";
+        talk(world, "tim", "tanstaaftanstaaf");
+        assert_null(world->error);
+        assert_int_equal(fake_broker_asked(world->broker, KAFKA_SASL_AUTHENTICATE), 1);
 }
 
 static void expect_denied(World *world, const char *message) {
@@ -240,6 +253,7 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 TEST(nobody_need_authenticate_without_a_user),
                 TEST(the_right_password_opens),
+                TEST(a_login_with_plain_takes_one_message),
                 TEST(a_tls_alert_is_recognized),
                 TEST(a_wrong_password_is_denied),
                 TEST(a_broker_that_does_not_know_the_password_is_denied),

@@ -2209,7 +2209,7 @@ spec:
                     type: object
                 type: object
               inherited:
-                description: What a cluster that was adopted on hosts keeps of its former installation. 'millctl adopt inspect' writes it, and it stays for good.
+                description: What a cluster that was adopted on hosts keeps of its former installation. 'millctl adopt inspect' writes it, and it must stay.
                 properties:
                   clusterId:
                     description: Id of the cluster.
@@ -2272,7 +2272,7 @@ spec:
                             type: string
                           type: array
                         service:
-                          description: The systemd unit that ran it. An entry without service and address only gives options to a node that is added later.
+                          description: The service that ran it. An entry without service and address only gives options to a node that is added later.
                           type: string
                       required:
                       - id
@@ -2345,11 +2345,8 @@ spec:
                               pattern: ^(([-0-9A-Za-z_.]+|\[[0-9A-Fa-f:.]+\]):[1-9][0-9]{0,4}:[1-9][0-9]{0,4})$
                               type: string
                             service:
-                              description: The systemd unit that ran it.
+                              description: The systemd unit that ran it. If its host is lost, keep only the id; the member then gets storage from millrace.
                               type: string
-                          required:
-                          - service
-                          - dataDir
                           type: object
                         maxItems: 255
                         minItems: 0
@@ -8631,7 +8628,7 @@ spec:
                     type: object
                 type: object
               inherited:
-                description: What a cluster that was adopted on hosts keeps of its former installation. 'millctl adopt inspect' writes it, and it stays for good.
+                description: What a cluster that was adopted on hosts keeps of its former installation. 'millctl adopt inspect' writes it, and it must stay.
                 properties:
                   clusterId:
                     description: Id of the cluster.
@@ -8694,7 +8691,7 @@ spec:
                             type: string
                           type: array
                         service:
-                          description: The systemd unit that ran it. An entry without service and address only gives options to a node that is added later.
+                          description: The service that ran it. An entry without service and address only gives options to a node that is added later.
                           type: string
                       required:
                       - id
@@ -8767,11 +8764,8 @@ spec:
                               pattern: ^(([-0-9A-Za-z_.]+|\[[0-9A-Fa-f:.]+\]):[1-9][0-9]{0,4}:[1-9][0-9]{0,4})$
                               type: string
                             service:
-                              description: The systemd unit that ran it.
+                              description: The systemd unit that ran it. If its host is lost, keep only the id; the member then gets storage from millrace.
                               type: string
-                          required:
-                          - service
-                          - dataDir
                           type: object
                         maxItems: 255
                         minItems: 0

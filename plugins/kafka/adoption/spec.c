@@ -23,7 +23,7 @@ static const MrField node_fields[] = {
                .doc = "Id of the node. A node pool must have it."),
         MR_STRING("host", InheritedNode, host, .doc = "Name of its Host, if there are several."),
         MR_STRING("service", InheritedNode, service,
-                  .doc = "The systemd unit that ran it. An entry without service and address only "
+                  .doc = "The service that ran it. An entry without service and address only "
                          "gives options to a node that is added later."),
         MR_STRING("address", InheritedNode, address,
                   .doc = "Where a node runs that is on none of millrace's hosts. It is probed and "

@@ -129,7 +129,7 @@ static const MrField kafka_fields[] = {
         MR_OBJECT("inherited", KafkaSpec, inherited, Inherited, inherited_fields,
                   .rule = inherited_rule,
                   .doc = "What a cluster that was adopted on hosts keeps of its former "
-                         "installation. 'millctl adopt inspect' writes it, and it stays for good."),
+                         "installation. 'millctl adopt inspect' writes it, and it must stay."),
         MR_OBJECT("clusterCa", KafkaSpec, cluster_ca, CertificateAuthority, authority_fields,
                   .rule = authority_rule,
                   .doc = "The CA that signs the certificates of all nodes."),

@@ -73,7 +73,8 @@ install_node() { # ID
                 inter.broker.listener.name=INTERNAL ssl.client.auth=required 'ssl.principal.mapping.rules=RULE:^CN=(\\w+),O=Bus$/$1/' \
                 sasl.enabled.mechanisms=SCRAM-SHA-512 "listener.name.login.scram-sha-512.sasl.jaas.config=$scram required;" \
                 authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer super.users=User:node \
-                offsets.topic.replication.factor=2 message.max.bytes=2000000 initial.broker.registration.timeout.ms=300000
+                offsets.topic.replication.factor=2 message.max.bytes=2000000 initial.broker.registration.timeout.ms=300000 \
+                controller.quorum.{fetch,request}.timeout.ms=8000
 }
 
 fill() {

@@ -1,5 +1,5 @@
 #!/bin/bash
-# `millctl adopt` on one host: a broker with SCRAM over TLS, JKS stores and a JAAS file is inspected, adopted and handed back.
+# `millctl adopt` on one host: a broker with SCRAM over TLS, JKS stores and a JAAS file is inspected, handed back and adopted.
 # patience: 1200
 . "$(dirname "$0")/../stack/lib.sh"
 . "$(dirname "$0")/own-units-lib.sh"
@@ -38,7 +38,9 @@ check "neither the spec nor the report has a password" lacks hush -- on h1 cat /
 check "a dry run of start succeeds" ctl adopt start -f /root/kafka.yaml --dry-run
 check "nothing was created so far" lacks my-cluster -- ctl get kafkas,secrets
 
-check "start moves the node" ctl adopt start -f /root/kafka.yaml --timeout 8m || bail "the node has not moved"
+on h1 sh -c 'sed s/TieredStopAtLevel/NoSuchFlag/ /root/kafka.yaml >/root/wrong.yaml'
+check "start fails if the node does" refuses "was handed back" ctl adopt start -f /root/wrong.yaml --timeout 8m
+check "start moves the node with a corrected file" ctl adopt start -f /root/kafka.yaml --timeout 8m || bail "the node has not moved"
 check "describe shows who runs it" eval 'ctl describe kafka my-cluster | contains "run by       millrace"'
 check "the request survives an apply" eval 'ctl apply -f /root/kafka.yaml && ctl get kafka my-cluster -o yaml | contains "take-over: start"'
 check "the cluster cannot be deleted meanwhile" refuses "millctl adopt undo" ctl delete -f /root/kafka.yaml
@@ -51,4 +53,11 @@ check "the imported topic's resource is deleted" ctl delete kafkatopic orders --
 check "the other resources are deleted" ctl delete -f /root/kafka.yaml --timeout 1m
 check "the old process still runs" prints "$pid" on h1 systemctl show -P MainPID kafka
 check "it still has its topic" client topics describe orders
+
+on h1 install -m 0644 /root/kafka.yaml /etc/millrace/resources.d/
+check "the resources come from a file" wait_for 60 "the Kafka" slowly ctl get kafka my-cluster
+check "start moves the node of a file's cluster" ctl adopt start my-cluster --timeout 8m
+check "finish ends that adoption" ctl adopt finish my-cluster --timeout 3m
+check "the annotation is removed" wait_for 60 "its removal" slowly lacks take-over -- ctl get kafka my-cluster -o yaml
+check "undo is refused after finish" refuses "only before" ctl adopt undo my-cluster
 check "no password is in the journal" lacks hush -- on h1 journalctl -q

@@ -112,6 +112,16 @@ static void steps_in_the_wrong_order_are_refused(void **state) {
         expect(fixture, "adopt start", CTL_USAGE, "-f FILE");
 }
 
+static void start_approves_a_retry_and_nothing_else(void **state) {
+        CtlFixture *fixture = started(*state);
+
+        set_status(fixture, PHASE("Failed") ", approvals: [{reason: Other, token: Finishing}, "
+                                            "{reason: RetryAdoption, token: Adopted}]");
+        expect(fixture, "adopt undo c --timeout 0s", CTL_TIMEOUT, "timed out");
+        expect(fixture, "get kafka c -o yaml", CTL_OK, "phase: Failed");
+        expect(fixture, "adopt start c --timeout 1m", CTL_OK, "millrace runs all nodes");
+}
+
 static void a_cluster_and_its_pools_cannot_be_deleted_in_an_adoption(void **state) {
         CtlFixture *fixture = started(*state);
 
@@ -140,6 +150,7 @@ int main(void) {
                 TEST(start_keeps_a_secret_of_the_user),
                 TEST(a_refused_start_and_a_dry_run_write_nothing),
                 TEST(steps_in_the_wrong_order_are_refused),
+                TEST(start_approves_a_retry_and_nothing_else),
                 TEST(a_cluster_and_its_pools_cannot_be_deleted_in_an_adoption),
                 TEST(resume_is_refused_only_if_the_pause_is_for_strimzi),
         };

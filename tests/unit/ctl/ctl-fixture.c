@@ -223,6 +223,17 @@ static int traffic(Engine *engine, const char *kind _unused_, const char *ns _un
         return 0;
 }
 
+/* The token becomes the phase of an adoption. */
+static int approve(Engine *engine, const char *kind, const char *ns, const char *name,
+                   const char *token, MrError *err) {
+        _cleanup_(mr_tree_freep) MrTree *status =
+                mr_json_parse("{\"procedure\": {\"kind\": \"Adoption\"}}");
+        const Server *server = (void *) engine;
+
+        mr_tree_set_string(mr_tree_get(status, "procedure"), "phase", token);
+        return store_update_status(server->store, kind, ns, name, status, 0, err);
+}
+
 /* The host answers with the test's file "inspected". */
 static int inspect(void *userdata, const char *host _unused_, MrAnswered done, void *done_userdata,
                    MrError *err) {
@@ -241,6 +252,7 @@ static int inspect(void *userdata, const char *host _unused_, MrAnswered done, v
 static void serve(CtlFixture *fixture, int ready_fd) {
         static const ApiOps ops = {.admit = admit,
                                    .plan = plan,
+                                   .approve = approve,
                                    .inspect = inspect,
                                    .traffic = traffic,
                                    .preview = preview,

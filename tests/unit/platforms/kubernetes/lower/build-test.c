@@ -10,6 +10,7 @@
 
 #include "artifacts.h"
 #include "fixture.h"
+#include "sdk/adoption.h"
 #include "str.h"
 
 #define LIVE "{\"live\": true}"
@@ -114,6 +115,31 @@ static void only_the_content_of_the_image_causes_a_build(void **state _unused_) 
         assert_false(is_same_revision(&a, &other) || is_same_revision(&a, &base));
 }
 
+static void an_adopted_image_is_not_built_again(void **state _unused_) {
+        _cleanup_world_ w = lowered("tar", "http://h/a",
+                                    "{\"live\": true, \"foreign\": {\"Db/ns/c\": {\"adoption\": "
+                                    "{\"nodes\": {\"n\": {\"image\": \"theirs\"}}}}}}");
+        MrResource adopted = owner;
+
+        assert_non_null(pod_of(&w));
+        mr_pairs_set(mr_parts_arena(w.parts), &adopted.annotations, MR_FOREIGN_ANNOTATION,
+                     MR_FOREIGN_ADOPTING);
+        mr_parts_adoption(w.parts)->resource = &adopted;
+        kube_must_lower(&w);
+        assert_null(pod_of(&w));
+
+        /* After the adoption, only the record tells. */
+        _cleanup_free_ char *host =
+                mr_strf("{\"live\": true, \"builds\": {\"ns/c-db\": %s}}",
+                        kube_text_at(&w, "ConfigMap", "c-db-dockerfile",
+                                     "metadata.annotations[\"millrace.io/build-record\"]"));
+        _cleanup_world_ later = lowered("tar", "http://h/a", host);
+        _cleanup_world_ changed = lowered("tar", "http://h/b", host);
+        assert_null(pod_of(&later));
+        assert_string_equal(kube_text_at(&later, "StatefulSet", "n", CONTAINER "image"), "theirs");
+        assert_non_null(pod_of(&changed));
+}
+
 static void see_failure(KubeWorld *w, const char *pod, int ended) {
         _cleanup_free_ char *host =
                 mr_strf("{\"live\": true, \"builds\": {\"ns/%s\": {\"state\": \"failed\", "
@@ -185,6 +211,7 @@ int main(void) {
                 cmocka_unit_test(logins_and_queries_are_only_in_the_secret),
                 cmocka_unit_test(short_names_get_their_registry),
                 cmocka_unit_test(only_the_content_of_the_image_causes_a_build),
+                cmocka_unit_test(an_adopted_image_is_not_built_again),
                 cmocka_unit_test(a_failed_build_is_repeated_later),
                 cmocka_unit_test(what_cannot_be_built_is_refused),
         };

@@ -35,6 +35,7 @@ const Option ctl_options[] = {
         {"package", "FILE", "install this package, and not a copy of this host's", 0, AT(package)},
         {"user", "USER", "log in as this user, who needs sudo (default: root)", 0, AT(user)},
         {"standby", NULL, "invite, join or leave as a standby", 0, AT(standby)},
+        {"with-nodes", NULL, "accept nodes whose control host is lost", 0, AT(with_nodes)},
         {"lose-data", NULL, "go on even if lost disks had the only copy of some data", 0,
          AT(lose_data)},
         {"dry-run", NULL, "show what would be done, and change nothing", 0, AT(dry_run)},

@@ -33,7 +33,7 @@ typedef struct Options {
         const char *passphrase_file;
         bool host_key;
         const char *zones, *package, *user; /* of `host` */
-        bool standby;
+        bool standby, with_nodes;
         bool lose_data;
         bool dry_run, yes, finalize, rollback;
         const char *host;                    /* of `logs` */

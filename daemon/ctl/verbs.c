@@ -105,7 +105,7 @@ static const Verb setup[] = {
          "It needs root, and adds the release to /etc/millrace/hostd.yaml.\n", verb_install},
         {"check", "heap", "", "check whether this host can run Kafka, and say what to change", NULL,
          verb_check},
-        {"host", "wait zones package user standby lose-data timeout dry-run", "COMMAND",
+        {"host", "wait zones package user standby with-nodes lose-data timeout dry-run", "COMMAND",
          "add, drain, replace, remove and upgrade hosts",
          "add [NAME=]USER@HOST…   install millrace there with your own ssh login, and manage it\n"
          "invite                  print a line to run on a host where you have no such login\n"

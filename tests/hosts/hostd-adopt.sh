@@ -121,7 +121,7 @@ test_undo() {
         check "another node cannot use the claim" apply_fails invalid "another node" "$(unit '.instance = "twin" | .properties += {keeps_jars: false, version: "3.9.1"}')"
         check "our unit runs the node" run_ours
         check "the node keeps its user, groups and jars" eval 'h1 ps -ww -o user=,supgrp:60=,args= "$(pid_of kafka@a-broker)" | grep "^streams .*adm.* -cp $home/bin/../a.jar:$home/b.jar kafka"'
-        check "the node cannot write beside its data" eval 'h1 findmnt -N "$(pid_of kafka@a-broker)" -no OPTIONS -M /home | grep ^ro,'
+        check "the node cannot write beside its data" eval '{ h1 nsenter -m -t "$(pid_of kafka@a-broker)" touch $home/beside 2>&1 || true; } | contains Read-only'
         h1 rm /etc/systemd/system/broker.service.d/zz-millrace.conf
         check "a removed block is noticed" observes '.instances["a-broker"].dropin' edited
         check "a removed block is restored" eval 'apply "$(unit)" && observes ".instances[\"a-broker\"].dropin" intact'

@@ -92,15 +92,35 @@ static int find_login(Ctl *ctl, const char *cluster, Inspection *inspection, MrE
         return r;
 }
 
+static int list_managed(Ctl *ctl, MrTree *ids, MrError *err) {
+        _cleanup_(mr_tree_freep) MrTree *list = NULL;
+        const MrKind *kind;
+
+        int r = ctl_kind(ctl, "Kafka", &kind, err);
+        if (r < 0)
+                return r;
+        _cleanup_free_ char *target = api_target(kind, NULL, NULL);
+        r = api_get(ctl, target, &list, err);
+        TREE_EACH_IN (kafka, list, "items")
+                if (adopt_is_ordinary(kafka) || !adopt_text(kafka, "spec.inherited.clusterId") ||
+                    mr_tree_find(kafka, "status.procedure", false))
+                        mr_tree_set_bool(ids, adopt_text(kafka, "status.clusterId") ?: "", true);
+        return r;
+}
+
 int inspection_run(Ctl *ctl, const MrTree *names, TranslateArgs args, Inspection *ret,
                    MrError *err) {
-        _cleanup_(mr_tree_freep) MrTree *answers = mr_tree_new_list(), *live = NULL;
+        _cleanup_(mr_tree_freep) MrTree *answers = mr_tree_new_list(), *live = NULL,
+                                        *managed = mr_tree_new_map();
         _cleanup_error_ MrError why = MR_ERROR_INIT;
 
         int r = read_hosts(ctl, names, answers, err);
+        if (r >= 0)
+                r = list_managed(ctl, managed, err);
         if (r < 0)
                 return r;
         args.hosts = answers;
+        args.managed = managed;
         *ret = (Inspection){translate(&args), mr_tree_new_map()};
         if (tree_count(ret->translation.login, "addresses") == 0)
                 return 0;

@@ -104,6 +104,8 @@ static int newcomer_check(Adding *adding, size_t i, MrError *err) {
         int r = login_resolve(&one->login, &one->address, &one->port, err);
         if (r >= 0)
                 r = login_facts(&one->login, &one->facts, err);
+        if (r >= 0 && adding->ctl->options.with_nodes)
+                mr_tree_remove(one->facts, "has_nodes");
         if (r >= 0)
                 r = newcomer_identify(one, adding->hosts, adding->replaces, err);
         if (r >= 0)

@@ -111,7 +111,8 @@ int host_nodes_check(const MrTree *facts, const char *host, MrError *err) {
         return mr_fail(err, MR_INVALID, NULL,
                        "%s has nodes already, in /etc/millrace/nodes; use a fresh machine. If "
                        "their data is not needed, delete their resources with "
-                       "the millraced that made them",
+                       "the millraced that made them. If that one is lost, add --with-nodes, and "
+                       "adopt them",
                        host);
 }
 

@@ -52,7 +52,7 @@ static int join(Ctl *ctl, char **words, size_t n _unused_, MrError *err) {
         if (r >= 0)
                 r = host_shell_check(facts, here.host, err);
         /* A host that joins again keeps its nodes. */
-        if (r >= 0 && !mr_tree_get(facts, "brain"))
+        if (r >= 0 && !mr_tree_get(facts, "brain") && !ctl->options.with_nodes)
                 r = host_nodes_check(facts, here.host, err);
         if (r >= 0)
                 r = login_enrol(&here, "authorize", key, -1, NULL, err);
@@ -103,9 +103,9 @@ static int remove_host(Ctl *ctl, char **words, size_t n _unused_, MrError *err) 
 }
 
 const HostCommand host_commands[] = {
-        {"add", " [NAME=]USER@HOST…", 1, SIZE_MAX, "zones package timeout", add},
+        {"add", " [NAME=]USER@HOST…", 1, SIZE_MAX, "zones package timeout with-nodes", add},
         {"invite", "", 0, 0, "", invite},
-        {"join", " KEY-TYPE KEY", 2, 2, "", join},
+        {"join", " KEY-TYPE KEY", 2, 2, "with-nodes", join},
         {"drain", " NAME", 1, 1, "wait timeout", host_drain},
         {"maintain", " NAME", 1, 1, "wait timeout", host_maintain},
         {"undrain", " NAME", 1, 1, "", host_undrain},

@@ -23,6 +23,9 @@ static const MrField origin_fields[] = {
         TEXT("java", java, "Its program."),
         TEXT("class_path", class_path, "Its jars."),
         MR_STRING("cwd", HostOrigin, cwd, .doc = "Its working directory."),
+        MR_STRING("former", HostOrigin, former,
+                  .doc = "The instance of the service, if millrace made it."),
+        MR_MAP("former_claims", HostOrigin, former_claims, .doc = "The data of its claims."),
         FLAG("reads_home", reads_home, "It needs files in a home directory."),
         FLAG("bound", is_bound, "Another unit needs the service to be active."),
         FLAG("taken", is_taken, "The service must not run."),
@@ -73,12 +76,16 @@ int host_origins_read(const char *root, MrArena *arena, MrList *ret, MrError *er
         return r;
 }
 
-MrTree *host_origin_summary(const HostOrigin *origin) {
-        MrTree *tree = mr_tree_new_map(), *directories = mr_tree_need_map(tree, "directories");
+static void set_pairs(MrTree *tree, const char *key, const MrPairs *pairs) {
+        for (size_t i = 0; i < pairs->n; i++)
+                mr_tree_set_string(mr_tree_need_map(tree, key), pairs->items[i].key,
+                                   pairs->items[i].value);
+}
 
-        for (size_t i = 0; i < origin->directories.n; i++)
-                mr_tree_set_string(directories, origin->directories.items[i].key,
-                                   origin->directories.items[i].value);
+MrTree *host_origin_summary(const HostOrigin *origin) {
+        MrTree *tree = mr_tree_new_map();
+
+        set_pairs(tree, "directories", &origin->directories);
         mr_tree_set_string(tree, "class", origin->class_name);
         mr_tree_set_string(tree, "service", origin->service);
         mr_tree_set_string(tree, "owner", origin->owner);
@@ -102,6 +109,8 @@ int host_origin_write(const char *root, const HostOrigin *origin, MrError *err) 
         mr_tree_set_string(tree, "java", origin->java);
         mr_tree_set_string(tree, "class_path", origin->class_path);
         mr_tree_set_string(tree, "cwd", origin->cwd);
+        mr_tree_set_string(tree, "former", origin->former);
+        set_pairs(tree, "former_claims", &origin->former_claims);
         mr_tree_set_bool(tree, "reads_home", origin->reads_home);
         mr_tree_set_bool(tree, "bound", origin->is_bound);
         mr_tree_set_int(tree, "since", time(NULL));

@@ -24,7 +24,9 @@ struct HostOrigin {
         MrInts groups;
         const char *java;
         const char *class_path;
-        const char *cwd; /* may be NULL */
+        const char *cwd;       /* may be NULL */
+        const char *former;    /* the instance of a service that millrace made, or NULL */
+        MrPairs former_claims; /* its claims → their data/, or "" for an adopted one */
         int reads_home;
         int is_bound;    /* another unit stops when the service becomes inactive */
         int is_taken;    /* the service must not run */

@@ -53,9 +53,20 @@ static void render_paths(const HostProperties *p, const HostConfig *config, MrBu
                                volumes[i].data, "");
 }
 
-/* Nothing is bound into the unit, so it reaches only what its user could reach before. That user
+static bool has_volume_in(const HostProperties *p, const char *data) {
+        const HostVolume *volumes = p->volumes.items;
+
+        for (size_t i = 0; *data && i < p->volumes.n; i++)
+                if (mr_below(volumes[i].data, data))
+                        return true;
+        return false;
+}
+
+/* No path of the caller is bound, so the node reaches only what it could reach before. That user
  * may have other processes, whose IPC objects must stay. */
-static void render_origin(const HostOrigin *origin, const HostClass *class, MrBuf *out) {
+static void render_origin(const HostProperties *p, const HostClass *class, MrBuf *out) {
+        const HostOrigin *origin = p->origin;
+
         mr_buf_printf(out, "User=%s\nGroup=%" PRId64 "\nSupplementaryGroups=%s", origin->user,
                       origin->gid, class->group);
         for (size_t i = 0; i < origin->groups.n; i++)
@@ -63,6 +74,12 @@ static void render_origin(const HostOrigin *origin, const HostClass *class, MrBu
         mr_buf_puts(out, "\nRemoveIPC=no\n");
         if (origin->cwd)
                 mr_buf_printf(out, "WorkingDirectory=-%s\n", origin->cwd);
+        if (origin->former)
+                mr_buf_printf(out, "BindReadOnlyPaths=-" HOST_NODES_DIRECTORY "/%s\n",
+                              origin->former);
+        for (size_t i = 0; i < origin->former_claims.n; i++)
+                if (has_volume_in(p, origin->former_claims.items[i].value))
+                        line_with_path(out, "BindPaths", origin->former_claims.items[i].value, "");
         if (origin->reads_home)
                 mr_buf_puts(out, "ProtectHome=read-only\n");
 }
@@ -140,7 +157,7 @@ void host_render_dropin(const char *class_name, const char *instance, const Host
         render_order(p, out);
         mr_buf_puts(out, "\n[Service]\n");
         if (p->origin)
-                render_origin(p->origin, host_config_class(config, class_name), out);
+                render_origin(p, host_config_class(config, class_name), out);
         render_paths(p, config, out);
         render_limits(p, out);
         render_networks(p, out);

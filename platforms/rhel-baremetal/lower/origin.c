@@ -82,6 +82,17 @@ bool lower_keeps_jars(const Lowering *lowering, const MrWorkload *workload) {
         return origin && lowering->is_unadopted && mr_streq(origin->version, workload->version);
 }
 
+/* The spec adopts the node of a lost control host under its old name. Its claims then look like
+ * ours, but its keys are not. */
+static bool is_own_unit(const Lowering *lowering, const char *node) {
+        const MrOrigin *origin = mr_parts_origin(lowering->parts, node);
+
+        return origin && origin->service &&
+               mr_ends_with(origin->service,
+                            mr_arena_strf(lowering->arena, "@%s.service",
+                                          instance_name(lowering->arena, lowering->ns, node)));
+}
+
 /* Adopted nodes may have moved or lost their hosts since, so any claim outside an adoption shows
  * that the cluster is ours. A host that cannot be seen shows nothing. */
 bool lower_is_unadopted(const Lowering *lowering) {
@@ -95,6 +106,8 @@ bool lower_is_unadopted(const Lowering *lowering) {
                 const char *id = mr_tree_get_string(record, "cluster_id")
                                          ?: mr_claim_fact(lowering->facts, volume->claim)
                                                     .identity.cluster_id;
+                if (is_own_unit(lowering, volume->node))
+                        return true;
                 if (!is_open(record) && mr_streq(id, volume->cluster_id))
                         return false;
                 lacks_node |= wanted_directory(lowering, volume) &&
@@ -187,6 +200,10 @@ static void prepare(const Lowering *lowering, const MrWorkload *workload, const 
                 return;
         if (is_open(lower_origin_record(lowering, node)))
                 add_claims(lowering, node);
+        else if (is_own_unit(lowering, node))
+                mr_adoption_refuse(lowering->parts,
+                                   "%s would replace itself; give the cluster another name",
+                                   origin->service);
         else if (!host)
                 mr_adoption_refuse(lowering->parts,
                                    "%s runs on %s, which is not a Host; add it with 'millctl host "

@@ -60,6 +60,11 @@ static int64_t remembered_port(Lowering *lowering, const MrEndpoint *endpoint) {
 static const char *given_key(const Lowering *lowering, const char *node, int64_t port) {
         Home home = lower_home(lowering, node);
         const char *place = home.machine ? home.machine : home.waits ? node : "";
+        const MrOrigin *origin = mr_parts_origin(lowering->parts, node);
+
+        /* An offline plan has no machines. */
+        if (!*place && origin && origin->host && !home.facts->is_seen)
+                place = origin->host;
 
         return mr_arena_strf(lowering->arena, "%s %lld", place, (long long) port);
 }

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "adoption.h"
 #include "homes-private.h"
 #include "rhel-baremetal/names.h"
 #include "str.h"
@@ -58,6 +59,13 @@ static PlaceMachine machine_of(const Housing *housing, size_t i) {
         };
 }
 
+/* The size of an adopted volume is that of a whole file system, outside the storage class. */
+static uint64_t size_of(const Housing *housing, const MrVolume *volume) {
+        const MrOrigin *origin = mr_parts_origin(housing->parts, volume->node);
+
+        return origin && mr_pairs_get(&origin->directories, volume->name) ? 0 : volume->size;
+}
+
 /* Adds the disks and fixed ports of the node. */
 static void add_needs(const Housing *housing, PlaceNode *node) {
         size_t n = mr_parts_size(housing->parts), n_needs = 0;
@@ -76,7 +84,7 @@ static void add_needs(const Housing *housing, PlaceNode *node) {
                 if (part->kind == MR_PART_VOLUME && mr_streq(part->volume.node, node->name))
                         disks[node->n_disks++] =
                                 (PlaceDisk){.storage_class = storage_class_of(&part->volume),
-                                            .size = part->volume.size};
+                                            .size = size_of(housing, &part->volume)};
                 else if (part->kind == MR_PART_ENDPOINT && part->endpoint.is_fixed &&
                          mr_streq(part->endpoint.node, node->name))
                         ports[node->n_fixed_ports++] = part->endpoint.port;

@@ -165,23 +165,43 @@ static void insert(Founds *list, const Found *node) {
         list->items[i] = *node;
 }
 
+/* A unit of millrace counts only if its control host is lost. */
+static bool accept_orphan(Survey *survey, const Found *node, const char *unit) {
+        const MrTree *managed = survey->args->managed;
+        const char *name = (strchr(unit, '_') ?: strchr(unit, '@')) + 1;
+
+        if (!managed || !node->cluster_id || mr_tree_get(managed, node->cluster_id))
+                return false;
+        if (mr_starts_with(name, mr_arena_strf(survey->arena, "%s-", survey->args->name)))
+                survey_block(survey, NULL,
+                             "the old units use the name %s; choose another with --name",
+                             survey->args->name);
+        survey_note(survey, NULL,
+                    "another millraced made this cluster, and its CA keys are lost. The old "
+                    "certificates are not renewed, so replace them after 'finish'; see \"A lost "
+                    "control host\" in the manual");
+        return true;
+}
+
 static void read_process(Survey *survey, const MrTree *host, const MrTree *process) {
         const char *path = mr_tree_string(mr_tree_at(mr_tree_get(process, "arguments"), 0)),
                    *unit = mr_tree_get_string(process, "unit");
         Found node = {host, process, .files = survey_own(survey, mr_tree_new_map())};
 
-        /* Those are millrace's own. */
-        if (unit && path && mr_matches(unit, "(kafka|zookeeper)@.*") &&
-            mr_matches(path, "/(etc/millrace/nodes|run/kafka|run/zookeeper)/.*"))
-                return;
+        bool is_of_millrace = unit && path && mr_matches(unit, "(kafka|zookeeper)@.*") &&
+                              mr_matches(path, "/(etc/millrace/nodes|run/kafka|run/zookeeper)/.*");
         node.title = mr_arena_strf(survey->arena, "%s%s on %s", unit ? "" : "process ",
                                    unit ?: NUMBER_KEY(mr_tree_get_int(process, "pid", 0)),
                                    mr_tree_get_string(host, "name") ?: "this host");
         node.options = found_properties(survey, &node, path);
         if (mr_streq(mr_tree_get_string(process, "program"), "kafka")) {
                 read_kafka(survey, &node);
-                return insert(&survey->nodes, &node);
+                if (!is_of_millrace || accept_orphan(survey, &node, unit))
+                        insert(&survey->nodes, &node);
+                return;
         }
+        if (is_of_millrace)
+                return;
         path = mr_arena_strf(survey->arena, "%s/myid", found_option(&node, "dataDir") ?: "");
         node.id = survey_number(trimmed(survey, found_text(survey, &node, path)));
         insert(&survey->members, &node);

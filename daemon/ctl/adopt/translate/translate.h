@@ -15,6 +15,8 @@ typedef struct TranslateArgs {
         const MrTree *live;
         const MrTree *taken_pools; /* a map with the names of other clusters' pools; may be NULL */
         const MrTree *unseen;      /* a map with the ids of nodes that need no host; may be NULL */
+        /* A map with the ids of the daemon's clusters. NULL: it manages all units of millrace. */
+        const MrTree *managed;
 } TranslateArgs;
 
 typedef struct Translation {

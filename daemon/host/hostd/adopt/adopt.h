@@ -21,5 +21,12 @@ int host_directories_check_unlocked(const char *root, const HostOrigin *origin,
 /* Whether a path means the same to the process as to this service. */
 bool host_jvm_shares_path(const char *root, const HostJvm *jvm, const char *path);
 
+/* former.c: completes an origin whose service is a unit of millrace. */
+int host_former_read(const char *root, const HostConfig *config, MrArena *arena, HostOrigin *origin,
+                     MrError *err) _must_check_;
+/* Refuses a step on a former instance or its claims. */
+int host_former_protect(const char *root, const HostStep *step, MrError *err) _must_check_;
+void host_former_hide(const HostOrigin *origin, MrTree *answer);
+
 /* observe.c: adds the origins to a complete answer of Observe. */
 void host_origins_observe(const char *root, MrTree *answer);

@@ -27,6 +27,7 @@ void host_origins_observe(const char *root, MrTree *answer) {
         for (size_t i = 0; i < list.n; i++) {
                 const HostOrigin *origin = (const HostOrigin *) list.items + i;
                 MrTree *out = mr_tree_set(origins, origin->instance, host_origin_summary(origin));
+                host_former_hide(origin, answer);
                 if (origin->is_finished)
                         continue;
                 MrTree *instance =

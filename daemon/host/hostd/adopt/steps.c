@@ -1,8 +1,6 @@
 /* The steps of an adoption. An origin is "taken" from before its service is blocked until after it
  * was started again, so each step can be repeated after a crash. */
 
-#include <string.h>
-
 #include "adopt.h"
 #include "host/common/claims.h"
 #include "host/common/node.h"
@@ -25,7 +23,8 @@ static bool has_unit(const HostJob *job, const char *instance) {
 static int own_check_gone(const HostJob *job, const HostStep *step, MrError *err) {
         if (has_unit(job, step->instance) || runs_jvm(job, job->unit))
                 return mr_fail(err, MR_TRANSIENT, NULL,
-                               "millrace runs %s already; remove that node first", job->unit);
+                               "millrace runs %s already; give the cluster another name",
+                               job->unit);
         return 0;
 }
 
@@ -80,9 +79,10 @@ static int class_resolve(HostJob *job, HostStep *step, MrError *err) {
 }
 
 int job_origin_resolve(HostJob *job, HostStep *step, MrError *err) {
-        int r = step->instance ? host_origin_read(job->args.root, step->instance, job->batch->arena,
-                                                  &step->origin, err)
-                               : 0;
+        int r = host_former_protect(job->args.root, step, err);
+        if (r >= 0 && step->instance)
+                r = host_origin_read(job->args.root, step->instance, job->batch->arena,
+                                     &step->origin, err);
         if (r >= 0 && step->op == HOST_CLAIM_CREATE)
                 r = claim_admit(job, step, err);
         if (r >= 0 && step->properties)
@@ -99,7 +99,6 @@ int job_origin_resolve(HostJob *job, HostStep *step, MrError *err) {
 
 static int run_prepare(HostJob *job, const HostStep *step, MrError *err) {
         _cleanup_(mr_arena_wipep) MrArena *arena = mr_arena_new();
-        const char *instance = strchr(step->service, '@');
         _cleanup_free_ char *user = NULL;
         HostOrigin origin = {};
         bool is_bound = false;
@@ -107,13 +106,10 @@ static int run_prepare(HostJob *job, const HostStep *step, MrError *err) {
 
         if (step->origin && !step->origin->is_finished)
                 return 0;
-        if (instance && has_unit(job, mr_arena_strndup(arena, instance + 1,
-                                                       strlen(instance + 1) - strlen(".service"))))
-                return mr_fail(err, MR_INVALID, "service", "%s is a unit of millrace",
-                               step->service);
         if ((r = own_check_gone(job, step, err)) < 0 ||
             (r = host_units_describe(job->args.units, step->service, &user, &is_bound, err)) < 0 ||
-            (r = host_origin_admit(job->args.root, step, user, arena, &origin, err)) < 0)
+            (r = host_origin_admit(job->args.root, step, user, arena, &origin, err)) < 0 ||
+            (r = host_former_read(job->args.root, job->args.config, arena, &origin, err)) < 0)
                 return r;
         origin.is_bound = is_bound;
         return host_origin_write(job->args.root, &origin, err);

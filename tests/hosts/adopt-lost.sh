@@ -1,0 +1,82 @@
+#!/bin/bash
+# The control host h2 loses its state, and has no backup. h1 adopts the cluster, under a producer with a certificate of the lost CA.
+# With MILLRACE_KEEP, MILLRACE_STAGES="adopt secure" goes on with those stages.
+# patience: 2400
+. "$(dirname "$0")/../stack/lib.sh"
+. "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/../stack/several.sh"
+
+export MILLRACE_STACK_DISK=8g
+
+must() { check "$@" || { ctl describe kafka second | sed 's/^/# /'; bail "the next steps depend on that"; }; }
+old() { on h2 millctl "$@"; }
+running() { on h1 systemctl list-units --plain --no-legend --state=running "$1" && on h2 systemctl list-units --plain --no-legend --state=running "$1"; }
+is_secured() { is_settled second && ! warning InternalTraffic second || { sleep 5; false; }; }
+
+resources() {
+        cat <<-P
+		apiVersion: kafka.strimzi.io/v1
+		kind: KafkaNodePool
+		metadata: {name: dual, labels: {strimzi.io/cluster: my-cluster}}
+		spec:
+		  replicas: 3
+		  roles: [controller, broker]
+		  storage: {type: persistent-claim, size: 1Gi, deleteClaim: true}
+		  jvmOptions: {-Xms: 64m, -Xmx: 256m, -XX: {TieredStopAtLevel: "1", UseSerialGC: "true"}}
+		---
+		apiVersion: kafka.strimzi.io/v1
+		kind: Kafka
+		metadata: {name: my-cluster}
+		spec:
+		  kafka:
+		    version: 4.3.1
+		    listeners: [{name: tls, port: 9093, type: internal, tls: true, authentication: {type: tls}}]
+		    authorization: {type: simple, superUsers: [CN=writer]}
+		    config: {min.insync.replicas: 2, log.cleaner.dedupe.buffer.size: 4194304, offsets.topic.num.partitions: 1}
+		  entityOperator: {userOperator: {}}
+		---
+		apiVersion: kafka.strimzi.io/v1
+		kind: KafkaUser
+		metadata: {name: writer, labels: {strimzi.io/cluster: my-cluster}}
+		spec: {authentication: {type: tls}}
+	P
+}
+
+stage_build() {
+        hosts_fresh h2 h1
+        must "the first control host adds the hosts" old host add root@h1 root@h2
+        must "it runs a cluster" eval 'resources | old apply -f - && old wait kafka my-cluster --timeout 10m && old wait kafkauser writer'
+        must "a user gets a certificate" eval 'old secret get writer -o /root/writer && old secret get my-cluster-cluster-ca-cert -o /root/writer'
+        CREDENTIALS=/root/writer REPLICATION=3 DELIVERY_TIMEOUT=900000 must "the producer starts" producer start h2 h1:9093,h2:9093 counted 5
+}
+
+stage_lose() {
+        must "the control host loses its state" on h2 sh -c 'systemctl disable -q --now millraced && rm -r /var/lib/millrace'
+        must "the hosts leave it" eval 'old host leave && ctl host leave'
+        must "another daemon starts" h1 systemctl enable -q --now millraced
+        check "a host with nodes is not added by mistake" host_refuses "add --with-nodes" h1 millctl host add root@h2
+        must "the hosts are added with their nodes" ctl host add --with-nodes root@h1 root@h2
+        check "the old name is refused" host_refuses "choose another with --name" h1 millctl adopt inspect
+}
+
+stage_adopt() {
+        must "inspect writes the spec" h1 sh -c 'millctl adopt inspect --name second >/root/kafka.yaml'
+        must "all nodes move" ctl adopt start -f /root/kafka.yaml --timeout 15m
+        check "the old units have stopped" prints_nothing running 'kafka@my-cluster-*'
+        must "the adoption finishes" ctl adopt finish second --timeout 5m
+        check "the daemon cannot delete the old claims" fails ctl delete-data my-cluster-dual-0 --yes
+}
+
+stage_secure() {
+        must "the new CA is asked for" eval 'h1 sed "s/internalTraffic: inherited/internalTraffic: mtls/" /root/kafka.yaml | ctl apply -f -'
+        must "the cluster is ready with it" wait_for 400 "three rolls" is_secured
+        check "the listeners with the lost CA are closed" prints_nothing h1 ss -Hltn 'sport = :9090 or sport = :9091'
+}
+
+stage_count() {
+        check "the producer ends" producer stop h2
+        check "no message was lost" producer report h2
+        note "$(tail -n 1 "$scratch/check")"
+}
+
+for stage in ${MILLRACE_STAGES:-build lose adopt secure count}; do "stage_$stage"; done

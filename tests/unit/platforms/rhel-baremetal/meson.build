@@ -10,6 +10,7 @@ unit_tests += [
   'platforms/rhel-baremetal/lower/guard',
   'platforms/rhel-baremetal/lower/host',
   'platforms/rhel-baremetal/lower/lower',
+  'platforms/rhel-baremetal/lower/origin',
   'platforms/rhel-baremetal/lower/ports',
   'platforms/rhel-baremetal/lower/volumes',
   'platforms/rhel-baremetal/placement/homes',

@@ -43,7 +43,7 @@ void lower_supplied_agent(Lowering *lowering) {
                 const char *node = part->workload.node;
                 const MrManifest *unit =
                         mr_manifests_find(lowering->out, "Unit", lowering->ns, node);
-                const MrTree *properties = mr_tree_get(unit->body, "properties");
+                const MrTree *properties = unit ? mr_tree_get(unit->body, "properties") : NULL;
                 MrTree *options = mr_tree_get(properties, "jvm_options");
 
                 for (size_t i = mr_tree_size(options); i-- > 0;) {

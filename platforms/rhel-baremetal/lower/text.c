@@ -152,7 +152,9 @@ static int resolve_address(Scope *scope, const char *argument, MrBuf *out) {
                 return 0;
         }
         const char *address = lower_address(scope->lowering, node);
-        if (!address || !homes_find(&scope->lowering->homes, node))
+        bool is_known = homes_find(&scope->lowering->homes, node) ||
+                        mr_manifests_find_address(scope->lowering->out, node, NULL);
+        if (!address || !is_known)
                 return wait_for_address(scope, node, out);
         mr_buf_printf(out, lower_host(scope->lowering, node)->needs_brackets ? "[%s]" : "%s",
                       address);

@@ -24,6 +24,15 @@ static int parse(void *config, const char *json, HostBatch **ret, MrError *err) 
         "{\"op\":\"claim." op                                                                      \
         "\",\"storage_class\":\"directory\",\"aside\":\".aside-1-v0123abc-data-a-0\"}"
 
+#define ORIGIN(op, more) ",{\"op\":\"origin." op "\",\"instance\":\"a-0\"" more "}"
+#define PREPARE                                                                                    \
+        ",\"class\":\"kafka\",\"service\":\"a.service\",\"owner\":\"default/a\","                  \
+        "\"cluster_id\":\"i\",\"version\":\"1\","                                                  \
+        "\"volumes\":[{\"claim\":\"c\",\"directory\":\"/a\",\"marker\":\"m\"}]"
+#define ADOPTION                                                                                   \
+        ORIGIN("prepare", PREPARE)                                                                 \
+        ORIGIN("take", "")                                                                         \
+        ORIGIN("withdraw", "") ORIGIN("return", "") ORIGIN("release", "") ORIGIN("finish", "")
 #define RESERVE ",{\"op\":\"reserve.free\",\"storage_class\":\"fast\",\"claim\":\"data-a-0\"}"
 
 static void every_operation_is_understood(void **state) {
@@ -50,7 +59,7 @@ static void every_operation_is_understood(void **state) {
                                                         "\"software\":\"kafka\",\"version\":\"3.9."
                                                         "1\"}," ARTIFACTS
                                                         "," ASIDE("restore") "," ASIDE("purge")
-                                                                RESERVE "]}";
+                                                                RESERVE ADOPTION "]}";
         _cleanup_(host_batch_freep) HostBatch *batch = NULL;
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 

@@ -35,6 +35,11 @@ stop_node() { # NODE
                 kubectl apply -f - && kubectl patch "$set" --type=json -p "$(jq '[{op: "remove", path: "/spec/pods/\(.key)"}]' <<<"$entry")" &&
                 kubectl delete pod "$1" --ignore-not-found && wait_for 30 "its StatefulSet" kubectl get sts "$1"
 }
+add_remote_user() {
+        kubectl patch kafka my-cluster --type=merge -p '{"spec": {"entityOperator": {"userOperator": {"watchedNamespace": "apps"}}}}' &&
+                kubectl create namespace apps && kubectl get kafkauser ann -o json |
+                jq '.metadata |= {name: "remote", namespace: "apps", labels, finalizers: ["millrace.io/user"]}' | kubectl create -f -
+}
 # There is no garbage collector here.
 is_withdrawn() { # NODE
         wait_for 30 "its deletion" eval "kubectl get sts $1 -o 'jsonpath={.metadata.deletionTimestamp}' | grep ." && listed >"$scratch/listed" &&
@@ -64,15 +69,19 @@ check "the claims get Strimzi's cluster id, quorum and file owner" wait_for 30 "
 check "the port of Strimzi's agent stays open" eval 'kubectl get networkpolicies -o "jsonpath={..port}" | contains 8443'
 check "the record survives Strimzi's status and a crash without state" eval 'since=$(adoption .procedure.since) && strimzi wake v1 "$scratch" && crash_without_state &&
         wait_for 30 "the progress" eval "millctl --socket $scratch/api.sock describe kafka my-cluster | contains \"0 of 3 nodes adopted\"" && prints "$since" adoption .procedure.since'
+check "a running daemon writes a deleted record again" eval 'kubectl annotate kafka my-cluster millrace.io/adoption-status- && reaches Moving &&
+        prints "$since" adoption .procedure.since'
 check "no node is taken while the cluster is not ready" eval 'prints "$all" listed && prints_nothing kubectl get sts -o name && binds strimzi-kafka-broker'
 check "a stopped node starts with Strimzi's image and user" eval 'stop_node my-cluster-dual-2 && prints "localhost/millrace/kafka:4.3.1 1001" \
         kubectl get sts -o "jsonpath={..containers[0].image} {..spec.securityContext.runAsUser}"'
 check "millrace gives the node up when Strimzi wakes up" eval 'set_pause - && gets_event my-cluster TwoOperators "gives up" && strimzi wake v1 "$scratch" && fill_set &&
         kubectl label --overwrite pods --all strimzi.io/controller=strimzipodset && is_withdrawn my-cluster-dual-2'
 check "the adoption goes on after a new pause" eval 'set_pause =true && confirm_pause && is_narrow && stop_node my-cluster-dual-5'
+check "the cluster has a user in another namespace" add_remote_user
 check "undo lists a node again only after its StatefulSet is gone" eval 'request kafka/my-cluster =undo && is_withdrawn my-cluster-dual-5 &&
         lacks dual-5 -- cat "$scratch/listed" && wait_for 30 "its entry" prints "$all" listed'
-check "undo leaves nothing behind" eval 'ends && is_released'
+check "undo leaves nothing behind" eval 'ends && is_released &&
+        wait_for 30 "the finalizer" prints_nothing kubectl -n apps get kafkauser remote -o "jsonpath={.metadata.finalizers[*]}" && kubectl -n apps delete kafkauser remote'
 
 probe() { kubectl get "$set" -o json | jq -er '.spec.selector.matchLabels["millrace-probe"]'; }
 age_probe() { kubectl patch "$set" --type=merge -p '{"spec": {"selector": {"matchLabels": {"millrace-probe": "1"}}}}'; }

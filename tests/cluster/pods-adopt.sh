@@ -12,7 +12,8 @@ nodes_up 1 strimzi-4.3.1
 
 kept() {
         identity && kubectl get pvc,services -l strimzi.io/cluster=my-cluster -o json |
-                jq -r '.items[] | "\(.metadata.name) \(.metadata.uid) \(.spec.clusterIP) \([.spec.ports[]?.nodePort // empty])"' &&
+                jq -r '.items[] | select(.metadata.name | endswith("-alias") | not) |
+                        "\(.metadata.name) \(.metadata.uid) \(.spec.clusterIP) \([.spec.ports[]?.nodePort // empty])"' &&
                 kubectl get secrets my-cluster-dual-{0,2,5} -o json | jq -r '.items[] | .data["\(.metadata.name).key"]'
 }
 is_unchanged() { kept | diff "$scratch/kept" -; }
@@ -32,6 +33,8 @@ check "Strimzi runs a cluster with counting clients" eval 'strimzi_up 1.2 && cou
 "$kube/kube" certificate "$MILLRACE_STACK" daemon /CN=daemon
 check "the daemon starts beside it" eval 'give daemon && KUBECONFIG=$directory/daemon.conf daemon_config && daemon_up'
 check "the cluster passes the inspection" eval 'request kafka/my-cluster =inspect && gets_event my-cluster TakeOverPossible "nothing blocks its adoption"'
+check "a pod stays while its eviction is refused" eval 'kubectl create pdb strict --selector=strimzi.io/name=my-cluster-kafka --min-available=3 &&
+        request kafka/my-cluster =start && reports PodDisruptionBudget 100 && listed | wc -w | grep -x 3 && kubectl delete pdb strict'
 check "one node moves" takes_one || bail "$(adoption .)"
 check "undo hands that node back" undoes || bail "$(adoption .)"
 
@@ -53,5 +56,5 @@ check "the adoption finishes without Strimzi" eval 'strimzi_scale 0 && ends 200 
 check "the finish restarts no node" prints "$pods" kubectl get pods -l strimzi.io/name=my-cluster-kafka -o 'jsonpath={.items[*].metadata.uid}'
 check "no send has failed, and no message is lost" counting_end
 check "ids, offsets, credentials, claims, addresses and node keys are unchanged" is_unchanged
-check "the log has no error" prints_nothing errors
+check "the log has no error but the refused eviction" prints_nothing eval 'errors | sed /PodDisruptionBudget/d'
 check "the daemon stops" daemon_down

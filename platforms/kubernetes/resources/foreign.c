@@ -69,10 +69,26 @@ void watched_show_change(Watched *watched, const MrTree *before) {
         report(watched);
 }
 
+/* Tenants in the other namespaces that the other operator watches for this cluster. */
+static void disown_remote_tenants(const Watched *cluster) {
+        const Follow *follow = cluster->of->follow;
+        const char *kind = cluster->of->kind->name;
+
+        for (size_t i = 0; i < follow->n_kinds; i++) {
+                const Followed *of = &follow->kinds[i];
+                for (size_t k = 0; mr_streq(of->kind->about_kind, kind) && k < of->n; k++)
+                        if (mr_streq(of->items[k]->owner, cluster->name) &&
+                            mr_foreign_serves(cluster->held, of->items[k]->ns) &&
+                            !follow_find(follow, kind, of->items[k]->ns, cluster->name))
+                                watched_disown(of->items[k]);
+        }
+}
+
 /* A finalizer that both operators use stays. */
 void watched_disown(Watched *watched) {
         watched->is_disowned =
                 mr_starts_with(watched->of->kind->finalizer ?: FINALIZER, "millrace.io/");
         watched_check(watched);
         watched_each_part(watched, watched_disown);
+        disown_remote_tenants(watched);
 }

@@ -6,6 +6,7 @@
 
 #include "sdk/adoption.h"
 #include "sdk/alias.h"
+#include "spelling.h"
 #include "str.h"
 
 #define LISTS_PROBE "zookeeper-lists"
@@ -58,13 +59,23 @@ void ensemble_judge_foreign(const Ensemble *ensemble, MrNodeHealth *health) {
         health->in_the_way = "no member has reported the version of its server list yet";
 }
 
+/* The user may turn that check on for our members too. Without aliases their certificates must stay
+ * as they are. */
+static bool needs_reverse_names(const Ensemble *ensemble, const char *node) {
+        const char *asked =
+                mr_pairs_get(&ensemble->spec->config, "ssl.quorum.hostnameVerification");
+
+        return is_adopted_from_pods(ensemble) ||
+               (mr_is_word(asked, "true") && mr_node_aliases(ensemble->facts, node));
+}
+
 void ensemble_add_reverse_names(const Ensemble *ensemble, const char *node, MrStrings *names) {
         const char *cluster = ensemble->resource->name;
         const MrPair services[] = {{cluster, "-zookeeper-nodes"},
                                    {cluster, "-zookeeper-client"},
                                    {node, MR_ALIAS_SUFFIX}};
 
-        for (size_t i = 0; is_adopted_from_pods(ensemble) && i < MR_ELEMENTS(services); i++)
+        for (size_t i = 0; needs_reverse_names(ensemble, node) && i < MR_ELEMENTS(services); i++)
                 mr_strings_add(ensemble->arena, names,
                                mr_arena_strf(ensemble->arena, "*.%s%s.%s.svc.%s", services[i].key,
                                              services[i].value, ensemble->resource->ns,

@@ -28,7 +28,7 @@ restart_old_members() {
         pods=$(kubectl get pods -l strimzi.io/controller-name=my-cluster-zookeeper -o name | grep .) || return
         for pod in $pods; do kubectl delete "$pod" && all_serve || return; done
 }
-addresses() { kubectl get services -l strimzi.io/cluster=my-cluster -o 'jsonpath={..clusterIP} {..nodePort}'; }
+addresses() { kubectl get services -o json | jq -c '.items[] | select(.metadata.name | endswith("-alias") | not).spec | [.clusterIP, .ports[].nodePort // empty]'; }
 is_unchanged() { { identity && addresses; } | diff "$scratch/before" -; }
 answers_outside() {
         local port ports
@@ -65,6 +65,7 @@ check "the topic and the users become ready" wait_for 60 "the finalizers" slowly
         kubectl wait --for=condition=Ready kafkatopic/orders kafkauser/my-user kafkauser/ann'
 check "each node port leads to its broker" answers_outside
 must "the adoption finishes" eval 'strimzi_scale 0 && request kafka/my-cluster =finish && ends 120'
+check "the keys that Strimzi's nodes shared are deleted" prints_nothing kubectl get secrets my-cluster-{kafka-brokers,zookeeper-nodes} --ignore-not-found
 must "a roll closes the control plane port" eval 'settled 300 && lacks 9090 -- kubectl get pods -o "jsonpath={..containerPort}"'
 check "the adoption keeps ids, offsets, credentials and addresses" is_unchanged
 

@@ -1,6 +1,6 @@
 #!/bin/bash
 # A running cluster of Strimzi 1.2 is adopted while clients count over mTLS and SCRAM. It goes back after one node and after all,
-# and gives way when Strimzi wakes up. The daemon has the rights of an installation.
+# and gives way when Strimzi wakes up. The daemon has the rights of an installation. MILLRACE_SHAPE=0.45-kraft starts from 0.45.
 # patience: 4000
 . "$(dirname "$0")/nodes-lib.sh"
 . "$(dirname "$0")/daemons-lib.sh"
@@ -8,13 +8,14 @@
 . "$(dirname "$0")/strimzi-live-lib.sh"
 . "$(dirname "$0")/adoption-lib.sh"
 
-nodes_up 1 strimzi-4.3.1
+shape=${MILLRACE_SHAPE:-1.2}
+nodes_up 1 "strimzi-$(kafka_of "$shape")"
 
 kept() {
         identity && kubectl get pvc,services -l strimzi.io/cluster=my-cluster -o json |
                 jq -r '.items[] | select(.metadata.name | endswith("-alias") | not) |
                         "\(.metadata.name) \(.metadata.uid) \(.spec.clusterIP) \([.spec.ports[]?.nodePort // empty])"' &&
-                kubectl get secrets my-cluster-dual-{0,2,5} -o json | jq -r '.items[] | .data["\(.metadata.name).key"]'
+                { [ "$shape" != 1.2 ] || kubectl get secrets my-cluster-dual-{0,2,5} -o json | jq -r '.items[] | .data["\(.metadata.name).key"]'; }
 }
 is_unchanged() { kept | diff "$scratch/kept" -; }
 our_pod() { kubectl get pods -l app.kubernetes.io/managed-by=millrace -o name | grep -m 1 .; }
@@ -29,7 +30,7 @@ pod_returns() {
         pod=$(our_pod) && kubectl delete "$pod" && wait_for 200 "the new pod" kubectl wait --for=condition=Ready "$pod" && counting_goes_on
 }
 
-check "Strimzi runs a cluster with counting clients" eval 'strimzi_up 1.2 && counting_begin && kept >"$scratch/kept"' || bail "there is no cluster"
+check "Strimzi runs a cluster with counting clients" eval 'strimzi_up "$shape" && counting_begin && kept >"$scratch/kept"' || bail "there is no cluster"
 "$kube/kube" certificate "$MILLRACE_STACK" daemon /CN=daemon
 check "the daemon starts beside it" eval 'give daemon && KUBECONFIG=$directory/daemon.conf daemon_config && daemon_up'
 check "the cluster passes the inspection" eval 'request kafka/my-cluster =inspect && gets_event my-cluster TakeOverPossible "nothing blocks its adoption"'

@@ -5,13 +5,13 @@
 # 0.45-kraft             strimzi-3.9.1        the same
 # 0.45-zookeeper-pools   strimzi-3.9.1        the same as brokers, and my-cluster-zookeeper-{0,1,2}
 # 0.45-zookeeper         strimzi-3.9.1        my-cluster-{kafka,zookeeper}-{0,1,2}
-#
-# MILLRACE_MEMBERS changes the size of the ensemble.
 operator=(python3 -B "$MILLRACE_REPOSITORY/tests/cluster/strimzi_operator.py")
 
+kafka_of() { if [ "$1" = 1.2 ]; then echo 4.3.1; else echo 3.9.1; fi; } # SHAPE
+
 strimzi_operator_up() { # SHAPE
-        strimzi_api=v1beta2 strimzi_kafka=3.9.1
-        [ "$1" != 1.2 ] || strimzi_api=v1 strimzi_kafka=4.3.1
+        strimzi_api=v1beta2 strimzi_kafka=$(kafka_of "$1")
+        [ "$1" != 1.2 ] || strimzi_api=v1
         # A CRD cannot drop a version that it has stored.
         [ "$1" = 1.2 ] || kubectl delete crd --all || return
         strimzi_crds "$strimzi_api" || return

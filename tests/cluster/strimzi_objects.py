@@ -198,7 +198,7 @@ class Cluster:
             # A member lists itself as 0.0.0.0, and then takes the ensemble's list. The real operator reconfigures that to have
             # only names. Here the first start has them.
             script = (f"own={node}.{headless[0]}; until (: </dev/udp/$own/1); do sleep 1; done\n"
-                      f"[ ! -e /var/lib/zookeeper/data -o {self.members} -lt 3 ] || own=0.0.0.0\n"
+                      "[ ! -e /var/lib/zookeeper/data ] || own=0.0.0.0\n"
                       f"mkdir -p /var/lib/zookeeper/data; echo {i + 1} >/var/lib/zookeeper/data/myid\n"
                       f'echo "{self.zookeeper_config(i)}" >/tmp/zookeeper.properties\n'
                       f"exec {JAVA} org.apache.zookeeper.server.quorum.QuorumPeerMain /tmp/zookeeper.properties")

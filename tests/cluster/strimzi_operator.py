@@ -171,7 +171,7 @@ def make_kafka(shape):
                       {"name": "outside", "port": 9094, "type": "nodeport", "tls": False},
                       {"name": "scram", "port": 9095, "type": "internal", "tls": False, "authentication": {"type": "scram-sha-512"}}]}}
     if has_zookeeper:
-        spec["zookeeper"] = jvm | {"replicas": int(os.environ.get("MILLRACE_MEMBERS", "3")), "storage": claim}
+        spec["zookeeper"] = jvm | {"replicas": 3, "storage": claim}
     if has_pool:
         roles = {"roles": ["broker"] if has_zookeeper else ["controller", "broker"]}
         resource("KafkaNodePool", "dual", nodes | roles, identity | roles | {"nodeIds": list(NODES), "replicas": 3, "conditions": []},

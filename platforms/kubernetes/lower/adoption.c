@@ -141,9 +141,10 @@ static void check(const Adopting *adopting) {
                 check_nodes(adopting);
 }
 
-/* Values with a reference or a path differ only in how each operator passes its files. */
+/* References, paths and the formats of key stores differ only in how each operator passes its
+ * files. */
 static bool is_comparable(const char *value) {
-        return value && !strpbrk(value, "{/");
+        return value && !strpbrk(value, "{/") && !mr_streq(value, "PEM");
 }
 
 static bool has_same_items(MrArena *arena, const char *list, const char *other) {

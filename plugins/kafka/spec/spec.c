@@ -333,7 +333,7 @@ static const char *take_over_obstacle(const MrTree *document) {
                 !mr_streq(mr_tree_get_string(annotations, "strimzi.io/kraft"), "enabled");
 
         if (has_zookeeper || (state && !mr_streq(state, "KRaft")))
-                return "it uses ZooKeeper; migrate it to KRaft with Strimzi first";
+                return "it uses ZooKeeper; adopt it while it runs, or migrate it to KRaft first";
         return NULL;
 }
 

@@ -75,8 +75,7 @@ static void a_later_member_gets_that_version_from_the_others(void **state _unuse
         assert_string_equal(setting_of(parts, "c-zookeeper-0", "version"), "2a");
 }
 
-static void a_certificate_covers_the_reverse_names_of_all_services(void **state _unused_) {
-        _cleanup_(world_freep) World *world = adopting();
+static void assert_reverse_names(const World *world) {
         _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
         MrStrings names = {};
 
@@ -86,6 +85,16 @@ static void a_certificate_covers_the_reverse_names_of_all_services(void **state 
         assert_true(mr_strings_has(&names, "*.c-zookeeper-nodes.default.svc.cluster.local"));
         assert_true(mr_strings_has(&names, "*.c-zookeeper-client.default.svc.cluster.local"));
         assert_true(mr_strings_has(&names, "*.c-zookeeper-1-alias.default.svc.cluster.local"));
+}
+
+static void a_certificate_covers_the_reverse_names_of_all_services(void **state _unused_) {
+        _cleanup_(world_freep) World *during = adopting();
+        _cleanup_(world_freep) World *after =
+                in_pods(CLUSTER("3, config: {ssl.quorum.hostnameVerification: true}"));
+
+        assert_reverse_names(during);
+        world_see_nodes(after, "{" MEMBER("1", "\"aliases\": \"adopted\"") "}");
+        assert_reverse_names(after);
 }
 
 static void brokers_open_the_control_plane_only_during_an_adoption(void **state _unused_) {

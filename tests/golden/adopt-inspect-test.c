@@ -66,6 +66,10 @@ static void the_layout_of_cp_ansible_gives_a_valid_spec(void **state _unused_) {
         assert_recorded("ansible", false);
 }
 
+static void the_units_of_a_lost_control_host_give_a_valid_spec(void **state _unused_) {
+        assert_recorded("lost-control-host", false);
+}
+
 static void all_obstacles_are_listed_at_once(void **state _unused_) {
         assert_recorded("blocked", true);
 }
@@ -84,6 +88,7 @@ int main(void) {
                 cmocka_unit_test(hand_written_units_give_a_valid_spec),
                 cmocka_unit_test(the_layout_of_amq_streams_gives_a_valid_spec),
                 cmocka_unit_test(the_layout_of_cp_ansible_gives_a_valid_spec),
+                cmocka_unit_test(the_units_of_a_lost_control_host_give_a_valid_spec),
                 cmocka_unit_test(all_obstacles_are_listed_at_once),
                 cmocka_unit_test(one_of_two_clusters_must_be_chosen),
         };

@@ -1,7 +1,7 @@
 #pragma once
 
-/* A case in fuzz/corpus/adoption has `hosts` and `live` of TranslateArgs. A file may be given as
- * its text, or as a list of pieces. */
+/* A case in fuzz/corpus/adoption has `hosts`, `live` and `managed` of TranslateArgs. A file may be
+ * given as its text, or as a list of pieces. */
 
 #include "ctl/adopt/translate/translate.h"
 #include "kafka/trees.h"
@@ -31,5 +31,6 @@ static inline Translation adoption_case_translate(const char *text, size_t size,
                 TREE_EACH_IN (process, host, "processes")
                         adoption_case_encode(mr_tree_get(process, "files"));
         return translate(&(TranslateArgs){"my-cluster", NULL, cluster_id,
-                                          mr_tree_get(input, "hosts"), mr_tree_get(input, "live")});
+                                          mr_tree_get(input, "hosts"), mr_tree_get(input, "live"),
+                                          .managed = mr_tree_get(input, "managed")});
 }

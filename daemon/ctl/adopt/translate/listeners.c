@@ -102,7 +102,9 @@ void survey_add_listeners(Survey *survey) {
 
         TREE_EACH (text, texts) {
                 Endpoint old = endpoint_read(survey, mr_tree_string(text));
-                if (is_for_controllers(survey, old.name))
+                /* No client uses that of an earlier millrace, so it closes with the move to a new
+                 * CA. */
+                if (is_for_controllers(survey, old.name) || mr_streq(old.name, "REPLICATION-9091"))
                         continue;
                 const char *name = choose_name(survey, old.name, names),
                            *protocol = listener_protocol(survey, survey->broker, old.name);

@@ -47,6 +47,7 @@ sim_tests += [
   'shapes',
   'slips',
   'standalone',
+  'tenants-waiting',
   'topic-guards',
   'topics',
   'upgrade',

@@ -3,6 +3,7 @@
 #include "protocols/access.h"
 #include "private.h"
 #include "sdk/adoption.h"
+#include "sdk/environment.h"
 
 static char *not_running(const Tracked *cluster) {
         return mr_strf("the cluster %s does not answer yet", cluster->document->resource.name);
@@ -65,8 +66,10 @@ static Custody custody_of(const Desire *desire, const MrFacts *facts) {
         MrAdoptionPhase phase = desire->procedure.kind ? (MrAdoptionPhase) desire->procedure.phase
                                                        : mr_adoption_phase(facts);
 
-        if (!desire->adoption || phase == MR_ADOPTION_ADOPTED || phase == MR_ADOPTION_FINISHING)
+        if (!desire->adoption)
                 return CUSTODY_OURS;
+        if (phase == MR_ADOPTION_ADOPTED || phase == MR_ADOPTION_FINISHING)
+                return mr_environment(facts)->foreign ? CUSTODY_SHARED : CUSTODY_OURS;
         return phase == MR_ADOPTION_NONE ? CUSTODY_FOREIGN : CUSTODY_MOVING;
 }
 

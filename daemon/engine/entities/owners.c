@@ -115,7 +115,7 @@ static MrTree *view_of_entry(const System *system, const Entry *entry, const Ten
 
         if (manager && manager != tenant)
                 mr_tree_set_string(view, "owner", manager->tracked->key);
-        if (system->custody != CUSTODY_OURS)
+        if (system->custody >= CUSTODY_MOVING)
                 mr_tree_set_string(
                         view, "unknown",
                         "it is left alone until millrace has adopted all nodes of its cluster");

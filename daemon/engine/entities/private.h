@@ -35,6 +35,8 @@ struct Tenant {
 /* Who manages the entities of tenants, as far as an adoption of the cluster decides it. */
 typedef enum Custody {
         CUSTODY_OURS,
+        CUSTODY_SHARED, /* ours, but the platform may withhold tenants, so nothing counts as a stray
+                         */
         CUSTODY_MOVING,
         CUSTODY_FOREIGN,
 } Custody;

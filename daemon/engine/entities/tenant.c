@@ -115,7 +115,7 @@ static void retry_unknown(Tenant *tenant, const MrFacts *facts) {
 
         tenant->is_unknown = facts_entities_have(facts, "unknown");
         tenant->is_behind = facts_entities_have(facts, MR_ENTITY_BEHIND);
-        if (!system || system_trouble(system) || system->custody != CUSTODY_OURS)
+        if (!system || system_trouble(system) || system->custody >= CUSTODY_MOVING)
                 return;
         if (tenant->is_unknown) {
                 workqueue_retry_after(tenant->tracked, UNKNOWN_RETRY_USEC);
@@ -159,7 +159,7 @@ bool tenant_keeps_status(const Tenant *tenant, const MrFacts *facts) {
         bool will_pass =
                 system_trouble(tenant->system) || facts_entities_have(facts, MR_ENTITY_BEHIND);
         return mr_streq(resource_last_reason(resource), REASON_UNCONFIRMED) ||
-               (will_pass && tenant->system->custody == CUSTODY_OURS &&
+               (will_pass && tenant->system->custody < CUSTODY_MOVING &&
                 resource_is_said_in_force(resource));
 }
 

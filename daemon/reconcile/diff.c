@@ -63,6 +63,10 @@ static const char *update_reason(MrArena *arena, const MrManifest *wanted,
                 return own;
         if (mr_tree_get(wanted->body, "digest"))
                 return "its content differs from the spec";
+        /* An API server shows only the fields that millrace has written. */
+        if (mr_tree_get(wanted->body, "digests") && !mr_tree_get(found->body, "digests") &&
+            !mr_tree_get(found->body, "type"))
+                return "millrace manages it from now on";
         if (wanted->is_secret && !mr_tree_equal(mr_tree_get(wanted->body, "digests"),
                                                 mr_tree_get(found->body, "digests")))
                 return "its values have changed";

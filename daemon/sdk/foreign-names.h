@@ -19,6 +19,8 @@
 #define MR_FOREIGN_COMPANIONS "entity(-topic|-user)?-operator|cruise-control|kafka-exporter"
 /* Strimzi answers each change of such a tenant, also while its cluster is paused. */
 #define MR_FOREIGN_UNPAUSED_KIND "KafkaConnector"
+/* Its operators in managedFields. */
+#define MR_FOREIGN_FIELD_MANAGERS "strimzi-(kafka|cluster|user)-operator"
 #define MR_FOREIGN_PAUSED_CONDITION "ReconciliationPaused"
 /* A cluster with this field gets this annotation, which keeps Strimzi's handling of topics. */
 #define MR_FOREIGN_SYNC_FIELD "spec.entityOperator.topicOperator"

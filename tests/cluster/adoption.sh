@@ -60,7 +60,7 @@ check "an inspection names a missing right and a CA replacement" eval 'kubectl a
 check "an adoption does not begin with ephemeral storage" eval 'kubectl apply -f "$scratch/rights" && kubectl annotate secret my-cluster-cluster-ca strimzi.io/force-replace- &&
         storage "\"type\": \"ephemeral\"" && request kafka/my-cluster =start && gets_event my-cluster AdoptionWaits "does not begin: my-cluster-dual-0 has ephemeral" &&
         prints_nothing annotation strimzi.io/pause-reconciliation'
-check "the mended cluster passes the inspection" eval 'inspect && storage "\"type\": \"persistent-claim\", \"size\": \"1Gi\"" &&
+check "the mended cluster passes the inspection" eval 'inspect && storage "\"type\": \"persistent-claim\", \"size\": \"1Gi\", \"deleteClaim\": true" &&
         versions >"$scratch/versions" && gets_event my-cluster TakeOverPossible "nothing blocks its adoption"'
 check "no object changes until Strimzi has confirmed its pause" eval 'request kafka/my-cluster =start && reports "must confirm its pause" &&
         versions | diff "$scratch/versions" -'
@@ -82,6 +82,7 @@ check "undo lists a node again only after its StatefulSet is gone" eval 'request
         lacks dual-5 -- cat "$scratch/listed" && wait_for 30 "its entry" prints "$all" listed'
 check "undo leaves nothing behind" eval 'ends && is_released &&
         wait_for 30 "the finalizer" prints_nothing kubectl -n apps get kafkauser remote -o "jsonpath={.metadata.finalizers[*]}" && kubectl -n apps delete kafkauser remote'
+check "the claims keep no owner that millrace gave them" prints_nothing kubectl get pvc -o 'jsonpath={..ownerReferences[*].kind}'
 
 probe() { kubectl get "$set" -o json | jq -er '.spec.selector.matchLabels["millrace-probe"]'; }
 age_probe() { kubectl patch "$set" --type=merge -p '{"spec": {"selector": {"matchLabels": {"millrace-probe": "1"}}}}'; }
@@ -100,6 +101,9 @@ check "finish removes the pod set and the pause, and replaces the binding" eval 
 check "a start that is left in Git does nothing, and new nodes get Strimzi's image" eval 'request kafka/my-cluster =start && kubectl delete sts my-cluster-dual-0 &&
         wait_for 30 "the repair" prints localhost/millrace/kafka:4.3.1 kubectl get sts my-cluster-dual-0 -o "jsonpath={..containers[0].image}" &&
         prints_nothing annotation millrace.io/adoption-status'
+check "the port of a removed listener leaves the Service that Strimzi made" eval 'kubectl patch kafka my-cluster --type=json \
+        -p "[{\"op\": \"remove\", \"path\": \"/spec/kafka/listeners/2\"}]" &&
+        wait_for 30 "the Service" lacks 9095 -- kubectl get service my-cluster-kafka-bootstrap -o "jsonpath={..port}"'
 check "CAs and credentials are unchanged" eval 'credentials | diff "$scratch/credentials" -'
 check "the log has no error" prints_nothing errors
 check "the daemon stops" daemon_down

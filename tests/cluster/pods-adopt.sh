@@ -58,4 +58,5 @@ check "the finish restarts no node" prints "$pods" kubectl get pods -l strimzi.i
 check "no send has failed, and no message is lost" counting_end
 check "ids, offsets, credentials, claims, addresses and node keys are unchanged" is_unchanged
 check "the log has no error but the refused eviction" prints_nothing eval 'errors | sed /PodDisruptionBudget/d'
+check "no user was ever taken for one without a resource" lacks "no resource manages" -- cat "$scratch/log"
 check "the daemon stops" daemon_down

@@ -89,14 +89,17 @@ static MrTree *tags_of(MrTree *patch, const char *map) {
         return mr_tree_need_map(mr_tree_need_map(patch, "metadata"), map);
 }
 
-/* The other operator keeps our annotation, and a template may replace its label. The object would
- * then be ours again. */
-static void return_object(Act *act) {
-        _cleanup_(mr_tree_freep) MrTree *patch = mr_tree_new_map();
+static void on_read_for_return(void *userdata, int r, const MrError *err, unsigned status _unused_,
+                               MrTree *take_answer) {
+        _cleanup_(mr_tree_freep) MrTree *object = take_answer;
+        Act *act = userdata;
 
-        mr_tree_set_string(tags_of(patch, "labels"), MANAGED_BY, MR_FOREIGN_MANAGER);
-        mr_tree_set(tags_of(patch, "annotations"), RESOURCE_ANNOTATION, NULL);
-        act_send(act, "PATCH", QUERY, MERGE_TYPE, patch, on_tagged);
+        act->request = NULL;
+        if (r < 0)
+                return act_done(act, r, err);
+        Mark mark = mark_return(act->batch->platform->follow, act->kind, object);
+        act_send(act, mark.method, QUERY, mark.type, mark.content, on_tagged);
+        mr_tree_free(mark.content);
 }
 
 static void set_reversible(Act *act, const char *uid) {
@@ -123,7 +126,7 @@ int act_transfer(Act *act) {
         if (what == MR_TRANSFER_TAKE)
                 read_object(act);
         else if (what == MR_TRANSFER_RETURN)
-                return_object(act);
+                act_send(act, "GET", "", NULL, NULL, on_read_for_return);
         else if (resource)
                 set_reversible(act, resource->uid);
         return act->request != NULL;

@@ -13,5 +13,7 @@ typedef struct Mark {
  * frees it. */
 char *mark_owner(const ApiKind *kind, const char *ns, MrTree *object);
 Mark mark_removal(const MrTree *object);
+/* Makes our object foreign again. */
+Mark mark_return(const Follow *follow, const ApiKind *kind, const MrTree *object);
 Mark mark_request(const Follow *follow, const ApiKind *kind, const MrTree *object,
                   const char *owner);

@@ -212,7 +212,7 @@ static void release(const Adopting *adopting) {
         const MrManifest *found;
 
         for (size_t i = 0; observed && (found = mr_manifests_at(observed, i)); i++) {
-                if (found->is_way && mr_streq(found->owner, owner) &&
+                if ((found->is_way || found->rank == RANK_CLAIM) && mr_streq(found->owner, owner) &&
                     !mr_tree_get(mr_tree_find(found->body, "metadata.annotations", false),
                                  ALIAS_OF_ANNOTATION))
                         add(adopting, MR_VERB_UPDATE,

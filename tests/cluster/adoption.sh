@@ -39,6 +39,10 @@ add_remote_user() {
         kubectl patch kafka my-cluster --type=merge -p '{"spec": {"entityOperator": {"userOperator": {"watchedNamespace": "apps"}}}}' &&
                 kubectl create namespace apps && kubectl get kafkauser ann -o json |
                 jq '.metadata |= {name: "remote", namespace: "apps", labels, finalizers: ["millrace.io/user"]}' | kubectl create -f -
+# A woken Strimzi replaces the labels and annotations of its Secrets.
+reclaim_secrets() {
+        kubectl label --overwrite secrets -l strimzi.io/kind=Kafka app.kubernetes.io/managed-by=strimzi-cluster-operator &&
+                kubectl annotate secrets -l strimzi.io/kind=Kafka millrace.io/resource- millrace.io/kept-
 }
 # There is no garbage collector here.
 is_withdrawn() { # NODE
@@ -76,7 +80,8 @@ check "a stopped node starts with Strimzi's image and user" eval 'stop_node my-c
         kubectl get sts -o "jsonpath={..containers[0].image} {..spec.securityContext.runAsUser}"'
 check "millrace gives the node up when Strimzi wakes up" eval 'set_pause - && gets_event my-cluster TwoOperators "gives up" && strimzi wake v1 "$scratch" && fill_set &&
         kubectl label --overwrite pods --all strimzi.io/controller=strimzipodset && is_withdrawn my-cluster-dual-2'
-check "the adoption goes on after a new pause" eval 'set_pause =true && confirm_pause && is_narrow && stop_node my-cluster-dual-5'
+check "the adoption goes on after a new pause, also in a daemon that has lost its keys" eval 'reclaim_secrets && crash_without_state &&
+        set_pause =true && confirm_pause && is_narrow && stop_node my-cluster-dual-5'
 check "the cluster has a user in another namespace" add_remote_user
 check "undo lists a node again only after its StatefulSet is gone" eval 'request kafka/my-cluster =undo && is_withdrawn my-cluster-dual-5 &&
         lacks dual-5 -- cat "$scratch/listed" && wait_for 30 "its entry" prints "$all" listed'

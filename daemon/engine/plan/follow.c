@@ -25,9 +25,11 @@ static MrTree *needed(const Tracked *tracked, const MrFacts *facts, const Desire
                 const char *kind = lookups->items[i].value;
                 const char *name = lookups->items[i].key + strlen(kind) + 1;
                 _cleanup_free_ char *key = mr_resource_key(kind, ns, name);
-                if (!is_made_here(desire && desire->dropped ? desire->dropped : desire, ns, name) &&
-                    !(mr_streq(kind, "Secret") &&
-                      take_over_has_secret(&tracked->document->resource, facts, name)))
+                if (mr_streq(kind, "Secret") &&
+                    take_over_has_secret(&tracked->document->resource, facts, name))
+                        mr_tree_remove(names, key);
+                else if (!is_made_here(desire && desire->dropped ? desire->dropped : desire, ns,
+                                       name))
                         mr_tree_set(names, key, mr_tree_new_null());
         }
         return names;

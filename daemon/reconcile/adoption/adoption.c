@@ -3,6 +3,7 @@
 #include "model/adoption-kind.h"
 #include "model/annotations.h"
 #include "private.h"
+#include "reconcile/take-over/take-over.h"
 #include "sdk/environment.h"
 #include "sdk/owner.h"
 
@@ -79,6 +80,11 @@ bool adoption_desire(const MrResource *resource, const MrFacts *facts, bool has_
         const MrAdoption *work = mr_parts_adoption((*desire)->parts);
         const char *request = mr_pairs_get(&resource->annotations, MR_TAKE_OVER_ANNOTATION) ?: "";
         Adoption *adoption = mr_arena_new_array((*desire)->arena, Adoption, 1);
+        /* An operator that wakes up takes its Secrets back, so a restarted daemon has no keys. Only
+         * the platform's steps can end that failure. */
+        bool lacks_keys = has_failed && work->is_open &&
+                          mr_adoption_phase(facts) > MR_ADOPTION_PREPARING &&
+                          take_over_may_lack_keys(resource, facts);
 
         *adoption = (Adoption){resource,
                                facts,
@@ -87,10 +93,10 @@ bool adoption_desire(const MrResource *resource, const MrFacts *facts, bool has_
                                .request = resource->is_deleted ? MR_TAKE_OVER_UNDO : request,
                                .phase = mr_adoption_phase(facts),
                                .unknown = work->unknown,
-                               .has_failed = has_failed};
+                               .has_failed = has_failed && !lacks_keys};
         find_nodes(adoption);
         /* An offline plan shows the cluster as it will be. */
-        if (!work->observed || (has_failed && !has_unsupervised_node(adoption)))
+        if (!work->observed || (adoption->has_failed && !has_unsupervised_node(adoption)))
                 return false;
         if (!is_adopting(work, facts) && adoption->nodes.n == 0) {
                 if (mr_streq(request, MR_TAKE_OVER_FINISH))

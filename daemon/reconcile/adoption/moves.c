@@ -61,9 +61,14 @@ static void add_move(const Adoption *adoption, Plan *plan, MrNodeMove move, Step
         plan_add(plan, step);
 }
 
-static const char *turn_waits(const PlanInput *input, Plan *plan, const char *node) {
+static const char *turn_waits(const Adoption *adoption, const PlanInput *input, Plan *plan,
+                              const char *node) {
         const char *first = gates_who_stops(input, plan);
 
+        if (adoption->out->dropped)
+                return plan_waitf(plan, (Wait){WAIT_HEALTH, "NodeNotReady"},
+                                  "the nodes cannot be probed until " MR_TAKE_OVER_ANNOTATION
+                                  "=" MR_TAKE_OVER_START " has taken their Secrets again");
         return first ? gates_after(plan, first, "restarts")
                      : gates_turn(input, plan, &(MrNodeWanted){.node = node});
 }
@@ -84,7 +89,7 @@ static const char *take_waits(const Adoption *adoption, const PlanInput *input, 
                         return plan_waitf(plan, (Wait){WAIT_STEP, "Phase"}, "%s comes first",
                                           step->subject);
         }
-        return turn_waits(input, plan, adoption->node);
+        return turn_waits(adoption, input, plan, adoption->node);
 }
 
 static void take(const Adoption *adoption, const PlanInput *input, Plan *plan) {
@@ -120,7 +125,7 @@ static void hand_back(const Adoption *adoption, const PlanInput *input, Plan *pl
             (step.stops_node && adoption->phase == MR_ADOPTION_RETURNING &&
              !mr_streq(node, adoption_next_node(adoption, MR_FOREIGN_TAKEN))))
                 return;
-        step.waits = step.stops_node ? turn_waits(input, plan, node) : NULL;
+        step.waits = step.stops_node ? turn_waits(adoption, input, plan, node) : NULL;
         add_move(adoption, plan, MR_NODE_WITHDRAW, step);
 }
 

@@ -91,3 +91,14 @@ bool take_over_has_secret(const MrResource *resource, const MrFacts *facts, cons
                         return true;
         return false;
 }
+
+bool take_over_may_lack_keys(const MrResource *resource, const MrFacts *facts) {
+        const MrTree *entry = entry_of(resource, facts), *survey = mr_tree_get(entry, "survey"),
+                     *objects = mr_tree_get(survey, "objects");
+
+        for (size_t i = 0; i < mr_tree_size(objects); i++)
+                if (mr_streq(mr_tree_get_string(mr_tree_at(objects, i), "kind"), MR_SECRET_COPY) &&
+                    mr_streq(mr_tree_get_string(mr_tree_at(objects, i), "serves"), "cluster"))
+                        return true;
+        return entry && !survey;
+}

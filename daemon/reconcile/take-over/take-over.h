@@ -10,6 +10,8 @@ bool take_over_is_foreign(const MrResource *resource, const MrFacts *facts);
 bool take_over_asks_operands(const MrResource *resource, const MrFacts *facts);
 /* Whether the other operator made this Secret for the resource. It must not pass for a user's. */
 bool take_over_has_secret(const MrResource *resource, const MrFacts *facts, const char *name);
+/* Whether a Secret of the cluster itself is foreign, or that is not known yet. */
+bool take_over_may_lack_keys(const MrResource *resource, const MrFacts *facts);
 /* The desire that replaces the operands' `usual` one, with its plan; or NULL. `failure` is their
  * error, or NULL. */
 Desire *take_over_desire(const MrResource *resource, const MrFacts *facts,

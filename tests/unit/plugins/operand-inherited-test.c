@@ -240,8 +240,17 @@ static void a_later_broker_needs_a_key_store_and_gets_the_inherited_names(void *
         assert_null(mr_parts_origin(parts, "c-b-2"));
 }
 
+static void a_node_on_another_host_than_its_options_is_reported(void **state _unused_) {
+        _cleanup_(world_freep) World *world = edited("id: 0,", "id: 0, host: h0,");
+
+        world_see_nodes(world, "{\"c-a-0\": {\"state\": \"failed\", \"host\": \"h9\"}}");
+        _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
+        assert_true(is_warned(parts, "InheritedOptions", "c-a-0 is on h9 now"));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
+                cmocka_unit_test(a_node_on_another_host_than_its_options_is_reported),
                 cmocka_unit_test(an_adopted_node_gets_its_former_options_and_no_others),
                 cmocka_unit_test(a_slip_in_the_inherited_section_is_refused),
                 cmocka_unit_test(pods_refuse_the_inherited_section),

@@ -71,11 +71,6 @@ const char *mr_foreign_obstacle(const MrKind *kind, const MrTree *cluster) {
         return NULL;
 }
 
-bool mr_foreign_has_shared_files(const char *kind, const char *name) {
-        return mr_matches(kind, "Secret|ConfigMap") &&
-               mr_matches(name, ".*-(kafka-brokers|zookeeper-nodes|zookeeper-config)");
-}
-
 MrTree *mr_foreign_notes(const MrTree *secret) {
         static const char *const keys[] = {"strimzi.io/ca-cert-generation",
                                            "strimzi.io/ca-key-generation"};

@@ -21,6 +21,8 @@
 #define MR_FOREIGN_UNPAUSED_KIND "KafkaConnector"
 /* Its operators in managedFields. */
 #define MR_FOREIGN_FIELD_MANAGERS "strimzi-(kafka|cluster|user)-operator"
+/* The Secrets and ConfigMaps that several nodes of Strimzi 0.45 share. */
+#define MR_FOREIGN_SHARED_FILES ".*-(kafka-brokers|zookeeper-nodes|zookeeper-config)"
 #define MR_FOREIGN_PAUSED_CONDITION "ReconciliationPaused"
 /* A cluster with this field gets this annotation, which keeps Strimzi's handling of topics. */
 #define MR_FOREIGN_SYNC_FIELD "spec.entityOperator.topicOperator"

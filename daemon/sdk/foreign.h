@@ -29,5 +29,3 @@ bool mr_foreign_serves(const MrTree *cluster, const char *ns);
 const char *mr_foreign_obstacle(const MrKind *kind, const MrTree *cluster);
 /* A map of the annotations that the store keeps with a secret. The caller frees it. */
 MrTree *mr_foreign_notes(const MrTree *secret);
-/* Whether Strimzi 0.45 keeps the keys or files of several nodes in this object. */
-bool mr_foreign_has_shared_files(const char *kind, const char *name);

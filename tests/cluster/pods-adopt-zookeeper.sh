@@ -11,10 +11,10 @@
 nodes_up 1 strimzi-3.9.1
 
 must() { check "$@" || { millctl describe kafka my-cluster | sed 's/^/# /'; bail "the next steps depend on that"; }; }
-members() { kubectl get pods -l "strimzi.io/name=my-cluster-zookeeper${1:+,app.kubernetes.io/managed-by=$1}" -o json | jq -er '.items[].status.podIP'; } # [MANAGER]
+members() { kubectl get pods -l "strimzi.io/name=my-cluster-zookeeper${1:+,app.kubernetes.io/managed-by=$1}" -o json | jq -er '.items[].status.podIP'; } # MANAGER, or "" for all
 modes() {
         local address
-        for address in $(members); do
+        for address in $(members ""); do
                 echo srvr | timeout 20 openssl s_client -quiet -connect "$address:2181" -cert "$scratch/cluster-operator.crt" \
                         -key "$scratch/cluster-operator.key" 2>/dev/null
         done | sed -n 's/^Mode: //p' | sort | xargs

@@ -4,7 +4,17 @@ import functools
 import json
 from pathlib import Path
 
-from strimzi import CLUSTER_ID, SELECTOR, authority, binding, certificate, host, owned, secret, signed_by
+from strimzi import (
+    CLUSTER_ID,
+    SELECTOR,
+    authority,
+    binding,
+    certificate,
+    host,
+    owned,
+    secret,
+    signed_by,
+)
 
 PORTS = {"tcp-kafkaagent": 8443, "tcp-ctrlplane": 9090, "tcp-replication": 9091, "tcp-clientstls": 9093, "tcp-scram": 9095}
 ZOOKEEPER_PORTS = {"tcp-clients": 2181, "tcp-clustering": 2888, "tcp-election": 3888}

@@ -241,7 +241,8 @@ static bool is_of_cluster(const Survey *survey, const MrTree *object) {
 static const char *served_by(const Survey *survey, const MrTree *object) {
         if (!mr_streq(foreign_tag(object, "labels", MR_FOREIGN_KIND_LABEL), survey->of->kind->name))
                 return "tenant";
-        if (mr_foreign_has_shared_files(kind_of(survey)->kind, foreign_name(object)))
+        if (mr_matches(kind_of(survey)->kind, "Secret|ConfigMap") &&
+            mr_matches(foreign_name(object), MR_FOREIGN_SHARED_FILES))
                 return "operator";
         bool is_companion =
                 kind_of(survey)->rank != RANK_CLAIM &&

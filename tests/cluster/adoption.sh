@@ -39,6 +39,7 @@ add_remote_user() {
         kubectl patch kafka my-cluster --type=merge -p '{"spec": {"entityOperator": {"userOperator": {"watchedNamespace": "apps"}}}}' &&
                 kubectl create namespace apps && kubectl get kafkauser ann -o json |
                 jq '.metadata |= {name: "remote", namespace: "apps", labels, finalizers: ["millrace.io/user"]}' | kubectl create -f -
+}
 # A woken Strimzi replaces the labels and annotations of its Secrets.
 reclaim_secrets() {
         kubectl label --overwrite secrets -l strimzi.io/kind=Kafka app.kubernetes.io/managed-by=strimzi-cluster-operator &&

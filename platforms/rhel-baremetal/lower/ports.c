@@ -63,7 +63,7 @@ static const char *given_key(const Lowering *lowering, const char *node, int64_t
         const MrOrigin *origin = mr_parts_origin(lowering->parts, node);
 
         /* An offline plan has no machines. */
-        if (!*place && origin && origin->host && !home.facts->is_seen)
+        if (!*place && origin && origin->host && !mr_parts_adoption(lowering->parts)->observed)
                 place = origin->host;
 
         return mr_arena_strf(lowering->arena, "%s %lld", place, (long long) port);

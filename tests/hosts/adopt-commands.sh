@@ -36,7 +36,7 @@ check "inspect writes the spec" on h1 sh -c 'millctl adopt inspect >/root/kafka.
 check "the spec has the option that was set at run time" on h1 grep -q "log.retention.ms: 999999999" /root/kafka.yaml
 check "neither the spec nor the report has a password" lacks hush -- on h1 cat /root/kafka.yaml /root/report
 check "a dry run of start succeeds" ctl adopt start -f /root/kafka.yaml --dry-run
-check "nothing was created so far" lacks my-cluster -- ctl get kafkas,secrets
+check "nothing was created so far" prints_nothing ctl get kafkas,secrets
 
 on h1 sh -c 'sed s/TieredStopAtLevel/NoSuchFlag/ /root/kafka.yaml >/root/wrong.yaml'
 check "start fails if the node does" refuses "was handed back" ctl adopt start -f /root/wrong.yaml --timeout 8m

@@ -191,13 +191,17 @@ static void take_text(char **text, const MrTree *map, const char *key) {
         *text = mr_strdup(mr_tree_get_string(map, key));
 }
 
-static void index_fields(Object *object, const MrTree *body) {
+static void index_fields(Object *object, const MrTree *body, const MrTree *whole) {
         const MrTree *metadata = mr_tree_get(body, "metadata"),
                      *labels = mr_tree_get(metadata, "labels"),
                      *annotations = mr_tree_get(metadata, "annotations");
 
         take_text(&object->component, labels, "app.kubernetes.io/name");
         take_text(&object->node, annotations, NODE_ANNOTATION);
+        /* A hand-back removes this annotation but not our labels, and the next take-over patches it
+         * in. */
+        if (labels && !mr_tree_get(annotations, RESOURCE_ANNOTATION))
+                annotations = mr_tree_find(whole, "metadata.annotations", false);
         take_text(&object->resource, annotations, RESOURCE_ANNOTATION);
         /* A template may override the label, so it counts only where the annotation is missing. */
         const char *slash = object->resource ? strrchr(object->resource, '/') : NULL;
@@ -234,7 +238,7 @@ static bool fill(Cache *cache, Object *object, const MrTree *tree) {
         bool was_deleting = object->is_deleting;
         MrTree *body = body_of(object->kind, tree);
 
-        index_fields(object, body);
+        index_fields(object, body, tree);
         bool is_changed = replace(&object->body, as_kept(object, body));
         is_changed |= replace(&object->state, state_for(cache, object, tree));
         object->version = version_of(metadata);

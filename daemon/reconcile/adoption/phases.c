@@ -2,6 +2,7 @@
  * does no harm. */
 
 #include "model/adoption-kind.h"
+#include "model/annotations.h"
 #include "private.h"
 #include "reconcile/readiness.h"
 #include "sdk/environment.h"
@@ -90,6 +91,11 @@ static void begin(Adoption *adoption) {
         else if (is_asked(adoption, MR_TAKE_OVER_UNDO) &&
                  has_steps(adoption, MR_ADOPTION_RELEASING))
                 enter(adoption, MR_ADOPTION_RELEASING);
+        /* The platform has yet to drop its record. */
+        else if (!is_asked(adoption, MR_TAKE_OVER_START) &&
+                 resource_is_adopting(adoption->resource))
+                adoption->out->state =
+                        (DesireState){MR_ADOPTION_PROCEDURE, "the adoption has ended"};
         else if (!is_asked(adoption, MR_TAKE_OVER_START))
                 block(adoption, "NotAdopted", "millrace does not run this cluster; %s adopts it",
                       command(adoption, MR_TAKE_OVER_START));

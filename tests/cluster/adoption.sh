@@ -22,7 +22,10 @@ versions() { kubectl get strimzipodsets,kafkanodepools,kafkausers,pods,pvc,secre
 confirm_pause() { wait_for 30 "the pause" prints true annotation strimzi.io/pause-reconciliation && strimzi wake v1 "$scratch"; }
 is_narrow() { wait_for 30 "the selector" prints strimzipodset kubectl get "$set" -o 'jsonpath={.spec.selector.matchLabels.strimzi\.io/controller}'; }
 identities() { kubectl get pvc -o json | jq -r '.items[].metadata.annotations["millrace.io/identity"] // empty | fromjson | "\(.cluster_id) \(.quorum) \(.user):\(.group)"' | uniq -c | xargs; }
-storage() { kubectl patch kafkanodepool dual --type=merge -p "{\"spec\": {\"storage\": {\"volumes\": [{\"id\": 0, $1}]}}}"; } # FIELDS
+ephemeral_volume() { # add|remove
+        kubectl patch kafkanodepool dual --type=json -p "$(jq -n --arg op "$1" '[{$op, path: "/spec/storage/volumes/1", value: {id: 1, type: "ephemeral"}}]')"
+}
+set_delete_claim() { kubectl patch kafkanodepool dual --type=json -p '[{"op": "add", "path": "/spec/storage/volumes/0/deleteClaim", "value": true}]'; }
 drop_rights() { jq 'del(.items[].rules[] | select(.resources == ["deployments"]))' "$scratch/rights" | kubectl apply -f -; }
 inspect() { request kafka/my-cluster - && request kafka/my-cluster =inspect; }
 # Leaves what a daemon leaves that crashes after it has stopped the node.
@@ -63,9 +66,9 @@ check "the daemon starts with too few rights" eval 'give daemon && drop_rights &
 check "an inspection names a missing right and a CA replacement" eval 'kubectl annotate secret my-cluster-cluster-ca strimzi.io/force-replace=true &&
         inspect && gets_event my-cluster AdoptionWaits "patch deployments" && has_event my-cluster AdoptionWaits "replacement of a CA key"'
 check "an adoption does not begin with ephemeral storage" eval 'kubectl apply -f "$scratch/rights" && kubectl annotate secret my-cluster-cluster-ca strimzi.io/force-replace- &&
-        storage "\"type\": \"ephemeral\"" && request kafka/my-cluster =start && gets_event my-cluster AdoptionWaits "does not begin: my-cluster-dual-0 has ephemeral" &&
+        ephemeral_volume add && request kafka/my-cluster =start && gets_event my-cluster AdoptionWaits "does not begin: my-cluster-dual-0 has ephemeral" &&
         prints_nothing annotation strimzi.io/pause-reconciliation'
-check "the mended cluster passes the inspection" eval 'inspect && storage "\"type\": \"persistent-claim\", \"size\": \"1Gi\", \"deleteClaim\": true" &&
+check "the mended cluster passes the inspection" eval 'inspect && ephemeral_volume remove && set_delete_claim &&
         versions >"$scratch/versions" && gets_event my-cluster TakeOverPossible "nothing blocks its adoption"'
 check "no object changes until Strimzi has confirmed its pause" eval 'request kafka/my-cluster =start && reports "must confirm its pause" &&
         versions | diff "$scratch/versions" -'

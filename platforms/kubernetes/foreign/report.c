@@ -202,6 +202,7 @@ MrTree *inventory_report(const Inventory *inventory, const Watched *cluster, Cac
 
         if (inventory_state(inventory, &err) <= 0)
                 mr_tree_set_string(report.fact, "unknown", err.message ?: BEING_READ);
+        mr_tree_set_bool(report.fact, "active", cluster->adoption.is_active);
         mr_tree_set_bool(report.fact, "paused", watched_is_quiet(cluster));
         mr_tree_set_string(report.fact, "companion", inventory_companion(inventory));
         for (size_t i = 0; i < mr_tree_size(nodes); i++)

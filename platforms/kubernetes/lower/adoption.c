@@ -204,7 +204,10 @@ static void warn_of_waking(const Adopting *adopting) {
 }
 
 static const char *why_unknown(const Adopting *adopting) {
-        return adopting->fact ? mr_tree_get_string(adopting->fact, "unknown") : BEING_READ;
+        if (!adopting->fact ||
+            mr_tree_get_bool(adopting->fact, "active", false) != is_active(adopting))
+                return BEING_READ;
+        return mr_tree_get_string(adopting->fact, "unknown");
 }
 
 static const char *awaited(const Adopting *adopting) {

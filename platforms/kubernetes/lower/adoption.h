@@ -7,6 +7,7 @@
  *
  * The cluster's entry in MrEnvironment.foreign has a map `adoption`:
  * - unknown: why the rest may be incomplete
+ * - active: its nodes are reported. An observation from before the request lacks them
  * - paused: the other operator has confirmed its pause
  * - work: what it must finish first
  * - companion: one of its pods that is no node

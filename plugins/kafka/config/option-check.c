@@ -8,6 +8,7 @@
 
 #include "option-table.h"
 #include "options.h"
+#include "providers.h"
 #include "quotas.h"
 
 /* Kafka trims whitespace around a value. */
@@ -192,13 +193,6 @@ static const char *without_listener(const char *key) {
         return rest ? rest + 1 : key;
 }
 
-/* Kafka replaces only "${PROVIDER:…}". */
-static bool has_provider(const char *value) {
-        const char *start = strstr(value, "${"), *colon = start ? strchr(start, ':') : NULL;
-
-        return colon && colon[1] != '-';
-}
-
 static int check(const KafkaServer *server, const KafkaVersion *version, MrError *err) {
         const MrPairs *config = &server->config;
 
@@ -206,7 +200,7 @@ static int check(const KafkaServer *server, const KafkaVersion *version, MrError
                 const char *key = config->items[i].key;
                 const Option *option = option_find(without_listener(key), version);
                 if (!option || option_is_forbidden(server, key) ||
-                    has_provider(config->items[i].value))
+                    providers_are_used(config->items[i].value))
                         continue;
                 int r = option_check_value(option, config->items[i].value, err);
                 if (r < 0) {

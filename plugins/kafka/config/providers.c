@@ -6,20 +6,15 @@
 #include "plugins/common/java/variables.h"
 #include "plugins/kafka/cluster/objects.h"
 
-static bool uses(const char *value, const char *alias) {
-        for (const char *at = value; at && (at = strstr(at, "${")); at += 2)
-                if (mr_starts_with(at + 2, alias) && at[2 + strlen(alias)] == ':')
-                        return true;
-        return false;
-}
-
+/* "${NAME:-DEFAULT}" is a shell's, and Kafka leaves it as it is. */
 bool providers_are_used(const char *value) {
-        for (const MrPair *provider = strimzi_providers; provider->key; provider++)
-                if (uses(value, provider->key))
-                        return true;
-        return false;
+        const char *start = value ? strstr(value, "${") : NULL,
+                   *colon = start ? strchr(start, ':') : NULL;
+
+        return colon && colon[1] != '-';
 }
 
+/* Returns whether an option uses it. The spec may declare it itself. */
 static bool add(const KafkaCluster *cluster, MrPair provider, Workspace *space,
                 ServerProperties *properties) {
         MrArena *arena = cluster->arena;
@@ -27,7 +22,7 @@ static bool add(const KafkaCluster *cluster, MrPair provider, Workspace *space,
         MrStrings used = provider_placeholders(arena, provider.key, &properties->all, NULL);
 
         if (used.n == 0 || mr_pairs_get(&properties->all, key))
-                return false;
+                return used.n > 0;
         if (mr_streq(provider.key, SECRETS_ALIAS) && !java_is_in_container(cluster->facts))
                 provider.value = provider_link(space, provider.value, &used);
         provider_add(arena, &properties->all, provider, "");

@@ -5,7 +5,8 @@
 
 #include "properties.h"
 
-/* Whether a value has a placeholder for one of them. Only the node can resolve it, at its start. */
+/* Whether a value has a placeholder for any provider. Only the node can resolve it, at its start.
+ */
 bool providers_are_used(const char *value);
 /* Adds them to the properties. Without containers, it also adds the files that they read. */
 int providers_add(const KafkaCluster *cluster, const KafkaNode *node, ServerProperties *properties,

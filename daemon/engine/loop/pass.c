@@ -132,6 +132,7 @@ static int follow_cluster(Engine *engine, Pass *pass, MrError *err) {
                 return r < 0 ? r : PASS_WAITS;
         system_follow_cluster(engine->tenants, tracked, pass->desire, pass->facts);
         standby_warn(engine->standbys, pass->desire);
+        monitor_warn_if_slow(tracked, pass->desire, pass->plan);
         monitor_note_contact(&engine->monitor, tracked, pass->desire);
         if (plan_recheck(pass->plan) > 0)
                 workqueue_add_after(tracked, (uint64_t) plan_recheck(pass->plan) * SEC);

@@ -4,8 +4,10 @@
 #include "private.h"
 #include "reconcile/readiness.h"
 
-/* The maximum age of a view that decides a restart. */
-#define FRESH_USEC (3 * UINT64_C(1000000))
+/* The maximum age of a view that decides a restart, from the end of its probes and from their
+ * start. Slow nodes must be able to restart too. */
+#define FRESH_USEC (3 * SEC)
+#define FRESH_MAX_USEC (9 * SEC)
 
 static void view_changed(void *userdata) {
         workqueue_add(userdata, 0, "a probe has ended");
@@ -70,5 +72,16 @@ bool monitor_is_fresh(const Tracked *tracked, const Desire *desire, const MrFact
         /* No view can be had without a running node, so a plan made without one is final. */
         if (!desire_has_running_node(desire, facts))
                 return views_are_empty(tracked->probing->views);
-        return since > tracked->probing->acted_usec && now - since < FRESH_USEC;
+        return since > tracked->probing->acted_usec &&
+               now - since < FRESH_USEC + views_duration(tracked->probing->views) &&
+               now - since < FRESH_MAX_USEC;
+}
+
+void monitor_warn_if_slow(const Tracked *tracked, Desire *desire, const Plan *plan) {
+        if ((desire_progress(desire) || plan_ready(plan) > 0) && desire_all_ready(desire) &&
+            views_duration(tracked->probing->views) >= FRESH_MAX_USEC)
+                mr_parts_warn(desire->parts, "SlowProbes",
+                              "restarts and procedures wait until the nodes answer a probe within "
+                              "%d s; check their load and the network",
+                              (int) (FRESH_MAX_USEC / SEC));
 }

@@ -59,3 +59,5 @@ void monitor_note_fresh(Monitor *monitor, Tracked *tracked, const Desire *desire
 /* Returns NULL if the resource's status comes from observations that began at `since` or later.
  * Otherwise it has them made, and says what it waits for. Not for tenants. */
 const char *monitor_need_fresh(Monitor *monitor, Tracked *tracked, uint64_t since);
+/* Warns if work waits because no view can be fresh. */
+void monitor_warn_if_slow(const Tracked *tracked, Desire *desire, const Plan *plan);

@@ -31,7 +31,7 @@ struct Views {
         View *items[8]; /* pointers: looks refer to them */
         size_t n;
         size_t n_looking;
-        uint64_t since, looking_since;
+        uint64_t since, looking_since, duration;
 };
 
 Views *views_new(const LookMeans *means, void (*changed)(void *userdata), void *userdata) {
@@ -72,6 +72,10 @@ bool views_are_looking(const Views *views) {
 
 uint64_t views_since(const Views *views) {
         return views->since;
+}
+
+uint64_t views_duration(const Views *views) {
+        return views->duration;
 }
 
 bool views_are_empty(const Views *views) {
@@ -136,6 +140,7 @@ static void seen(void *userdata, MrTree *take_tree) {
         if (--views->n_looking > 0)
                 return;
         views->since = views->looking_since;
+        views->duration = now_usec() - views->since;
         views->changed(views->userdata);
 }
 

@@ -30,6 +30,8 @@ bool views_are_looking(const Views *views);
 bool views_are_empty(const Views *views);
 /* When the look began that the present views come from (monotonic usec); 0: there is none. */
 uint64_t views_since(const Views *views);
+/* How long the last probes took. */
+uint64_t views_duration(const Views *views);
 /* Whether something was altered since the last look, so that it has to be read back. */
 bool views_are_outdated(const Views *views);
 /* Whether a probe was added since the last look began. */

@@ -156,11 +156,12 @@ static void check_life(const Sim *whole) {
                 if (!happens(whole, mr_verb_name(verb), strlen(mr_verb_name(verb))))
                         fail_msg("nothing is there to %s in the life", mr_verb_name(verb));
         /* Only workers of Connect have artifacts, and the simulation has none. Restores, purges and
-         * freed reserves are commands. Crashes of the first two are in aside-test.c. */
+         * freed reserves are commands. Crashes of the first two are in aside-test.c, and those of
+         * an adoption in adoption-test.c. */
         for (HostOp op = 0; op < _HOST_OP_MAX; op++)
                 if (op != HOST_ARTIFACTS_ENSURE && op != HOST_CLAIM_RESTORE &&
                     op != HOST_CLAIM_PURGE && op != HOST_RESERVE_FREE &&
-                    !(whole->operations & 1U << op))
+                    !mr_starts_with(host_op_name(op), "origin.") && !(whole->operations & 1U << op))
                         fail_msg("%s is not in the life", host_op_name(op));
 }
 

@@ -1,4 +1,5 @@
 sim_tests += [
+  'adoption',
   'approvals',
   'aside',
   'authorities',

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "sim/world/machines.h"
+#include "sim/world/messages/origins.h"
 #include "slips.h"
 
 #define CLAIM(more) "type: persistent-claim, size: 1Gi" more
@@ -40,6 +41,24 @@
 #define VOTERS                                                                                     \
         { "c-voters-3", "c-voters-4", "c-voters-5" }
 
+#define OWN_HOST "h1.example.com"
+#define OWN_VOTERS "0@" OWN_HOST ":9200,1@" OWN_HOST ":9201,2@" OWN_HOST ":9202"
+#define OWN_LISTENERS(id) "PLAINTEXT://" OWN_HOST ":910" id ",CONTROLLER://" OWN_HOST ":920" id
+#define OWN_NODE(id)                                                                               \
+        "    - {id: " id ", service: c-dual-" id ".service, logDirs: [/srv/c-dual-" id             \
+        "], config: {listeners: '" OWN_LISTENERS(id) "', advertised.listeners: '" OWN_LISTENERS(   \
+                id) "'}}\n"
+#define OWN_FILE(id)                                                                               \
+        "node.id=" id "\nprocess.roles=broker,controller\nlog.dirs=/srv/c-dual-" id                \
+        "\nlog.retention.ms=2592000000\ncontroller.quorum.voters=" OWN_VOTERS                      \
+        "\nadvertised.listeners=" OWN_LISTENERS(id) "\n"
+#define INHERITED                                                                                  \
+        "  inherited:\n    clusterId: " SIM_ORIGIN_CLUSTER_ID                                      \
+        "\n    version: 3.9.1\n    quorum: static\n    listeners: {plain: PLAINTEXT}\n"            \
+        "    config: {controller.listener.names: CONTROLLER, controller.quorum.voters: "           \
+        "'" OWN_VOTERS "'}\n    nodes:\n" OWN_NODE("0") OWN_NODE("1") OWN_NODE("2")
+#define ADOPTED DUAL("3.9.1", KEPT) INHERITED
+
 /* Kafka 4.3 has eligible leaders and a dynamic quorum, and 3.9 has neither. */
 const SlipCluster slip_clusters[] = {
         {"hosts-dual", SIM_HOSTS, 0, DUAL("4.3.1", DELETED), NODES("dual")},
@@ -48,6 +67,8 @@ const SlipCluster slip_clusters[] = {
         {"hosts-zookeeper", SIM_HOSTS, 0, ZOOKEEPER(KEPT), NODES("kafka"), NODES("zookeeper")},
         {"hosts-pool", SIM_HOSTS, 0, POOL("brokers", 3, "broker", KEPT) ZOOKEEPER(KEPT),
          NODES("brokers"), NODES("zookeeper")},
+        {"hosts-moving", SIM_HOSTS, 0, ADOPTED, NODES("dual"), .n_adopted = 1},
+        {"hosts-adopted", SIM_HOSTS, 0, ADOPTED, NODES("dual"), .n_adopted = 3},
         {"machines-dual", SIM_HOSTS, 4, DUAL("4.3.1", KEPT), NODES("dual")},
         {"pods-dual", SIM_KUBERNETES, 0, DUAL("4.3.1", DELETED), NODES("dual")},
         {"pods-jbod", SIM_KUBERNETES, 0, SPLIT("3.9.1", JBOD), NODES("brokers"), VOTERS},
@@ -107,7 +128,51 @@ static void fill(Sim *sim) {
         sim->kafka->has_producer = true;
 }
 
+Slip slip_set_up_foreign(uint64_t seed) {
+        Slip slip = {sim_new(seed), slip_documents(&(SlipCluster){"foreign", .yaml = ADOPTED}),
+                     mr_tree_new_map()};
+        Sim *sim = slip.sim;
+
+        slip_put(mr_tree_get(slip.original, "Kafka/c"),
+                 "metadata.annotations[\"millrace.io/take-over\"]", mr_tree_new_string("start"));
+        sim_kafka_init(sim, SIM_HOSTS);
+        sim->kafka->has_producer = false;
+        sim_start(sim);
+        sim_origin_add(sim, "c-dual-0", "3.9.1", OWN_FILE("0"));
+        sim_origin_add(sim, "c-dual-1", "3.9.1", OWN_FILE("1"));
+        sim_origin_add(sim, "c-dual-2", "3.9.1", OWN_FILE("2"));
+        settle(sim);
+
+        SimCluster *cluster = sim->kafka->clusters.items[0];
+        mr_tree_set_string(sim_topic_create(sim->kafka, cluster, "orders", 1, 3)->config,
+                           "min.insync.replicas", "2");
+        sim_topic_create(sim->kafka, cluster, "pairs", 3, 2);
+        sim_topic_create(sim->kafka, cluster, "single", 1, 1);
+        settle(sim);
+        fill(sim);
+        return slip;
+}
+
+void slip_adopt(Slip *slip, size_t n_nodes) {
+        Sim *sim = slip->sim;
+        const size_t n_processes = sim->kafka->processes.n + n_nodes;
+
+        TREE_EACH (document, slip->original)
+                slip_apply(slip, document);
+        for (int i = 0; i < 1000 && sim->kafka->processes.n < n_processes; i++)
+                sim_run(sim, 100 * SIM_MSEC);
+        if (sim_origins_count(sim, "taken") != n_nodes)
+                sim_violated(sim, "the adoption does not reach %zu nodes", n_nodes);
+        if (n_nodes == sim->n_nodes)
+                sim_run(sim, 30 * SIM_SEC);
+}
+
 Slip slip_set_up(const SlipCluster *cluster, uint64_t seed) {
+        if (cluster->n_adopted > 0) {
+                Slip foreign = slip_set_up_foreign(seed);
+                slip_adopt(&foreign, cluster->n_adopted);
+                return foreign;
+        }
         Slip slip = {sim_new(seed), slip_documents(cluster), mr_tree_new_map()};
         Sim *sim = slip.sim;
 

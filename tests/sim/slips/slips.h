@@ -18,6 +18,8 @@ typedef struct SlipCluster {
         /* Three brokers, and the three voters unless those are the brokers. The first broker has
          * the topic with one replica. */
         const char *brokers[3], *voters[3];
+        /* If above 0, it is being adopted, and millrace has started so many nodes. */
+        size_t n_adopted;
 } SlipCluster;
 
 extern const SlipCluster slip_clusters[]; /* up to one without a name */
@@ -31,6 +33,10 @@ typedef struct Slip {
 /* clusters.c. The caller frees the documents. */
 MrTree *slip_documents(const SlipCluster *cluster);
 Slip slip_set_up(const SlipCluster *cluster, uint64_t seed);
+/* A cluster in the user's own units. Its documents, which start an adoption, are not applied. */
+Slip slip_set_up_foreign(uint64_t seed);
+/* Applies them, and runs until millrace has started so many nodes. */
+void slip_adopt(Slip *slip, size_t n_nodes);
 void slip_done(Slip *slip);
 
 /* steps.c */

@@ -8,7 +8,7 @@
 #include "ensemble.h"
 #include "host/common/batch.h"
 #include "machines.h"
-#include "messages/kafka.h"
+#include "messages/origins.h"
 #include "migration.h"
 #include "model/annotations.h"
 #include "racks.h"
@@ -91,6 +91,8 @@ MrTree *sim_host_observe(Sim *sim) {
                 sim_host_observe_instance(sim, mr_tree_key(sim->instances, i), instances);
         mr_tree_set(answer, "claims", mr_tree_copy(sim->claims));
         sim_disk_add_facts(sim, answer);
+        if (sim->kafka)
+                sim_origins_observe(sim, answer);
         return answer;
 }
 
@@ -370,6 +372,8 @@ void sim_host_carry_out(Sim *sim, const MrTree *step) {
         if (sim->n_machines == 0)
                 sim_note(sim, "%s %s %s", op, on ? on : "",
                          text(step, "name") ? text(step, "name") : "");
+        if (sim->kafka && sim_origins_step(sim, step))
+                return;
         for (HostOp i = 0; i < _HOST_OP_MAX; i++)
                 if (operations[i] && mr_streq(host_op_name(i), op)) {
                         sim->operations |= 1U << i;
@@ -402,7 +406,7 @@ static const char *refusal(Sim *sim, const MrTree *step) {
         return mr_streq(text(step, "op"), host_op_name(HOST_CLAIM_CREATE)) &&
                                sim_disk_is_wanted(step)
                        ? sim_disk_take(sim, text(step, "claim"))
-                       : NULL;
+                       : sim_origins_refusal(sim, step);
 }
 
 /* Step after step; a batch goes on when the daemon has gone, unless it went with the machine. */

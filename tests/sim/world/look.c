@@ -64,10 +64,10 @@ int look_new(const LookMeans *means, const MrProbe *probe, const MrManifests *wa
              const MrFacts *facts, MrProtocolDone seen, void *userdata, Look **ret, MrError *err) {
         Sim *sim = sim_now;
 
-        if (!has_credentials(probe, facts))
-                return mr_fail(err, MR_TRANSIENT, NULL, "there are no credentials yet");
         if (sim->kafka && mr_streq(probe->protocol, "kafka"))
                 return look_at_model(means, probe, wanted, facts, (Look){seen, userdata}, ret, err);
+        if (!has_credentials(probe, facts))
+                return mr_fail(err, MR_TRANSIENT, NULL, "there are no credentials yet");
         Look *look = *ret = mr_new(Look, 1);
         *look = (Look){.seen = seen, .userdata = userdata};
         look->tree = sim->kafka && mr_streq(probe->protocol, "zookeeper")

@@ -1,6 +1,7 @@
 /* Runs the units of the simulated hosts as processes of the model. A claim has the number of its
  * disk under the key "disk", so the disk follows wherever the host puts the claim. */
 
+#include "origins.h"
 #include "private.h"
 
 static SimDisk *disk_of(SimKafka *kafka, const char *name, MrTree *claim) {
@@ -42,8 +43,9 @@ void sim_hosts_review(SimKafka *kafka) {
         TREE_EACH (claim, sim->claims)
                 review_claim(kafka, mr_tree_key(sim->claims, claim_at), claim);
         SIM_EACH (disk, kafka->disks) {
-                const bool is_gone =
-                        !has_disk(sim->claims, disk_at) && !has_disk(sim->away, disk_at);
+                const bool is_gone = !has_disk(sim->claims, disk_at) &&
+                                     !has_disk(sim->away, disk_at) &&
+                                     !has_disk(kafka->origins, disk_at);
                 if (is_gone != disk->is_gone)
                         model_changed(kafka, "claim %s is %s", disk->name,
                                       is_gone ? "gone" : "back");
@@ -76,17 +78,38 @@ static SimProcess *launch(Sim *sim, const SimNode *node) {
                 if (!claim || mr_tree_get_bool(claim, "lost", false) ||
                     launch.n_mounts == SIM_DIRS_MAX)
                         return NULL;
-                launch.mounts[launch.n_mounts++] =
-                        (SimDir){mr_arena_strdup(arena, mr_tree_get_string(claim, "path")),
-                                 disk_of(sim->kafka, name, claim)};
+                launch.mounts[launch.n_mounts++] = (SimDir){
+                        mr_arena_strdup(arena, mr_tree_get_string(claim, "directory")
+                                                       ?: mr_tree_get_string(claim, "path")),
+                        disk_of(sim->kafka, name, claim)};
         }
         return process_start(sim->kafka, &launch);
 }
 
+/* The user formats the disks only once. */
+static SimProcess *launch_foreign(SimKafka *kafka, const char *name, const MrTree *origin) {
+        _cleanup_free_ char *directory = mr_strdup(mr_tree_get_string(origin, "directory"));
+
+        return process_start(
+                kafka,
+                &(SimLaunch){.name = name,
+                             .version = mr_tree_get_string(origin, "version"),
+                             .properties = mr_tree_get_string(origin, "properties"),
+                             .arguments = kafka->n_acknowledged == 0
+                                                  ? mr_tree_get(origin, "arguments")
+                                                  : NULL,
+                             .mounts = {{directory,
+                                         kafka->disks.items[mr_tree_get_int(origin, "disk", 0)]}},
+                             .n_mounts = 1});
+}
+
 bool sim_hosts_run(Sim *sim, SimNode *node) {
         const SimProcess *process = process_find(sim->kafka, node->instance);
+        const MrTree *origin = sim_origin_running(sim, node->instance);
 
-        if (!process && !node->is_broken)
+        if (!process && !node->is_broken && origin)
+                process = launch_foreign(sim->kafka, node->instance, origin);
+        else if (!process && !node->is_broken && !sim->kafka->fails_own_units)
                 process = launch(sim, node);
         if (!process || process->failure) {
                 sim_node_down(sim, node, SIM_FAILED);
@@ -128,6 +151,6 @@ void hosts_heal(Sim *sim, const char *name) {
         if (!node)
                 return;
         node->is_broken = false;
-        if (node->state == SIM_FAILED)
+        if (node->state == SIM_FAILED || (node->state == SIM_DOWN && sim_origin_running(sim, name)))
                 sim_node_start(sim, node);
 }

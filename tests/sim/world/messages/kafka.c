@@ -53,7 +53,10 @@ static void tick(Sim *sim, void *data _unused_) {
 void sim_kafka_init(Sim *sim, SimPlatform platform) {
         SimKafka *kafka = sim->kafka = mr_new(SimKafka, 1);
 
-        *kafka = (SimKafka){.sim = sim, .documents = mr_tree_new_map(), .has_producer = true};
+        *kafka = (SimKafka){.sim = sim,
+                            .documents = mr_tree_new_map(),
+                            .origins = mr_tree_new_map(),
+                            .has_producer = true};
         kafka->subscription = store_subscribe(sim->store, wishes_follow, kafka);
         if (platform == SIM_KUBERNETES)
                 kubernetes_init(kafka);
@@ -180,5 +183,6 @@ void sim_kafka_free(SimKafka *kafka) {
         kubernetes_free(kafka->kubernetes);
         store_unsubscribe(kafka->subscription);
         mr_tree_free(kafka->documents);
+        mr_tree_free(kafka->origins);
         free(kafka);
 }

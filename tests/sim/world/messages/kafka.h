@@ -149,6 +149,8 @@ struct SimKafka {
         SIM_ARRAY(SimCluster) clusters;
         SimKubernetes *kubernetes; /* NULL: the nodes are on hosts */
         MrTree *documents;         /* "KIND/NAME" → as the user last wrote it */
+        MrTree *origins;           /* by node; see origins.h */
+        bool fails_own_units;      /* no process starts in a unit of millrace */
         StoreSubscription *subscription;
         bool is_slow;      /* no new replica catches up, nor any that its leader throttles */
         bool has_producer; /* it sends to every partition after each change */

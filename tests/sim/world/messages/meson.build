@@ -8,6 +8,7 @@ sim_sources += files(
   'kubernetes.c',
   'ledger.c',
   'options.c',
+  'origins.c',
   'pods.c',
   'processes.c',
   'quorum.c',

@@ -118,7 +118,8 @@ static void configure_kafka(SimProcess *process) {
 
 static SimDisk *disk_at(const SimLaunch *launch, const char *path) {
         for (size_t i = 0; path && i < launch->n_mounts; i++)
-                if (mr_below(path, launch->mounts[i].path))
+                if (mr_streq(path, launch->mounts[i].path) ||
+                    mr_below(path, launch->mounts[i].path))
                         return launch->mounts[i].disk;
         return NULL;
 }

@@ -1,0 +1,172 @@
+#include "origins.h"
+
+#include "private.h"
+
+static const char *text(const MrTree *map, const char *key) {
+        return mr_tree_get_string(map, key);
+}
+
+static bool is(const MrTree *origin, const char *flag) {
+        return mr_tree_get_bool(origin, flag, false);
+}
+
+static MrTree *origin_of(const Sim *sim, const char *node) {
+        return sim->kafka && node ? mr_tree_get(sim->kafka->origins, node) : NULL;
+}
+
+void sim_origin_add(Sim *sim, const char *node, const char *version, const char *properties) {
+        _cleanup_free_ char *directory = mr_strf("/srv/%s", node),
+                            *claim = mr_strf("data-%s", node),
+                            *service = mr_strf("%s.service", node);
+        MrTree *origin = mr_tree_need_map(sim->kafka->origins, node);
+
+        mr_tree_set_string(origin, "service", service);
+        mr_tree_set_string(origin, "version", version);
+        mr_tree_set_string(origin, "properties", properties);
+        mr_tree_set_string(origin, "directory", directory);
+        /* The metadata version is old, so that millrace has a reason to raise it. */
+        mr_tree_set(origin, "arguments",
+                    mr_json_parse("[\"-t=" SIM_ORIGIN_CLUSTER_ID "\", \"-r=3.8\"]"));
+        mr_tree_set_int(origin, "disk", (int64_t) sim->kafka->disks.n);
+        disk_new(sim->kafka, claim, false);
+        sim_node_start(sim, sim_need_node(sim, node, "kafka"));
+}
+
+const MrTree *sim_origin_running(const Sim *sim, const char *node) {
+        return is(origin_of(sim, node), "taken") ? NULL : origin_of(sim, node);
+}
+
+size_t sim_origins_count(const Sim *sim, const char *flag) {
+        size_t n = 0;
+
+        TREE_EACH (origin, sim->kafka->origins)
+                n += is(origin, flag);
+        return n;
+}
+
+void sim_origins_observe(Sim *sim, MrTree *answer) {
+        MrTree *all = mr_tree_need_map(mr_tree_get(answer, "host"), "origins");
+
+        TREE_EACH (origin, sim->kafka->origins) {
+                const char *name = mr_tree_key(sim->kafka->origins, origin_at);
+                if (!is(origin, "recorded"))
+                        continue;
+                MrTree *out = mr_tree_set(all, name, mr_tree_copy(origin));
+                if (is(origin, "finished") || mr_tree_get(sim->instances, name))
+                        continue;
+                const SimNode *node = sim_node(sim, name);
+                MrTree *instance = mr_tree_need_map(mr_tree_get(answer, "instances"), name);
+                mr_tree_set_string(instance, "state", "absent");
+                mr_tree_set_string(instance, "class", node->role);
+                if (sim_node_is_up(node)) {
+                        mr_tree_set_int(out, "pid", node->pid);
+                        mr_tree_set_int(out, "since", node->since);
+                }
+        }
+}
+
+/* --- the steps of an adoption */
+
+const char *sim_origins_refusal(const Sim *sim, const MrTree *step) {
+        const MrTree *origin = origin_of(sim, text(step, "instance")),
+                     *volume = mr_tree_at(mr_tree_get(step, "volumes"), 0);
+
+        if (!mr_streq(text(step, "op"), "origin.prepare") ||
+            (origin && mr_streq(text(step, "service"), text(origin, "service")) &&
+             mr_streq(text(step, "cluster_id"), SIM_ORIGIN_CLUSTER_ID) &&
+             mr_streq(text(volume, "directory"), text(origin, "directory"))))
+                return NULL;
+        return "the service does not run this node";
+}
+
+static void prepare(MrTree *origin, const MrTree *step) {
+        mr_tree_set_bool(origin, "recorded", true);
+        mr_tree_set_string(origin, "owner", text(step, "owner"));
+        mr_tree_set_string(origin, "cluster_id", text(step, "cluster_id"));
+        TREE_EACH_IN (volume, step, "volumes")
+                mr_tree_set_string(mr_tree_need_map(origin, "directories"), text(volume, "claim"),
+                                   text(volume, "directory"));
+}
+
+/* A fault counts only if it came before the view that decided the stop. */
+static void stop(Sim *sim, SimNode *node) {
+        for (size_t i = 0; sim_hosts_is_well(sim, node) && i < sim->n_nodes; i++) {
+                const SimNode *other = sim->nodes[i];
+                if (!sim_hosts_is_well(sim, other) && other->unwell_since > 0 &&
+                    (other->by_us || other->unwell_since < sim->batch_seen_usec))
+                        sim_violated(sim, "%s is stopped while %s is not in sync", node->instance,
+                                     other->instance);
+        }
+        node->by_us = true;
+        sim_node_down(sim, node, SIM_DOWN);
+        node->since = 0;
+}
+
+static void give_back(Sim *sim, MrTree *origin, SimNode *node) {
+        if (!is(origin, "taken"))
+                return;
+        if (mr_tree_get(mr_tree_get(sim->instances, node->instance), "unit"))
+                sim_violated(sim, "two units can start %s", node->instance);
+        mr_tree_remove(sim->instances, node->instance);
+        mr_tree_remove(origin, "taken");
+        sim_node_start(sim, node);
+}
+
+static void move(Sim *sim, MrTree *origin, SimNode *node, const char *op) {
+        if (mr_streq(op, "take") && !is(origin, "taken")) {
+                stop(sim, node);
+                mr_tree_set_bool(origin, "taken", true);
+        } else if (mr_streq(op, "withdraw") && is(origin, "taken")) {
+                stop(sim, node);
+                mr_tree_remove(sim->instances, node->instance);
+        } else if (mr_streq(op, "return")) {
+                give_back(sim, origin, node);
+        } else if (mr_streq(op, "release")) {
+                give_back(sim, origin, node);
+                mr_tree_remove(sim->claims, mr_tree_key(mr_tree_get(origin, "directories"), 0));
+                mr_tree_remove(origin, "recorded");
+        } else if (mr_streq(op, "finish")) {
+                if (!is(origin, "taken"))
+                        sim_violated(sim, "the adoption finishes without %s", node->instance);
+                mr_tree_set_bool(origin, "finished", true);
+        }
+}
+
+/* --- other steps */
+
+/* Until the adoption has finished, the old units must be able to run the cluster again. */
+static void check_reversible(Sim *sim, const MrTree *origin, const MrTree *step) {
+        const char *op = text(step, "op"), *claim = text(step, "claim"),
+                   *name = claim ?: text(step, "instance"),
+                   *version = text(mr_tree_get(step, "properties"), "version");
+
+        if (sim_origins_count(sim, "recorded") == sim_origins_count(sim, "finished") || !name ||
+            !(mr_starts_with(name, "c-") || strstr(name, "-c-")))
+                return;
+        if (!origin || (claim ? !text(step, "directory") : !is(origin, "taken")) ||
+            mr_streq(op, "unit.remove") || (version && !mr_streq(version, text(origin, "version"))))
+                sim_violated(sim, "%s for %s during an adoption", op, name);
+}
+
+bool sim_origins_step(Sim *sim, const MrTree *step) {
+        const char *op = text(step, "op"), *name = text(step, "instance");
+        MrTree *origin = origin_of(sim, name);
+
+        if (mr_starts_with(op, "origin.")) {
+                model_changed(sim->kafka, "%s %s", op, name);
+                if (mr_streq(op, "origin.prepare"))
+                        prepare(origin, step);
+                else
+                        move(sim, origin, sim_node(sim, name), strchr(op, '.') + 1);
+                sim->n_actions++;
+                return true;
+        }
+        check_reversible(sim, origin, step);
+        if (text(step, "directory") && !mr_tree_get(sim->claims, text(step, "claim"))) {
+                MrTree *claim = mr_tree_need_map(sim->claims, text(step, "claim"));
+                mr_tree_set_string(claim, "directory", text(origin, "directory"));
+                mr_tree_set_int(claim, "disk", mr_tree_get_int(origin, "disk", 0));
+                mr_tree_set_bool(claim, "prepared", true);
+        }
+        return false;
+}

@@ -123,6 +123,15 @@ static const char *who_is_not_ready(const Adoption *adoption, int64_t since) {
         return NULL;
 }
 
+static bool is_other_node_down(const Adoption *adoption) {
+        for (size_t i = 0; i < adoption->nodes.n; i++)
+                if (!mr_streq(adoption->nodes.items[i], adoption->node) &&
+                    mr_facts_node(adoption->facts, adoption->nodes.items[i])->state !=
+                            MR_NODE_RUNNING)
+                        return true;
+        return false;
+}
+
 /* For the node whose turn it is, once it is taken and until it is ready. */
 static const char *find_failure(Adoption *adoption) {
         const MrNodeFact *fact = mr_facts_node(adoption->facts, adoption->node);
@@ -136,6 +145,11 @@ static const char *find_failure(Adoption *adoption) {
                 return mr_is_empty(fact->message) ? "its process keeps exiting" : fact->message;
         if (!has_own && adoption->frozen)
                 return adoption->frozen;
+        /* It may need that node to catch up, so its time starts again afterwards. */
+        if (has_own && is_other_node_down(adoption)) {
+                mr_tree_remove(data, DATA_TAKEN);
+                return NULL;
+        }
         if (now - taken < (has_own ? READY_PATIENCE_SEC : CREATE_PATIENCE_SEC))
                 return NULL;
         if (!has_own)

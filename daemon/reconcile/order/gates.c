@@ -172,6 +172,13 @@ static const char *next_counted(const PlanInput *input, size_t *cursor) {
         return NULL;
 }
 
+/* A node that the spec adds during an adoption is not created yet. It must not block an undo. */
+static bool is_postponed(const PlanInput *input, const char *node) {
+        return gates_state(input, node) == MR_NODE_ABSENT &&
+               mr_adoption_phase(input->facts) != MR_ADOPTION_NONE &&
+               mr_foreign_fact(input->facts, node).state == MR_FOREIGN_NONE;
+}
+
 /* Describes the first unready node other than `except`. Held nodes are skipped. With `is_urgent`,
  * so are nodes that have been unready for long. */
 static const char *who_is_not_ready(const PlanInput *input, Plan *plan, const char *except,
@@ -181,7 +188,7 @@ static const char *who_is_not_ready(const PlanInput *input, Plan *plan, const ch
         for (size_t i = 0; (node = next_counted(input, &i));) {
                 const MrNodeHealth *health = gates_health(input, node);
                 MrNodeState state = gates_state(input, node);
-                if (mr_streq(node, except) || gates_hold(input, node))
+                if (mr_streq(node, except) || gates_hold(input, node) || is_postponed(input, node))
                         continue;
                 if (state == MR_NODE_RUNNING && (!health || health->is_ready))
                         continue;

@@ -2,6 +2,7 @@
 
 #include "kubernetes/observe/reader.h"
 
+#include "aliases.h"
 #include "aside.h"
 #include "claim-fact.h"
 
@@ -242,21 +243,28 @@ void reader_copy_owner(MrTree *to, MrIdentity from) {
         mr_tree_set_int(to, "group", from.group.value);
 }
 
+static void set_default(MrTree *context, const MrTree *asked, const char *key, MrNumber id) {
+        if (!mr_tree_get(asked, key))
+                mr_tree_set_int(context, key, id.value);
+}
+
 /* Another fsGroup would not do: the kubelet ignores it for NFS, and for a local volume that the
  * reader still has mounted. */
 void reader_keep_owner(const Lowering *lowering, const MrWorkload *workload, MrTree *pod_spec) {
         MrTree *context = mr_tree_get(pod_spec, "securityContext");
+        const MrTree *asked = mr_tree_get(workload->pod, "securityContext");
         const MrVolume *volume;
 
-        if (mr_tree_get(workload->pod, "securityContext"))
+        /* With a template, any other node has already written its data as our default user. */
+        if (asked && !mr_streq(lowering->aliases, MR_ALIASES_ADOPTED))
                 return;
         for (size_t i = 0; (volume = next_volume(lowering, workload->node, &i));) {
                 MrClaimFact claim = mr_claim_fact(lowering->facts, volume->claim);
                 if (!has_owner(claim.identity))
                         continue;
-                mr_tree_set_int(context, "runAsUser", claim.identity.user.value);
-                mr_tree_set_int(context, "runAsGroup", claim.identity.group.value);
-                mr_tree_set_int(context, "fsGroup", claim.identity.group.value);
+                set_default(context, asked, "runAsUser", claim.identity.user);
+                set_default(context, asked, "runAsGroup", claim.identity.group);
+                set_default(context, asked, "fsGroup", claim.identity.group);
                 return;
         }
 }

@@ -17,6 +17,7 @@
 
 #define ALIAS "n.c-nodes.ns.svc"
 #define POD "n-0.c-nodes.ns.svc"
+#define CONTEXT "spec.template.spec.securityContext."
 #define ON "\"aliases\": true, \"reads_slices\": true"
 #define ASSIGNED "\"services\": {\"ns/n-alias\": {\"addresses\": [\"10.0.0.7\", \"fd00::7\"]}}"
 
@@ -144,6 +145,21 @@ static void an_alias_never_takes_the_name_of_a_pod(void **state _unused_) {
         assert_non_null(strstr(err.message, "n-0 would have the DNS name"));
 }
 
+static void an_adopted_node_keeps_the_ids_that_its_template_omits(void **state _unused_) {
+        _cleanup_(mr_tree_freep) MrTree *pod = kube_json("{\"securityContext\": {\"fsGroup\": 7}}");
+        _cleanup_world_ w = voter("{" ASSIGNED "}");
+
+        mr_parts_edit(w.parts, 0)->workload.pod = pod;
+        facts_set_claims(w.facts, "ns",
+                         w.node = kube_json("{\"ns/data-n\": {\"user\": 1001, \"group\": 0}}"));
+        kube_must_lower(&w);
+        assert_int_equal(kube_number_at(&w, "StatefulSet", "n", CONTEXT "runAsUser"), 1000);
+        adopt(&w);
+        kube_must_lower(&w);
+        assert_int_equal(kube_number_at(&w, "StatefulSet", "n", CONTEXT "runAsUser"), 1001);
+        assert_int_equal(kube_number_at(&w, "StatefulSet", "n", CONTEXT "fsGroup"), 7);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(an_alias_has_a_slice_for_each_ip_family),
@@ -153,6 +169,7 @@ int main(void) {
                 cmocka_unit_test(an_adoption_waits_until_the_slices_exist),
                 cmocka_unit_test(a_deferred_alias_never_leads_to_a_foreign_pod),
                 cmocka_unit_test(an_alias_never_takes_the_name_of_a_pod),
+                cmocka_unit_test(an_adopted_node_keeps_the_ids_that_its_template_omits),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -89,7 +89,7 @@ check "the adoption goes on after a new pause, also in a daemon that has lost it
 check "the cluster has a user in another namespace" add_remote_user
 check "undo lists a node again only after its StatefulSet is gone" eval 'request kafka/my-cluster =undo && is_withdrawn my-cluster-dual-5 &&
         lacks dual-5 -- cat "$scratch/listed" && wait_for 30 "its entry" prints "$all" listed'
-check "undo leaves nothing behind" eval 'ends && is_released &&
+check "undo leaves nothing behind" eval 'reaches Returning && resume_in Releasing && ends && is_released &&
         wait_for 30 "the finalizer" prints_nothing kubectl -n apps get kafkauser remote -o "jsonpath={.metadata.finalizers[*]}" && kubectl -n apps delete kafkauser remote'
 check "the claims keep no owner that millrace gave them" prints_nothing kubectl get pvc -o 'jsonpath={..ownerReferences[*].kind}'
 

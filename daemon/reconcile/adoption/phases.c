@@ -113,6 +113,11 @@ static const char *who_is_not_ready(const Adoption *adoption, int64_t since) {
         for (size_t i = 0; i < adoption->nodes.n; i++) {
                 const MrNodeFact *fact = mr_facts_node(adoption->facts, adoption->nodes.items[i]);
                 const MrNodeHealth *health = desire_health_of(adoption->usual, fact->node);
+                /* Its supervisor has yet to create the process. */
+                if (fact->state == MR_NODE_STARTING && fact->since == 0)
+                        return mr_arena_strf(
+                                adoption->out->arena, "%s is not ready: %s", fact->node,
+                                mr_is_empty(fact->message) ? "starting" : fact->message);
                 if (fact->since >= since &&
                     !desire_node_is_ready(adoption->usual, adoption->facts, fact->node))
                         return mr_arena_strf(

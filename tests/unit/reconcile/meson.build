@@ -1,4 +1,5 @@
 unit_tests += [
+  'reconcile/adoption',
   'reconcile/diff',
   'reconcile/grace',
   'reconcile/identity',

@@ -202,9 +202,12 @@ int host_dropin_remove(const char *root, const char *unit, const char *file, MrE
         if (r < 0 || dropins.fd < 0)
                 return r;
         r = host_file_remove(&dropins, file, err);
-        if (r > 0)
-                (void) unlinkat(units.fd, name, AT_REMOVEDIR);
-        return r;
+        if (r <= 0)
+                return r;
+        /* The record of a block may be on another file system, and is removed next. */
+        r = host_dir_sync(&dropins, err);
+        (void) unlinkat(units.fd, name, AT_REMOVEDIR);
+        return r < 0 ? r : 1;
 }
 
 /* Removes the drop-in first. After a crash, the next pass finds and removes the node directory. */

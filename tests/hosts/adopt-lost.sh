@@ -47,7 +47,10 @@ stage_build() {
         must "the first control host adds the hosts" old host add root@h1 root@h2
         must "it runs a cluster" eval 'resources | old apply -f - && old wait kafka my-cluster --timeout 10m && old wait kafkauser writer'
         must "a user gets a certificate" eval 'old secret get writer -o /root/writer && old secret get my-cluster-cluster-ca-cert -o /root/writer'
-        CREDENTIALS=/root/writer REPLICATION=3 DELIVERY_TIMEOUT=900000 must "the producer starts" producer start h2 h1:9093,h2:9093 counted 5
+}
+
+stage_produce() {
+        CREDENTIALS=/root/writer REPLICATION=3 DELIVERY_TIMEOUT=900000 must "the producer starts" producer start h2 h1.millrace.test:9093,h2:9093 counted 5
 }
 
 stage_lose() {
@@ -64,7 +67,8 @@ stage_adopt() {
         must "all nodes move" ctl adopt start -f /root/kafka.yaml --timeout 15m
         check "the old units have stopped" prints_nothing running 'kafka@my-cluster-*'
         must "the adoption finishes" ctl adopt finish second --timeout 5m
-        check "the daemon cannot delete the old claims" fails ctl delete-data my-cluster-dual-0 --yes
+        check "the daemon cannot delete the old claims" host_refuses "nothing to discard" h1 millctl delete-data my-cluster-dual-0 --yes
+        check "a quorum recovery can read an adopted log" host_says voter.2= h1 /usr/libexec/millrace/millrace-recover --instance second-kafka-0 inspect
 }
 
 stage_secure() {
@@ -79,4 +83,4 @@ stage_count() {
         note "$(tail -n 1 "$scratch/check")"
 }
 
-for stage in ${MILLRACE_STAGES:-build lose adopt secure count}; do "stage_$stage"; done
+for stage in ${MILLRACE_STAGES:-build produce lose adopt secure count}; do "stage_$stage"; done

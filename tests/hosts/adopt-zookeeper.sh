@@ -9,10 +9,15 @@
 . "$(dirname "$0")/own-units-lib.sh"
 
 export MILLRACE_STACK_DISK=16g
-bootstrap=h1:9092,h2:9092,h3:9092
+version=${1:-3.6.2} n=${2:-3}
+hosts=($(seq -f h%g "$n"))
+bootstrap=$(seq -s, -f h%g:9092 "$n")
 
 must() { check "$@" || { ctl describe kafka my-cluster | sed 's/^/# /'; bail "the next steps depend on that"; }; }
-everywhere() { "$1" h1 "${@:2}" && "$1" h2 "${@:2}" && "$1" h3 "${@:2}"; } # FUNCTION ARGUMENT...: it gets the host first
+everywhere() { # FUNCTION ARGUMENT...: it gets the host first
+        local name
+        for name in "${hosts[@]}"; do "$1" "$name" "${@:2}" || return; done
+}
 client() { ctl kafka -b "$bootstrap" "$@"; }
 has() { same "$2" "$(ctl get kafka my-cluster -o json | jq -r ".status.$1")"; } # PATH VALUE
 change() { ctl get kafka my-cluster -o json | jq "del(.status, .metadata.resourceVersion) | $1" | ctl apply -f -; } # JQ-FILTER
@@ -23,9 +28,11 @@ is_closed() { prints_nothing on "$1" ss -Hltn "sport = :$2"; } # HOST PORT
 
 # ZooKeeper has ids that millrace would not choose, a separate transaction log, and a chroot.
 install_by_hand() { # HOST
-        own_install "$1" 3.6.2 &&
-                own_zookeeper "$1" "${1#h}0" dataLogDir=/srv/zookeeper-log server.{10=h1,20=h2,30=h3}:2888:3888 &&
-                own_broker "$1" "${1#h}" zookeeper.connect=h1:2181,h2:2181,h3:2181/kafka default.replication.factor=3 min.insync.replicas=2
+        local member=("${1#h}0" dataLogDir=/srv/zookeeper-log server.{10=h1,20=h2,30=h3}:2888:3888)
+        [ "$n" = 3 ] || member=("" "${member[1]}")
+        own_install "$1" "$version" && own_zookeeper "$1" "${member[@]}" &&
+                own_broker "$1" "${1#h}" "zookeeper.connect=${bootstrap//9092/2181}/kafka" \
+                        {default,offsets.topic}.replication.factor="$n" min.insync.replicas=$((n / 2 + 1))
 }
 
 identity() {
@@ -36,21 +43,21 @@ identity() {
 is_as_before() { prints "$(h1 cat /root/identity)" identity; }
 
 stage_build() {
-        hosts_fresh h1 h2 h3
+        hosts_fresh "${hosts[@]}"
         must "Kafka is installed by hand" everywhere install_by_hand
         must "it starts" eval 'everywhere own_start zookeeper && everywhere own_start kafka'
-        must "it has three brokers" eventually prints 3 broker_count "$bootstrap"
-        must "it gets a topic" client topics create counted -p 3 -r 3
+        must "all brokers serve" eventually prints "$n" broker_count "$bootstrap"
+        must "it gets a topic" client topics create counted -p 3 -r "$n"
         must "it gets a user" client users set alice --password-file - <<<a-password
         KEYS=16 DELIVERY_TIMEOUT=900000 must "the producer starts" producer start h1 "$bootstrap" counted 5
         must "a group commits offsets" h1 timeout 200 kcat -q -b "$bootstrap" -X auto.offset.reset=earliest -c 20 -G readers counted
         must "ids and offsets are recorded" eval 'identity >"$(root_of h1)/root/identity"'
-        must "the hosts are added" ctl host add root@h1 root@h2 root@h3
+        must "the hosts are added" ctl host add "${hosts[@]/#/root@}"
 }
 
 stage_adopt() {
-        must "inspect writes the spec" h1 sh -c 'millctl adopt inspect h1 h2 h3 >/root/kafka.yaml'
-        must "the adoption starts" ctl adopt start -f /root/kafka.yaml
+        must "inspect writes the spec" h1 sh -c "millctl adopt inspect ${hosts[*]} >/root/kafka.yaml"
+        must "the adoption starts" ctl adopt start --no-wait -f /root/kafka.yaml
         must "all nodes move" eventually has procedure.phase Adopted
         check "the old units have stopped" everywhere on sh -c '! systemctl is-active kafka zookeeper'
         check "ZooKeeper keeps its user and its jars" everywhere runs "$OWN_HOME.*QuorumPeerMain"
@@ -69,7 +76,7 @@ stage_secure() {
         check "the daemon is killed" h1 systemctl kill -s KILL millraced
         must "the secured cluster is ready" eventually is_settled
         check "ZooKeeper's plain port is closed" everywhere is_closed 2181
-        check "its members accept only TLS from each other" everywhere on sh -c \
+        [ "$n" = 1 ] || check "its members accept only TLS from each other" everywhere on sh -c \
                 'journalctl -u "zookeeper@*" -o cat | grep "Creating .* quorum server socket" | tail -n 1 | grep TLS-only'
 }
 
@@ -84,7 +91,7 @@ stage_migrate() {
         must "the migration is finalized" ctl migrate kafka my-cluster --finalize --timeout 30m
         must "the migrated cluster is ready" eventually is_settled
         check "ZooKeeper is gone" everywhere is_closed 2182
-        check "its directories stay" everywhere on sh -c 'ls /var/lib/zookeeper/myid /srv/zookeeper-log/version-2/log.*'
+        check "its directories stay" everywhere on sh -c 'ls /var/lib/zookeeper/version-2/snapshot.* /srv/zookeeper-log/version-2/log.*'
 }
 
 stage_four() {

@@ -48,7 +48,7 @@ stage_build() {
         must "it starts" eval 'everywhere own_start zookeeper && everywhere own_start kafka'
         must "all brokers serve" eventually prints "$n" broker_count "$bootstrap"
         must "it gets a topic" client topics create counted -p 3 -r "$n"
-        must "it gets a user" client users set alice --password-file - <<<a-password
+        must "it gets a user" client users set alice --new-password-file - <<<a-password
         KEYS=16 DELIVERY_TIMEOUT=900000 must "the producer starts" producer start h1 "$bootstrap" counted 5
         must "a group commits offsets" h1 timeout 200 kcat -q -b "$bootstrap" -X auto.offset.reset=earliest -c 20 -G readers counted
         must "ids and offsets are recorded" eval 'identity >"$(root_of h1)/root/identity"'

@@ -26,12 +26,18 @@ eventually() { wait_for 300 "$*" slowly "$@"; }
 runs() { on "$1" pgrep -u "$OWN_USER" -f "$2"; } # HOST COMMAND-REGEX
 is_closed() { prints_nothing on "$1" ss -Hltn "sport = :$2"; } # HOST PORT
 
-# ZooKeeper has ids that millrace would not choose, a separate transaction log, and a chroot.
+# ZooKeeper has ids that millrace would not choose, a separate transaction log, and a chroot. A single one has SASL and ACLs.
 install_by_hand() { # HOST
         local member=("${1#h}0" dataLogDir=/srv/zookeeper-log server.{10=h1,20=h2,30=h3}:2888:3888)
-        [ "$n" = 3 ] || member=("" "${member[1]}")
+        local OWN_OPTIONS= broker=()
+        if [ "$n" = 1 ]; then
+                member=("" "${member[1]}" authProvider.sasl=org.apache.zookeeper.server.auth.SASLAuthenticationProvider)
+                broker=(zookeeper.set.acl=true) OWN_OPTIONS=-Djava.security.auth.login.config=/etc/kafka/jaas.conf
+                printf '%s { org.apache.zookeeper.server.auth.DigestLoginModule required %s; };\n' \
+                        Server 'user_kafka="digest"' Client 'username="kafka" password="digest"' | own_write "$1" 0644 /etc/kafka/jaas.conf
+        fi
         own_install "$1" "$version" && own_zookeeper "$1" "${member[@]}" &&
-                own_broker "$1" "${1#h}" "zookeeper.connect=${bootstrap//9092/2181}/kafka" \
+                own_broker "$1" "${1#h}" "zookeeper.connect=${bootstrap//9092/2181}/kafka" "${broker[@]}" \
                         {default,offsets.topic}.replication.factor="$n" min.insync.replicas=$((n / 2 + 1))
 }
 
@@ -52,11 +58,11 @@ stage_build() {
         KEYS=16 DELIVERY_TIMEOUT=900000 must "the producer starts" producer start h1 "$bootstrap" counted 5
         must "a group commits offsets" h1 timeout 200 kcat -q -b "$bootstrap" -X auto.offset.reset=earliest -c 20 -G readers counted
         must "ids and offsets are recorded" eval 'identity >"$(root_of h1)/root/identity"'
-        must "the hosts are added" ctl host add "${hosts[@]/#/root@}"
+        [ "$n" = 1 ] || must "the hosts are added" ctl host add "${hosts[@]/#/root@}"
 }
 
 stage_adopt() {
-        must "inspect writes the spec" h1 sh -c "millctl adopt inspect ${hosts[*]} >/root/kafka.yaml"
+        must "inspect writes the spec" h1 sh -c "millctl adopt inspect ${hosts[1]:+${hosts[*]}} >/root/kafka.yaml"
         must "the adoption starts" ctl adopt start --no-wait -f /root/kafka.yaml
         must "all nodes move" eventually has procedure.phase Adopted
         check "the old units have stopped" everywhere on sh -c '! systemctl is-active kafka zookeeper'
@@ -84,6 +90,20 @@ stage_upgrade() {
         must "Kafka 3.9 is asked for" change '.spec.kafka.version = "3.9.1" | del(.spec.kafka.config."inter.broker.protocol.version")'
         must "the upgraded cluster is ready" eventually is_settled
         check "ZooKeeper runs the new jars" everywhere runs "kafka-3.9.1/libs.*QuorumPeerMain"
+}
+
+stage_scale() {
+        must "a second member is asked for" change '.spec.zookeeper.replicas = 2'
+        must "the larger ensemble is ready" eventually is_settled
+        check "the new member runs" is_state "$(zookeeper 1)" active
+        must "it is no longer wanted" change '.spec.zookeeper.replicas = 1'
+        must "the smaller ensemble is ready" eventually is_settled
+}
+
+stage_acls() {
+        check_fails "ZooKeeper's ACLs hold up the migration" ctl migrate kafka my-cluster --timeout 10s
+        check "the status names the option that helps" wait_for 10 "the reason" warning skipACL
+        must "that option is set" change '.spec.zookeeper.config.skipACL = "yes"'
 }
 
 stage_migrate() {

@@ -65,13 +65,27 @@ static const char *securing_waits(const KafkaCluster *cluster) {
         return NULL;
 }
 
-static Traffic next_stage(Stages stages, bool secures) {
+/* A broker shows that a stage works by catching up. Before that it would also be the first to
+ * restart again. */
+static bool are_in_sync(const KafkaCluster *cluster) {
+        for (const KafkaNode *node = cluster->nodes; node < cluster->nodes + cluster->n_nodes;
+             node++)
+                if (node->is_broker &&
+                    (!view_lists_broker(cluster->view, node->id) ||
+                     mr_number_or(view_count(cluster->view->partitions.not_in_sync, node->id),
+                                  -1) != 0))
+                        return false;
+        return true;
+}
+
+static Traffic next_stage(const KafkaCluster *cluster, Stages stages, bool secures) {
         bool is_even = stages.least == stages.most && !stages.is_any_down;
 
         if (stages.least > stages.most)
                 return secures && !stages.is_any_down ? TRAFFIC_OWN : TRAFFIC_INHERITED;
         if (secures)
-                return stages.most + (is_even && stages.most < TRAFFIC_OWN);
+                return stages.most + (is_even && stages.most < TRAFFIC_OWN &&
+                                      (stages.most == TRAFFIC_INHERITED || are_in_sync(cluster)));
         return stages.least - (is_even && stages.least > TRAFFIC_INHERITED);
 }
 
@@ -85,13 +99,13 @@ int inherited_settle_traffic(KafkaCluster *cluster, MrError *err) {
         if (!is_asked && stages.most == TRAFFIC_OWN && !cluster->resource->is_deleted)
                 return mr_fail(err, MR_INVALID, "spec.inherited.internalTraffic",
                                "the nodes use mutual TLS and cannot go back; set it to mtls again");
-        cluster->traffic = next_stage(stages, is_asked && !waits);
+        cluster->traffic = next_stage(cluster, stages, is_asked && !waits);
         if (waits)
                 kafka_block(cluster, REASON, "the move to mutual TLS waits until %s", waits);
         else if (is_asked && !inherited_is_secured(cluster) && cluster->traffic > TRAFFIC_INHERITED)
                 kafka_note(cluster, REASON,
                            "the nodes move to mutual TLS: roll %d of %d, which ends when all nodes "
-                           "run",
+                           "are in sync",
                            (int) cluster->traffic, TRAFFIC_OWN);
         return 0;
 }

@@ -19,6 +19,8 @@
         "], config: {listeners: 'APPS://h" id                                                      \
         ":9091,QUORUM://:9093', ssl.keystore.location: /etc/" id ".p12}}"
 #define SECURE "quorum: static", "quorum: static, internalTraffic: mtls"
+#define LAGGING(counts)                                                                            \
+        "{\"brokers\": {\"0\": {}, \"1\": {}}, \"partitions\": {\"not_in_sync\": {" counts "}}}"
 #define OVERRIDES                                                                                  \
         "{\"cluster_id\": \"" ID                                                                   \
         "\", \"features\": {\"\": {\"metadata.version\": \"19\"}}, \"quotas\": {\"\": "            \
@@ -207,6 +209,14 @@ static void each_roll_to_mutual_tls_ends_before_the_next_begins(void **state _un
                 worlds[i] = edited(SECURE);
                 run(worlds[i], "c-a-0", parts[i + 1]);
                 run(worlds[i], "c-a-1", parts[i]);
+                _cleanup_(world_freep) World *lagging = edited(SECURE);
+                run(lagging, "c-a-0", parts[i + 1]);
+                run(lagging, "c-a-1", parts[i]);
+                world_see_view(lagging, "kafka", LAGGING("\"1\": 5"));
+                _cleanup_(mr_parts_freep) MrParts *early = parts_of(lagging);
+                assert_string_equal(setting_of(early, "c-a-0", "controller.listener.names"),
+                                    rolls[i > 0 ? (i - 1) / 2 : 0][0]);
+                world_see_view(worlds[i], "kafka", LAGGING(""));
                 const MrParts *next = parts[i + 2] = parts_of(worlds[i]);
                 assert_string_equal(setting_of(next, "c-a-0", "controller.listener.names"),
                                     rolls[i / 2][0]);

@@ -72,5 +72,6 @@ check "the adoption keeps ids, offsets, credentials and addresses" is_unchanged
 must "the cluster migrates to KRaft" eval 'add_pools && migrate migration KRaftPostMigration && migrate enabled KRaft'
 check "no send has failed, and no message is lost" counting_end
 note "$(xargs <"$scratch/check")"
-check "the log has no error" prints_nothing errors
+# A budget may refuse an eviction for a moment, as in any roll.
+check "the log has no error but refused evictions" prints_nothing eval 'errors | sed "/disruption budget/d"'
 check "the daemon stops" daemon_down

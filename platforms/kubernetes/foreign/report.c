@@ -3,12 +3,10 @@
 #include <string.h>
 
 #include "claim-fact.h"
+#include "inline-secrets.h"
 #include "inventory.h"
 #include "kubernetes/lower/adoption.h"
 #include "kubernetes/observe/state.h"
-
-/* Facts are recorded and shown, so they must not have the values of these options. */
-#define SECRET_OPTIONS ".*(password|secret|jaas|token|credential|\\.key).*"
 
 typedef struct Report {
         const Inventory *inventory;
@@ -43,8 +41,9 @@ static MrTree *read_options(MrArena *arena, const char *line) {
                 size_t size = strcspn(line, "\n"), n = strcspn(line, "=\n");
                 const char *key = mr_arena_strndup(arena, line, n);
                 bool goes_on = size > 0 && line[size - 1] == '\\';
+                /* Facts are recorded and shown. */
                 if (n < size && !goes_on && mr_matches(key, "[a-z][A-Za-z0-9._-]*") &&
-                    !mr_matches(key, SECRET_OPTIONS))
+                    !mr_is_secret_name(key))
                         mr_tree_set(options, key, mr_tree_new_string_n(line + n + 1, size - n - 1));
                 while (size > 0 && line[size - 1] == '\\' && line[size])
                         size += 1 + strcspn(line + size + 1, "\n");

@@ -14,7 +14,7 @@ static const MrField member_fields[] = {
                .doc = "The number in its file myid."),
         MR_STRING("host", InheritedMember, host, .doc = "Its Host. Omit it on a single machine."),
         MR_STRING("service", InheritedMember, service,
-                  .doc = "The systemd unit that ran it. If its host is lost, keep only the id; the "
+                  .doc = "The service that ran it. If its host is lost, keep only the id; the "
                          "member then gets storage from millrace."),
         MR_STRING("dataDir", InheritedMember, data_dir, PATH,
                   .doc = "The directory of its snapshots. millrace never deletes it."),

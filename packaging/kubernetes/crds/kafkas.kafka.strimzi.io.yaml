@@ -2345,7 +2345,7 @@ spec:
                               pattern: ^(([-0-9A-Za-z_.]+|\[[0-9A-Fa-f:.]+\]):[1-9][0-9]{0,4}:[1-9][0-9]{0,4})$
                               type: string
                             service:
-                              description: The systemd unit that ran it. If its host is lost, keep only the id; the member then gets storage from millrace.
+                              description: The service that ran it. If its host is lost, keep only the id; the member then gets storage from millrace.
                               type: string
                           type: object
                         maxItems: 255
@@ -8764,7 +8764,7 @@ spec:
                               pattern: ^(([-0-9A-Za-z_.]+|\[[0-9A-Fa-f:.]+\]):[1-9][0-9]{0,4}:[1-9][0-9]{0,4})$
                               type: string
                             service:
-                              description: The systemd unit that ran it. If its host is lost, keep only the id; the member then gets storage from millrace.
+                              description: The service that ran it. If its host is lost, keep only the id; the member then gets storage from millrace.
                               type: string
                           type: object
                         maxItems: 255

@@ -83,4 +83,17 @@ stage_count() {
         note "$(tail -n 1 "$scratch/check")"
 }
 
-for stage in ${MILLRACE_STAGES:-build produce lose adopt secure count}; do "stage_$stage"; done
+change() { ctl get kafka second -o json | jq "{apiVersion, kind, metadata: {name: .metadata.name}, spec} | $1" | ctl apply -f - && ctl wait kafka second --timeout 10m && settled 150 second; }
+
+stage_clients() {
+        must "a listener with the new CAs is added" change '.spec.kafka.listeners += [.spec.kafka.listeners[0] + {name: "new", port: 9094}]'
+        must "the user gets a new certificate" eval 'resources | tail -n 4 | sed s/my-cluster/second/ | ctl apply -f - && ctl wait kafkauser writer &&
+                ctl secret get writer -o /root/writer && ctl secret get second-cluster-ca-cert -o /root/writer'
+        CREDENTIALS=/root/writer REPLICATION=3 DELIVERY_TIMEOUT=900000 must "a producer uses them" producer start h1 \
+                "$(ctl get kafka second -o json | jq -r '.status.listeners[] | select(.name == "new").bootstrapServers')" moved 5
+        must "the old listener is removed" change 'del(.spec.kafka.listeners[0], .spec.inherited.listeners)'
+        check "its port is closed" prints_nothing h1 ss -Hltn 'sport = :9093'
+        check "that producer lost no message" eval 'producer stop h1 && producer report h1'
+}
+
+for stage in ${MILLRACE_STAGES:-build produce lose adopt secure count clients}; do "stage_$stage"; done

@@ -326,8 +326,13 @@ static const char *describe(const Adoption *adoption) {
         if (phase == MR_ADOPTION_RELEASING)
                 return "all nodes are back, and millrace removes its objects";
         bool returns = phase == MR_ADOPTION_RETURNING;
+        /* The node whose turn it is counts once it is ready. */
+        size_t n_adopted =
+                adoption->n_taken -
+                (mr_foreign_fact(adoption->facts, mr_tree_get_string(next->data, DATA_NODE))
+                         .state == MR_FOREIGN_TAKEN);
         return mr_arena_strf(adoption->out->arena, "%zu of %zu nodes %s",
-                             returns ? adoption->n_returned : adoption->n_taken, adoption->nodes.n,
+                             returns ? adoption->n_returned : n_adopted, adoption->nodes.n,
                              returns ? "handed back" : "adopted");
 }
 

@@ -126,7 +126,7 @@ static const Verb setup[] = {
          "promote [FILE]          on a standby: become the control host\n"
          "upgrade [NAME…]         install this host's package on the others, one by one\n",
          verb_host},
-        {"adopt", "filename namespace name cluster-id no-wait timeout dry-run", "COMMAND",
+        {"adopt", "filename namespace name cluster-id no-wait timeout dry-run yes", "COMMAND",
          "take over a cluster that runs in your own units",
          "inspect [HOST…]        print its resources, what will differ and what blocks; reads "
          "only\n"

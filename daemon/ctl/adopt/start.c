@@ -80,6 +80,56 @@ static int check_nodes(const MrTree *kafka, const MrTree *documents, MrError *er
         return 0;
 }
 
+static void add_differing(MrTree *names, const MrTree *options, const MrTree *others) {
+        TREE_EACH (value, options)
+                if (!mr_tree_equal(value, mr_tree_get(others, mr_tree_key(options, value_at))))
+                        mr_tree_set_bool(names, mr_tree_key(options, value_at), true);
+}
+
+/* YAML has numbers where Kafka has only text. */
+static void add_options(MrTree *options, const MrTree *config) {
+        TREE_EACH (value, config) {
+                _cleanup_buf_ MrBuf text = {};
+                if (mr_tree_text(value, &text))
+                        mr_tree_set_string(options, mr_tree_key(config, value_at),
+                                           mr_buf_text(&text));
+        }
+}
+
+static MrTree *options_of(const MrTree *kafka, const MrTree *id) {
+        MrTree *options = mr_tree_new_map();
+
+        add_options(options, mr_tree_find(kafka, "spec.inherited.config", false));
+        add_options(options, mr_tree_find(kafka, "spec.kafka.config", false));
+        TREE_EACH (node, mr_tree_find(kafka, NODES, false))
+                if (mr_tree_equal(mr_tree_get(node, "id"), id))
+                        add_options(options, mr_tree_get(node, "config"));
+        return options;
+}
+
+/* An old retention would delete messages, and no undo brings those back. */
+static int check_options(const MrTree *kafka, const MrTree *documents, MrError *err) {
+        _cleanup_(mr_tree_freep) MrTree *names = mr_tree_new_map();
+        _cleanup_buf_ MrBuf text = {};
+
+        TREE_EACH (document, documents)
+                TREE_EACH (node, mr_tree_find(document, NODES, false)) {
+                        const MrTree *id = mr_tree_get(node, "id");
+                        _cleanup_(mr_tree_freep) MrTree *found = options_of(document, id),
+                                                        *wanted = options_of(kafka, id);
+                        add_differing(names, found, wanted);
+                        add_differing(names, wanted, found);
+                }
+        for (size_t i = 0; i < mr_tree_size(names); i++)
+                mr_buf_printf(&text, "%s%s", i > 0 ? ", " : "", mr_tree_key(names, i));
+        return text.size == 0 ? 0
+                              : mr_fail(err, MR_INVALID, NULL,
+                                        "the spec and the running nodes differ in %s; run 'millctl "
+                                        "adopt inspect' again, or add --yes to start the nodes "
+                                        "with the spec's options",
+                                        mr_buf_text(&text));
+}
+
 /* The file may be old, and it has no passwords. */
 static int inspect_again(Ctl *ctl, const MrTree *kafka, MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *hosts = mr_tree_new_map(), *unseen = mr_tree_new_map();
@@ -101,6 +151,8 @@ static int inspect_again(Ctl *ctl, const MrTree *kafka, MrError *err) {
                 r = inspection_report(ctl, &inspection, err);
         if (r >= 0)
                 r = check_nodes(kafka, found->documents, err);
+        if (r >= 0 && !ctl->options.yes)
+                r = check_options(kafka, found->documents, err);
         if (r >= 0)
                 r = adopt_secret_write(ctl, args.name, "inherited", found->secrets, err);
         return r < 0 ? r : adopt_secret_write(ctl, args.name, "login", inspection.login, err);

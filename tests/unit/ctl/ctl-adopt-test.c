@@ -23,7 +23,8 @@ static void expect(CtlFixture *fixture, const char *line, int code, const char *
 /* The broker has no address, so nothing connects to it. */
 static void run_broker(CtlFixture *fixture, const char *unit, const char *version) {
         static const char options[] =
-                "broker.id=1\nlog.dirs=/d\nzookeeper.connect=z:2181\nssl.key.password=hush";
+                "broker.id=1\nlog.dirs=/"
+                "d\nzookeeper.connect=z:2181\nssl.key.password=hush\nlog.retention.hours=168";
         _cleanup_buf_ MrBuf encoded = {}, meta = {};
 
         mr_base64(options, strlen(options), &encoded);
@@ -94,6 +95,17 @@ static void a_refused_start_and_a_dry_run_write_nothing(void **state) {
         assert_int_equal(type(fixture, "get knp kafka"), CTL_FAILED);
 }
 
+static void a_file_with_another_retention_needs_a_confirmation(void **state) {
+        CtlFixture *fixture = inspected(*state);
+        _cleanup_free_ char *text = mr_strdup(fixture->out);
+
+        *strstr(text, "168") = ' ';
+        put(fixture, "c.yaml", text);
+        expect(fixture, "adopt start -f @/c.yaml --no-wait", CTL_FAILED,
+               "differ in log.retention.hours;");
+        expect(fixture, "adopt start -f @/c.yaml --no-wait --yes", CTL_OK, "is requested");
+}
+
 static void steps_in_the_wrong_order_are_refused(void **state) {
         CtlFixture *fixture = started(*state);
 
@@ -147,6 +159,7 @@ static void resume_is_refused_only_if_the_pause_is_for_strimzi(void **state) {
 int main(void) {
         const struct CMUnitTest tests[] = {
                 TEST(start_copies_passwords_and_its_request_survives_an_apply),
+                TEST(a_file_with_another_retention_needs_a_confirmation),
                 TEST(start_keeps_a_secret_of_the_user),
                 TEST(a_refused_start_and_a_dry_run_write_nothing),
                 TEST(steps_in_the_wrong_order_are_refused),

@@ -59,7 +59,7 @@ static PlaceMachine machine_of(const Housing *housing, size_t i) {
         };
 }
 
-/* The size of an adopted volume is that of a whole file system, outside the storage class. */
+/* An adopted volume is outside the storage class. */
 static uint64_t size_of(const Housing *housing, const MrVolume *volume) {
         const MrOrigin *origin = mr_parts_origin(housing->parts, volume->node);
 

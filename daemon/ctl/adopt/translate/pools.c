@@ -17,9 +17,10 @@ MrTree *survey_add_document(Survey *survey, const char *kind, const char *name) 
         return document;
 }
 
+/* Less than its file system, so that a new node of the pool fits on an equal host. */
 MrTree *found_volume(const Found *node, const char *path) {
         int64_t gibibytes = mr_tree_get_int(mr_tree_get(node->process, "directories"), path, 0) /
-                            (INT64_C(1) << 30);
+                            (INT64_C(1) << 30) * 4 / 5;
         _cleanup_free_ char *size = mr_strf("%" PRId64 "Gi", gibibytes > 0 ? gibibytes : 1);
         MrTree *volume = mr_tree_new_map();
 

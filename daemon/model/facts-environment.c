@@ -54,6 +54,7 @@ const MrFactField mr_machine_fields[] = {
         MR_FACT("masked", MrMachine, masked),
         MR_FACT("listening", MrMachine, listening, .is_vital = true),
         MR_FACT("first_ports", MrMachine, first_ports),
+        MR_FACT("origins", MrMachine, origins),
         MR_FACT("offline", MrMachine, offline),
         MR_FACT("offline_since", MrMachine, offline_since),
         MR_FACT("clock_sec", MrMachine, clock_sec),

@@ -50,6 +50,7 @@ typedef struct MrMachine {
         const MrTree *masked;          /* list of instances */
         const MrTree *listening;       /* map by port */
         const MrTree *first_ports;     /* "NS/NODE" → the first port of its unit */
+        const MrTree *origins;         /* map by adopted instance; NULL: it cannot adopt */
 
         /* Where there are several machines. */
         const char *offline; /* why it cannot be observed; the rest is then old or unknown */

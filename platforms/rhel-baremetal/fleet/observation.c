@@ -137,8 +137,10 @@ const char *answer_node(MrArena *arena, const MrTree *observed, size_t i, MrObse
                 .order = (int) mr_tree_get_int(unit, "order", 0),
                 .applied = mr_tree_get(unit, "settings"),
         };
-        add_origin(arena, mr_tree_get(mr_tree_get(host, "origins"), mr_tree_key(instances, i)),
-                   mr_tree_type(unit) == MR_TREE_MAP, ret);
+        add_origin(
+                arena,
+                mr_tree_get(mr_tree_get(host, MR_MACHINE_KEY(origins)), mr_tree_key(instances, i)),
+                mr_tree_type(unit) == MR_TREE_MAP, ret);
         instance_split(arena, mr_tree_key(instances, i), &ns, &node);
         return mr_arena_strf(arena, "%s/%s", ns, node);
 }

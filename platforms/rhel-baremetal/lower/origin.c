@@ -9,14 +9,15 @@
 #include "rhel-baremetal/names.h"
 #include "str.h"
 
-static const MrTree *machine_facts(const Lowering *lowering, const char *machine) {
+static MrMachine machine_facts(const Lowering *lowering, const char *machine) {
         const MrTree *machines = mr_environment(lowering->facts)->machines;
 
-        return machines ? mr_tree_get(machines, machine ?: "") : mr_facts_host(lowering->facts);
+        return machines ? mr_machine_read(mr_tree_get(machines, machine ?: ""))
+                        : mr_environment(lowering->facts)->host;
 }
 
 static const MrTree *record_on(const Lowering *lowering, const char *machine, const char *node) {
-        const MrTree *origins = mr_tree_get(machine_facts(lowering, machine), "origins");
+        const MrTree *origins = machine_facts(lowering, machine).origins;
 
         return mr_tree_size(origins) > 0
                        ? mr_tree_get(origins, instance_name(lowering->arena, lowering->ns, node))
@@ -111,7 +112,7 @@ bool lower_is_unadopted(const Lowering *lowering) {
                 if (!is_open(record) && mr_streq(id, volume->cluster_id))
                         return false;
                 lacks_node |= wanted_directory(lowering, volume) &&
-                              (mr_tree_get(machine_facts(lowering, machine), "origins") ||
+                              (machine_facts(lowering, machine).origins ||
                                !mr_claim_is_known(lowering->facts, lowering->ns, volume));
         }
         return lacks_node;
@@ -194,9 +195,9 @@ static void add_claims(const Lowering *lowering, const char *node) {
 static void prepare(const Lowering *lowering, const MrWorkload *workload, const MrOrigin *origin) {
         const char *node = origin->node,
                    *machine = homes_origin(lowering->parts, lowering->facts, node);
-        const MrTree *host = machine_facts(lowering, machine);
+        MrMachine host = machine_facts(lowering, machine);
 
-        if (mr_tree_get(host, MR_MACHINE_KEY(offline)))
+        if (host.offline)
                 return;
         if (is_open(lower_origin_record(lowering, node)))
                 add_claims(lowering, node);
@@ -204,12 +205,12 @@ static void prepare(const Lowering *lowering, const MrWorkload *workload, const 
                 mr_adoption_refuse(lowering->parts,
                                    "%s would replace itself; give the cluster another name",
                                    origin->service);
-        else if (!host)
+        else if (!host.is_seen)
                 mr_adoption_refuse(lowering->parts,
                                    "%s runs on %s, which is not a Host; add it with 'millctl host "
                                    "add', or correct spec.inherited",
                                    node, machine ?: "this machine");
-        else if (!mr_tree_get(host, "origins"))
+        else if (!host.origins)
                 mr_adoption_refuse(lowering->parts,
                                    "millrace-hostd on %s is too old to adopt %s; run 'millctl host "
                                    "upgrade', or stop an old millrace-hostd that still runs",

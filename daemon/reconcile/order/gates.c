@@ -313,3 +313,25 @@ const char *gates_empty_start(const PlanInput *input, Plan *plan, const MrNodeWa
                              "%s; if they are lost too, 'millctl start-empty %s' starts it anyway",
                              health->empty_waits, wanted->node);
 }
+
+/* Whether the step gets a foreign node's replacement ready, and the node does not notice. */
+static bool prepares_node(const PlanInput *input, const Step *step) {
+        const MrManifest *manifest = step->manifest;
+
+        if (!manifest || step->verb == MR_VERB_REMOVE)
+                return false;
+        return manifest->carrier == MR_CARRIER_STORE ||
+               (step->verb == MR_VERB_CREATE ? manifest->is_way
+                                             : mr_claim_fact(input->facts, manifest->name).is_seen);
+}
+
+void gates_spare_foreign(const PlanInput *input, Plan *plan) {
+        for (size_t i = plan_size(plan); !input->is_deleted && i-- > 0;) {
+                Step *step = plan_step(plan, i);
+                if (!mr_node_is_foreign(input->facts, step->node))
+                        continue;
+                step->is_repair = false;
+                if (!prepares_node(input, step))
+                        plan_remove(plan, i);
+        }
+}

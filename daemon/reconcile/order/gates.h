@@ -26,6 +26,8 @@ const char *gates_turn(const PlanInput *input, Plan *plan, const MrNodeWanted *w
 /* Makes all steps on held or unseen nodes and on unreadable kinds wait, including repairs. Deleting
  * a cluster ignores holds. */
 void gates_keep_held(const PlanInput *input, Plan *plan);
+/* Removes the steps that a foreign node would notice. */
+void gates_spare_foreign(const PlanInput *input, Plan *plan);
 /* Makes the steps of a paused resource wait, except those that protect a claim. */
 void gates_keep_paused(const PlanInput *input, Plan *plan);
 /* Whether the entry is of a retained node that is not ready; see sdk/retained.h. */

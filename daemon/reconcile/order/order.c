@@ -455,28 +455,6 @@ static void plan_lack(Order *order) {
                  });
 }
 
-/* Whether the step gets a foreign node's replacement ready, and the node does not notice. */
-static bool prepares_node(const PlanInput *input, const Step *step) {
-        const MrManifest *manifest = step->manifest;
-
-        if (!manifest || step->verb == MR_VERB_REMOVE)
-                return false;
-        return manifest->carrier == MR_CARRIER_STORE ||
-               (step->verb == MR_VERB_CREATE ? manifest->is_way
-                                             : mr_claim_fact(input->facts, manifest->name).is_seen);
-}
-
-static void spare_foreign_nodes(const PlanInput *input, Plan *plan) {
-        for (size_t i = plan_size(plan); !input->is_deleted && i-- > 0;) {
-                Step *step = plan_step(plan, i);
-                if (!mr_node_is_foreign(input->facts, step->node))
-                        continue;
-                step->is_repair = false;
-                if (!prepares_node(input, step))
-                        plan_remove(plan, i);
-        }
-}
-
 int plan_make(const PlanInput *input, Plan **ret, MrError *err) {
         _cleanup_(plan_freep) Plan *plan = plan_new();
         _cleanup_(diff_freep) Diff *diff = NULL;
@@ -495,7 +473,7 @@ int plan_make(const PlanInput *input, Plan **ret, MrError *err) {
         if (what_all_lacks(&order))
                 plan_lack(&order);
         order_removals(&order);
-        spare_foreign_nodes(input, plan);
+        gates_spare_foreign(input, plan);
         gates_keep_held(input, plan);
         if (input->unsaved)
                 plan_hold(plan, plan_wait(plan, (Wait){WAIT_SAVE, "UnsavedRequest",

@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "java-properties.h"
 #include "plugins/common/nodes/ensemble-tls.h"
 #include "plugins/common/nodes/inherited-ensemble.h"
 #include "plugins/common/nodes/members.h"
@@ -58,10 +59,12 @@ void migration_probe_external(const KafkaCluster *cluster, MrDesired *out) {
         if (!inherited_ensemble_is_external(cluster->resource))
                 return;
         const char *connect = inherited_ensemble(cluster->resource, arena).connect;
-        char *list = mr_arena_strndup(arena, connect, strcspn(connect, "/")), *rest;
+        _cleanup_(mr_tree_freep) MrTree *list =
+                mr_properties_split(mr_arena_strndup(arena, connect, strcspn(connect, "/")), ',');
         MrProbe *probe = migration_probe_zookeeper(cluster, MEMBERS_PROBE, out);
 
-        for (char *host = strtok_r(list, ", ", &rest); host; host = strtok_r(NULL, ", ", &rest)) {
+        for (size_t i = 0; i < mr_tree_size(list); i++) {
+                char *host = mr_arena_strdup(arena, mr_tree_string(mr_tree_at(list, i)));
                 MrAddress address = {.node = mr_arena_strdup(arena, host),
                                      .endpoint = probe->endpoint,
                                      .host = host + (host[0] == '[')};

@@ -66,6 +66,8 @@ def main():
     for path, text in texts.items():
         values = shared_macros | macros(text)
         for expression in expressions(text, shared_sinks | positions(text)):
+            # A macro beside a literal is part of a sentence.
+            expression = re.sub(rf"(?:\b[A-Z_]+\s+)?({LITERAL})(?:\s+[A-Z_]+\b)?", r"\1", expression)
             for word, name in re.findall(rf"(?:mr_streq|mr_tree_element)\((?:[^()]|\([^()]*\))*\)|{WORD}|{LITERAL}|(\w+)", expression):
                 if word or name in values:
                     reasons[word or values[name]] = path

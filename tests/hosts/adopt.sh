@@ -50,18 +50,18 @@ stores=(ssl.keystore.{type=PKCS12,location=$keys/node.p12,password=store-secret}
 # Kafka 4 has a dynamic quorum, and two disks beside that of the metadata. Kafka 3 has a static quorum, a node that is only a
 # controller, and PLAIN from a JAAS file between the brokers, one of which has port 9091.
 install_node() { # ID
-        local format="--add-scram SCRAM-SHA-512=[name=alice,password=alice-secret]" options= lines
+        local format="--add-scram SCRAM-SHA-512=[name=alice,password=alice-secret]" options='' lines
         local clients=APPS://h1:7${1}93,LOGIN://h1:7${1}94,INTERNAL://h1:$((9089 + $1)) control=QUORUM://h1:7${1}95
         if [[ $release == 4.* ]]; then
                 format+=" --add-scram SCRAM-SHA-256=[name=node,password=node-secret] --initial-controllers "
                 format+=1@h1:7195:JEXY6aqzQY-32P5TStzaFg,2@h1:7295:MvDxzVmcRsaTz33bUuRU6A,3@h1:7395:07R5amHmR32VDA6jHkGbTA
-                lines=(controller.quorum.bootstrap.servers=h1:7195,h1:7295,h1:7395 "log.dirs=/srv/bus/$1-a,/srv/bus/$1-b"
-                        {sasl.mechanism.inter.broker.protocol,listener.name.internal.sasl.enabled.mechanisms}=SCRAM-SHA-256
+                lines=("controller.quorum.bootstrap.servers=h1:7195,h1:7295,h1:7395" "log.dirs=/srv/bus/$1-a,/srv/bus/$1-b"
+                        {sasl.mechanism.inter.broker.protocol,listener.name.internal.sasl.enabled.mechanisms}"=SCRAM-SHA-256"
                         "listener.name.internal.scram-sha-256.sasl.jaas.config=$scram required username=\"node\" password=\"node-secret\";")
         else
                 options=-Djava.security.auth.login.config=$keys/jaas.conf
-                lines=(controller.quorum.voters=1@h1:7195,2@h1:7295,3@h1:7395
-                        {sasl.mechanism.inter.broker.protocol,listener.name.internal.sasl.enabled.mechanisms}=PLAIN)
+                lines=("controller.quorum.voters=1@h1:7195,2@h1:7295,3@h1:7395"
+                        {sasl.mechanism.inter.broker.protocol,listener.name.internal.sasl.enabled.mechanisms}"=PLAIN")
         fi
         if [[ $release == 3.* && $1 == 1 ]]; then
                 lines+=(process.roles=controller "listeners=$control")
@@ -112,6 +112,7 @@ stage_build() {
 stage_load() {
         must "it gets topics, ACLs, a quota and dynamic options" fill
         must "the producers start" produce
+        # shellcheck disable=SC2046
         must "a group commits offsets" h1 timeout 200 kcat -q -b "$by_certificate" $(tls_options ..$keys) \
                 -X auto.offset.reset=earliest -c 5 -G readers by-certificate
         must "ids, offsets, credentials and options are recorded" eval 'record identity && record options'

@@ -113,6 +113,7 @@ test_undo() {
         check "our unit is refused while the old one runs" apply_fails transient "still runs this node" "$(unit)"
         check "the broker is taken, also twice" apply "$(move take broker)" "$(move take broker)"
         check "a restart of the old unit starts nothing" eval 'h1 systemctl restart broker && prints inactive h1 systemctl show -P ActiveState broker'
+        # shellcheck disable=SC2046
         h1 systemd-run -q -u by-hand -p User=streams $(command_of broker $kafka)
         wait_for 20 "the lock" h1 test ! -e $home/broker/clean
         check "our unit is refused while another process has the lock" apply_fails transient "has locked" "$(unit)"

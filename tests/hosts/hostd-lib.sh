@@ -34,7 +34,8 @@ java() {
         chmod +x "$root/opt/fake/bin/java"
 }
 
-config() {
+# shellcheck disable=SC2120 # the tests pass one
+config() { # [ADDRESS]
         install -d "$root/etc/millrace"
         cat >"$root/etc/millrace/hostd.yaml" <<-P
 		java: /opt/fake/bin/java

@@ -77,6 +77,7 @@ LimitNOFILE=16384
 [Install]
 WantedBy=multi-user.target
 EOF
+        # shellcheck disable=SC2046
         on "$1" chown "$OWN_USER:" "$file" && own_directory "$1" "/var/log/$2" \
                 $(sed -nE 's/^(dataDir|dataLogDir|log\.dirs|metadata\.log\.dir)=//p' "$(root_of "$1")$file" | tr , ' ')
 }

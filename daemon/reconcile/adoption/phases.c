@@ -271,8 +271,9 @@ static MrAdoptionPhase interrupt(const Adoption *adoption) {
 
         if (phase == MR_ADOPTION_NONE || phase == MR_ADOPTION_FINISHING)
                 return phase;
+        /* Until the platform has read all objects, a returned node may look taken. */
         if (phase == MR_ADOPTION_RELEASING)
-                return are_all_back ? phase : MR_ADOPTION_RETURNING;
+                return are_all_back || adoption->work->unknown ? phase : MR_ADOPTION_RETURNING;
         /* The record comes from a backup, and the adoption has finished since. */
         if (!adoption->work->is_open && !adoption->unknown && adoption->nodes.n == 0)
                 return MR_ADOPTION_NONE;

@@ -11,8 +11,9 @@
 #include "model/facts.h"
 #include "reconcile/adoption/private.h"
 
-/* The undo began at the time 100, and has handed back its only node. */
-static MrAdoptionPhase next_phase(const char *json) {
+/* The phase began at the time 100. `json` describes the only node. */
+static MrAdoptionPhase phase_after(MrAdoptionPhase phase, const char *json, bool is_back,
+                                   const char *unknown) {
         _cleanup_(mr_tree_freep) MrTree *node = mr_json_parse(json);
         _cleanup_(facts_freep) MrFacts *facts = facts_new(200, "kubernetes");
         _cleanup_(desire_freep) Desire *desire = desire_new();
@@ -20,10 +21,11 @@ static MrAdoptionPhase next_phase(const char *json) {
                              facts,
                              desire,
                              desire,
-                             &(MrAdoption){.is_open = true},
+                             &(MrAdoption){.is_open = true, .unknown = unknown},
                              MR_TAKE_OVER_UNDO,
-                             MR_ADOPTION_RETURNING,
-                             .n_returned = 1};
+                             phase,
+                             .n_returned = is_back,
+                             .unknown = unknown};
 
         facts_add_node(facts, "a", node);
         mr_strings_add(desire->arena, &adoption.nodes, "a");
@@ -31,6 +33,10 @@ static MrAdoptionPhase next_phase(const char *json) {
                 (MrProcedure){.kind = &adoption_kind, .phase = adoption.phase, .since = 100};
         adoption_advance(&adoption);
         return (MrAdoptionPhase) desire->procedure.phase;
+}
+
+static MrAdoptionPhase next_phase(const char *json) {
+        return phase_after(MR_ADOPTION_RETURNING, json, true, NULL);
 }
 
 static void an_undo_waits_until_a_returned_node_exists_and_is_ready(void **state _unused_) {
@@ -46,10 +52,18 @@ static void an_undo_does_not_wait_for_a_node_that_was_down_before(void **state _
                          MR_ADOPTION_RELEASING);
 }
 
+static void an_undo_repeats_a_phase_only_on_complete_facts(void **state _unused_) {
+        assert_int_equal(phase_after(MR_ADOPTION_RELEASING, "{}", false, "being read"),
+                         MR_ADOPTION_RELEASING);
+        assert_int_equal(phase_after(MR_ADOPTION_RELEASING, "{}", false, NULL),
+                         MR_ADOPTION_RETURNING);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(an_undo_waits_until_a_returned_node_exists_and_is_ready),
                 cmocka_unit_test(an_undo_does_not_wait_for_a_node_that_was_down_before),
+                cmocka_unit_test(an_undo_repeats_a_phase_only_on_complete_facts),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

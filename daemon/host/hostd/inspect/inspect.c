@@ -131,11 +131,12 @@ void host_inspect(const char *root, const HostConfig *config, MrBuf *out) {
         size_t n = host_jvms_list(root, NULL, arena, &jvms);
 
         /* Services come first, so that a user's processes cannot use up their budget. */
-        for (size_t i = 0; i < 2 * n; i++) {
-                const HostJvm *jvm = &jvms[i % n];
-                if (host_jvm_program(jvm) && (jvm->unit != NULL) == (i < n))
-                        mr_tree_append(processes, describe(root, jvm, arena, &budget));
-        }
+        for (size_t i = 0; i < n; i++)
+                if (jvms[i].unit && host_jvm_program(&jvms[i]))
+                        mr_tree_append(processes, describe(root, &jvms[i], arena, &budget));
+        for (size_t i = 0; i < n; i++)
+                if (!jvms[i].unit && host_jvm_program(&jvms[i]))
+                        mr_tree_append(processes, describe(root, &jvms[i], arena, &budget));
         mr_tree_set(answer, "host", host_facts(root, config, is_never, NULL));
         mr_json_write(answer, 0, out);
 }

@@ -350,7 +350,7 @@ static void bad_pem_is_named(void **state) {
         const char *trust = fixture->authority.certificate;
         _cleanup_free_ char *damaged = mr_strdup(trust);
 
-        memcpy(strstr(damaged, "\n") + 5, "!!!!", 4);
+        memset(strstr(damaged, "\n") + 5, '!', 4);
         expect_bad_pem(&(TlsClientArgs){}, "trust");
         expect_bad_pem(&(TlsClientArgs){.trust = ""}, "trust");
         expect_bad_pem(&(TlsClientArgs){.trust = damaged}, "trust");

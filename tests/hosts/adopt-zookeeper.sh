@@ -10,7 +10,7 @@
 
 export MILLRACE_STACK_DISK=16g
 version=${1:-3.6.2} n=${2:-3}
-hosts=($(seq -f h%g "$n"))
+mapfile -t hosts < <(seq -f h%g "$n")
 bootstrap=$(seq -s, -f h%g:9092 "$n")
 
 must() { check "$@" || { ctl describe kafka my-cluster | sed 's/^/# /'; bail "the next steps depend on that"; }; }
@@ -29,7 +29,7 @@ is_closed() { prints_nothing on "$1" ss -Hltn "sport = :$2"; } # HOST PORT
 # ZooKeeper has ids that millrace would not choose, a separate transaction log, and a chroot. A single one has SASL and ACLs.
 install_by_hand() { # HOST
         local member=("${1#h}0" dataLogDir=/srv/zookeeper-log server.{10=h1,20=h2,30=h3}:2888:3888)
-        local OWN_OPTIONS= broker=()
+        local OWN_OPTIONS='' broker=()
         if [ "$n" = 1 ]; then
                 member=("" "${member[1]}" authProvider.sasl=org.apache.zookeeper.server.auth.SASLAuthenticationProvider)
                 broker=(zookeeper.set.acl=true) OWN_OPTIONS=-Djava.security.auth.login.config=/etc/kafka/jaas.conf

@@ -91,7 +91,7 @@ is_at_home() { # what gives rights, who gets them, and what is cared for
 variable() { kubectl -n kafka get deployment millrace -o json | jq -r ".spec.template.spec.containers[0].env[] | select(.name == \"$1\") | $2"; } # NAME EXPRESSION
 check "an overlay names another namespace" overlay
 check "where everything is" is_at_home
-check "the launcher comes from the image that it names" same registry.example.com/millraced:0.3.0 "$(variable MILLRACE_LAUNCHER_IMAGE .value)"
+check "the launcher comes from the image that it names" same registry.example.com/millraced:0.4.0 "$(variable MILLRACE_LAUNCHER_IMAGE .value)"
 check "and Kafka from others" contains 4.3.1=registry.example.com/kafka:4.3.1 <<<"$(variable STRIMZI_KAFKA_IMAGES .value)"
 check "there are to be two of them" kubectl -n kafka scale deployment/millrace --replicas=2
 check "it is applied again, as for a new version" kubectl apply --server-side -k "$scratch/overlay"

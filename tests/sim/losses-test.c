@@ -67,6 +67,10 @@ static const Case cases[] = {
          "metadata.annotations[\"strimzi.io/"
          "skip-broker-scaledown-check\"]=\"true\"; " SLIP_ADD_POOL(
                  "\"broker\"") "; delete KafkaNodePool/brokers"},
+        {"an approved discard loses only the partition that it named",
+         "hosts-jbod; discard c-brokers-2; approve Kafka/c"},
+        {"an undeleted cluster has all its messages",
+         "hosts-dual; set-aside; delete KafkaNodePool/dual; delete Kafka/c; undelete c"},
         {"a discard that waits does not let a broker start with a lost disk",
          "hosts-static; discard c-brokers-2; down c-brokers-1; down c-brokers-2; wipe c-brokers-2; "
          "heal c-brokers-1"},

@@ -70,6 +70,8 @@ const SlipCluster slip_clusters[] = {
         {"hosts-moving", SIM_HOSTS, 0, ADOPTED, NODES("dual"), .n_adopted = 1},
         {"hosts-adopted", SIM_HOSTS, 0, ADOPTED, NODES("dual"), .n_adopted = 3},
         {"machines-dual", SIM_HOSTS, 4, DUAL("4.3.1", KEPT), NODES("dual")},
+        {"machines-split", SIM_HOSTS, 6, SPLIT("4.3.1", KEPT), NODES("brokers"), VOTERS,
+         .is_special = true},
         {"pods-dual", SIM_KUBERNETES, 0, DUAL("4.3.1", DELETED), NODES("dual")},
         {"pods-jbod", SIM_KUBERNETES, 0, SPLIT("3.9.1", JBOD), NODES("brokers"), VOTERS},
         {"pods-zookeeper", SIM_KUBERNETES, 0, ZOOKEEPER(KEPT), NODES("kafka"), NODES("zookeeper")},
@@ -189,6 +191,7 @@ Slip slip_set_up(const SlipCluster *cluster, uint64_t seed) {
 }
 
 void slip_done(Slip *slip) {
+        store_free(slip->backup);
         sim_free(slip->sim);
         mr_tree_free(slip->original);
         mr_tree_free(slip->documents);

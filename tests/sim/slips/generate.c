@@ -191,6 +191,8 @@ void slips_generate(const Registry *registry, const SlipCluster *cluster, SlipLi
         _cleanup_(mr_tree_freep) MrTree *documents = slip_documents(cluster);
         const Generator g = {cluster, documents, lists};
 
+        if (cluster->is_special)
+                return;
         add_fields(&g, registry);
         add_resources(&g);
         add_verbs(&g, cluster->brokers);

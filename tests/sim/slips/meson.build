@@ -1,5 +1,7 @@
 sim_sources += files(
   'clusters.c',
+  'commands.c',
+  'faults.c',
   'fields.c',
   'generate.c',
   'run.c',

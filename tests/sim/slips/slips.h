@@ -4,11 +4,17 @@
  *
  *      hosts-dual; down c-dual-2; discard c-dual-2; revert
  *
- * clusters.c has the clusters, and steps.c the steps. After each step the world runs until it is
- * calm. A slip fails if a message is lost, or if the cluster in the end neither is ready nor says
- * what it waits for. */
+ * clusters.c has the clusters. The steps are in steps.c, faults.c and commands.c. After each step
+ * the world runs until it is calm. A slip fails if a message is lost, or if the cluster in the end
+ * neither is ready nor says what it waits for. */
 
 #include "sim/world/messages/kafka.h"
+
+/* How long nothing must change: after a step, and in the end. The last is longer than the daemon's
+ * grace for a stopped node. */
+#define SLIP_CALM_SEC 4
+#define SLIP_LAST_CALM_SEC 15
+#define SLIP_PATIENCE_SEC 300
 
 typedef struct SlipCluster {
         const char *name;
@@ -20,6 +26,7 @@ typedef struct SlipCluster {
         const char *brokers[3], *voters[3];
         /* If above 0, it is being adopted, and millrace has started so many nodes. */
         size_t n_adopted;
+        bool is_special; /* it gets only the slips that need it */
 } SlipCluster;
 
 extern const SlipCluster slip_clusters[]; /* up to one without a name */
@@ -28,7 +35,16 @@ extern const SlipCluster slip_clusters[]; /* up to one without a name */
 typedef struct Slip {
         Sim *sim;
         MrTree *original, *documents; /* "KIND/NAME" → what the user had, and has now */
+        Store *backup;                /* may be NULL */
 } Slip;
+
+/* `first` is the first word after the name. Both may be NULL. */
+typedef struct SlipStep {
+        const char *name;
+        void (*run)(Slip *slip, const char *first, char *rest);
+} SlipStep;
+
+extern const SlipStep slip_faults[], slip_commands[]; /* up to one without a name */
 
 /* clusters.c. The caller frees the documents. */
 MrTree *slip_documents(const SlipCluster *cluster);
@@ -49,6 +65,7 @@ void slip_apply(Slip *slip, const MrTree *document);
 /* Sets the value at a path such as "spec.listeners[0].port". NULL removes it. */
 void slip_put(MrTree *document, const char *path, MrTree *take_value);
 bool slip_is_admitted(const Registry *registry, const MrTree *document, MrError *err);
+void slip_step(Slip *slip, char *step); /* destroys the text */
 void slip_play(Slip *slip, const char *steps);
 
 /* generate.c and fields.c append slips to the lists `core`, which always runs, and `rest`. */

@@ -1,15 +1,9 @@
-/* What a user and faults can do. The table at the end lists the steps. */
+/* Plays the steps of a slip. Those that edit documents are here. */
 
 #include <string.h>
 
 #include "sim/world/machines.h"
 #include "slips.h"
-
-/* How long nothing must change: after a step, and in the end. The last is longer than the daemon's
- * grace for a stopped node. */
-#define CALM_SEC 4
-#define LAST_CALM_SEC 15
-#define PATIENCE_SEC 300
 
 /* --- documents */
 
@@ -110,8 +104,19 @@ static void delete_resource(Slip *slip, const char *key, char *rest _unused_) {
         mr_tree_remove(slip->documents, copy);
 }
 
-static void heal(Slip *slip, const char *node, char *rest _unused_) {
-        sim_kafka_heal(slip->sim, node);
+static void ask_of_adoption(Slip *slip, const char *request) {
+        _cleanup_free_ char *edits =
+                mr_strf("metadata.annotations[\"millrace.io/take-over\"]=\"%s\"", request);
+
+        set(slip, "Kafka/c", edits);
+}
+
+static void finish(Slip *slip, const char *first _unused_, char *rest _unused_) {
+        ask_of_adoption(slip, "finish");
+}
+
+static void undo(Slip *slip, const char *first _unused_, char *rest _unused_) {
+        ask_of_adoption(slip, "undo");
 }
 
 /* The user goes back to the first documents, and repairs what can be repaired. */
@@ -123,148 +128,42 @@ static void revert(Slip *slip, const char *first _unused_, char *rest _unused_) 
                         delete_resource(slip, mr_tree_key(slip->documents, i), NULL);
         for (size_t i = mr_tree_size(slip->original); i-- > 0;)
                 slip_apply(slip, mr_tree_at(slip->original, i));
-        SIM_EACH (process, sim->kafka->processes)
+        SIM_EACH (process, sim->kafka->processes) {
                 sim_kafka_heal(sim, process->name);
+                sim_release(sim, process->name);
+        }
         for (size_t i = 0; i < sim->n_machines; i++)
                 if (sim->machines[i]->is_drained)
                         sim_machine_drain(sim, sim->machines[i], false);
 }
 
-/* --- faults */
-
-static void down(Slip *slip, const char *node, char *rest _unused_) {
-        sim_kafka_take_down(slip->sim, node, true);
-}
-
-static void kill_node(Slip *slip, const char *node, char *rest _unused_) {
-        sim_kafka_take_down(slip->sim, node, false);
-}
-
-static void crash(Slip *slip, const char *node, char *rest _unused_) {
-        sim_kafka_take_down(slip->sim, node, false);
-        sim_kafka_calm(slip->sim, CALM_SEC, PATIENCE_SEC);
-        sim_kafka_heal(slip->sim, node);
-}
-
-static void wipe(Slip *slip, const char *node, char *rest _unused_) {
-        SimDisk *disk;
-
-        sim_kafka_take_down(slip->sim, node, false);
-        for (size_t i = 0; (disk = sim_kafka_disk(slip->sim, node, i)); i++)
-                sim_kafka_wipe(slip->sim, disk);
-        sim_kafka_heal(slip->sim, node);
-}
-
-/* The last one, because the first has the metadata. */
-static SimDisk *last_disk(Sim *sim, const char *node) {
-        return sim_kafka_disk(sim, node, 1) ?: sim_kafka_disk(sim, node, 0);
-}
-
-static void offline(Slip *slip, const char *node, char *rest _unused_) {
-        SimDisk *disk = last_disk(slip->sim, node);
-
-        if (disk)
-                disk->is_offline = true;
-}
-
-static void fill(Slip *slip, const char *node, char *rest _unused_) {
-        SimDisk *disk = last_disk(slip->sim, node);
-
-        if (disk)
-                disk->foreign_bytes = disk->size;
-        slip->sim->kafka->n_changes++;
-}
-
-static void terminate(Slip *slip, const char *node, char *rest _unused_) {
-        const SimDisk *disk = last_disk(slip->sim, node);
-
-        if (disk)
-                sim_kubernetes_delete_claim(slip->sim, disk->name);
-}
-
-static void prune(Slip *slip, const char *first _unused_, char *rest _unused_) {
-        sim_kubernetes_prune(slip->sim);
-}
-
-static void restart_daemon(Slip *slip, const char *first _unused_, char *rest _unused_) {
-        sim_crash(slip->sim);
-}
-
-/* --- verbs */
-
-static void note_refusal(Slip *slip, int r) {
-        if (r < 0)
-                sim_note(slip->sim, "that is refused");
-}
-
-static void restart(Slip *slip, const char *node, char *rest _unused_) {
-        sim_ask_restart(slip->sim, node, "a slip");
-}
-
-static void discard(Slip *slip, const char *node, char *rest _unused_) {
-        note_refusal(slip, sim_discard(slip->sim, node));
-}
-
-static void renew(Slip *slip, const char *node, char *rest _unused_) {
-        note_refusal(slip, sim_renew(slip->sim, node));
-}
-
-static void renew_losing(Slip *slip, const char *node, char *rest _unused_) {
-        note_refusal(slip, sim_renew_losing(slip->sim, node));
-}
-
-static void move(Slip *slip, const char *node, char *rest _unused_) {
-        Sim *sim = slip->sim;
-        const SimMachine *emptiest = sim->machines[0];
-
-        for (size_t i = 0; i < sim->n_machines; i++)
-                if (sim_machine_count(sim, sim->machines[i]) < sim_machine_count(sim, emptiest))
-                        emptiest = sim->machines[i];
-        note_refusal(slip, engine_move(sim->engine, "default", node, emptiest->name, NULL));
-}
-
-static void drain(Slip *slip, const char *node, char *rest _unused_) {
-        SimMachine *machine = sim_home_of(slip->sim, node);
-
-        if (machine)
-                sim_machine_drain(slip->sim, machine, true);
-}
-
 /* --- playing */
 
-static const struct {
-        const char *name;
-        void (*run)(Slip *slip, const char *first, char *rest);
-} table[] = {
+static void pass_time(Slip *slip, const char *seconds, char *rest _unused_) {
+        sim_run(slip->sim, (uint64_t) (strtod(seconds, NULL) * (double) SIM_SEC));
+}
+
+static const SlipStep own_steps[] = {
         {"set", set},                /* KIND/NAME PATH=JSON…: with metadata.name it adds a copy */
         {"add", add},                /* JSON */
         {"delete", delete_resource}, /* KIND/NAME */
+        {"finish", finish},          /* the adoption */
+        {"undo", undo},
         {"revert", revert},
-        {"down", down},           /* NODE: it stops, and cannot start */
-        {"kill", kill_node},      /* NODE: the same without a clean shutdown */
-        {"crash", crash},         /* NODE: it is killed, and returns when its session is over */
-        {"heal", heal},           /* NODE */
-        {"wipe", wipe},           /* NODE: it is killed, and its disks lose their data */
-        {"offline", offline},     /* NODE: a disk fails, and keeps its data */
-        {"fill", fill},           /* NODE: a disk is full */
-        {"terminate", terminate}, /* NODE: another client of Kubernetes deletes a claim */
-        {"prune", prune},         /* Argo CD prunes */
-        {"daemon", restart_daemon},
-        {"restart", restart}, /* NODE, as the rest */
-        {"discard", discard},
-        {"renew", renew},
-        {"lose-data", renew_losing},
-        {"move", move},
-        {"drain", drain}, /* its host */
+        {"wait", pass_time}, /* SECONDS: "A & wait 0.5 & B" gives B half a second after A */
+        {},
 };
 
-static void run_step(Slip *slip, char *step) {
+void slip_step(Slip *slip, char *step) {
+        static const SlipStep *const tables[] = {own_steps, slip_faults, slip_commands};
+
         sim_note(slip->sim, "=== %s", step);
 
         const char *name = strsep(&step, " "), *first = strsep(&step, " ");
-        for (size_t i = 0; i < MR_ELEMENTS(table); i++)
-                if (mr_streq(table[i].name, name))
-                        return table[i].run(slip, first, step);
+        for (size_t i = 0; i < MR_ELEMENTS(tables); i++)
+                for (const SlipStep *row = tables[i]; row->name; row++)
+                        if (mr_streq(row->name, name))
+                                return row->run(slip, first, step);
         sim_violated(slip->sim, "there is no step \"%s\"", name);
 }
 
@@ -314,9 +213,10 @@ void slip_play(Slip *slip, const char *steps) {
                         step += strspn(step, " ");
                         if (mr_ends_with(step, " "))
                                 step[strlen(step) - 1] = '\0';
-                        run_step(slip, step);
+                        slip_step(slip, step);
                 }
-                is_calm = sim_kafka_calm(sim, rest ? CALM_SEC : LAST_CALM_SEC, PATIENCE_SEC);
+                is_calm = sim_kafka_calm(sim, rest ? SLIP_CALM_SEC : SLIP_LAST_CALM_SEC,
+                                         SLIP_PATIENCE_SEC);
         }
         if (!is_calm)
                 sim_violated(sim, "the cluster does not come to rest");

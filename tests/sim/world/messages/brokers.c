@@ -14,10 +14,16 @@ SimBroker *broker_find(const SimCluster *cluster, int id) {
         return NULL;
 }
 
+static bool sends_heartbeats(const SimBroker *broker) {
+        const SimProcess *process = broker->process;
+
+        return process && !process->has_ended && !process->is_frozen && !process->is_cut_off;
+}
+
 SimProcess *broker_process(const SimCluster *cluster, int id) {
         const SimBroker *broker = broker_find(cluster, id);
 
-        return broker && !broker->is_fenced && !broker->process->has_ended ? broker->process : NULL;
+        return broker && !broker->is_fenced && sends_heartbeats(broker) ? broker->process : NULL;
 }
 
 /* The option outlasts the broker. Single directories are not modelled. */
@@ -158,6 +164,10 @@ void brokers_review(SimKafka *kafka, SimCluster *cluster) {
         if (!cluster->leader)
                 return;
         SIM_EACH (broker, cluster->brokers) {
+                if (broker->is_fenced && sends_heartbeats(broker)) {
+                        broker->is_fenced = false;
+                        model_changed(kafka, "broker %d is back", broker->id);
+                }
                 if (broker_process(cluster, broker->id) && !broker->is_fenced)
                         broker->heard_usec = now;
                 else if (now - broker->heard_usec >= session)
@@ -167,7 +177,7 @@ void brokers_review(SimKafka *kafka, SimCluster *cluster) {
         }
         RUNNING_EACH (process, kafka)
                 if (process->is_broker && process->cluster == cluster && !process->failure &&
-                    !process->is_ready)
+                    !process->is_ready && !process->is_frozen)
                         enrol(kafka, cluster, process);
         PARTITION_EACH (partition, cluster)
                 elect(kafka, partition);

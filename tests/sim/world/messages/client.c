@@ -91,10 +91,17 @@ MrTree *kafka_client_unseen(KafkaClient *client) {
 static SimProcess *first_answering(const SimKafka *kafka, const KafkaClient *client) {
         TREE_EACH (address, client->addresses)
                 RUNNING_EACH (process, kafka)
-                        if (process->is_ready && process->cluster &&
+                        if (process->is_ready && process->cluster && !process->is_frozen &&
                             process_listens(process, mr_tree_string(address)))
                                 return process;
         return NULL;
+}
+
+/* The client finds a broker in the metadata of the one that it reached first. */
+static SimProcess *target_of(const SimProcess *first, int id) {
+        const SimBroker *broker = broker_find(first->stale ?: first->cluster, id);
+
+        return broker && !broker->is_fenced && !broker->process->has_ended ? broker->process : NULL;
 }
 
 static int decode(KafkaCall *call, const MrTree *response) {
@@ -117,19 +124,20 @@ static uint64_t answer(Sim *sim, KafkaCall *call) {
         _cleanup_(mr_tree_freep) MrTree *response = mr_tree_new_map();
 
         if (process && request->target >= 0)
-                process = broker_process(process->cluster, request->target);
+                process = target_of(process, request->target);
         if (!read && !write)
                 sim_violated(sim, "the simulated Kafka does not know the request %s",
                              kafka_message(request->api)->name);
-        if (!process || (!read && (!write || !process->cluster->leader)) ||
+        if (!process || process->is_frozen ||
+            (!read && (!write || !process->cluster->leader || process->is_cut_off)) ||
             sim_chance(sim, sim->look_fails)) {
                 (void) mr_fail(&call->failure.err, MR_TRANSIENT, NULL, "no broker answers");
                 return process ? TIMEOUT_USEC : 0;
         }
         if (request->api == KAFKA_DESCRIBE_QUORUM && process->uses_zookeeper)
                 return 0;
-        (read ?: write)(
-                &(SimRequest){sim->kafka, process, process->cluster, request->take_body, response});
+        (read ?: write)(&(SimRequest){sim->kafka, process, process_metadata(process, request->api),
+                                      request->take_body, response});
         if (decode(call, response) < 0)
                 sim_violated(sim, "the simulated Kafka gives a malformed %s: %s",
                              kafka_message(request->api)->name, mr_error_text(&call->failure.err));

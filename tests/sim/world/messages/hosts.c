@@ -19,14 +19,16 @@ static void review_claim(SimKafka *kafka, const char *name, MrTree *claim) {
         const bool was_lost = mr_tree_get_bool(claim, "lost", false),
                    was_prepared = mr_tree_get_bool(claim, "prepared", false);
 
-        if (was_lost && disk->is_formatted)
+        if (was_lost && disk->is_formatted && !disk->is_unlinked)
                 sim_kafka_wipe(kafka->sim, disk);
+        const bool has_marker = disk->is_formatted && !disk->is_unlinked;
+
         disk->size = mr_tree_get_int(claim, "size", 0) ?: disk->size;
-        if (disk->is_formatted)
+        if (has_marker)
                 mr_tree_set_bool(claim, "prepared", true);
         else if (was_prepared)
                 mr_tree_set_bool(claim, "lost", true);
-        if (disk->is_formatted ? !was_prepared : was_prepared && !was_lost)
+        if (has_marker ? !was_prepared : was_prepared && !was_lost)
                 sim_host_changed(kafka->sim);
 }
 

@@ -15,6 +15,15 @@ void model_changed(SimKafka *kafka, const char *format, ...) {
         kafka->changed_usec = kafka->sim->now;
 }
 
+void model_fault(SimKafka *kafka, const char *format, ...) {
+        va_list args;
+
+        va_start(args, format);
+        _cleanup_free_ char *text = mr_vstrf(format, args);
+        va_end(args);
+        model_changed(kafka, "fault: %s", text);
+}
+
 void model_new_id(SimKafka *kafka, char ret[MR_KAFKA_ID_MAX]) {
         mr_derived_id(NUMBER_KEY(++kafka->n_serials), ret);
 }
@@ -89,6 +98,7 @@ void sim_kafka_heal(Sim *sim, const char *node) {
                         disk->is_offline = false;
                         disk->foreign_bytes = 0;
                 }
+        process_heal(sim->kafka, process_find(sim->kafka, node));
         if (sim->kafka->kubernetes)
                 kubernetes_heal(sim->kafka, node);
         else
@@ -106,7 +116,7 @@ SimDisk *sim_kafka_disk(Sim *sim, const char *node, size_t i) {
 void sim_kafka_wipe(Sim *sim, SimDisk *disk) {
         const bool was_given_up = disk->is_given_up;
 
-        model_changed(sim->kafka, "fault: %s loses its data", disk->name);
+        model_fault(sim->kafka, "%s loses its data", disk->name);
         disk->is_given_up = true;
         ledger_forgive(sim->kafka);
         disk->is_given_up = was_given_up;
@@ -136,7 +146,9 @@ static void topic_free(SimKafkaTopic *topic) {
         free(topic);
 }
 
-static void cluster_free(SimCluster *cluster) {
+SimCluster *cluster_free(SimCluster *cluster) {
+        if (!cluster)
+                return NULL;
         SIM_EACH (topic, cluster->topics)
                 topic_free(topic);
         SIM_EACH (broker, cluster->brokers)
@@ -150,11 +162,13 @@ static void cluster_free(SimCluster *cluster) {
         mr_tree_free(cluster->quotas);
         free(cluster->owner);
         free(cluster);
+        return NULL;
 }
 
 static void process_free(SimProcess *process) {
         for (size_t i = 0; i < process->n_dirs; i++)
                 free(process->dirs[i].path);
+        cluster_free(process->stale);
         mr_tree_free(process->file);
         mr_tree_free(process->loggers);
         mr_tree_free(process->listed);
@@ -184,5 +198,6 @@ void sim_kafka_free(SimKafka *kafka) {
         store_unsubscribe(kafka->subscription);
         mr_tree_free(kafka->documents);
         mr_tree_free(kafka->origins);
+        mr_tree_free(kafka->aside);
         free(kafka);
 }

@@ -7,8 +7,8 @@
  * through a step of millrace or a start that it allowed, unless the user asked for that loss by
  * name. ledger.c checks it, and wishes.c says what counts as asking.
  *
- * Not modelled: the migration from ZooKeeper, users, the page cache, stale copies of the metadata,
- * and retention by size. The name of a cluster must have no dash. */
+ * Not modelled: the migration from ZooKeeper, users, the page cache, and retention by size.
+ * The name of a cluster must have no dash. */
 
 #include "election.h"
 #include "kafka/trees.h"
@@ -49,6 +49,9 @@ typedef struct SimDisk {
         bool is_offline;   /* it fails, and keeps its data */
         bool is_deletable; /* the user's last word on it was `deleteClaim: true` */
         bool is_given_up;  /* the user has accepted its loss */
+        bool is_released;  /* the user lets it go, but wants what is set aside to count */
+        bool is_aside;     /* it is gone, and can be undeleted */
+        bool is_unlinked;  /* its files are deleted, and last as long as its process */
         int64_t size, foreign_bytes;
         /* What is on it, besides logs: */
         bool is_formatted;
@@ -79,7 +82,10 @@ typedef struct SimPartition {
         int n_acknowledged;
         int64_t times[SIM_MESSAGES_MAX];
         SimMessages owed;
-        uint64_t sent_at; /* SimKafka.n_changes at the last message */
+        SimMessages undeletable;      /* what it owed when its cluster was deleted */
+        uint64_t sent_at;             /* SimKafka.n_changes at the last message */
+        bool is_given_up;             /* the user has accepted that it loses messages */
+        const SimDisk *given_up_with; /* of the node that this was asked for; may be NULL */
 } SimPartition;
 
 struct SimKafkaTopic {
@@ -113,6 +119,11 @@ typedef struct SimProcess {
         bool is_ready;       /* its ports are open */
         bool has_ended;
         const char *failure; /* why it exits by itself; its platform then ends it */
+        /* See faults.c: */
+        bool is_frozen, is_cut_off;
+        SimCluster *stale;        /* the metadata that it answers with; NULL: the current one */
+        uint64_t lost_files_usec; /* 0: it has them */
+        int lost_files_epoch;
 } SimProcess;
 
 typedef struct SimBroker {
@@ -150,6 +161,7 @@ struct SimKafka {
         SimKubernetes *kubernetes; /* NULL: the nodes are on hosts */
         MrTree *documents;         /* "KIND/NAME" → as the user last wrote it */
         MrTree *origins;           /* by node; see origins.h */
+        MrTree *aside;             /* as in Observe; NULL: the host sets nothing aside */
         bool fails_own_units;      /* no process starts in a unit of millrace */
         StoreSubscription *subscription;
         bool is_slow;      /* no new replica catches up, nor any that its leader throttles */
@@ -176,6 +188,20 @@ void sim_kafka_wipe(Sim *sim, SimDisk *disk);
 /* Of the newest cluster that has the topic, or NULL. */
 SimPartition *sim_kafka_partition(Sim *sim, const char *topic, int index);
 
+/* faults.c. The node's process goes on running. All but the last end with sim_kafka_heal(). */
+void sim_kafka_make_stale(Sim *sim, const char *node); /* it answers with today's metadata */
+void sim_kafka_expire(Sim *sim, const char *node);     /* the same, and it loses its session */
+void sim_kafka_freeze(Sim *sim, const char *node);     /* as with SIGSTOP */
+void sim_kafka_lose_files(Sim *sim, const char *node);
+
+/* consent.c. Call these when the daemon has accepted the command. */
+void sim_consent_approve(Sim *sim, const MrTree *approval); /* an entry of status.approvals */
+void sim_consent_start_empty(Sim *sim, const char *node, bool loses_data);
+void sim_consent_withdraw(Sim *sim, const char *node); /* NULL: for all nodes */
+
+/* aside.c. From now on the only host sets removed data aside. */
+void sim_aside_begin(Sim *sim);
+
 /* topics.c. With `factor` 0 the topic has no partitions yet. NULL: there are too few brokers. */
 SimKafkaTopic *sim_topic_create(SimKafka *kafka, SimCluster *cluster, const char *name, int n,
                                 int factor);
@@ -186,6 +212,14 @@ bool sim_partition_produce(SimKafka *kafka, SimPartition *partition, int64_t age
 /* kubernetes.c: another client deletes a claim; Argo CD prunes the claims with its label. */
 void sim_kubernetes_delete_claim(Sim *sim, const char *claim);
 void sim_kubernetes_prune(Sim *sim);
+/* A neighbour begins to act on a node, or with NULL on all. sim_kafka_heal() ends that.
+ *
+ *      sidecar   another container of the pod crashes
+ *      gate      a readiness gate of the pod is not met
+ *      quota     no new pod is admitted
+ *      webhook   the pod may not be evicted
+ *      throttle  every second request about the node is refused */
+void sim_kubernetes_add_neighbour(Sim *sim, const char *neighbour, const char *node);
 
 /* --- For the rest of the world. */
 
@@ -195,5 +229,8 @@ bool sim_hosts_run(Sim *sim, SimNode *node);
 void sim_hosts_end(Sim *sim, const SimNode *node, bool is_clean);
 bool sim_hosts_is_well(Sim *sim, const SimNode *node);
 void sim_hosts_review(SimKafka *kafka);
+/* aside.c. The second returns whether that was all of the step. */
+void sim_aside_observe(const Sim *sim, MrTree *answer);
+bool sim_aside_step(Sim *sim, const MrTree *step);
 /* quorum.c */
 MrTree *sim_kafka_see_zookeeper(SimKafka *kafka, const MrProbe *probe);

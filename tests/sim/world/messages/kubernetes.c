@@ -224,6 +224,10 @@ static const char *act(SimKafka *kafka, const Call *call, const MrAction *action
 
         sim_note(kafka->sim, "%s %s %s", mr_verb_name(action->verb),
                  manifest ? manifest->kind : "node", manifest ? manifest->name : action->node);
+        if (has_neighbour(kafka, action->node, "throttle") && sim_chance(kafka->sim, 50))
+                return "too many requests, please try again later";
+        if (action->verb == MR_VERB_RESTART && has_neighbour(kafka, action->node, "webhook"))
+                return "an admission webhook denied the request";
         kafka->sim->n_actions++;
         if (action->verb == MR_VERB_START)
                 return start(kafka, action->node);
@@ -307,8 +311,8 @@ void kubernetes_init(SimKafka *kafka) {
         const MrPlatformOps *real = plugin->platform;
 
         kafka->kubernetes = mr_new(SimKubernetes, 1);
-        *kafka->kubernetes =
-                (SimKubernetes){sim_watch_new(real), mr_tree_new_map(), mr_tree_new_map()};
+        *kafka->kubernetes = (SimKubernetes){sim_watch_new(real), mr_tree_new_map(),
+                                             mr_tree_new_map(), mr_tree_new_map()};
         sim->ops = (MrPlatformOps){
                 .struct_size = sizeof(MrPlatformOps),
                 .flavor = real->flavor,
@@ -335,5 +339,6 @@ void kubernetes_free(SimKubernetes *kubernetes) {
         sim_watch_free(kubernetes->watch);
         mr_tree_free(kubernetes->objects);
         mr_tree_free(kubernetes->broken);
+        mr_tree_free(kubernetes->neighbours);
         free(kubernetes);
 }

@@ -35,11 +35,18 @@ static SimMessages minus(SimMessages messages, SimMessages others) {
         return messages;
 }
 
+/* A disk that went against the user's will holds nothing, even if it is set aside. */
+static bool holds(const SimDisk *disk, bool is_given_up) {
+        if (!disk->is_gone)
+                return disk->is_given_up == is_given_up;
+        return disk->is_released && (disk->is_given_up || !disk->is_aside) == is_given_up;
+}
+
 static SimMessages stored(const SimPartition *partition, bool is_given_up) {
         SimMessages all = {};
 
         SIM_EACH (log, partition->logs)
-                if (log->disk && !log->disk->is_gone && log->disk->is_given_up == is_given_up)
+                if (log->disk && holds(log->disk, is_given_up))
                         WORD_EACH (i)
                                 all.bits[i] |= log->messages.bits[i];
         return all;
@@ -69,6 +76,13 @@ void ledger_forgive(SimKafka *kafka) {
                 SIM_EACH (topic, cluster->topics)
                         SIM_EACH (partition, topic->partitions)
                                 forgive(kafka, partition);
+}
+
+void ledger_owe_again(SimKafka *kafka) {
+        SIM_EACH (cluster, kafka->clusters)
+                PARTITION_EACH (partition, cluster)
+                        WORD_EACH (i)
+                                partition->owed.bits[i] |= partition->undeletable.bits[i];
 }
 
 /* Whether clients that ask for this cluster get another one. */
@@ -105,11 +119,13 @@ static SimMessages missing(const SimKafka *kafka, const SimPartition *partition,
                                                         : minus(partition->owed, leading->messages);
 }
 
-static void check(SimKafka *kafka, const SimPartition *partition) {
+static void check(SimKafka *kafka, SimPartition *partition) {
         const char *why;
         const SimMessages lost = missing(kafka, partition, &why);
 
-        if (messages_count(&lost) > 0)
+        if (partition->is_given_up)
+                partition->owed = minus(partition->owed, lost);
+        else if (messages_count(&lost) > 0)
                 sim_violated(kafka->sim, "%d of %d acknowledged messages of %s-%d are lost: %s",
                              messages_count(&lost), partition->n_acknowledged,
                              partition->topic->name, partition->index, why);

@@ -1,7 +1,10 @@
 sim_sources += files(
+  'aside.c',
   'brokers.c',
   'client.c',
+  'consent.c',
   'election.c',
+  'faults.c',
   'hosts.c',
   'job.c',
   'kafka.c',

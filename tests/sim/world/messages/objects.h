@@ -12,8 +12,9 @@
 /* An object has the key "sim" for what only the simulation knows of it. */
 struct SimKubernetes {
         SimWatch *watch;
-        MrTree *objects; /* kind of manifest → NAME → object */
-        MrTree *broken;  /* the nodes that cannot start */
+        MrTree *objects;    /* kind of manifest → NAME → object */
+        MrTree *broken;     /* the nodes that cannot start */
+        MrTree *neighbours; /* NODE, or "" for all → the names of those that act on it */
         int64_t version;
         struct SimClient *client; /* of the running daemon; may be NULL */
         bool is_told;             /* a notice of a change is on its way */
@@ -31,5 +32,6 @@ void object_drop(SimKafka *kafka, const char *kind, const char *name);
 void set_time(MrTree *map, const char *key);
 
 /* pods.c */
+bool has_neighbour(const SimKafka *kafka, const char *node, const char *neighbour);
 MrTree *pod_of(const SimKafka *kafka, const char *node);
 bool pod_has_failed(const MrTree *pod);

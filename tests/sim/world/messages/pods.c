@@ -35,6 +35,37 @@ static SimDisk *disk_of(const SimKafka *kafka, const MrTree *holder, const char 
         return number < 0 ? NULL : kafka->disks.items[number];
 }
 
+/* --- neighbours */
+
+void sim_kubernetes_add_neighbour(Sim *sim, const char *neighbour, const char *node) {
+        if (!sim->kafka->kubernetes)
+                return;
+        mr_tree_set_bool(mr_tree_need_map(sim->kafka->kubernetes->neighbours, node ?: ""),
+                         neighbour, true);
+        model_fault(sim->kafka, "a %s acts on %s", neighbour, node ?: "all nodes");
+}
+
+bool has_neighbour(const SimKafka *kafka, const char *node, const char *neighbour) {
+        const MrTree *all = kafka->kubernetes->neighbours;
+
+        return mr_tree_get(mr_tree_get(all, ""), neighbour) ||
+               (node && mr_tree_get(mr_tree_get(all, node), neighbour));
+}
+
+/* Returns whether the neighbours let the pod be ready. */
+static bool report_neighbours(const SimKafka *kafka, const MrTree *pod, MrTree *status) {
+        const bool has_sidecar = has_neighbour(kafka, node_of(pod), "sidecar");
+
+        if (has_sidecar) {
+                MrTree *container = tree_add_named(status, "containerStatuses", "name", "sidecar");
+                mr_tree_set_bool(container, "ready", false);
+                mr_tree_set_string(
+                        mr_tree_need_map(mr_tree_need_map(container, "state"), "waiting"), "reason",
+                        "CrashLoopBackOff");
+        }
+        return !has_sidecar && !has_neighbour(kafka, node_of(pod), "gate");
+}
+
 /* --- claims */
 
 static bool is_in_use(const SimKafka *kafka, const SimDisk *disk) {
@@ -91,7 +122,7 @@ static void review_set(SimKafka *kafka, const MrTree *set) {
         const MrTree *pod = pod_of(kafka, object_name(set));
         const bool runs = !object_is_deleted(set) && mr_tree_int(find(set, "spec.replicas"), 0) > 0;
 
-        if (runs && !pod)
+        if (runs && !pod && !has_neighbour(kafka, object_name(set), "quota"))
                 create_pod(kafka, set);
         else if (!runs && pod)
                 object_delete(kafka, POD, object_name(pod));
@@ -126,7 +157,8 @@ static void report(SimKafka *kafka, MrTree *pod, bool is_ready, int exit_code) {
         mr_tree_set_string(status, "phase", "Running");
         mr_tree_set_string(status, "podIP", "192.0.2.1");
         mr_tree_set_string(tree_add_named(status, "conditions", "type", "Ready"), "status",
-                           is_ready ? "True" : "False");
+                           report_neighbours(kafka, pod, status) && is_ready ? "True" : "False");
+        mr_tree_set_bool(container, "ready", is_ready);
         if (exit_code == 0)
                 mr_tree_need_map(state, "running");
         else {
@@ -296,4 +328,6 @@ void kubernetes_take_down(SimKafka *kafka, const char *name, bool is_clean) {
 
 void kubernetes_heal(SimKafka *kafka, const char *name) {
         mr_tree_remove(kafka->kubernetes->broken, name);
+        mr_tree_remove(kafka->kubernetes->neighbours, name);
+        mr_tree_remove(kafka->kubernetes->neighbours, "");
 }

@@ -22,6 +22,8 @@
 
 /* kafka.c */
 void model_changed(SimKafka *kafka, const char *format, ...) _printf_(2, 3);
+void model_fault(SimKafka *kafka, const char *format, ...) _printf_(2, 3);
+SimCluster *cluster_free(SimCluster *cluster);
 void model_new_id(SimKafka *kafka, char ret[MR_KAFKA_ID_MAX]);
 
 /* processes.c */
@@ -42,6 +44,11 @@ SimProcess *process_start(SimKafka *kafka, const SimLaunch *launch);
 void process_end(SimKafka *kafka, SimProcess *process, bool is_clean);
 void process_check_disks(SimKafka *kafka, SimProcess *process);
 bool process_listens(const SimProcess *process, const char *address);
+
+/* faults.c */
+SimCluster *process_metadata(const SimProcess *process, KafkaApi api); /* for its answer */
+void process_check_files(const SimKafka *kafka, SimProcess *process);
+void process_heal(SimKafka *kafka, SimProcess *process);
 
 /* quorum.c */
 void quorum_review(SimKafka *kafka);
@@ -86,11 +93,13 @@ void messages_add(SimMessages *messages, int serial);
 void messages_drop_older(SimMessages *messages, const SimPartition *partition, int64_t age_ms);
 int messages_count(const SimMessages *messages);
 void ledger_forgive(SimKafka *kafka);
+void ledger_owe_again(SimKafka *kafka); /* all that was set aside is back */
 void ledger_check(SimKafka *kafka);
 
 /* wishes.c */
 void wishes_follow(void *userdata, const StoreEvent *event);
 void wishes_review(SimKafka *kafka);
+bool wishes_skip_check(const SimKafka *kafka); /* the one before a scale-down */
 bool wishes_allow_unclean(const SimKafka *kafka, const SimKafkaTopic *topic);
 
 /* reads.c and writes.c fill in responses. */

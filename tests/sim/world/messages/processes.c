@@ -35,7 +35,7 @@ void disk_erase(SimKafka *kafka, SimDisk *disk) {
                         SIM_EACH (log, partition->logs)
                                 if (log->disk == disk)
                                         log->disk = NULL;
-        disk->is_formatted = disk->is_of_voter = false;
+        disk->is_formatted = disk->is_of_voter = disk->is_unlinked = false;
         disk->founders = mr_tree_free(disk->founders);
         disk->cluster = NULL;
         disk->clean_epoch = 0;
@@ -246,6 +246,7 @@ void process_end(SimKafka *kafka, SimProcess *process, bool is_clean) {
         SimCluster *cluster = process->cluster;
         SimBroker *broker = broker_find(cluster, process->id);
 
+        is_clean = is_clean && !process->is_frozen;
         if (is_clean && broker && broker->process == process) {
                 if (cluster->leader)
                         broker_fence(kafka, cluster, broker);
@@ -260,4 +261,7 @@ void process_end(SimKafka *kafka, SimProcess *process, bool is_clean) {
                 model_changed(kafka, "%s ends%s", process->name, is_clean ? "" : " uncleanly");
         if (process->failure)
                 sim_note(kafka->sim, "  %s fails: %s", process->name, process->failure);
+        for (size_t i = 0; i < process->n_dirs; i++)
+                if (process->dirs[i].disk->is_unlinked)
+                        sim_kafka_wipe(kafka->sim, process->dirs[i].disk);
 }

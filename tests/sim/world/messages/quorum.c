@@ -13,7 +13,7 @@ const MrTree *quorum_voters(const SimProcess *process) {
 }
 
 static bool is_up(const SimProcess *process) {
-        return !process->has_ended && !process->failure;
+        return !process->has_ended && !process->failure && !process->is_frozen;
 }
 
 /* With db.autocreate=false, an empty ZooKeeper server only follows. */
@@ -174,6 +174,8 @@ void quorum_review(SimKafka *kafka) {
                         cluster->leader = NULL;
                 }
         RUNNING_EACH (process, kafka)
+                process_check_files(kafka, process);
+        RUNNING_EACH (process, kafka)
                 if (is_up(process) && process->home->cluster && !process->home->cluster->leader &&
                     can_lead(kafka, process))
                         lead(kafka, process, process->home->cluster);
@@ -202,7 +204,9 @@ MrTree *sim_kafka_see_zookeeper(SimKafka *kafka, const MrProbe *probe) {
         for (size_t i = 0; i < probe->nodes.n; i++) {
                 const SimProcess *process = process_find(kafka, probe->nodes.items[i]);
                 MrTree *member = mr_tree_need_map(members, probe->nodes.items[i]);
-                if (process && process->is_ready)
+                if (process && process->is_frozen)
+                        mr_tree_set_string(member, "error", "it does not answer");
+                else if (process && process->is_ready)
                         mr_tree_set_string(member, "state", state_of(process));
                 else
                         mr_tree_set_string(member, "error", "connection refused");

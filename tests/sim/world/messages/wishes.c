@@ -51,6 +51,15 @@ bool wishes_allow_unclean(const SimKafka *kafka, const SimKafkaTopic *topic) {
         return options_allow_unclean(wished_options(kafka, topic));
 }
 
+bool wishes_skip_check(const SimKafka *kafka) {
+        TREE_EACH (resource, kafka->documents)
+                if (mr_streq(text_at(resource, "metadata.annotations[\"strimzi.io/"
+                                               "skip-broker-scaledown-check\"]"),
+                             "true"))
+                        return true;
+        return false;
+}
+
 /* A node is called CLUSTER-POOL-ID. */
 static const MrTree *storage_of(const SimKafka *kafka, const char *node) {
         const size_t n_owner = strcspn(node, "-");
@@ -107,6 +116,10 @@ static void note_deletion(SimKafka *kafka, const StoreEvent *event, const MrTree
         SIM_EACH (cluster, kafka->clusters)
                 SIM_EACH (topic, cluster->topics)
                         topic->is_given_up |= is_about(resource, topic);
+        SIM_EACH (cluster, kafka->clusters)
+                PARTITION_EACH (partition, cluster)
+                        if (is_cluster && messages_count(&partition->owed) > 0)
+                                partition->undeletable = partition->owed;
         SIM_EACH (disk, kafka->disks)
                 disk->is_given_up |= is_cluster && disk->is_deletable &&
                                      mr_starts_with(disk->node ?: "", prefix);

@@ -1,0 +1,136 @@
+/* What happens to a cluster without its user. The table at the end lists the steps. */
+
+#include "slips.h"
+
+static void down(Slip *slip, const char *node, char *rest _unused_) {
+        sim_kafka_take_down(slip->sim, node, true);
+}
+
+static void kill_node(Slip *slip, const char *node, char *rest _unused_) {
+        sim_kafka_take_down(slip->sim, node, false);
+}
+
+static void crash(Slip *slip, const char *node, char *rest _unused_) {
+        sim_kafka_take_down(slip->sim, node, false);
+        sim_kafka_calm(slip->sim, SLIP_CALM_SEC, SLIP_PATIENCE_SEC);
+        sim_kafka_heal(slip->sim, node);
+}
+
+static void wipe(Slip *slip, const char *node, char *rest _unused_) {
+        SimDisk *disk;
+
+        sim_kafka_take_down(slip->sim, node, false);
+        for (size_t i = 0; (disk = sim_kafka_disk(slip->sim, node, i)); i++)
+                sim_kafka_wipe(slip->sim, disk);
+        sim_kafka_heal(slip->sim, node);
+}
+
+/* The last one, because the first has the metadata. */
+static SimDisk *last_disk(Sim *sim, const char *node) {
+        return sim_kafka_disk(sim, node, 1) ?: sim_kafka_disk(sim, node, 0);
+}
+
+static void offline(Slip *slip, const char *node, char *rest _unused_) {
+        SimDisk *disk = last_disk(slip->sim, node);
+
+        if (disk)
+                disk->is_offline = true;
+}
+
+static void fill(Slip *slip, const char *node, char *rest _unused_) {
+        SimDisk *disk = last_disk(slip->sim, node);
+
+        if (disk)
+                disk->foreign_bytes = disk->size;
+        slip->sim->kafka->n_changes++;
+}
+
+static void terminate(Slip *slip, const char *node, char *rest _unused_) {
+        const SimDisk *disk = last_disk(slip->sim, node);
+
+        if (disk)
+                sim_kubernetes_delete_claim(slip->sim, disk->name);
+}
+
+static void prune(Slip *slip, const char *first _unused_, char *rest _unused_) {
+        sim_kubernetes_prune(slip->sim);
+}
+
+static void restart_daemon(Slip *slip, const char *first _unused_, char *rest _unused_) {
+        sim_crash(slip->sim);
+}
+
+static void heal(Slip *slip, const char *node, char *rest _unused_) {
+        sim_kafka_heal(slip->sim, node);
+}
+
+static void make_stale(Slip *slip, const char *node, char *rest _unused_) {
+        sim_kafka_make_stale(slip->sim, node);
+}
+
+static void expire(Slip *slip, const char *node, char *rest _unused_) {
+        sim_kafka_expire(slip->sim, node);
+}
+
+static void freeze(Slip *slip, const char *node, char *rest _unused_) {
+        sim_kafka_freeze(slip->sim, node);
+}
+
+static void lose_files(Slip *slip, const char *node, char *rest _unused_) {
+        sim_kafka_lose_files(slip->sim, node);
+}
+
+/* --- neighbours */
+
+static void sidecar(Slip *slip, const char *node, char *rest _unused_) {
+        sim_kubernetes_add_neighbour(slip->sim, "sidecar", node);
+}
+
+static void gate(Slip *slip, const char *node, char *rest _unused_) {
+        sim_kubernetes_add_neighbour(slip->sim, "gate", node);
+}
+
+static void quota(Slip *slip, const char *node, char *rest _unused_) {
+        sim_kubernetes_add_neighbour(slip->sim, "quota", node);
+}
+
+static void webhook(Slip *slip, const char *node, char *rest _unused_) {
+        sim_kubernetes_add_neighbour(slip->sim, "webhook", node);
+}
+
+static void throttle(Slip *slip, const char *node, char *rest _unused_) {
+        sim_kubernetes_add_neighbour(slip->sim, "throttle", node);
+}
+
+/* The producer writes to it at once. */
+static void create_topic(Slip *slip, const char *name, char *factor) {
+        SimKafka *kafka = slip->sim->kafka;
+        SimCluster *cluster = kafka->clusters.items[kafka->clusters.n - 1];
+
+        if (cluster->leader && !sim_kafka_partition(slip->sim, name, 0))
+                (void) sim_topic_create(kafka, cluster, name, 1, atoi(factor ?: "1"));
+}
+
+const SlipStep slip_faults[] = {
+        {"down", down},             /* NODE: it stops, and cannot start */
+        {"kill", kill_node},        /* NODE: the same without a clean shutdown */
+        {"crash", crash},           /* NODE: it is killed, and returns when its session is over */
+        {"heal", heal},             /* NODE */
+        {"wipe", wipe},             /* NODE: it is killed, and its disks lose their data */
+        {"offline", offline},       /* NODE: a disk fails, and keeps its data */
+        {"fill", fill},             /* NODE: a disk is full */
+        {"lose-files", lose_files}, /* NODE: its disks lose their data while it runs */
+        {"freeze", freeze},         /* NODE: it runs, and answers nobody */
+        {"stale", make_stale},      /* NODE: its metadata stays as it is */
+        {"expire", expire},         /* NODE: the same, and it loses its session */
+        {"terminate", terminate},   /* NODE: another client of Kubernetes deletes a claim */
+        {"prune", prune},           /* Argo CD prunes */
+        {"daemon", restart_daemon},
+        {"create-topic", create_topic}, /* NAME REPLICAS: by a client, first on the highest id */
+        {"sidecar", sidecar}, /* [NODE], as the rest: see sim_kubernetes_add_neighbour() */
+        {"gate", gate},
+        {"quota", quota},
+        {"webhook", webhook},
+        {"throttle", throttle},
+        {},
+};

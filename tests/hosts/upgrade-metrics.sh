@@ -1,5 +1,5 @@
 #!/bin/bash
-# The last release had no metrics agent. An upgrade of the control host, and later of the broker's host, restarts nothing. After its
+# The third release had no metrics agent. An upgrade of the control host, and later of the broker's host, restarts nothing. After its
 # next restart the broker is scraped, with the agent of the package. The hosts have no network and no extra jars.
 MILLRACE_VERSIONS=4.3.1
 . "$(dirname "$0")/../stack/lib.sh"
@@ -45,7 +45,7 @@ warnings() { ctl get kafka my-cluster -o json | jq -r '.status.conditions[] | se
 warns() { warnings | contains "$1"; }
 serves() { h1 curl -sf --noproxy '*' http://h2:9404/metrics | contains "$1"; }
 
-earlier=$("$MILLRACE_REPOSITORY/tests/stack/earlier")
+earlier=$(MILLRACE_UPGRADE_FROM=366c17f6 "$MILLRACE_REPOSITORY/tests/stack/earlier")
 case $? in
 0) ;;
 77) echo "ok - an earlier package # SKIP no history here" && exit 0 ;;

@@ -17,8 +17,8 @@
 #  archive: https://archive.apache.org/dist/kafka/3.9.1/kafka_2.13-3.9.1.tgz
 #  sha512: (128 hexadecimal digits)
 #- software: kafka
-#  version: 4.3.1
-#  directory: /opt/kafka_2.13-4.3.1
+#  version: 4.3.2
+#  directory: /opt/kafka_2.13-4.3.2
 
 # Further jars, such as the agent of Prometheus (jmx_prometheus_javaagent), Strimzi's quotas plugin (kafka-quotas-plugin) or
 # an authorizer, go into a directory of their own, which a distribution names beside its directory or archive. A jar with "javaagent" in its

@@ -8,9 +8,13 @@
 #include "alias.h"
 #include "facts-private.h"
 #include "node-fact.h"
+#include "node-version.h"
 #include "owner.h"
 #include "str.h"
 #include "strays.h"
+
+/* MrObservedNode cannot grow, so this key has no row. */
+#define APPLIED_VERSION "applied_version"
 
 static const char *const state_names[_MR_NODE_STATE_MAX] = {
         [MR_NODE_ABSENT] = "absent",     [MR_NODE_STOPPED] = "stopped",
@@ -147,6 +151,18 @@ MrForeignFact mr_foreign_fact(const MrFacts *facts, const char *node) {
 
 const char *mr_node_aliases(const MrFacts *facts, const char *node) {
         return observed_node(facts, node)->aliases;
+}
+
+const char *mr_node_applied_version(const MrFacts *facts, const char *node) {
+        return mr_facts_node(facts, node)
+                       ? mr_tree_get_string(facts->nodes[place_of(facts, node)].observed,
+                                            APPLIED_VERSION)
+                       : NULL;
+}
+
+MrTree *mr_node_set_applied_version(MrTree *map, const char *version) {
+        mr_tree_set_string(map, APPLIED_VERSION, version);
+        return map;
 }
 
 const MrNodeFact *mr_facts_next_node(const MrFacts *facts, const char *cluster, size_t *cursor) {

@@ -7,7 +7,7 @@ metadata:
     # KafkaConnector resources say which connectors run.
     strimzi.io/use-connector-resources: "true"
 spec:
-  version: 4.3.1
+  version: 4.3.2
   replicas: 1
   bootstrapServers: my-cluster-kafka-bootstrap:9093
   tls:

@@ -1,4 +1,5 @@
 # Three ZooKeeper nodes and three brokers whose data survives everything short of losing the disk.
+# No release with ZooKeeper has Kafka's latest security fixes, so prefer kraft-persistent.yaml.
 #
 #   millctl apply -f kafka-persistent.yaml
 #   millctl wait kafka/my-cluster

@@ -4,7 +4,7 @@ kind: KafkaMirrorMaker2
 metadata:
   name: my-mirror
 spec:
-  version: 4.3.1
+  version: 4.3.2
   replicas: 1
   target:
     alias: backup

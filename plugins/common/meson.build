@@ -1,5 +1,6 @@
 operand_common_sources += files(
   'access.c',
+  'advisories.c',
   'config-map.c',
   'cron.c',
   'desired.c',
@@ -8,6 +9,7 @@ operand_common_sources += files(
   'secret-keys.c',
   'tags.c',
   'template-spec.c',
+  'version-choice.c',
   'version.c',
   'written.c',
 )

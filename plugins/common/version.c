@@ -1,11 +1,9 @@
-/* One row a release. */
+/* One row a release, oldest first. advisories.c lists their known flaws. */
 
 #include "version.h"
 
 #include <string.h>
 
-#include "environment.h"
-#include "plugins/common/nodes/cluster.h"
 #include "str.h"
 
 static const KafkaVersion versions[] = {
@@ -103,25 +101,20 @@ const char *kafka_metadata_name(MrArena *arena, int64_t level) {
 
 const KafkaVersion *kafka_version(const char *name, bool with_zookeeper) {
         if (!name)
-                name = with_zookeeper ? "3.9.1" : "4.3.1";
+                name = with_zookeeper ? "3.9.1" : "4.3.2";
         for (size_t i = 0; i < MR_ELEMENTS(versions); i++)
                 if (mr_streq(versions[i].name, name))
                         return &versions[i];
         return NULL;
 }
 
-const KafkaVersion *kafka_version_wanted(const char *name, bool with_zookeeper,
-                                         const MrFacts *facts) {
-        const KafkaVersion *version = kafka_version(name, with_zookeeper), *newest = version;
-        const MrTree *images = mr_tree_get(mr_environment(facts)->images, CLUSTER_SOFTWARE);
+const KafkaVersion *kafka_version_at(size_t i) {
+        return i < MR_ELEMENTS(versions) ? &versions[i] : NULL;
+}
 
-        if (name || mr_tree_get(images, version->name))
-                return version;
-        for (size_t i = 0; i < MR_ELEMENTS(versions); i++)
-                if (mr_tree_get(images, versions[i].name) && !kafka_version_is_old(&versions[i]) &&
-                    (!with_zookeeper || versions[i].protocol))
-                        newest = &versions[i];
-        return newest;
+uint64_t kafka_version_bit(const KafkaVersion *version) {
+        _Static_assert(MR_ELEMENTS(versions) <= 64, "a release needs a bit");
+        return version ? UINT64_C(1) << (version - versions) : 0;
 }
 
 bool kafka_version_is_at_least(const KafkaVersion *version, int major, int minor) {

@@ -30,13 +30,14 @@ bool kafka_protocol_exists(const char *name);
 /* The name of a level, also of one that is not known: "level 40". */
 const char *kafka_metadata_name(MrArena *arena, int64_t level);
 
-/* The release called `name`; for NULL the default, 3.9.1 with ZooKeeper and 4.3.1 without. NULL
+/* The release called `name`; for NULL the default, 3.9.1 with ZooKeeper and 4.3.2 without. NULL
  * when it is unknown. */
 const KafkaVersion *kafka_version(const char *name, bool with_zookeeper);
-/* Like kafka_version(). If the platform has images but none for the default, the newest suitable
- * release with an image becomes the default. */
-const KafkaVersion *kafka_version_wanted(const char *name, bool with_zookeeper,
-                                         const MrFacts *facts);
+/* The releases, oldest first; NULL beyond the last. They are one array, so their pointers compare
+ * by age. */
+const KafkaVersion *kafka_version_at(size_t i);
+/* For sets of releases. 0 for NULL. */
+uint64_t kafka_version_bit(const KafkaVersion *version);
 bool kafka_version_is_at_least(const KafkaVersion *version, int major, int minor);
 /* An old release runs only on hosts, so that its cluster can be upgraded. */
 bool kafka_version_is_old(const KafkaVersion *version);

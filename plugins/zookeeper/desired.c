@@ -10,6 +10,7 @@
 #include "plugins/common/java/variables.h"
 #include "plugins/common/nodes/cluster.h"
 #include "plugins/common/nodes/migration.h"
+#include "plugins/common/version-choice.h"
 #include "version.h"
 
 #define USUAL_HEAP (UINT64_C(512) << 20)
@@ -261,14 +262,6 @@ static void add_workload(const Ensemble *ensemble, int64_t i, const KafkaVersion
         mr_parts_add(parts, (MrPart){.kind = MR_PART_WORKLOAD, .workload = workload});
 }
 
-static const KafkaVersion *version_of(const char *name, const MrFacts *facts, MrError *err) {
-        const KafkaVersion *version = kafka_version_wanted(name, true, facts);
-
-        if (!version)
-                mr_fail(err, MR_INVALID, "spec.kafka.version", "Kafka %s is not known", name);
-        return version;
-}
-
 int zookeeper_desire(const MrResource *resource, const void *spec, const MrFacts *facts,
                      MrDesired *ret, MrError *err) {
         MrParts *parts = ret->parts;
@@ -280,9 +273,11 @@ int zookeeper_desire(const MrResource *resource, const void *spec, const MrFacts
 
         if (!migration_wants_zookeeper(&migration, resource))
                 return 0;
-        const KafkaVersion *version = version_of(migration.version, facts, err);
+        const KafkaVersion *version =
+                kafka_version_wanted(migration.version, true, resource, facts);
         if (!version)
-                return -EINVAL;
+                return mr_fail(err, MR_INVALID, "spec.kafka.version", "Kafka %s is not known",
+                               migration.version);
         int r = cluster_identity(resource, facts, true, ensemble.arena, id, err);
         if (r >= 0)
                 r = ensemble_check_inherited(&ensemble, err);

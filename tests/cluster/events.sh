@@ -85,7 +85,7 @@ check "and of the pod" wait_for 10 "the event" is_told Pod "$set_of-0" Failed "I
 check "as kubectl describe says" eval 'kubectl describe pod "$set_of-0" | grep Warning | contains ImagePullBackOff'
 check "an edit that makes no sense" merge kafka/my-cluster '{"spec":{"kafka":{"version":"9.9.9"}}}'
 check "is answered by an event" wait_for 10 "the event" is_told Kafka my-cluster InvalidResource "Kafka 9.9.9 is not known"
-check "and put right" merge kafka/my-cluster '{"spec":{"kafka":{"version":"4.3.1"}}}'
+check "and put right" merge kafka/my-cluster '{"spec":{"kafka":{"version":"4.3.2"}}}'
 check "a field without effect" merge kafka/my-cluster '{"spec":{"kafka":{"brokerRackInitImage":"example.com/init"}}}'
 check "is a warning" wait_for 10 "the event" eval 'ours | jq -e ".[] | select(.regarding.name == \"my-cluster\" and .type == \"Warning\" and
         (.note | contains(\"brokerRackInitImage\")))"'

@@ -11,10 +11,10 @@ is_not_ready() { # OBJECT TEXT
 apply_with() { sed "$1" "$example" | kubectl apply -f -; } # SED
 
 check "the kinds are known" established "$crds"/*.yaml
-daemon_config "$KUBECONFIG" 'images: {kafka: {"4.3.1": localhost/kafka}}'
+daemon_config "$KUBECONFIG" 'images: {kafka: {"4.3.2": localhost/kafka}}'
 check "the daemon starts" daemon_up
 
-check "a cluster of a version without an image" apply_with 's/version: 4.3.1/version: 4.1.1/'
+check "a cluster of a version without an image" apply_with 's/version: 4.3.2/version: 4.1.1/'
 check "is not ready, with the reason" wait_for 10 "its status" is_not_ready kafka/my-cluster "no image of kafka 4.1.1"
 check "its pool has the reason, too" wait_for 10 "its status" is_not_ready knp/dual-role "no image of kafka 4.1.1"
 logged=$(grep -c "no image of kafka" "$scratch/log")

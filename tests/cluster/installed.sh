@@ -5,7 +5,7 @@
 . "$(dirname "$0")/nodes-lib.sh"
 . "$(dirname "$0")/installed-lib.sh"
 
-nodes_up 1 4.3.1
+nodes_up 1 4.3.2
 
 # What is copied, and the libraries that Containerfile.daemon asks for by name. What these need in turn the base has.
 library_sizes() {

@@ -92,7 +92,7 @@ variable() { kubectl -n kafka get deployment millrace -o json | jq -r ".spec.tem
 check "an overlay names another namespace" overlay
 check "where everything is" is_at_home
 check "the launcher comes from the image that it names" same registry.example.com/millraced:0.4.0 "$(variable MILLRACE_LAUNCHER_IMAGE .value)"
-check "and Kafka from others" contains 4.3.1=registry.example.com/kafka:4.3.1 <<<"$(variable STRIMZI_KAFKA_IMAGES .value)"
+check "and Kafka from others" contains 4.3.2=registry.example.com/kafka:4.3.2 <<<"$(variable STRIMZI_KAFKA_IMAGES .value)"
 check "there are to be two of them" kubectl -n kafka scale deployment/millrace --replicas=2
 check "it is applied again, as for a new version" kubectl apply --server-side -k "$scratch/overlay"
 check "there still are" same 2 "$(kubectl -n kafka get deployment millrace -o 'jsonpath={.spec.replicas}')"
@@ -107,7 +107,7 @@ namespaces: [default]
 replicas: 2
 image: {repository: registry.example.com/millraced, digest: "sha256:aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa", pullPolicy: Always}
 imagePullSecrets: [registry]
-kafkaImages: {"3.9.1": registry.example.com/kafka:3.9.1, "4.3.1": registry.example.com/kafka:4.3.1}
+kafkaImages: {"3.9.1": registry.example.com/kafka:3.9.1, "4.3.2": registry.example.com/kafka:4.3.2}
 settings: {log_level: debug, platform_config: {selector: team=a}, http: {port: 9000}}
 env: [{name: STRIMZI_LOG_LEVEL, value: DEBUG}]
 podLabels: {team: a}
@@ -137,7 +137,7 @@ check "which the daemon looks at" all_has ConfigMap '.data["millraced.yaml"].pla
 check "settings are what the daemon knows" settings_hold
 check "and probes ask where it listens" all_has Deployment '.spec.template.spec.containers[0].ports == [{name: "http", containerPort: 9000}]'
 check "images of Kafka, a line for each version" all_has Deployment '.spec.template.spec.containers[0].env | any(.name == "STRIMZI_KAFKA_IMAGES" and
-        .value == "3.9.1=registry.example.com/kafka:3.9.1\n4.3.1=registry.example.com/kafka:4.3.1")'
+        .value == "3.9.1=registry.example.com/kafka:3.9.1\n4.3.2=registry.example.com/kafka:4.3.2")'
 check "a value that nobody knows is refused" refuses colour --set colour=red
 check "a platform that is none is refused" refuses platform --set platform=nomad
 check "a version that is none is refused" refuses "does not match" --set-string kafkaImages.latest=a
@@ -196,9 +196,10 @@ default_images() {
         for file in "$MILLRACE_REPOSITORY"/etc/examples/*.yaml; do
                 "$MILLRACE_BUILD/millctl" plan --platform openshift -o manifests -f "$file" 2>/dev/null | sed -n 's/^[ -]*image: //p'
         done
+        echo docker.io/apache/kafka:4.3.1 # clusters that were made by 0.3 keep it
         grep -rhoP '^#define (BUILDER|FETCH)_IMAGE "\K[^"]+' "$MILLRACE_REPOSITORY/platforms"
 }
-check "its related images are those of the examples and of builds" same "$(default_images | sort -u)" "$(csv '.spec.relatedImages[].image' | jq -r . | sort)"
+check "its related images are those of the examples, the former default and builds" same "$(default_images | sort -u)" "$(csv '.spec.relatedImages[].image' | jq -r . | sort)"
 check "--image replaces the placeholder everywhere in the bundle" lacks registry.invalid -- \
         cat "$("$packaging/build" --image registry.example.com/millraced:mine --olm "$scratch/named")"/manifests/*
 check "it owns every definition" same "$(cat "$crds"/*.yaml | documents objects | jq -r .metadata.name | sort)" "$(csv '.spec.customresourcedefinitions.owned[].name' | jq -r . | sort)"

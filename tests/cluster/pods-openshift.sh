@@ -8,7 +8,7 @@
 # What comes over the network is there before it is gone.
 types=${MILLRACE_NODES_TYPES:-$("$kube/types" routing | xargs)}
 export MILLRACE_NODES_TYPES=$types
-nodes_up 1 4.3.1
+nodes_up 1 4.3.2
 installation=openshift/cluster-wide
 domain=apps.example.com
 router=

@@ -50,7 +50,7 @@ check "a pod is made of it" wait_for 20 "the pod" kubectl get pod "$set_of-0"
 note "apply → the pod: $(since "$start") s"
 check "and a user" eval 'user && wait_for 10 "its secret" kubectl get secret ann'
 check "the cluster says what it waits for" wait_for 10 "its status" is_ready "False Creating$set_of" kafka my-cluster
-check "and which version it is" same 4.3.1 "$(field kafka/my-cluster '{.status.kafkaVersion}')"
+check "and which version it is" same 4.3.2 "$(field kafka/my-cluster '{.status.kafkaVersion}')"
 check "its pool has a status" eval 'same "[0]" "$(field knp/dual-role "{.status.nodeIds}")"'
 check "the user, too" eval 'wait_for 10 "its status" is_observed kafkauser ann && same CN=ann "$(field kafkauser/ann "{.status.username}")"'
 for object in "kafka my-cluster" "knp dual-role" "kafkauser ann"; do
@@ -93,13 +93,13 @@ sets >"$scratch/sets"
 check "an edit that makes no sense" merge kafka/my-cluster '{"spec":{"kafka":{"version":"9.9.9"}}}'
 check "is answered in the status" wait_for 10 "the status" is_ready "False InvalidResourcespec.kafka.version: Kafka 9.9.9 is not known" kafka my-cluster
 check "of its generation" is_observed kafka my-cluster
-check "what was known of it is still there" same 4.3.1 "$(field kafka/my-cluster '{.status.kafkaVersion}')"
+check "what was known of it is still there" same 4.3.2 "$(field kafka/my-cluster '{.status.kafkaVersion}')"
 check "the objects stay" same "$(cat "$scratch/sets")" "$(sets)"
 kubectl get kafka my-cluster -o json >"$scratch/refused.json"
 check "another start of the daemon" eval 'forget_steps; daemon_down; daemon_up && wait_for 10 "the log" is_logged "The first pass over 3"'
 sleep 2
 check "changes no word of it" eval 'same "$(jq .metadata.resourceVersion "$scratch/refused.json")" "$(kubectl get kafka my-cluster -o json | jq .metadata.resourceVersion)"'
-check "a right one" merge kafka/my-cluster '{"spec":{"kafka":{"version":"4.3.1"}}}'
+check "a right one" merge kafka/my-cluster '{"spec":{"kafka":{"version":"4.3.2"}}}'
 check "is taken" wait_for 10 "the status" is_ready "False Creating" kafka my-cluster
 check "and observed" wait_for 5 "the status" is_observed kafka my-cluster
 check "one that never was valid" kubectl apply -f - <<-YAML
@@ -115,7 +115,7 @@ kubectl delete knp lost >/dev/null
 # --- somebody else writes its status
 
 check "a status somebody else writes" kubectl patch kafka my-cluster --subresource=status --type=merge -p '{"status":{"kafkaVersion":"0.0.1"}}'
-check "is put right" wait_for 10 "the status" eval 'same 4.3.1 "$(field kafka/my-cluster "{.status.kafkaVersion}")"'
+check "is put right" wait_for 10 "the status" eval 'same 4.3.2 "$(field kafka/my-cluster "{.status.kafkaVersion}")"'
 
 # --- pools
 

@@ -75,6 +75,7 @@
 - alert: MillraceResourceWarning
   series:
   - millrace_resource_warnings{@,reason="DiskFull"} _ 1
+  - millrace_resource_warnings{@,reason="VulnerableRelease"} 1 1
   minutes: 30
   labels: '@,reason="DiskFull"'
   summary: Kafka ns/c has the warning DiskFull

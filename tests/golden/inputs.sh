@@ -165,7 +165,7 @@ plans "each wrong value of a topic has a warning with its line" "spec.replicas: 
 plans "a topic's minimum above its replicas is a warning" "2 is more than spec.replicas" < <(topic "replicas: 1, config: {min.insync.replicas: 2}")
 plans "a single replica with a minimum of 1 has no warning" '!warning' < <(topic "replicas: 1, config: {min.insync.replicas: 1}")
 prints "an option that Kafka 4 removed is not sent" "no longer has this option" '!enable: ' < <(topic "config: {message.downconversion.enable: true}")
-prints "Kafka 3 still gets that option" '!warning' "message.downconversion.enable: " < <(topic "config: {message.downconversion.enable: true}" "version: 3.9.1")
+prints "Kafka 3 still gets that option" '!warning: spec.config' "message.downconversion.enable: " < <(topic "config: {message.downconversion.enable: true}" "version: 3.9.1")
 plans "an option beside config is moved, not removed" 'spec["retention.ms"]: unknown field, ignored; move it below spec.config' < <(topic "retention.ms: 1")
 plans "a field at the wrong level is moved, not removed" "move it below spec.kafka" < <(kafka "" "" "metadataVersion: a")
 plans "two resources for one topic are a warning" "KafkaTopic t already manages the Topic t" < <(topic "" && member KafkaTopic u "topicName: t")

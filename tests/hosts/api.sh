@@ -15,7 +15,7 @@ save() { k get secret app -o "jsonpath={.data.user\\.$1}" | base64 -d >"$home/us
 
 set_up Ansible "$MILLRACE_REPOSITORY/packaging/dependencies" ansible
 programs=$("$MILLRACE_REPOSITORY/tests/stack/programs") || bail "there is no kubectl"
-MILLRACE_VERSIONS=4.3.1 MILLRACE_START=no host_with_package h1 h2
+MILLRACE_VERSIONS=4.3.2 MILLRACE_START=no host_with_package h1 h2
 home=$(root_of h2)/root
 cp "$programs/kubectl" "$home/"
 check "the daemon starts with the listener" setting "api: {}"

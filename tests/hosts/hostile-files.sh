@@ -207,7 +207,7 @@ check "through all of this the cluster ran" kept
 
 # --- a spec that would make another cluster of a running one
 
-kraft() { sed 's/version: 4.3.1/version: 3.9.1/' "$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml"; }
+kraft() { sed 's/version: 4.3.2/version: 3.9.1/' "$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml"; }
 mark
 kraft | put z.yaml
 check "a running cluster is not converted by another file" shows my-cluster "holds a cluster whose quorum is zookeeper, and the spec describes kraft"

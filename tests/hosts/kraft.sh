@@ -4,7 +4,7 @@
 . "$(dirname "$0")/../stack/lib.sh"
 . "$(dirname "$0")/../stack/cluster.sh"
 
-export KAFKA_VERSION=4.3.1
+export KAFKA_VERSION=4.3.2 MILLRACE_VERSIONS=4.3.2
 node=my-cluster-dual-role-0
 unit=kafka@$node.service
 claim=/var/lib/millrace-data/data-0-$node
@@ -34,7 +34,7 @@ spec_make() {
 }
 
 test_runs() {
-        check "it runs Kafka 4.3.1" eval 'command_line "$unit" | contains kafka-4.3.1/libs'
+        check "it runs Kafka 4.3.2" eval 'command_line "$unit" | contains kafka-4.3.2/libs'
         check "it leads its quorum" quorum_has_leader
         check "listener plain answers" eval 'same 1 "$(broker_count h1:9092)"'
         check "listener tls, too" eval 'same 1 "$(broker_count h1:9093 -X security.protocol=ssl -X ssl.ca.location=/root/my-user/ca.crt)"'

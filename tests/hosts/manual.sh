@@ -1,6 +1,6 @@
 #!/bin/bash
 # Runs the examples of README.md on one host and those of the manual, in reading order, on another.
-export MILLRACE_VERSIONS=3.9.1
+export MILLRACE_VERSIONS=4.3.2
 . "$(dirname "$0")/../stack/lib.sh"
 
 typed() { # HOST FILE

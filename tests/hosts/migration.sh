@@ -1,7 +1,8 @@
 #!/bin/bash
-# The quickstart's cluster goes from three brokers to five and back, then to KRaft and to Kafka 4, by the commands of the manual, under
+# The ZooKeeper example goes from three brokers to five and back, then to KRaft and to Kafka 4, by the commands of the manual, under
 # a counting acks=all producer and a consumer group. The daemon is killed during a first migration, which is undone from its last
 # reversible step. The old file is refused afterwards.
+MILLRACE_VERSIONS="3.9.1 4.3.2"
 . "$(dirname "$0")/../stack/lib.sh"
 . "$(dirname "$0")/../stack/cluster.sh"
 
@@ -25,7 +26,7 @@ stage() { # WHAT
 topic_is_kept() { h1 kcat -L -m 20 -b "$bootstrap" | contains '"meanwhile" with 2 partitions'; }
 
 host_with_package h1
-must "the quickstart's file is applied" apply
+must "the example is applied" apply
 must "the cluster becomes ready" settled 600
 bootstrap=$(status 'listeners[0].bootstrapServers')
 id=$(status clusterId)

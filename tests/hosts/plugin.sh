@@ -3,11 +3,11 @@
 . "$(dirname "$0")/../stack/lib.sh"
 . "$(dirname "$0")/../stack/cluster.sh"
 
-export MILLRACE_VERSIONS=4.3.1 MILLRACE_PACKAGE=${MILLRACE_PACKAGE:-$("$MILLRACE_REPOSITORY/packaging/build")}
+export MILLRACE_VERSIONS=4.3.2 MILLRACE_PACKAGE=${MILLRACE_PACKAGE:-$("$MILLRACE_REPOSITORY/packaging/build")}
 plugin=/usr/lib/millrace/plugins/heartbeat.so
 
 heartbeat() { # FIELDS
-        echo "{apiVersion: example.com/v1, kind: Heartbeat, metadata: {name: pulse}, spec: {version: 4.3.1, bootstrapServers: 'h1:9092', $1}}"
+        echo "{apiVersion: example.com/v1, kind: Heartbeat, metadata: {name: pulse}, spec: {version: 4.3.2, bootstrapServers: 'h1:9092', $1}}"
 }
 has_messages() { same "0 1 2" "$(h1 timeout 20 kcat -C -q -c 3 -b h1:9092 -t "$1" | xargs)"; } # TOPIC
 producer_pid() { h1 systemctl show -P MainPID connect@pulse-heartbeat-0; }

@@ -6,8 +6,8 @@
 export MILLRACE_VERSIONS=3.9.2
 shipped=$MILLRACE_REPOSITORY/tests/golden/parity/zk-kafka-persistent.yaml
 
-# What it says of the test's host aside: there is but one, and its disk is small.
-without_effect() { condition my-cluster Warning | matching -v -E '^True (SharedHost|DiskTooSmall): '; }
+# Leaves out the warnings about Kafka 3, and about the test's only host with its small disk.
+without_effect() { condition my-cluster Warning | matching -v -E '^True (SharedHost|DiskTooSmall|VulnerableRelease): '; }
 
 host_with_package h1
 root=$(root_of h1)

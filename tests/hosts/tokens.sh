@@ -4,7 +4,7 @@
 . "$(dirname "$0")/../stack/lib.sh"
 . "$(dirname "$0")/../stack/cluster.sh"
 
-export KAFKA_VERSION=4.3.1 MILLRACE_VERSIONS=4.3.1
+export KAFKA_VERSION=4.3.2 MILLRACE_VERSIONS=4.3.2
 unit=kafka@my-cluster-dual-role-0.service
 extras=$MILLRACE_TEST_CACHE/dist/extras-oauth
 

@@ -1,6 +1,7 @@
 #!/bin/bash
 # An upgrade from the package of the last release, with clusters running, restarts no node. A plugin that was built against that
-# release's development package keeps working.
+# release's development package keeps working. A cluster that names no version keeps its release, although the new default is installed.
+MILLRACE_VERSIONS="3.9.1 4.3.1 4.3.2"
 . "$(dirname "$0")/../stack/lib.sh"
 . "$(dirname "$0")/../stack/cluster.sh"
 
@@ -9,10 +10,11 @@ spec_make() {
         sed -e '/^  zookeeper:/,/^[^ ]/{/jvmOptions:/d; s/^    storage:/    resources: {limits: {memory: 1Gi}}\n&/}' \
                 "$MILLRACE_REPOSITORY/tests/specs/zookeeper.yaml"
         printf '%s\n' ---
-        sed -E -e 's/(replicas|factor): [23]/\1: 1/; s/my-cluster/other/; s/my-user/other-user/; s/909([23])/1909\1/' \
+        sed -E -e 's/(replicas|factor): [23]/\1: 1/; s/my-cluster/other/; s/my-user/other-user/; s/909([23])/1909\1/; /^    version:/d' \
                 -e 's/^    config:/&\n      group.initial.rebalance.delay.ms: 0/' "$MILLRACE_REPOSITORY/tests/specs/kraft-dedicated.yaml"
 }
 last_version() { ctl get kafka my-cluster -o json | jq -r .status.operatorLastSuccessfulVersion; }
+release_of() { ctl get kafka "$1" -o json | jq -r .status.kafkaVersion; } # CLUSTER
 install() {
         cp "$package" "$(root_of h1)/var/tmp/this.deb"
         h1 dpkg --force-confold -i /var/tmp/this.deb
@@ -60,6 +62,8 @@ check "this version is installed over it" install
 calm "it has taken over"
 check "the other cluster, too" settled 600 other
 check "no node has been restarted" same "$before" "$(all_pids)"
+check "the cluster without a version keeps Kafka 4.3.1" same 4.3.1 "$(release_of other)"
+check "a warning names the release with the security fixes" warning "upgrade to 4.3.2" other
 check "a running node has lost its MemoryHigh" same infinity "$(property "$(zookeeper 0)" MemoryHigh)"
 check "the status names this version" same "$(dpkg-deb -f "$package" Version)" "$(last_version)"
 if has_plugin; then

@@ -26,9 +26,12 @@ producer() { "$MILLRACE_REPOSITORY/tests/stack/producer" "$@"; }
 on() { host exec "$@"; } # HOST CMD...
 root_of() { host root "$1"; }
 
-# The examples as they are, with heaps that fit a test.
+# An example with heaps that fit a test. It gets Kafka 4.3.1, which most scripts install, unless MILLRACE_VERSIONS has its release.
 example() { # NAME
-        sed 's/^    storage:/    jvmOptions: {-Xms: 64m, -Xmx: 256m, -XX: {TieredStopAtLevel: 1}}\n    storage:/' "$MILLRACE_REPOSITORY/etc/examples/$1.yaml"
+        local release=4.3.1
+        [[ ${MILLRACE_VERSIONS:-} != *4.3.2* ]] || release=4.3.2
+        sed -e 's/^    storage:/    jvmOptions: {-Xms: 64m, -Xmx: 256m, -XX: {TieredStopAtLevel: 1}}\n    storage:/' \
+                -e "s/version: 4.3.2/version: $release/" "$MILLRACE_REPOSITORY/etc/examples/$1.yaml"
 }
 
 # 100 messages there and back by Kafka's own tools of release 4, which RUN CLASS ARGUMENT... runs. kcat will not do: what Debian 12

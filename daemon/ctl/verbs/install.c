@@ -18,7 +18,7 @@ int verb_install(Ctl *ctl) {
         const Options *options = &ctl->options;
 
         if (options->n_arguments != 2)
-                return ctl_misused(ctl, "name the software and its version, such as kafka 4.3.1");
+                return ctl_misused(ctl, "name the software and its version, such as kafka 4.3.2");
         const char *software = options->arguments[0], *version = options->arguments[1];
         if (!options->from && !mr_streq(software, "kafka"))
                 return ctl_misused(ctl, "say with --from where %s comes from", software);

@@ -35,7 +35,7 @@ launcherImage: ""
 
 # Images of Kafka, by version; those of the Apache Kafka project, without. A version that is not named is refused then.
 #   kafkaImages:
-#     "4.3.1": registry.example.com/kafka:4.3.1
+#     "4.3.2": registry.example.com/kafka:4.3.2
 kafkaImages: {}
 
 # More of millraced.yaml(5), which is merged into what the chart says there.

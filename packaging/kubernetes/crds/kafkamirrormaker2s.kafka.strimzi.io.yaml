@@ -2172,7 +2172,7 @@ spec:
                 - type
                 type: object
               version:
-                description: Release of Kafka that the workers run; 4.3.1 when absent.
+                description: Release of Kafka that the workers run. By default 4.3.2 for new workers.
                 pattern: ^[0-9]+\.[0-9]+\.[0-9]+$
                 type: string
             type: object
@@ -4475,7 +4475,7 @@ spec:
                 - type
                 type: object
               version:
-                description: Release of Kafka that the workers run; 4.3.1 when absent.
+                description: Release of Kafka that the workers run. By default 4.3.2 for new workers.
                 pattern: ^[0-9]+\.[0-9]+\.[0-9]+$
                 type: string
             type: object

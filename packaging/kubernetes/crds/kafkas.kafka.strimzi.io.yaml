@@ -4829,7 +4829,7 @@ spec:
                     - type
                     type: object
                   version:
-                    description: Release of Kafka to run, such as 3.9.1. By default 3.9.1 with ZooKeeper and 4.3.1 without; where there are images of other releases only, the newest of these.
+                    description: Release of Kafka to run, such as 4.3.2. By default a new cluster gets 4.3.2, or 3.9.1 with ZooKeeper. Where only other releases are installed or have images, it gets the newest of these. An upgrade of millrace changes no cluster's release.
                     pattern: ^[0-9]+\.[0-9]+\.[0-9]+$
                     type: string
                 required:
@@ -11248,7 +11248,7 @@ spec:
                     - type
                     type: object
                   version:
-                    description: Release of Kafka to run, such as 3.9.1. By default 3.9.1 with ZooKeeper and 4.3.1 without; where there are images of other releases only, the newest of these.
+                    description: Release of Kafka to run, such as 4.3.2. By default a new cluster gets 4.3.2, or 3.9.1 with ZooKeeper. Where only other releases are installed or have images, it gets the newest of these. An upgrade of millrace changes no cluster's release.
                     pattern: ^[0-9]+\.[0-9]+\.[0-9]+$
                     type: string
                 required:

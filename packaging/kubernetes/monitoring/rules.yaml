@@ -95,7 +95,8 @@ spec:
         summary: "Strimzi acts on {{ $labels.kind }} {{ $labels.resource_namespace }}/{{ $labels.name }} too"
         runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#two-operators-act-on-a-cluster
     - alert: MillraceResourceWarning
-      expr: max without (instance, pod) (millrace_resource_warnings) > 0
+      # No release with ZooKeeper is free of that warning, so its alert could never be ended.
+      expr: max without (instance, pod) (millrace_resource_warnings{reason!="VulnerableRelease"}) > 0
       for: 30m
       labels: {severity: info}
       annotations:

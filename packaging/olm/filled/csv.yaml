@@ -26,7 +26,7 @@ metadata:
           },
           "spec": {
             "kafka": {
-              "version": "4.3.1",
+              "version": "4.3.2",
               "listeners": [
                 {
                   "name": "plain",
@@ -147,7 +147,7 @@ metadata:
             }
           },
           "spec": {
-            "version": "4.3.1",
+            "version": "4.3.2",
             "replicas": 1,
             "bootstrapServers": "my-cluster-kafka-bootstrap:9093",
             "tls": {
@@ -198,7 +198,7 @@ metadata:
             "name": "my-mirror"
           },
           "spec": {
-            "version": "4.3.1",
+            "version": "4.3.2",
             "replicas": 1,
             "target": {
               "alias": "backup",
@@ -261,7 +261,7 @@ metadata:
 spec:
   displayName: millrace
   version: 0.4.0
-  replaces: millrace.v0.1.0
+  replaces: millrace.v0.3.0
   maturity: alpha
   # Rules of the definitions are written in CEL.
   minKubeVersion: 1.25.0
@@ -293,6 +293,8 @@ spec:
     image: ""
   # The defaults, for mirroring. Other Kafka releases are left out, because each is a large download.
   - {name: kafka-3-9-1, image: "docker.io/apache/kafka:3.9.1"}
+  - {name: kafka-4-3-2, image: "docker.io/apache/kafka:4.3.2"}
+  # The default up to 0.3. Clusters that name no version keep it.
   - {name: kafka-4-3-1, image: "docker.io/apache/kafka:4.3.1"}
   - {name: bridge, image: "quay.io/strimzi/kafka-bridge:1.1.0"}
   - {name: buildah, image: "quay.io/containers/buildah:v1.41.4"}

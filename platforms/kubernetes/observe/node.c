@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "node-fact.h"
+#include "node-version.h"
 #include "observe.h"
 #include "state.h"
 
@@ -101,11 +102,12 @@ static void add_node(Seen *seen, const char *ns, const char *name, const Object 
         fact.order = (int) mr_tree_get_int(any->state, "order", 0);
         fact.where = mr_arena_strf(seen->arena, "pod %s-0", name);
         fact.applied = set ? mr_tree_get(set->state, "settings") : NULL;
-        mr_tree_set(seen->out->nodes, seen_key(seen, ns, name),
-                    mr_node_write(&(MrObservedNode){
-                            .fact = fact,
-                            .run = pod ? pod->uid : NULL,
-                            .aliases = mr_tree_get_string(any->state, "aliases")}));
+        MrTree *node = mr_node_write(
+                &(MrObservedNode){.fact = fact,
+                                  .run = pod ? pod->uid : NULL,
+                                  .aliases = mr_tree_get_string(any->state, "aliases")});
+        mr_node_set_applied_version(node, set ? mr_tree_get_string(set->state, "version") : NULL);
+        mr_tree_set(seen->out->nodes, seen_key(seen, ns, name), node);
         if (pod)
                 add_pod(seen, name, pod);
 }

@@ -23,5 +23,7 @@ int answer_check(const MrTree *observed, MrError *err) _must_check_;
 int answer_objects(const MrTree *observed, MrObservation *ret, MrError *err) _must_check_;
 /* Converts one node of a reply, and returns its "NS/NODE". NULL beyond the last. */
 const char *answer_node(MrArena *arena, const MrTree *observed, size_t i, MrObservedNode *ret);
+/* The version that the unit of that node names, or NULL. */
+const char *answer_node_version(const MrTree *observed, size_t i);
 /* Both, for a single host. `observed` is consumed. */
 int observation_of_host(MrTree *take_observed, MrObservation *ret, MrError *err) _must_check_;

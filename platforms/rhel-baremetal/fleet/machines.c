@@ -9,6 +9,7 @@
 #include "claim-fact.h"
 #include "environment.h"
 #include "node-fact.h"
+#include "node-version.h"
 #include "rhel-baremetal/names.h"
 #include "str.h"
 
@@ -188,8 +189,8 @@ static void redirect_advice(const Merge *merge, const char *key, MrNodeFact *nod
                                               merge->machine->name);
 }
 
-static void merge_node(const Merge *merge, const char *key, MrNodeFact node,
-                       MrForeignFact foreign) {
+static void merge_node(const Merge *merge, const char *key, MrNodeFact node, MrForeignFact foreign,
+                       const char *version) {
         const Machine *machine = merge->machine;
 
         node.host = machine->name;
@@ -204,7 +205,9 @@ static void merge_node(const Merge *merge, const char *key, MrNodeFact node,
         else if (node.since > 0)
                 node.since -= machine->clock_sec;
         mr_tree_set(merge->out->nodes, key,
-                    mr_node_write(&(MrObservedNode){.fact = node, .foreign = foreign}));
+                    mr_node_set_applied_version(
+                            mr_node_write(&(MrObservedNode){.fact = node, .foreign = foreign}),
+                            version));
         add_resident(merge, key, node.role);
 }
 
@@ -247,13 +250,14 @@ static void add_nodes(const Merge *merge) {
                 if (mr_tree_get(merge->out->nodes, key))
                         note_twin(merge, key);
                 if (!mr_tree_get(merge->twins, key))
-                        merge_node(merge, key, node.fact, node.foreign);
+                        merge_node(merge, key, node.fact, node.foreign,
+                                   answer_node_version(answer, i));
         }
         for (size_t i = 0; !answer && i < mr_tree_size(listed); i++) {
                 key = mr_tree_string(mr_tree_at(listed, i));
                 if (key && strchr(key, '/') && !mr_tree_get(merge->out->nodes, key))
                         merge_node(merge, key, (MrNodeFact){.state = MR_NODE_UNKNOWN},
-                                   (MrForeignFact){});
+                                   (MrForeignFact){}, NULL);
         }
 }
 

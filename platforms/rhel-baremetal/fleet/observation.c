@@ -8,6 +8,7 @@
 #include "claim-fact.h"
 #include "environment.h"
 #include "node-fact.h"
+#include "node-version.h"
 #include "owner.h"
 #include "rhel-baremetal/lower/lower.h"
 #include "rhel-baremetal/names.h"
@@ -143,6 +144,12 @@ const char *answer_node(MrArena *arena, const MrTree *observed, size_t i, MrObse
                 mr_tree_type(unit) == MR_TREE_MAP, ret);
         instance_split(arena, mr_tree_key(instances, i), &ns, &node);
         return mr_arena_strf(arena, "%s/%s", ns, node);
+}
+
+const char *answer_node_version(const MrTree *observed, size_t i) {
+        const MrTree *instance = mr_tree_at(mr_tree_get(observed, "instances"), i);
+
+        return mr_tree_get_string(mr_tree_get(instance, "unit"), "version");
 }
 
 static void add_instance(Seen *seen, const char *name, const MrTree *instance) {
@@ -406,6 +413,8 @@ int observation_of_host(MrTree *take_observed, MrObservation *ret, MrError *err)
         int r = answer_objects(observed, ret, err);
 
         for (size_t i = 0; r >= 0 && (key = answer_node(arena, observed, i, &node)); i++)
-                mr_tree_set(ret->nodes, key, mr_node_write(&node));
+                mr_tree_set(ret->nodes, key,
+                            mr_node_set_applied_version(mr_node_write(&node),
+                                                        answer_node_version(observed, i)));
         return r;
 }

@@ -53,7 +53,7 @@ extern const MrColumn workers_columns[];
 
 /* The rows that KafkaConnect and KafkaMirrorMaker2 share. */
 #define CONNECT_ROWS(T, template_fields)                                                           \
-        VERSION_ROW(T, "Release of Kafka that the workers run; 4.3.1 when absent."),               \
+        VERSION_ROW(T, "Release of Kafka that the workers run. By default 4.3.2 for new workers."),               \
         WORKERS_ROWS(T, "3"),                                                                      \
         RACK_ROWS(T),                                                                              \
         MR_OBJECT("jmxOptions", T, workers.jmx, Jmx, jmx_fields,                                   \

@@ -5,9 +5,11 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "plugins/common/advisories.h"
 #include "plugins/common/java/properties.h"
 #include "plugins/common/java/variables.h"
 #include "plugins/common/nodes/cluster.h"
+#include "plugins/common/version-choice.h"
 #include "sdk/adoption.h"
 #include "strays.h"
 
@@ -43,7 +45,8 @@ Workers workers_of(const WorkersKind *kind, const WorkersSpec *spec, const MrRes
 
 int workers_choose_kafka(Workers *workers, bool is_before_4, MrError *err) {
         const char *name = workers->spec->version;
-        const KafkaVersion *version = kafka_version_wanted(name, is_before_4, workers->facts);
+        const KafkaVersion *version =
+                kafka_version_wanted(name, is_before_4, workers->resource, workers->facts);
 
         if (!version)
                 return mr_fail(err, MR_INVALID, "spec.version",
@@ -57,6 +60,13 @@ int workers_choose_kafka(Workers *workers, bool is_before_4, MrError *err) {
         workers->software = CLUSTER_SOFTWARE;
         workers->version = version->name;
         workers->log_library = version->major < 4 ? LOG_RELOAD4J : LOG_LOG4J2;
+        /* The old MirrorMaker has no REST API. */
+        if (!workers->resource->is_deleted)
+                advisories_warn(&(Exposed){.version = version,
+                                           .field = "spec.version",
+                                           .exposures = EXPOSES_PRODUCER |
+                                                        (is_before_4 ? 0 : EXPOSES_CONNECT)},
+                                workers->parts);
         return 0;
 }
 

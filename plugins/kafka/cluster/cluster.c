@@ -7,6 +7,7 @@
 
 #include "claim-fact.h"
 #include "ids.h"
+#include "plugins/common/version-choice.h"
 #include "plugins/kafka/adoption/inherited.h"
 #include "plugins/kafka/migration/migration.h"
 #include "sdk/adoption.h"
@@ -210,7 +211,7 @@ int kafka_cluster_make(const MrResource *resource, const KafkaSpec *spec, const 
                 .arena = arena,
                 .version = kafka_version_wanted(
                         migration.version, migration.is_active || cluster_has_zookeeper(resource),
-                        facts),
+                        resource, facts),
                 .migration = migration,
                 .is_frozen = mr_adoption_phase(facts) != MR_ADOPTION_NONE,
                 .traffic = TRAFFIC_OWN,

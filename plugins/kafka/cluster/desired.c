@@ -30,6 +30,7 @@
 #include "plugins/kafka/health/faults.h"
 #include "plugins/kafka/health/pace.h"
 #include "plugins/kafka/health/survivors.h"
+#include "plugins/kafka/listeners/exposure.h"
 #include "plugins/kafka/listeners/listener.h"
 #include "plugins/kafka/listeners/oauth.h"
 #include "plugins/kafka/migration/migration.h"
@@ -309,12 +310,14 @@ static int add_parts(KafkaCluster *cluster, MrParts *parts, MrError *err) {
         listeners_warn(cluster, parts);
         warn_of_notes(cluster, parts);
         certificates_add(cluster, parts);
+        ClusterExposure exposure = {};
         for (size_t i = 0; i < cluster->n_nodes; i++) {
                 const KafkaNode *node = &cluster->nodes[i];
                 ServerProperties properties = kafka_properties(cluster, node, parts);
                 r = providers_add(cluster, node, &properties, err);
                 if (r < 0)
                         return r;
+                exposure_add_node(cluster, &properties.all, &exposure);
                 certificates_add_node(cluster, node, parts);
                 add_volumes(cluster, node, parts);
                 add_endpoints(cluster, node, parts);
@@ -325,6 +328,7 @@ static int add_parts(KafkaCluster *cluster, MrParts *parts, MrError *err) {
         inherited_add_origins(cluster, parts);
         add_settings(cluster, &log, parts);
         quotas_warn(cluster, parts);
+        exposure_warn(cluster, &exposure, parts);
         mr_parts_add(parts, (MrPart){
                                     .kind = MR_PART_GUARD,
                                     .guard = {.group = kafka_group(cluster), .max_unavailable = 1},

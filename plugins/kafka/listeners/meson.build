@@ -1,6 +1,7 @@
 kafka_sources += files(
   'authentication-spec.c',
   'check.c',
+  'exposure.c',
   'listener.c',
   'oauth.c',
   'rules.c',

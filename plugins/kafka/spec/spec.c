@@ -13,10 +13,11 @@
 
 static const MrField server_fields[] = {
         MR_STRING("version", KafkaServer, version, .pattern = "^[0-9]+\\.[0-9]+\\.[0-9]+$",
-                  .form = "three numbers such as 4.3.1",
-                  .doc = "Release of Kafka to run, such as 3.9.1. By default 3.9.1 with ZooKeeper "
-                         "and 4.3.1 without; where there are images of other releases only, the "
-                         "newest of these."),
+                  .form = "three numbers such as 4.3.2",
+                  .doc = "Release of Kafka to run, such as 4.3.2. By default a new cluster gets "
+                         "4.3.2, or 3.9.1 with ZooKeeper. Where only other releases are installed "
+                         "or have images, it gets the newest of these. An upgrade of millrace "
+                         "changes no cluster's release."),
         MR_STRING("metadataVersion", KafkaServer, metadata_version,
                   .pattern = "^[0-9]+\\.[0-9]+(\\.[0-9]+)*(-IV[0-9]+)?$",
                   .form = "a version such as 4.3 or 4.3-IV0",

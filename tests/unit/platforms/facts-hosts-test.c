@@ -30,6 +30,7 @@ static MrObservation observe_after(const HostFixture *f, const char *script) {
         MrTree *answer =
                 mr_json_parse("{\"version\": 1, \"instances\": {\"a-0\": {\"class\": \"kafka\", "
                               "\"state\": \"running\", \"since\": 7, \"unit\": {\"settings\": {}, "
+                              "\"version\": \"2\", "
                               "\"volumes\": [{\"claim\": \"data-a-0\"}]}, \"running\": "
                               "{\"fingerprint\": \"f\", \"version\": \"1\", \"settings\": {}}}}}");
         assert_int_equal(host_claims_observe(f->root, f->config, usage,

@@ -20,6 +20,7 @@ static inline void assert_all_vital(const MrTree *nodes, const MrTree *claims) {
         MrClaimFact claim = mr_claim_read(mr_tree_at(claims, 0));
 
         assert_vital(mr_node_fields, &node);
+        assert_non_null(mr_tree_get(mr_tree_at(nodes, 0), "applied_version"));
         assert_vital(mr_claim_fields, &claim);
         assert_int_equal(node.fact.state, MR_NODE_RUNNING);
         assert_true(mr_claim_has_data(claim));

@@ -124,7 +124,7 @@ static void levels_in_the_way_of_reload4j(void **state _unused_) {
         /* A member of the ensemble hears of it only when it starts. */
         assert_string_equal(line_of(zookeeper, "log4j.rootLogger"), "WARN, CONSOLE");
         assert_string_equal(restart_of(parts, "c-zookeeper-0", "log4j.logger.root"), "WARN");
-        assert_int_equal(mr_parts_warnings(parts), 0);
+        assert_int_equal(spec_warnings(parts), 0);
 }
 
 /* Kafka's own loggers have a level of their own, which another one of the root does not change. */

@@ -85,7 +85,7 @@ static void forbidden_options_are_left_out_with_a_warning(void **state _unused_)
         assert_true(is_warned(parts, "ForbiddenOption", "spec.kafka.config.listeners "));
         assert_true(is_warned(parts, "ForbiddenOption", "spec.kafka.config.broker.id "));
         assert_true(is_warned(parts, "ForbiddenOption", "spec.kafka.config.sasl.a "));
-        assert_int_equal(mr_parts_warnings(parts), 3);
+        assert_int_equal(spec_warnings(parts), 3);
 }
 
 static void dynamic_options_are_settings_and_no_reason_to_restart(void **state _unused_) {
@@ -156,7 +156,7 @@ static void what_a_broker_was_started_with_stays_until_it_restarts(void **state 
                        "\"7\", \"message.max.bytes\": \"9\", \"listeners\": \"x\", "
                        "\"listener.name.x-1.max.connections\": \"3\"}}}");
         _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
-        assert_int_equal(mr_parts_warnings(parts), 1);
+        assert_int_equal(spec_warnings(parts), 1);
         assert_true(is_warned(parts, "RestartForgets",
                               "c-kafka-0 keeps using log.retention.ms=7, message.max.bytes=9, "));
 }

@@ -183,47 +183,8 @@ static void metadata_wait_until_who_left_is_not_registered(void **state _unused_
         }
 }
 
-/* Whoever says which images there are has no others. */
-static void a_version_nobody_names_is_one_that_has_an_image(void **state _unused_) {
-        static const char zookeeper[] =
-                "apiVersion: kafka.strimzi.io/v1beta2\nkind: Kafka\nmetadata: {name: c}\n"
-                "spec: {kafka: {replicas: 1, " LISTENERS ", storage: {type: ephemeral}}, "
-                "zookeeper: {replicas: 1, storage: {type: ephemeral}}}\n",
-                          kraft[] = KRAFT_CLUSTER("") POOL("a", "1", "broker, controller", "");
-        static const struct {
-                const char *spec, *images, *expected;
-        } cases[] = {
-                {kraft, "{}", "4.3.1"},
-                {kraft, "{\"kafka\": {\"4.2.0\": \"i\", \"4.3.1\": \"i\", \"4.4.0\": \"i\"}}",
-                 "4.3.1"},
-                {kraft, "{\"kafka\": {\"4.2.0\": \"i\", \"4.1.1\": \"i\", \"5.0.0\": \"i\"}}",
-                 "4.2.0"},
-                {zookeeper, "{\"kafka\": {\"3.8.1\": \"i\", \"3.9.0\": \"i\", \"4.3.1\": \"i\"}}",
-                 "3.9.0"},
-                /* There is none, which the platform tells. */
-                {zookeeper, "{\"kafka\": {\"4.3.1\": \"i\"}}", "3.9.1"},
-        };
-
-        for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
-                _cleanup_(world_freep) World *world = world_of(cases[i].spec);
-                _cleanup_free_ char *host = mr_strf("{\"images\": %s}", cases[i].images);
-                world_see_host(world, host);
-                _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
-                size_t n = 0;
-                for (size_t k = 0; k < mr_parts_size(parts); k++) {
-                        const MrPart *part = mr_parts_at(parts, k);
-                        if (part->kind != MR_PART_WORKLOAD)
-                                continue;
-                        assert_string_equal(part->workload.version, cases[i].expected);
-                        n++;
-                }
-                assert_int_equal(n, cases[i].spec == zookeeper ? 2 : 1);
-        }
-}
-
 int main(void) {
         const struct CMUnitTest tests[] = {
-                cmocka_unit_test(a_version_nobody_names_is_one_that_has_an_image),
                 cmocka_unit_test(the_protocol_is_that_of_the_release),
                 cmocka_unit_test(the_protocol_follows_when_every_broker_runs_the_release),
                 cmocka_unit_test(a_protocol_that_was_asked_for_is_used),

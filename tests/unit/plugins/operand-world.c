@@ -237,6 +237,17 @@ static const char *name_of(const MrPart *part) {
         return NULL;
 }
 
+size_t spec_warnings(const MrParts *parts) {
+        const char *reason, *message;
+        size_t n = 0;
+
+        for (size_t i = 0; i < mr_parts_warnings(parts); i++) {
+                mr_parts_warning_at(parts, i, &reason, &message);
+                n += !mr_streq(reason, "VulnerableRelease");
+        }
+        return n;
+}
+
 const MrPart *parts_find(const MrParts *parts, MrPartKind kind, const char *node,
                          const char *name) {
         for (size_t i = 0; i < mr_parts_size(parts); i++) {

@@ -47,6 +47,8 @@ int world_status(World *world, const Document *document, MrTree *status, MrError
 
 /* Parts as text, one line a fact, in the order they were made; warnings at the end. */
 void parts_write(const MrParts *parts, MrBuf *out);
+/* The number of warnings, without the one about the release. */
+size_t spec_warnings(const MrParts *parts);
 const MrPart *parts_find(const MrParts *parts, MrPartKind kind, const char *node, const char *name);
 /* The entity of a Kafka setting, or NULL. */
 const MrEntity *parts_setting(const MrParts *parts, const char *scope, const char *key);

@@ -1,0 +1,12 @@
+#pragma once
+
+/* The version of the software that a node gets at its next start. Unlike MrNodeFact.version, it is
+ * known while the node is stopped. */
+
+#include "facts.h"
+
+/* NULL if unknown. */
+const char *mr_node_applied_version(const MrFacts *facts, const char *node);
+
+/* For platforms. `map` is from mr_node_write(), and `version` may be NULL. Returns the map. */
+MrTree *mr_node_set_applied_version(MrTree *map, const char *version);

@@ -1,0 +1,83 @@
+#include "advisories.h"
+
+#include "str.h"
+
+/* One row an advisory of https://kafka.apache.org/cve-list, the worst first. CONTRIBUTING.md says
+ * how to add one. */
+static const struct Advisory {
+        const char *id;
+        Exposure exposure;
+        const char *first;    /* the first affected release; NULL: older than all known ones */
+        const char *fixes[5]; /* oldest first. Each holds for its minor line, the last for all */
+        const char *harm;
+} advisories[] = {
+        /* clang-format off */
+        {"CVE-2026-110985", EXPOSES_NO_KEYS,   "4.1.0", {"4.2.2", "4.3.1"},
+         "a forged OAuth token logs in as anyone"},
+        {"CVE-2026-33557",  EXPOSES_VALIDATOR, "4.1.0", {"4.1.2"},
+         "a forged OAuth token logs in as anyone"},
+        {"CVE-2026-112375", EXPOSES_ACLS,      NULL,    {"4.2.2", "4.3.2"},
+         "a client without any ACL reads the broker's files and keys"},
+        {"CVE-2026-111108", EXPOSES_BROKER,    NULL,    {"4.2.2", "4.3.2"},
+         "a crafted request exhausts a broker's memory"},
+        {"CVE-2026-111115", EXPOSES_BROKER,    NULL,    {"4.2.2", "4.3.2"},
+         "a crafted request exhausts a broker's memory"},
+        {"CVE-2025-27818",  EXPOSES_CONNECT,   NULL,    {"3.9.1"},
+         "a connector's login options run code on the worker"},
+        {"CVE-2025-27817",  EXPOSES_CONNECT,   NULL,    {"3.9.1"},
+         "a connector's OAuth options read the worker's files"},
+        {"CVE-2026-116593", EXPOSES_CONNECT,   NULL,    {"4.2.2", "4.3.2"},
+         "the REST API shows the values of config providers"},
+        {"CVE-2026-35554",  EXPOSES_PRODUCER,  NULL,    {"3.9.2", "4.0.2", "4.1.2"},
+         "a producer may send messages to the wrong topic"},
+        /* clang-format on */
+};
+
+static bool affects(const struct Advisory *advisory, const KafkaVersion *version,
+                    unsigned exposures) {
+        if (!(advisory->exposure & exposures) ||
+            (advisory->first && version < kafka_version(advisory->first, false)))
+                return false;
+        for (const char *const *name = advisory->fixes; *name; name++) {
+                const KafkaVersion *fix = kafka_version(*name, false);
+                if (version >= fix &&
+                    (!name[1] || (version->major == fix->major && version->minor == fix->minor)))
+                        return false;
+        }
+        return true;
+}
+
+const char *advisories_find(const KafkaVersion *version, unsigned exposures) {
+        for (size_t i = 0; i < MR_ELEMENTS(advisories); i++)
+                if (affects(&advisories[i], version, exposures))
+                        return advisories[i].id;
+        return NULL;
+}
+
+/* There is one, because the last fix of each row is a known release. */
+static const KafkaVersion *nearest_fixed(const Exposed *exposed) {
+        const KafkaVersion *version = exposed->version;
+
+        while (advisories_find(version, exposed->exposures))
+                version++;
+        return version;
+}
+
+void advisories_warn(const Exposed *exposed, MrParts *parts) {
+        MrArena *arena = mr_parts_arena(parts);
+        const char *list = NULL;
+
+        for (size_t i = 0; i < MR_ELEMENTS(advisories); i++) {
+                const struct Advisory *one = &advisories[i];
+                if (affects(one, exposed->version, exposed->exposures))
+                        list = list ? mr_arena_strf(arena, "%s, %s", list, one->id)
+                                    : mr_arena_strf(arena, "%s (%s)", one->id, one->harm);
+        }
+        if (!list)
+                return;
+        const KafkaVersion *fixed = nearest_fixed(exposed);
+        mr_parts_warn(parts, "VulnerableRelease", "%s: Kafka %s has %s; %supgrade to %s",
+                      exposed->field, exposed->version->name, list,
+                      exposed->with_zookeeper && !fixed->protocol ? "migrate to KRaft, then " : "",
+                      fixed->name);
+}

@@ -1,0 +1,15 @@
+#pragma once
+
+/* What the options of a cluster expose to its clients. They are read from server.properties, so
+ * custom and inherited listeners count alike. */
+
+#include "plugins/kafka/cluster/cluster.h"
+
+typedef struct ClusterExposure {
+        unsigned bits;       /* see Exposure in advisories.h */
+        MrStrings unchecked; /* a warning for each listener that checks no token's signature */
+} ClusterExposure;
+
+void exposure_add_node(const KafkaCluster *cluster, const MrPairs *properties,
+                       ClusterExposure *exposure);
+void exposure_warn(const KafkaCluster *cluster, const ClusterExposure *exposure, MrParts *parts);

@@ -112,7 +112,7 @@ lacks_packages() {
 }
 quickstart() {
         h1 env "PATH=/opt/rhel:$PATH" "MILLRACE_TEST_CACHE=$MILLRACE_TEST_CACHE" "$MILLRACE_REPOSITORY/packaging/quickstart" \
-                --inside /var/tmp/millrace.rpm 2>&1 | tee "$scratch/quickstart"
+                --inside zookeeper /var/tmp/millrace.rpm 2>&1 | tee "$scratch/quickstart"
         return "${PIPESTATUS[0]}"
 }
 

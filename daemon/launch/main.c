@@ -13,6 +13,7 @@
 
 #include "content.h"
 #include "identify.h"
+#include "isolate.h"
 
 #define JAR_STORE "/usr/share/millrace/jars"
 
@@ -34,6 +35,9 @@ static int launch_prepare(const char *node_directory, const char *run_directory,
                           Failure *failure) {
         if (launch_read(node_directory, launch, failure) < 0)
                 return -1;
+        /* A pod has its own processes. */
+        if (!launch_is_in_image(launch) && getenv("INVOCATION_ID"))
+                isolation_enter(run_directory);
         if (manifest_copy(node_directory, run_directory, failure) < 0)
                 return -1;
         image_adapt(run_directory, launch);

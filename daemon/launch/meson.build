@@ -10,6 +10,7 @@ launch_sources += files(
   'fill.c',
   'identify.c',
   'image.c',
+  'isolate.c',
   'jars.c',
   'java.c',
   'liveness.c',

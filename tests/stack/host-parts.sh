@@ -210,7 +210,8 @@ host_nspawn() { # NAME; MILLRACE_DEVICES: block devices of this machine that it 
         [ ! -e "$base/$1/own-users" ] || options+=(--private-users=0:65536 --private-users-ownership=off)
         exec nsenter --net="/run/netns/$netns" systemd-nspawn -q -D "$base/$1/root" --register=no --keep-unit \
                 --kill-signal=SIGRTMIN+3 -M "$1.$stack" --hostname="$1" --network-bridge=br0 \
-                --resolv-conf=off --timezone=off --link-journal=no --console=pipe --system-call-filter=bpf ${options[@]+"${options[@]}"} \
+                --resolv-conf=off --timezone=off --link-journal=no --console=pipe --system-call-filter="bpf landlock_create_ruleset landlock_add_rule landlock_restrict_self" \
+                ${options[@]+"${options[@]}"} \
                 --bind-ro="$repository" --bind-ro="$cache" --bind-ro="$here/host-init:/.host-init" /.host-init
 }
 

@@ -101,5 +101,6 @@ void check_run(Check *check) {
         check_clock(check);
         check_network(check);
         check_namespaces(check);
+        check_isolation(check);
         check_logins(check);
 }

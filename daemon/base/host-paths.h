@@ -4,6 +4,8 @@
 
 #define HOST_STATE_DIRECTORY "/var/lib/millrace-host"
 #define HOST_BRAIN_FILE "brain.json"
+/* The name of a foreign service, and of the file with its consent. */
+#define HOST_SERVICE_PATTERN "^[A-Za-z0-9_][A-Za-z0-9_.:@-]{0,200}[.]service$"
 /* On a standby. packaging/ssh/millrace-enrol writes the id of the key. */
 #define HOST_STANDBY_KEY_ID "standby.id"
 #define HOST_STANDBY_COPY "standby.copy"

@@ -50,6 +50,8 @@ const Option ctl_options[] = {
         {"expires", "TIME", "how long it is valid: 8h, 30d (default: 90d)", 0, AT(expires)},
         {"revoke", "NAME", "revoke all kubeconfigs of this user", 0, AT(revoke)},
         {"name", "NAME", "the name of the new Kafka (default: my-cluster)", 0, AT(name)},
+        {"keep-groups", "LIST", "groups that a node keeps although they amount to root", 0,
+         AT(keep_groups)},
         {"cluster-id", "ID", "which cluster, if the hosts run several", 0, AT(cluster_id)},
         {"help", NULL, "this text", 'h', AT(help)},
         {},

@@ -36,10 +36,10 @@ typedef struct Options {
         bool standby, with_nodes;
         bool lose_data;
         bool dry_run, yes, finalize, rollback;
-        const char *host;                    /* of `logs` */
-        const char *from, *sha512;           /* of `install` */
-        const char *role, *expires, *revoke; /* of `kubeconfig` */
-        const char *name, *cluster_id;       /* of `adopt` */
+        const char *host;                            /* of `logs` */
+        const char *from, *sha512;                   /* of `install` */
+        const char *role, *expires, *revoke;         /* of `kubeconfig` */
+        const char *name, *cluster_id, *keep_groups; /* of `adopt` */
         bool help;
         char **arguments; /* positional arguments, borrowed */
         size_t n_arguments;

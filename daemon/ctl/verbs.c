@@ -126,13 +126,16 @@ static const Verb setup[] = {
          "promote [FILE]          on a standby: become the control host\n"
          "upgrade [NAME…]         install this host's package on the others, one by one\n",
          verb_host},
-        {"adopt", "filename namespace name cluster-id no-wait timeout dry-run yes", "COMMAND",
-         "take over a cluster that runs in your own units",
+        {"adopt", "filename namespace name cluster-id keep-groups user no-wait timeout dry-run yes",
+         "COMMAND", "take over a cluster that runs in your own units",
          "inspect [HOST…]        print its resources, what will differ and what blocks; reads "
          "only\n"
          "start -f FILE | NAME   move its nodes to millrace one by one, or retry a failed one\n"
          "undo NAME              move them back\n"
          "finish NAME            give up the way back, and allow upgrades and scaling\n"
+         "consent SERVICE…       as root on its host: let millrace read and take it. start does\n"
+         "                       this itself where it can log in\n"
+         "revoke SERVICE…        take that consent back\n"
          "The exit code is 1 if something blocks or a node fails, and 3 after a timeout.\n",
          verb_adopt},
         {"crd", "", "[KIND…]",

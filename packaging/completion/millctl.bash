@@ -123,8 +123,9 @@ _millctl() {
                 ;;
         adopt)
                 case ${words[0]:-}:${#words[@]} in
-                :0) mapfile -t COMPREPLY < <(compgen -W "inspect start undo finish" -- "$cur") ;;
+                :0) mapfile -t COMPREPLY < <(compgen -W "inspect start undo finish consent revoke" -- "$cur") ;;
                 inspect:*) _millctl_words names hosts ;;
+                consent:* | revoke:*) ;;
                 *:1) _millctl_words names kafkas ;;
                 esac
                 ;;

@@ -37,6 +37,9 @@ check "the spec has the option that was set at run time" on h1 grep -q "log.rete
 check "neither the spec nor the report has a password" lacks hush -- on h1 cat /root/kafka.yaml /root/report
 check "a dry run of start succeeds" ctl adopt start -f /root/kafka.yaml --dry-run
 check "nothing was created so far" prints_nothing ctl get kafkas,secrets
+check "neither has left a consent" prints_nothing on h1 ls /var/lib/millrace-host/consents
+check "a user who is not root is given the command for the consent" refuses "millctl adopt consent kafka.service" \
+        on h1 setpriv --reuid=nobody --regid=millrace --clear-groups millctl adopt inspect
 
 on h1 sh -c 'sed s/TieredStopAtLevel/NoSuchFlag/ /root/kafka.yaml >/root/wrong.yaml'
 check "start fails if the node does" refuses "was handed back" ctl adopt start -f /root/wrong.yaml --timeout 8m
@@ -56,6 +59,8 @@ check "it still has its topic" client topics describe orders
 
 on h1 install -m 0644 /root/kafka.yaml /etc/millrace/resources.d/
 check "the resources come from a file" wait_for 60 "the Kafka" slowly ctl get kafka my-cluster
+check "the annotation alone takes no service" eval 'ctl annotate kafka my-cluster millrace.io/take-over=start --overwrite &&
+        wait_for 60 "the refusal" eval "ctl get kafka my-cluster -o yaml | contains \"has not consented\""'
 check "start moves the node of a file's cluster" ctl adopt start my-cluster --timeout 8m
 check "finish ends that adoption" ctl adopt finish my-cluster --timeout 3m
 check "the annotation is removed" wait_for 60 "its removal" slowly lacks take-over -- ctl get kafka my-cluster -o yaml

@@ -1,5 +1,6 @@
 #!/bin/bash
-# millrace-hostd takes nodes from hand-written units under a real systemd, and refuses what it must. No JVM runs.
+# With root's consent, millrace-hostd takes nodes from hand-written units under a real systemd, and refuses what it must.
+# No JVM runs.
 . "$(dirname "$0")/../stack/lib.sh"
 . "$(dirname "$0")/hostd-lib.sh"
 
@@ -38,7 +39,7 @@ old_unit() { # NAME CLASS LINE...: its data is in $home/NAME
 }
 
 install_by_hand() {
-        h1 useradd -m -d $home streams && old_java &&
+        h1 groupadd -f docker && h1 groupadd -f lxd && h1 useradd -m -d $home -G docker,lxd streams && old_java &&
                 old_unit required $zookeeper && old_unit bound $zookeeper &&
                 old_unit broker $kafka Type=forking ExecStart= "ExecStart=/bin/sh -c '$(command_of broker $kafka) &'" \
                         '[Unit]' Requires=required.service BindsTo=bound.service 'After=required.service bound.service' &&
@@ -79,7 +80,29 @@ pid_of() { h1 systemctl show -P MainPID "$1"; }
 runs() { wait_for 20 "the process of $1" observe ".host.origins[\"a-$1\"].pid"; }
 files() { h1 find $home/broker /etc/systemd/system /etc/millrace/nodes $data /var/lib/millrace-host -printf '%p %u %g %m\n' | sort; }
 
+refuses() { { ! "${@:2}" 2>&1; } | contains "$1"; } # TEXT CMD...
+millctl() { h1 /usr/libexec/millrace/millctl "$@" >/dev/null; }
+consent() { millctl adopt consent "${@/%/.service}"; } # NAME...
+inspects() { call millrace-remote Inspect '{}' | jq -r '.data[0]' | jq -r "$1"; } # FILTER
+status_of() { h1 sed -n "s/^$2:\s*//p" "/proc/$(pid_of "$1")/status"; } # UNIT KEY
+# shellcheck disable=SC2046
+groups_of_node() { h1 getent group $(status_of kafka@a-broker Groups) | cut -d: -f1 | sort | xargs; }
+
+test_consent() {
+        check "hostd has only the capabilities for files" prints 000000000000000b status_of millrace-hostd CapBnd
+        check "without consent, Inspect reads no service" prints "0 true" inspects '"\(.processes | length) \(.withheld | any(. == "broker.service"))"'
+        check "without consent, no service is taken" apply_fails transient "millctl adopt consent broker.service" "$(prepare broker)"
+        check "only root can consent" refuses "only root" h1 setpriv --reuid=millrace /usr/libexec/millrace/millctl adopt consent broker.service
+        check "only root can use the reader" fails as millrace python3 -c 'import socket; socket.socket(socket.AF_UNIX).connect("/run/millrace-inspect.socket")'
+        check "a consent covers one service" eval 'consent broker && prints broker.service inspects ".processes[].unit"'
+        check "Inspect names the groups that amount to root" prints docker,lxd inspects '.processes[0].root_groups'
+        check "a revoked consent covers nothing" eval 'millctl adopt revoke broker.service && prints 0 inspects ".processes | length"'
+}
+
 test_refusals() {
+        local all=(missing other rooted switched private split broker)
+        consent "${all[@]}"
+        check "Inspect names the obstacle of a unit without User=" eval 'inspects ".processes[].obstacles[]?" | contains User=streams'
         check "a unit without a JVM is refused" apply_fails transient "does not run kafka" "$(prepare broker '.service = "missing.service"')"
         check "another Java program is refused" apply_fails transient "does not run kafka" "$(prepare other)"
         check "a broker of root is refused" apply_fails transient "needs a user of its own" "$(prepare rooted)"
@@ -91,6 +114,7 @@ test_refusals() {
         check "the caller cannot name a user" refused "no such member" "$(prepare broker '.user = "root"')"
         check "a unit that was not admitted is not stopped" apply_fails conflict "not being adopted" "$(move take other)"
         check "a claim cannot name just any directory" apply_fails invalid "no adopted process" "$(claim)"
+        millctl adopt revoke "${all[@]/%/.service}"
         check "the refusals leave nothing behind" prints "$before" files
 }
 
@@ -98,6 +122,7 @@ test_members() {
         local member broker
         broker=$(pid_of broker)
         for member in required bound; do
+                consent $member
                 check "the $member ZooKeeper is taken" apply "$(prepare_member $member)" "$(move take $member)"
                 check "the $member ZooKeeper has shut down cleanly" h1 test -e $home/$member/clean
                 check "the $member ZooKeeper runs again after its return" eval 'apply "$(move return $member)" && runs $member && apply "$(move release $member)"'
@@ -106,6 +131,7 @@ test_members() {
 }
 
 test_undo() {
+        consent broker
         check "a forking broker in a home directory is admitted" apply "$(prepare broker)" "$(claim)"
         check "its process is observed" observes '.host.origins["a-broker"].pid' "$(pid_of broker)"
         check "its claim holds data" observes '.claims.broker | "\(.prepared) \(.lost) \(.reserve)"' "true false null"
@@ -122,6 +148,10 @@ test_undo() {
         check "another node cannot use the claim" apply_fails invalid "another node" "$(unit '.instance = "twin" | .properties += {keeps_jars: false, version: "3.9.1"}')"
         check "our unit runs the node" run_ours
         check "the node keeps its user, groups and jars" eval 'h1 ps -ww -o user=,supgrp:60=,args= "$(pid_of kafka@a-broker)" | grep "^streams .*adm.* -cp $home/bin/../a.jar:$home/b.jar kafka"'
+        check "the node keeps no group that amounts to root" prints "adm kafka streams" groups_of_node
+        check "the node has no capability" same "0000000000000000 0000000000000000" "$(status_of kafka@a-broker CapPrm) $(status_of kafka@a-broker CapBnd)"
+        check "the adopted user reaches no node's files through the group kafka" refuses "Permission denied" \
+                h1 setpriv --reuid=streams --regid=streams --groups=kafka ls /etc/millrace/nodes/a-broker
         check "the node cannot write beside its data" eval '{ h1 nsenter -m -t "$(pid_of kafka@a-broker)" touch $home/beside 2>&1 || true; } | contains Read-only'
         h1 rm /etc/systemd/system/broker.service.d/zz-millrace.conf
         check "a removed block is noticed" observes '.instances["a-broker"].dropin' edited
@@ -133,12 +163,54 @@ test_undo() {
         check "no stop script has run" h1 test ! -e $home/stop-script-ran
 }
 
+# The earlier release begins an adoption, and this one goes on with it.
+test_upgrade() {
+        local earlier
+        earlier=$(MILLRACE_UPGRADE_FROM=1377447d "$MILLRACE_REPOSITORY/tests/stack/earlier") || bail "the earlier release does not build"
+        use_hostd "$earlier/build/package/meson" "$earlier/units"
+        check "the earlier release admits a broker without consent" apply "$(prepare broker)" "$(claim)"
+        use_hostd "$MILLRACE_BUILD" "$units"
+        check "an adoption that has begun goes on without consent" eval 'apply "$(move take broker)" && run_ours'
+        check "its node keeps all groups" prints "adm docker kafka lxd streams" groups_of_node
+        check "the groups that amount to root are reported" observes '.host.origins["a-broker"].root_groups' docker,lxd
+        consent broker
+        check "a later consent changes the node's drop-in" observes '.instances["a-broker"].dropin' edited
+        check "a later consent takes those groups at the next start" eval 'apply "$(unit)" "$(verb stop)" && run_ours && prints "adm kafka streams" groups_of_node'
+        check "that adoption is undone" eval 'apply "$(move withdraw broker)" "$(move return broker)" && runs broker && apply "$(move release broker)"'
+}
+
+use_hostd() { # BUILD UNITS
+        install -t "$root/usr/libexec/millrace" "$1"/{millrace-hostd,libmillrace.so}
+        install -m 0644 "$2/millrace-hostd.service" "$root/usr/lib/systemd/system/"
+        h1 systemctl daemon-reload && h1 systemctl restart millrace-hostd
+}
+
+# The node that millrace runs is a service like any other, but it has a control host.
+test_own_node() {
+        local again
+        again=$(prepare broker '.instance = "b-broker" | .service = "kafka@a-broker.service" | .volumes[0].claim = "again"')
+        consent kafka@a-broker
+        check "Inspect does not read a managed node, even with consent" prints 0 inspects '.processes | length'
+        check "a managed node is not taken, even with consent" apply_fails transient "millctl host leave" "$again"
+        millctl adopt revoke kafka@a-broker.service
+        h1 sh "$MILLRACE_REPOSITORY/packaging/ssh/millrace-enrol" leave
+        check "after host leave, a node is not taken without consent" apply_fails transient "has not consented" "$again"
+        consent kafka@a-broker
+        check "after host leave, a node is taken with consent" apply "$again" "$(step broker '{op: "origin.release", instance: "b-broker"}')"
+        consent kafka@a-broker
+        check "a node that is written again is managed again" eval 'apply "$(unit)" && apply_fails transient "millctl host leave" "$again"'
+}
+
 test_finish() {
+        millctl adopt consent broker.service --keep-groups lxd
         check "the broker is adopted for good" eval 'apply "$(prepare broker)" "$(claim)" "$(move take broker)" && run_ours && apply "$(move finish broker)"'
         check "a finished adoption has no way back" apply_fails conflict "not being adopted" "$(move return broker)"
         set_up "the reboot" eval 'host crash h1 && host boot h1'
         listen
         check "our unit runs the node after a reboot" comes_to '.instances["a-broker"].state' running
+        check "the node keeps a group that the consent has named" prints "adm kafka lxd streams" groups_of_node
+        check "the consent ends with the adoption" observes '.host.consents | length' 0
+        test_own_node
         check "the old unit stays down after a reboot" prints inactive h1 systemctl show -P ActiveState broker
         check "a new version brings millrace's jars" eval 'apply "$(unit ".properties += {keeps_jars: false, version: \"3.9.1\"}")" &&
                 h1 grep -x "libs /opt/kafka-3.9.1/libs" /etc/millrace/nodes/a-broker/launch'
@@ -152,11 +224,14 @@ test_finish() {
 }
 
 fresh
+program "$MILLRACE_BUILD/millctl"
 set_up "the old units" install_by_hand
 listen
 set_up "the host service" observe .version
 before=$(files)
+test_consent
 test_refusals
 test_members
 test_undo
+test_upgrade
 test_finish

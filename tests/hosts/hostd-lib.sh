@@ -50,7 +50,8 @@ fresh() {
         root=$(root_of h1)
         program "${MILLRACE_HOSTD:-$MILLRACE_BUILD/millrace-hostd}"
         program "${MILLRACE_LAUNCH:-$MILLRACE_BUILD/millrace-launch}"
-        install -m 0644 "$units"/*@.service "$MILLRACE_BUILD"/units/*@.service "$units/millrace-hostd.service" "$root/usr/lib/systemd/system/"
+        install -m 0644 "$units"/*@.service "$MILLRACE_BUILD"/units/*@.service "$units"/millrace-{hostd.service,inspect.socket} \
+                "$root/usr/lib/systemd/system/"
         install -m 0644 "$units/org.millrace.Host1.conf" "$root/usr/share/dbus-1/system.d/"
         install -m 0644 "$units/org.millrace.Host1.service" "$root/usr/share/dbus-1/system-services/"
         install -m 0644 "$units/millrace.sysusers" "$root/usr/lib/sysusers.d/millrace.conf"

@@ -40,7 +40,7 @@ fresh() {
         host up h1 || bail "the host does not boot"
         root=$(root_of h1)
         install -D "$launch" "$root/usr/libexec/millrace/millrace-launch"
-        install -m 0644 "$units"/*.service "$MILLRACE_BUILD"/units/*@.service "$root/usr/lib/systemd/system/"
+        install -m 0644 "$units"/*.{service,socket} "$MILLRACE_BUILD"/units/*@.service "$root/usr/lib/systemd/system/"
         rm "$root/usr/lib/systemd/system/org.millrace.Host1.service"
         install -m 0644 "$units/millrace.sysusers" "$root/usr/lib/sysusers.d/millrace.conf"
         install -m 0644 "$units/millrace.tmpfiles" "$root/usr/lib/tmpfiles.d/millrace.conf"

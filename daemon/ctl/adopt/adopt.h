@@ -37,7 +37,8 @@ MrTree *adopt_brokers_ask(Ctl *ctl, const MrTree *login, const MrTree *values);
 
 typedef struct Inspection {
         Translation translation;
-        MrTree *login; /* the values of CLUSTER-login */
+        MrTree *login;       /* the values of CLUSTER-login */
+        MrTree *unconsented; /* host, or "" → the services that only root's login has read */
 } Inspection;
 
 /* Reads the hosts in the keys of `names`, or all if it is empty, and asks the brokers. */
@@ -49,6 +50,18 @@ void inspection_done(Inspection *inspection);
 /* Whether the operands accept these resources. They know the releases and the options. */
 int adopt_check_text(const Registry *registry, const MrBuf *text, MrError *err) _must_check_;
 int adopt_inspect(Ctl *ctl, char **hosts, size_t n, MrError *err) _must_check_;
+
+/* consent.c */
+
+int adopt_groups_check(const char *groups, MrError *err) _must_check_;
+/* The two commands that run on the services' own host. */
+int adopt_consent(Ctl *ctl, char **services, size_t n, MrError *err) _must_check_;
+int adopt_revoke(Ctl *ctl, char **services, size_t n, MrError *err) _must_check_;
+/* Completes a host's answer to Inspect, if root can log in there. */
+void adopt_read_withheld(Ctl *ctl, MrTree *answer, MrTree *unconsented);
+/* Consents on each host to the adoption of the cluster's services. */
+int adopt_give_consents(Ctl *ctl, const MrTree *kafka, const Inspection *inspection,
+                        MrError *err) _must_check_;
 
 /* steps.c. After a timeout, the result is -ETIME. */
 

@@ -121,7 +121,10 @@ int inspection_run(Ctl *ctl, const MrTree *names, TranslateArgs args, Inspection
                 return r;
         args.hosts = answers;
         args.managed = managed;
-        *ret = (Inspection){translate(&args), mr_tree_new_map()};
+        *ret = (Inspection){.login = mr_tree_new_map(), .unconsented = mr_tree_new_map()};
+        for (size_t i = 0; i < mr_tree_size(answers); i++)
+                adopt_read_withheld(ctl, mr_tree_at(answers, i), ret->unconsented);
+        ret->translation = translate(&args);
         if (tree_count(ret->translation.login, "addresses") == 0)
                 return 0;
         if (find_login(ctl, args.name, ret, &why) < 0) {
@@ -153,6 +156,7 @@ int inspection_report(Ctl *ctl, const Inspection *inspection, MrError *err) {
 void inspection_done(Inspection *inspection) {
         translation_done(&inspection->translation);
         mr_tree_free(inspection->login);
+        mr_tree_free(inspection->unconsented);
 }
 
 static int lower_nothing(const MrPlatformOps *ops _unused_, const char *ns _unused_,

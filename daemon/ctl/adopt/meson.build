@@ -1,5 +1,6 @@
 ctl_sources += files(
   'brokers.c',
+  'consent.c',
   'inspect.c',
   'resources.c',
   'start.c',

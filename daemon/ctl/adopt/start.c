@@ -153,6 +153,8 @@ static int inspect_again(Ctl *ctl, const MrTree *kafka, MrError *err) {
                 r = check_nodes(kafka, found->documents, err);
         if (r >= 0 && !ctl->options.yes)
                 r = check_options(kafka, found->documents, err);
+        if (r >= 0 && !ctl->options.dry_run)
+                r = adopt_give_consents(ctl, kafka, &inspection, err);
         if (r >= 0)
                 r = adopt_secret_write(ctl, args.name, "inherited", found->secrets, err);
         return r < 0 ? r : adopt_secret_write(ctl, args.name, "login", inspection.login, err);

@@ -78,6 +78,9 @@ static int judge(Follower *follower, const MrTree *kafka, MrError *err) {
         bool starts = mr_streq(follower->step, MR_TAKE_OVER_START);
         MrAdoptionPhase phase = phase_of(kafka);
 
+        /* A host that refuses a service goes on refusing it. */
+        if (!obstacle && starts && phase == MR_ADOPTION_PREPARING)
+                obstacle = message_of(kafka, "Error");
         if (!kafka)
                 return mr_fail(err, MR_INVALID, NULL, "%s was deleted", follower->name);
         if (asked && !mr_streq(asked, follower->step))

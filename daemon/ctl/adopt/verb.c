@@ -1,12 +1,14 @@
-/* millctl adopt: checks the command line, and runs one of the four commands. */
+/* millctl adopt: checks the command line, and runs one of its commands. */
 
 #include <errno.h>
 
 #include "adopt.h"
 
 static const char *find_misuse(const Options *options, const char *command, const char *name) {
-        if (!mr_matches(command, "inspect|start|undo|finish"))
-                return "use inspect, start, undo or finish";
+        if (!mr_matches(command, "inspect|start|undo|finish|consent|revoke"))
+                return "use inspect, start, undo, finish, consent or revoke";
+        if (options->keep_groups && !mr_matches(command, "start|consent"))
+                return "only 'adopt start' and 'adopt consent' take --keep-groups";
         if (options->n_files > 0 && !mr_streq(command, "start"))
                 return "only 'adopt start' takes -f";
         if (mr_streq(command, "inspect"))
@@ -15,11 +17,27 @@ static const char *find_misuse(const Options *options, const char *command, cons
                                : NULL;
         if (options->name || options->cluster_id)
                 return "only 'adopt inspect' takes --name and --cluster-id";
+        if (mr_matches(command, "consent|revoke"))
+                return !name              ? "name the services, such as kafka.service"
+                       : options->dry_run ? "this command has no --dry-run"
+                                          : NULL;
         if (options->n_arguments == (options->n_files > 0 ? 1U : 2U) &&
             (!name || mr_is_object_name(name)))
                 return NULL;
         return mr_streq(command, "start") ? "give either -f FILE or the name of one cluster"
                                           : "give the name of one cluster, such as my-cluster";
+}
+
+static int run(Ctl *ctl, const char *command, char **words, size_t n, MrError *err) {
+        if (mr_streq(command, "inspect"))
+                return adopt_inspect(ctl, words, n, err);
+        if (mr_streq(command, "consent"))
+                return adopt_consent(ctl, words, n, err);
+        if (mr_streq(command, "revoke"))
+                return adopt_revoke(ctl, words, n, err);
+        if (mr_streq(command, "start"))
+                return adopt_start(ctl, n > 0 ? words[0] : NULL, err);
+        return (mr_streq(command, "undo") ? adopt_undo : adopt_finish)(ctl, words[0], err);
 }
 
 int verb_adopt(Ctl *ctl) {
@@ -31,16 +49,12 @@ int verb_adopt(Ctl *ctl) {
 
         if (misuse)
                 return ctl_misused(ctl, "%s", misuse);
-        if (mr_streq(command, "inspect"))
-                return adopt_inspect(ctl, options->arguments + 1, options->n_arguments - 1, &err) <
-                                       0
-                               ? ctl_fail(ctl, &err)
-                               : CTL_OK;
-        int r = mr_streq(command, "start")  ? adopt_start(ctl, name, &err)
-                : mr_streq(command, "undo") ? adopt_undo(ctl, name, &err)
-                                            : adopt_finish(ctl, name, &err);
+        int r = adopt_groups_check(options->keep_groups, &err);
         if (r >= 0)
-                return options->dry_run ? ctl_end_preview(ctl) : CTL_OK;
+                r = run(ctl, command, options->arguments + 1, options->n_arguments - 1, &err);
+        if (r >= 0)
+                return options->dry_run && !mr_streq(command, "inspect") ? ctl_end_preview(ctl)
+                                                                         : CTL_OK;
         (void) ctl_fail(ctl, &err);
         return r == -ETIME ? CTL_TIMEOUT : CTL_FAILED;
 }

@@ -17,7 +17,7 @@
 #define SCRIPT "/usr/libexec/millrace/millrace-enrol"
 #define USER_PATTERN "([A-Za-z0-9_][A-Za-z0-9_.-]{0,63}@)?"
 #define HOST_PATTERN "([A-Za-z0-9][A-Za-z0-9_.-]{0,252}|\\[[0-9A-Fa-f:.]{2,45}])"
-#define OUTPUT_MAX (1024U * 1024)
+#define OUTPUT_MAX (8U * 1024 * 1024)
 #define WORDS_MAX 16U
 #define SSH_FAILED 255
 

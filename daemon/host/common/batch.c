@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "artifacts.h"
+#include "base/host-paths.h"
 #include "sdk/str.h"
 
 /* Each operation has a table of its own, so a member that belongs to another operation is refused,
@@ -141,8 +142,7 @@ static const MrField adopted_volume_fields[] = {
 static const MrField prepare_fields[] = {
         INSTANCE_FIELD,
         CLASS_FIELD,
-        MR_STRING("service", HostStep, service,
-                  .pattern = "^[A-Za-z0-9_][A-Za-z0-9_.:@-]{0,200}[.]service$",
+        MR_STRING("service", HostStep, service, .pattern = HOST_SERVICE_PATTERN,
                   .flags = MR_REQUIRED, .doc = "The unit that runs the node."),
         MR_STRING("owner", HostStep, owner, .pattern = HOST_OWNER_PATTERN, .flags = MR_REQUIRED,
                   .doc = "KIND/NAMESPACE/NAME of the cluster."),

@@ -14,6 +14,8 @@
 #define JVMS_MAX 256U
 #define DELETED " (deleted)"
 
+DEFINE_CLEANUP(DIR *, closedir);
+
 /* The non-empty pieces of a text. */
 static MrStrings split(MrArena *arena, const char *text, size_t size, char separator) {
         size_t n = 0, most = 1;
@@ -172,19 +174,33 @@ static void parse_command(HostJvm *jvm, MrStrings words, MrArena *arena) {
         set_class_path(jvm, class_path, arena);
 }
 
-static bool jvm_read(const char *root, pid_t pid, const char *unit, MrArena *arena, HostJvm *ret) {
+/* The descriptor stays with this process, even if its id is reused. */
+static int process_open(const char *root, pid_t pid) {
         _cleanup_free_ char *path = mr_strf("%s/proc/%d", root, (int) pid);
-        /* The descriptor stays with this process, even if its id is reused. */
-        _cleanup_fd_ int process = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+
+        return open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+}
+
+/* A process that has ended has no command line. */
+static bool is_named_java(int process, MrArena *arena) {
+        MrStrings words = read_pieces(process, "cmdline", '\0', arena),
+                  name = read_pieces(process, "comm", '\n', arena);
+
+        return words.n > 0 && (mr_starts_with(basename(words.items[0]), "java") ||
+                               (name.n > 0 && mr_streq(name.items[0], "java")));
+}
+
+bool host_jvm_read(const char *root, pid_t pid, MrArena *arena, HostJvm *ret) {
+        _cleanup_fd_ int process = process_open(root, pid);
 
         if (process < 0)
                 return false;
         HostJvm jvm = {.pid = pid, .java = read_link(process, "exe", arena)};
-        if (!jvm.java || !mr_ends_with(jvm.java, "/java"))
+        if (!jvm.java || !mr_ends_with(jvm.java, "/java") || !is_named_java(process, arena))
                 return false;
         jvm.unit = read_unit(process, arena);
         jvm.cwd = read_link(process, "cwd", arena);
-        if ((unit && !mr_streq(unit, jvm.unit)) || !jvm.cwd || !read_user(process, arena, &jvm))
+        if (!jvm.cwd || !read_user(process, arena, &jvm))
                 return false;
         jvm.since = read_start(process, arena);
         jvm.environment = read_pieces(process, "environ", '\0', arena);
@@ -197,23 +213,36 @@ static bool jvm_read(const char *root, pid_t pid, const char *unit, MrArena *are
         return true;
 }
 
-bool host_jvm_read(const char *root, pid_t pid, MrArena *arena, HostJvm *ret) {
-        return jvm_read(root, pid, NULL, arena, ret);
-}
-
-size_t host_jvms_list(const char *root, const char *unit, MrArena *arena, HostJvm **ret) {
-        HostJvm *jvms = mr_arena_new_array(arena, HostJvm, JVMS_MAX);
-        DIR *proc = opendir(mr_arena_strf(arena, "%s/proc", root));
-        size_t n = 0;
+/* Returns 0 after the last process. `proc` may be NULL. */
+static pid_t next_pid(DIR *proc) {
         int64_t pid;
 
+        for (const struct dirent *entry; proc && (entry = readdir(proc));)
+                if (mr_parse_int(entry->d_name, &pid) >= 0)
+                        return (pid_t) pid;
+        return 0;
+}
+
+size_t host_jvms_list(const char *root, MrArena *arena, HostJvm **ret) {
+        HostJvm *jvms = mr_arena_new_array(arena, HostJvm, JVMS_MAX);
+        _cleanup_(closedirp) DIR *proc = opendir(mr_arena_strf(arena, "%s/proc", root));
+        size_t n = 0;
+
+        for (pid_t pid; n < JVMS_MAX && (pid = next_pid(proc)) > 0;)
+                n += host_jvm_read(root, pid, arena, &jvms[n]);
         *ret = jvms;
-        if (!proc)
-                return 0;
-        for (const struct dirent *entry; n < JVMS_MAX && (entry = readdir(proc));)
-                if (mr_parse_int(entry->d_name, &pid) >= 0 &&
-                    jvm_read(root, (pid_t) pid, unit, arena, &jvms[n]))
-                        n++;
-        closedir(proc);
         return n;
+}
+
+HostJvmSign host_jvm_find(const char *root, const char *unit) {
+        _cleanup_(mr_arena_wipep) MrArena *arena = mr_arena_new();
+        _cleanup_(closedirp) DIR *proc = opendir(mr_arena_strf(arena, "%s/proc", root));
+
+        for (pid_t pid; (pid = next_pid(proc)) > 0;) {
+                _cleanup_fd_ int process = process_open(root, pid);
+                if (process >= 0 && mr_streq(read_unit(process, arena), unit) &&
+                    is_named_java(process, arena))
+                        return (HostJvmSign){pid, read_start(process, arena)};
+        }
+        return (HostJvmSign){};
 }

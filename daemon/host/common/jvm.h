@@ -26,9 +26,19 @@ typedef struct HostJvm {
         MrStrings environment; /* NAME=VALUE */
 } HostJvm;
 
+typedef struct HostJvmSign {
+        pid_t pid; /* 0: no JVM runs */
+        int64_t since;
+} HostJvmSign;
+
+/* Looks for a JVM in a unit. It reads only what every user can. */
+HostJvmSign host_jvm_find(const char *root, const char *unit);
+
+/* The rest needs CAP_SYS_PTRACE. */
+
 /* False if the process has ended or is no JVM. The arena owns the result; wipe it. */
 bool host_jvm_read(const char *root, pid_t pid, MrArena *arena, HostJvm *ret);
-/* All JVMs of a unit, or of the host if `unit` is NULL. Returns their number. */
-size_t host_jvms_list(const char *root, const char *unit, MrArena *arena, HostJvm **ret);
+/* All JVMs of the host. Returns their number. */
+size_t host_jvms_list(const char *root, MrArena *arena, HostJvm **ret);
 /* Makes a path absolute, as the process would. */
 const char *host_jvm_path(const HostJvm *jvm, MrArena *arena, const char *path);

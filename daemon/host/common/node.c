@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "claims.h"
+#include "consent.h"
 #include "markers.h"
 #include "origin.h"
 #include "sdk/str.h"
@@ -174,7 +175,8 @@ int host_node_unit_write(const char *root, const HostConfig *config, const HostS
 
         if ((r = volumes_check(root, config, step, err)) < 0 ||
             (r = node_make(root, step, &gid, &node, err)) < 0 ||
-            (r = class_check(&node, step, err)) < 0)
+            (r = class_check(&node, step, err)) < 0 ||
+            (r = host_file_remove(&node, HOST_LEFT_NAME, err)) < 0)
                 return r;
         host_render_launch(step->properties, config, &launch);
         changed = r =

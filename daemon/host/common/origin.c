@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <time.h>
 
+#include "consent.h"
 #include "node.h"
 
 #define TEXT(key, member, text)                                                                    \
@@ -20,6 +21,8 @@ static const MrField origin_fields[] = {
         MR_INT("gid", HostOrigin, gid, .max = UINT32_MAX, .flags = MR_REQUIRED,
                .doc = "Its group."),
         MR_INTS("groups", HostOrigin, groups, .doc = "Its other groups."),
+        FLAG("consented", is_consented, "Root has consented to its adoption."),
+        MR_STRINGS("kept_groups", HostOrigin, kept_groups, .doc = "Groups that the consent names."),
         TEXT("java", java, "Its program."),
         TEXT("class_path", class_path, "Its jars."),
         MR_STRING("cwd", HostOrigin, cwd, .doc = "Its working directory."),
@@ -53,6 +56,8 @@ int host_origin_read(const char *root, const char *instance, MrArena *arena, Hos
                                "%s/%s is damaged; restore it from a backup of this host", dir.path,
                                instance);
         origin->instance = mr_arena_strdup(arena, instance);
+        origin->is_consented |=
+                host_consent_read(root, origin->service, arena, &origin->kept_groups);
         *ret = origin;
         return 0;
 }
@@ -106,6 +111,10 @@ int host_origin_write(const char *root, const HostOrigin *origin, MrError *err) 
         for (size_t i = 0; i < origin->groups.n; i++)
                 mr_tree_append(mr_tree_need_list(tree, "groups"),
                                mr_tree_new_int(origin->groups.items[i]));
+        mr_tree_set_bool(tree, "consented", origin->is_consented);
+        for (size_t i = 0; i < origin->kept_groups.n; i++)
+                mr_tree_append(mr_tree_need_list(tree, "kept_groups"),
+                               mr_tree_new_string(origin->kept_groups.items[i]));
         mr_tree_set_string(tree, "java", origin->java);
         mr_tree_set_string(tree, "class_path", origin->class_path);
         mr_tree_set_string(tree, "cwd", origin->cwd);
@@ -122,12 +131,14 @@ int host_origin_write(const char *root, const HostOrigin *origin, MrError *err) 
         return r < 0 ? r : host_dir_sync(&dir, err);
 }
 
-int host_origin_remove(const char *root, const char *instance, MrError *err) {
+int host_origin_remove(const char *root, const HostOrigin *origin, MrError *err) {
         _cleanup_dir_ HostDir dir = HOST_DIR_INIT;
 
-        int r = host_dir_open(root, HOST_ORIGINS_DIRECTORY, false, &dir, err);
+        int r = host_consent_remove(root, origin->service, err);
+        if (r >= 0)
+                r = host_dir_open(root, HOST_ORIGINS_DIRECTORY, false, &dir, err);
         if (r >= 0 && dir.fd >= 0)
-                r = host_file_remove(&dir, instance, err);
+                r = host_file_remove(&dir, origin->instance, err);
         if (r > 0)
                 r = host_dir_sync(&dir, err);
         if (r >= 0)

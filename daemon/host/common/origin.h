@@ -22,6 +22,8 @@ struct HostOrigin {
         const char *user;
         int64_t gid;
         MrInts groups;
+        int is_consented;      /* false for an adoption of 0.3, which keeps all groups */
+        MrStrings kept_groups; /* those that root's consent names */
         const char *java;
         const char *class_path;
         const char *cwd;       /* may be NULL */
@@ -40,7 +42,8 @@ int host_origin_read(const char *root, const char *instance, MrArena *arena, Hos
 /* A list of HostOrigin. */
 int host_origins_read(const char *root, MrArena *arena, MrList *ret, MrError *err) _must_check_;
 int host_origin_write(const char *root, const HostOrigin *origin, MrError *err) _must_check_;
-int host_origin_remove(const char *root, const char *instance, MrError *err) _must_check_;
+/* The consent goes with it. */
+int host_origin_remove(const char *root, const HostOrigin *origin, MrError *err) _must_check_;
 /* What Observe tells of it. The caller frees the map. */
 MrTree *host_origin_summary(const HostOrigin *origin);
 

@@ -2,6 +2,7 @@
 
 #include <inttypes.h>
 
+#include "groups.h"
 #include "origin.h"
 #include "sdk/str.h"
 
@@ -62,16 +63,39 @@ static bool has_volume_in(const HostProperties *p, const char *data) {
         return false;
 }
 
+static void render_groups(const HostGroups *groups, char separator, MrBuf *out) {
+        for (size_t i = 0; i < groups->n_others; i++)
+                mr_buf_printf(out, "%c%u", separator, groups->others[i]);
+}
+
+/* systemd adds each group that the user database lists, and no setting prevents that. So setpriv
+ * changes the user instead, and leaves no capability. */
+static void render_exact_groups(const HostOrigin *origin, const HostGroups *groups,
+                                const HostClass *class, MrBuf *out) {
+        mr_buf_printf(out,
+                      "ExecStart=\nExecStart=!/usr/bin/setpriv --reuid=%s --regid=%s --groups=%s",
+                      origin->user, groups->primary, class->group);
+        render_groups(groups, ',', out);
+        mr_buf_puts(out,
+                    " --inh-caps=-all --bounding-set=-all "
+                    "/usr/libexec/millrace/millrace-launch " HOST_NODES_DIRECTORY "/%i /run/%p/%i\n"
+                    "CapabilityBoundingSet=CAP_SETUID CAP_SETGID CAP_SETPCAP\n"
+                    "SystemCallFilter=@setuid capset\n");
+}
+
 /* No path of the caller is bound, so the node reaches only what it could reach before. That user
  * may have other processes, whose IPC objects must stay. */
 static void render_origin(const HostProperties *p, const HostClass *class, MrBuf *out) {
+        _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
         const HostOrigin *origin = p->origin;
+        HostGroups groups = host_groups_of(origin, class->group, arena);
 
-        mr_buf_printf(out, "User=%s\nGroup=%" PRId64 "\nSupplementaryGroups=%s", origin->user,
-                      origin->gid, class->group);
-        for (size_t i = 0; i < origin->groups.n; i++)
-                mr_buf_printf(out, " %" PRId64, origin->groups.items[i]);
+        mr_buf_printf(out, "User=%s\nGroup=%s\nSupplementaryGroups=%s", origin->user,
+                      groups.primary, class->group);
+        render_groups(&groups, ' ', out);
         mr_buf_puts(out, "\nRemoveIPC=no\n");
+        if (groups.drops_listed)
+                render_exact_groups(origin, &groups, class, out);
         if (origin->cwd)
                 mr_buf_printf(out, "WorkingDirectory=-%s\n", origin->cwd);
         if (origin->former)

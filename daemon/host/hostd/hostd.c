@@ -245,7 +245,7 @@ static int method_read(sd_bus_message *m, void *userdata, sd_bus_error *ret_erro
         else if (mr_streq(method, "Show"))
                 r = host_show(hostd->args.root, text, &answer, &err);
         else
-                host_inspect(hostd->args.root, hostd->config, &answer);
+                r = host_inspect_ask(hostd->args.root, &answer, &err);
         return r < 0 ? reply_error(m, r, &err) : sd_bus_reply_method_return(m, "s", answer.data);
 }
 

@@ -10,8 +10,11 @@
 
 #include "base/build-id.h"
 #include "base/log.h"
+#include "config.h"
+#include "host/hostd/inspect/inspect.h"
 #include "hostd.h"
 #include "sdk/alloc.h"
+#include "sdk/fd.h"
 #include "sdk/str.h"
 
 #define IDLE_SEC 30
@@ -20,6 +23,7 @@ typedef struct Options {
         const char *root;
         const char *bus;
         int64_t idle_sec;
+        bool inspects, inspects_all;
 } Options;
 
 static const char help[] = "Usage: millrace-hostd [OPTION…]\n"
@@ -32,6 +36,8 @@ static const char help[] = "Usage: millrace-hostd [OPTION…]\n"
                            "  --bus ADDRESS   use another bus: \"user\", or the address of one\n"
                            "  --root DIR      prefix of every path, for tests\n"
                            "  --idle SECONDS  stay this long without a subscriber (30)\n"
+                           "  --inspect       print the answer of Inspect and exit\n"
+                           "  --inspect-all   the same, with the services that have no consent\n"
                            "  --help          print this and exit\n"
                            "  --version       print the version and exit\n"
                            "  --build         print the id of this build and exit\n";
@@ -42,6 +48,8 @@ static int options_parse(int argc, char **argv, Options *options) {
                 {"bus", required_argument, NULL, 'b'},
                 {"root", required_argument, NULL, 'r'},
                 {"idle", required_argument, NULL, 'i'},
+                {"inspect", no_argument, NULL, 'n'},
+                {"inspect-all", no_argument, NULL, 'N'},
                 {"help", no_argument, NULL, 'h'},
                 {"version", no_argument, NULL, 'v'},
                 {"build", no_argument, NULL, 'B'},
@@ -60,6 +68,11 @@ static int options_parse(int argc, char **argv, Options *options) {
                 case 'i':
                         if (mr_parse_int(optarg, &options->idle_sec) < 0 || options->idle_sec < 0)
                                 return -EINVAL;
+                        break;
+                case 'n':
+                case 'N':
+                        options->inspects = true;
+                        options->inspects_all = c == 'N';
                         break;
                 case 'h':
                         (void) fputs(help, stdout);
@@ -128,6 +141,16 @@ static int hostd_run(sd_event *event, sd_bus *bus, const Options *options) {
         return sd_event_loop(event);
 }
 
+static int inspect_run(sd_bus *bus, const Options *options) {
+        _cleanup_(host_config_freep) HostConfig *config = NULL;
+        _cleanup_(mr_buf_wipe) MrBuf answer = {};
+
+        (void) hostd_config_refresh(options->root, &config, &(struct stat){});
+        host_inspect(&(HostInspectArgs){options->root, config, bus, options->inspects_all},
+                     &answer);
+        return fd_write_all(STDOUT_FILENO, answer.data, answer.size);
+}
+
 int main(int argc, char **argv) {
         Options options = {.root = "", .idle_sec = IDLE_SEC};
         sd_event *event = NULL;
@@ -147,7 +170,7 @@ int main(int argc, char **argv) {
         if (r < 0)
                 log_error(NULL, NULL, "Cannot reach the bus: %s.", strerror(-r));
         else
-                r = hostd_run(event, bus, &options);
+                r = options.inspects ? inspect_run(bus, &options) : hostd_run(event, bus, &options);
         sd_bus_flush_close_unref(bus);
         sd_event_unref(event);
         return r < 0 ? EXIT_FAILURE : EXIT_SUCCESS;

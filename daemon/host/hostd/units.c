@@ -265,12 +265,11 @@ int host_units_stop_alone(HostUnits *units, const char *unit, bool restarts, Hos
                            err);
 }
 
-int host_units_describe(HostUnits *units, const char *unit, char **ret_user, bool *ret_is_bound,
-                        MrError *err) {
+int host_units_is_bound(HostUnits *units, const char *unit, MrError *err) {
         static const char *const bonds[] = {"BoundBy", "RequisiteOf"};
         _cleanup_free_ char *path = NULL;
+        bool is_bound = false;
 
-        *ret_is_bound = false;
         int r = sd_bus_path_encode(SYSTEMD_PATH "/unit", unit, &path);
         for (size_t i = 0; r >= 0 && i < MR_ELEMENTS(bonds); i++) {
                 _cleanup_message_ sd_bus_message *m = NULL;
@@ -278,12 +277,9 @@ int host_units_describe(HostUnits *units, const char *unit, char **ret_user, boo
                                         NULL, &m, "as");
                 if (r >= 0)
                         r = sd_bus_message_enter_container(m, 'a', "s");
-                *ret_is_bound |= r >= 0 && sd_bus_message_at_end(m, 0) == 0;
+                is_bound |= r >= 0 && sd_bus_message_at_end(m, 0) == 0;
         }
-        if (r >= 0)
-                r = sd_bus_get_property_string(units->bus, SYSTEMD_NAME, path, SYSTEMD_SERVICE,
-                                               "User", NULL, ret_user);
-        return r < 0 ? mr_fail_errno(err, -r, NULL, "cannot ask systemd about %s", unit) : 0;
+        return r < 0 ? mr_fail_errno(err, -r, NULL, "cannot ask systemd about %s", unit) : is_bound;
 }
 
 int host_units_start(HostUnits *units, const char *unit, HostUnitsDone done, void *userdata,

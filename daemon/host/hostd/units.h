@@ -42,10 +42,8 @@ int host_units_begin_stop(HostUnits *units, const char *unit, HostUnitsDone done
 /* Stops or restarts the unit, but not those that require it. Done when the job is over. */
 int host_units_stop_alone(HostUnits *units, const char *unit, bool restarts, HostUnitsDone done,
                           void *userdata, MrError *err) _must_check_;
-/* Reads a service's User=, which the caller frees, and whether another unit needs it to stay
- * active. Unlike the other calls, it waits for the answer. */
-int host_units_describe(HostUnits *units, const char *unit, char **ret_user, bool *ret_is_bound,
-                        MrError *err) _must_check_;
+/* Returns 1 if another unit needs it to stay active. Unlike the other calls, it waits. */
+int host_units_is_bound(HostUnits *units, const char *unit, MrError *err) _must_check_;
 /* Sends SIGKILL to the main process. */
 int host_units_kill(HostUnits *units, const char *unit, HostUnitsDone done, void *userdata,
                     MrError *err) _must_check_;

@@ -5,6 +5,7 @@
 #include <sys/inotify.h>
 
 #include "base/log.h"
+#include "host/common/consent.h"
 #include "host/common/distribution.h"
 #include "host/common/files.h"
 #include "host/common/origin.h"
@@ -207,9 +208,9 @@ static void unseen_drop(HostWatch *watch) {
 }
 
 void host_watch_refresh(HostWatch *watch, const HostConfig *config) {
-        static const char *const shared[] = {"/etc/millrace", HOST_NODES_DIRECTORY,
+        static const char *const shared[] = {"/etc/millrace",      HOST_NODES_DIRECTORY,
                                              HOST_UNITS_DIRECTORY, "/run/systemd/system",
-                                             HOST_DIST_DIRECTORY};
+                                             HOST_DIST_DIRECTORY,  HOST_CONSENTS_DIRECTORY};
         const HostStorageClass *classes = config->storage_classes.items;
         _cleanup_dir_ HostDir nodes = HOST_DIR_INIT;
         _cleanup_names_ HostNames names = {};

@@ -112,3 +112,10 @@ const char *lower_origin_problem(const Lowering *lowering, const MrVolume *volum
 bool lower_keeps_jars(const Lowering *lowering, const MrWorkload *workload);
 /* Fills the MrAdoption, after the volumes are lowered. */
 void lower_adoption(const Lowering *lowering);
+
+/* environment.c */
+typedef struct HostExtras {
+        const MrTree *consents; /* map by service; NULL from a hostd of 0.3 */
+} HostExtras;
+
+HostExtras lower_host_extras(const Lowering *lowering, const char *machine);

@@ -1,6 +1,7 @@
 rhel_baremetal_sources += files(
   'agent.c',
   'artifacts.c',
+  'environment.c',
   'guard.c',
   'host.c',
   'networks.c',

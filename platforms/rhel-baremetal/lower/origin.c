@@ -9,6 +9,13 @@
 #include "rhel-baremetal/names.h"
 #include "str.h"
 
+/* A hostd of 0.3 reports no consents, and needs none. */
+static bool lacks_consent(const Lowering *lowering, const char *machine, const char *service) {
+        const MrTree *consents = lower_host_extras(lowering, machine).consents;
+
+        return consents && !mr_tree_get(consents, service ?: "");
+}
+
 static MrMachine machine_facts(const Lowering *lowering, const char *machine) {
         const MrTree *machines = mr_environment(lowering->facts)->machines;
 
@@ -215,6 +222,12 @@ static void prepare(const Lowering *lowering, const MrWorkload *workload, const 
                                    "millrace-hostd on %s is too old to adopt %s; run 'millctl host "
                                    "upgrade', or stop an old millrace-hostd that still runs",
                                    machine ?: "this host", node);
+        else if (lacks_consent(lowering, machine, origin->service))
+                mr_adoption_refuse(
+                        lowering->parts,
+                        "root on %s has not consented to the adoption of %s; run 'millctl "
+                        "adopt start', or 'millctl adopt consent %s' there as root",
+                        machine ?: "this host", origin->service, origin->service);
         else
                 add_step(lowering, MR_ADOPTION_PREPARING, machine, node,
                          request_of(lowering, workload, origin));
@@ -238,6 +251,18 @@ static void add_endings(const Lowering *lowering, MrAdoption *adoption) {
         }
 }
 
+static void warn_of_groups(const Lowering *lowering, const char *node) {
+        const MrTree *record = lower_origin_record(lowering, node);
+        const char *groups = mr_tree_get_string(record, "root_groups");
+
+        if (groups)
+                mr_manifests_warn(lowering->out, "RootGroups",
+                                  "%s was adopted with the groups %s, so an editor can become root "
+                                  "on its host. Run 'millctl adopt consent %s' there as root, and "
+                                  "restart the node. To keep a group, add --keep-groups",
+                                  node, groups, mr_tree_get_string(record, "service") ?: "SERVICE");
+}
+
 void lower_adoption(const Lowering *lowering) {
         MrAdoption *adoption = mr_parts_adoption(lowering->parts);
 
@@ -248,6 +273,7 @@ void lower_adoption(const Lowering *lowering) {
         for (size_t i = 0; i < lowering->homes.n; i++) {
                 const Home *home = &lowering->homes.items[i];
                 const MrOrigin *origin = mr_parts_origin(lowering->parts, home->workload->node);
+                warn_of_groups(lowering, home->workload->node);
                 if (origin && home->facts->offline)
                         adoption->unknown = home->waits;
                 if (origin && lowering->is_unadopted)

@@ -2,6 +2,7 @@
 
 #include <strings.h>
 
+#include "base/host-paths.h"
 #include "private.h"
 
 #define MIRROR "create a new cluster, and copy the data with a KafkaMirrorMaker2"
@@ -46,14 +47,27 @@ static const char *secret_obstacle(Survey *survey, const Found *node) {
                     : NULL;
 }
 
+/* What hostd would refuse. The two obstacles above imply some of it, and have better advice. */
+static const MrTree *host_obstacles(const Found *node) {
+        return supervisor_obstacle(node) || user_obstacle(node)
+                       ? NULL
+                       : mr_tree_get(node->process, "obstacles");
+}
+
 const char *found_obstacle(Survey *survey, const Found *node) {
-        return supervisor_obstacle(node) ?: user_obstacle(node) ?: secret_obstacle(survey, node);
+        return supervisor_obstacle(node) ?: user_obstacle(node) ?: secret_obstacle(survey, node) ?: mr_tree_string(mr_tree_at(host_obstacles(node), 0));
 }
 
 void found_note_changes(Survey *survey, const Found *node) {
-        const char *path =
-                mr_tree_string(mr_tree_at(mr_tree_get(node->process, "arguments"), 0)) ?: "";
+        const char *path = mr_tree_string(mr_tree_at(mr_tree_get(node->process, "arguments"), 0))
+                                   ?: "",
+                   *groups = mr_tree_get_string(node->process, "root_groups");
 
+        if (groups)
+                survey_note(survey, node->title,
+                            "the node loses the groups %s, which amount to root, unless the "
+                            "consent names them with --keep-groups",
+                            groups);
         if (mr_tree_get_bool(mr_tree_get(mr_tree_get(node->process, "files"), path), "is_newer",
                              false))
                 survey_note(survey, node->title,
@@ -115,6 +129,8 @@ static void check_process(Survey *survey, const Found *node) {
         for (size_t i = 0; i < MR_ELEMENTS(obstacles); i++)
                 if (obstacles[i])
                         survey_block(survey, node->title, "%s", obstacles[i]);
+        TREE_EACH (obstacle, host_obstacles(node))
+                survey_block(survey, node->title, "%s", mr_tree_string(obstacle) ?: "");
         if (!path)
                 return survey_block(survey, node->title,
                                     "the process could not be read; look for a hanging file system "
@@ -156,7 +172,8 @@ bool survey_choose(Survey *survey) {
         if (!survey->broker && (n_checked == 0 || mr_tree_size(survey->out.blockers) == 0))
                 survey_block(survey, NULL,
                              "no broker%s%s runs on these hosts, other than millrace's own; start "
-                             "the cluster, and add its hosts with 'millctl host add'",
+                             "the cluster, and add its hosts with 'millctl host add'. After the "
+                             "loss of a control host, run 'millctl host leave' on each host first",
                              wanted ? " of the cluster " : "", wanted ?: "");
         return survey->broker;
 }
@@ -221,4 +238,27 @@ void survey_check(Survey *survey) {
                                      "one unit runs several nodes, so they cannot stop singly; "
                                      "give each its own unit");
         }
+}
+
+/* A service without consent may be a missing node, or belong to another cluster. */
+void survey_check_consents(Survey *survey) {
+        bool is_blocked = mr_tree_size(survey->out.blockers) > 0;
+
+        TREE_EACH (host, survey->args->hosts)
+                TREE_EACH_IN (item, host, "withheld") {
+                        const char *service = mr_tree_string(item) ?: "",
+                                   *who = mr_tree_get_string(host, "name") ?: "this host";
+                        (is_blocked ? survey_block : survey_note)(
+                                survey, who, "%s",
+                                !mr_matches(service, HOST_SERVICE_PATTERN)
+                                        ? "a process of Kafka or ZooKeeper runs outside a service; "
+                                          "if it belongs to the cluster, give it a unit with User="
+                                        : mr_arena_strf(
+                                                  survey->arena,
+                                                  "%s was not read, because root has not "
+                                                  "consented and cannot log in. To adopt it, "
+                                                  "run 'millctl adopt consent %s' on its host "
+                                                  "as root, and inspect again",
+                                                  service, service));
+                }
 }

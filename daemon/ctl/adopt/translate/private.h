@@ -66,6 +66,7 @@ bool founds_agree(Founds list, const char *key, const char *value, bool only_bro
 /* Keeps the nodes of one cluster. False if there is nothing to translate. */
 bool survey_choose(Survey *survey);
 void survey_check(Survey *survey);
+void survey_check_consents(Survey *survey);
 /* Why millrace cannot run this process, with the way forward; or NULL. */
 const char *found_obstacle(Survey *survey, const Found *node);
 const char *directory_obstacle(Survey *survey, const char *path); /* the same */

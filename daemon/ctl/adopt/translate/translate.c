@@ -106,6 +106,7 @@ Translation translate(const TranslateArgs *args) {
                 add_cluster(&survey);
                 add_notes(&survey);
         }
+        survey_check_consents(&survey);
         free(survey.nodes.items);
         free(survey.members.items);
         return survey.out;

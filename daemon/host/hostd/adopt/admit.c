@@ -1,101 +1,42 @@
 /* Decides which services may be adopted. The caller gains the user of the service, and can stop it.
- * So root must have given the unit that user, and its only JVM must be a node. A process that a
- * user starts through cron or a login does not pass. */
+ * So root must consent, and the only JVM of the service must be a node without obstacles. */
 
-#include <pwd.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "adopt.h"
-#include "host/hostd/inspect/node-files.h"
+#include "host/common/consent.h"
+#include "host/hostd/inspect/inspect.h"
+#include "sdk/java-properties.h"
 #include "sdk/part.h"
 #include "sdk/str.h"
 
-#define USUAL_JAVA "/usr/bin/java"
-/* The kernel's limit for one argument. */
-#define CLASS_PATH_MAX ((size_t) 128 * 1024)
-/* From systemd's dynamic users to nobody. */
-#define SHARED_UID_MIN 61184U
-#define SHARED_UID_MAX 65535U
+/* *ret is NULL unless the service runs one JVM, and that is a node. */
+static int process_read(const char *root, const char *service, MrTree **ret, MrError *err) {
+        _cleanup_(mr_buf_wipe) MrBuf text = {};
 
-static int user_admit(const HostJvm *jvm, const char *unit_user, MrArena *arena, HostOrigin *origin,
-                      MrError *err) {
-        const struct passwd *user = getpwuid(jvm->uid);
-
-        if (jvm->uid == 0 || !user || (jvm->uid >= SHARED_UID_MIN && jvm->uid <= SHARED_UID_MAX) ||
-            mr_starts_with(user->pw_name, "millrace") ||
-            !mr_matches(user->pw_name, "[A-Za-z0-9_][A-Za-z0-9_.@-]*"))
-                return mr_fail(err, MR_TRANSIENT, NULL,
-                               "%s runs as %s, and a node needs a user of its own; on one node at "
-                               "a time, stop it, give its files to such a user, set User=, and "
-                               "start it",
-                               jvm->unit, user ? user->pw_name : "a user without a name");
-        if (!mr_streq(unit_user, user->pw_name) &&
-            !mr_streq(unit_user, mr_arena_strf(arena, "%u", jvm->uid)))
-                return mr_fail(err, MR_TRANSIENT, NULL,
-                               "the JVM in %s runs as %s, but the unit does not; give the node a "
-                               "unit with User=%s",
-                               jvm->unit, user->pw_name, user->pw_name);
-        int64_t *groups = mr_arena_new_array(arena, int64_t, jvm->n_groups + 1);
-        for (size_t i = 0; i < jvm->n_groups; i++)
-                groups[i] = jvm->groups[i];
-        origin->user = mr_arena_strdup(arena, user->pw_name);
-        origin->gid = jvm->gid;
-        origin->groups = (MrInts){.items = groups, .n = jvm->n_groups};
+        int r = host_inspect_ask(root, &text, err);
+        if (r < 0)
+                return r;
+        _cleanup_(mr_tree_freep) MrTree *answer = mr_json_parse(text.data);
+        const MrTree *process = mr_tree_element(mr_tree_get(answer, "processes"), "unit", service);
+        *ret = mr_tree_get_int(process, "jvms", 0) == 1 ? mr_tree_copy(process) : NULL;
         return 0;
 }
 
-/* A link outlasts an update of Java, which may have removed the running program already. */
-static const char *java_of(const HostJvm *jvm) {
-        _cleanup_free_ char *usual = realpath(USUAL_JAVA, NULL);
-
-        if (jvm->command[0] == '/')
-                return jvm->command;
-        return mr_streq(usual, jvm->java) || access(jvm->java, F_OK) < 0 ? USUAL_JAVA : jvm->java;
-}
-
-static const char *class_path_of(const HostJvm *jvm, MrArena *arena) {
-        _cleanup_buf_ MrBuf text = {};
-
-        for (size_t i = 0; i < jvm->class_path.n; i++)
-                mr_buf_printf(&text, "%s%s", i > 0 ? ":" : "", jvm->class_path.items[i]);
-        return mr_arena_strdup(arena, mr_buf_text(&text));
-}
-
-static bool is_in_home(const char *path) {
-        _cleanup_free_ char *bare = mr_strndup(path, strcspn(path, "*")),
-                            *real = realpath(bare, NULL);
-
-        return mr_below(path, "/home") || (real && mr_below(real, "/home"));
-}
-
-static bool reads_home(const HostOrigin *origin, const HostJvm *jvm, const MrStrings *files) {
-        bool reads = is_in_home(origin->java) || is_in_home(jvm->cwd);
-
-        for (size_t i = 0; i < jvm->class_path.n; i++)
-                reads = reads || is_in_home(jvm->class_path.items[i]);
-        for (size_t i = 0; i < origin->directories.n; i++)
-                reads = reads || is_in_home(origin->directories.items[i].value);
-        for (size_t i = 0; i < files->n; i++)
-                reads = reads || is_in_home(files->items[i] ?: "");
-        return reads;
-}
-
-static int software_admit(const char *root, const HostJvm *jvm, MrArena *arena, HostOrigin *origin,
-                          MrError *err) {
-        origin->java = java_of(jvm);
-        origin->class_path = class_path_of(jvm, arena);
-        origin->cwd = host_directory_is_plain(jvm->cwd) ? jvm->cwd : NULL;
-        if (!host_jvm_shares_path(root, jvm, "/"))
+static int consent_check(const char *root, MrArena *arena, HostOrigin *origin, MrError *err) {
+        origin->is_consented =
+                host_consent_read(root, origin->service, arena, &origin->kept_groups);
+        if (host_service_is_managed(root, origin->service, arena))
                 return mr_fail(err, MR_TRANSIENT, NULL,
-                               "%s runs in a container or chroot; run it on the host first",
-                               jvm->unit);
-        if (!host_text_is_line(origin->java) || !host_text_is_line(origin->class_path) ||
-            jvm->class_path.n == 0 || strlen(origin->class_path) >= CLASS_PATH_MAX)
+                               "a millraced manages %s; only if that one is lost, run "
+                               "'millctl host leave' as root on this node's host",
+                               origin->service);
+        if (!origin->is_consented)
                 return mr_fail(err, MR_TRANSIENT, NULL,
-                               "the class path of %s is empty, too long, or has a control "
-                               "character; correct it, and restart the node",
-                               jvm->unit);
+                               "the host's root has not consented to the adoption of %s; run "
+                               "'millctl adopt consent %s' there as root",
+                               origin->service, origin->service);
         return 0;
 }
 
@@ -114,42 +55,90 @@ static int others_check(const char *root, const HostStep *step, MrArena *arena, 
         return r;
 }
 
-int host_origin_admit(const char *root, const HostStep *step, const char *unit_user, MrArena *arena,
-                      HostOrigin *ret, MrError *err) {
-        const HostMarker *volumes = step->volumes.items;
-        HostJvm *jvm;
-        int r;
+static int process_check(const MrTree *process, const HostStep *step, MrError *err) {
+        const MrTree *obstacles = mr_tree_get(process, "obstacles");
+        _cleanup_buf_ MrBuf text = {};
 
-        if (host_jvms_list(root, step->service, arena, &jvm) != 1 ||
-            !mr_streq(host_jvm_program(jvm), step->class_name))
+        if (!mr_streq(mr_tree_get_string(process, "program"), step->class_name))
                 return mr_fail(err, MR_TRANSIENT, NULL,
                                "%s does not run %s as its only JVM; start it, or correct the "
                                "service in the spec",
                                step->service, step->class_name);
+        for (size_t i = 0; i < mr_tree_size(obstacles); i++)
+                mr_buf_printf(&text, "%s%s", i > 0 ? ". Also, " : "",
+                              mr_tree_string(mr_tree_at(obstacles, i)));
+        return text.size > 0 ? mr_fail(err, MR_TRANSIENT, NULL, "%s: %s", step->service, text.data)
+                             : 0;
+}
+
+static bool is_in_home(const char *path) {
+        _cleanup_free_ char *bare = mr_strndup(path, strcspn(path, "*")),
+                            *real = realpath(bare, NULL);
+
+        return mr_below(path, "/home") || (real && mr_below(real, "/home"));
+}
+
+static bool reads_home(const HostOrigin *origin, const char *cwd, const MrStrings *files) {
+        _cleanup_(mr_tree_freep) MrTree *jars = mr_properties_split(origin->class_path, ':');
+        bool reads = is_in_home(origin->java) || is_in_home(cwd);
+
+        for (size_t i = 0; i < mr_tree_size(jars); i++)
+                reads = reads || is_in_home(mr_tree_string(mr_tree_at(jars, i)));
+        for (size_t i = 0; i < origin->directories.n; i++)
+                reads = reads || is_in_home(origin->directories.items[i].value);
+        for (size_t i = 0; i < files->n; i++)
+                reads = reads || is_in_home(files->items[i] ?: "");
+        return reads;
+}
+
+static void origin_fill(const MrTree *process, const HostStep *step, MrArena *arena,
+                        HostOrigin *origin) {
+        const HostMarker *volumes = step->volumes.items;
+        const MrTree *list = mr_tree_get(process, "groups");
+        const char *cwd = mr_arena_strdup(arena, mr_tree_get_string(process, "cwd") ?: "/");
+        int64_t *groups = mr_arena_new_array(arena, int64_t, mr_tree_size(list) + 1);
+
+        for (size_t i = 0; i < step->volumes.n; i++)
+                mr_pairs_set(arena, &origin->directories, volumes[i].claim, volumes[i].directory);
+        for (size_t i = 0; i < mr_tree_size(list); i++)
+                groups[i] = mr_tree_int(mr_tree_at(list, i), 0);
+        origin->user = mr_arena_strdup(arena, mr_tree_get_string(process, "user"));
+        origin->gid = mr_tree_get_int(process, "gid", 0);
+        origin->groups = (MrInts){.items = groups, .n = mr_tree_size(list)};
+        origin->java = mr_arena_strdup(arena, mr_tree_get_string(process, "java"));
+        origin->class_path = mr_arena_strdup(arena, mr_tree_get_string(process, "class_path"));
+        origin->cwd = host_directory_is_plain(cwd) ? cwd : NULL;
+        origin->reads_home = reads_home(origin, cwd, &step->files);
+}
+
+int host_origin_admit(const char *root, const HostStep *step, MrArena *arena, HostOrigin *ret,
+                      MrError *err) {
+        _cleanup_(mr_tree_freep) MrTree *process = NULL;
+        int r;
+
         *ret = (HostOrigin){.instance = step->instance,
                             .class_name = step->class_name,
                             .service = step->service,
                             .owner = step->owner,
                             .cluster_id = step->cluster_id,
                             .version = step->version};
-        for (size_t i = 0; i < step->volumes.n; i++)
-                mr_pairs_set(arena, &ret->directories, volumes[i].claim, volumes[i].directory);
-        if ((r = user_admit(jvm, unit_user, arena, ret, err)) < 0 ||
-            (r = software_admit(root, jvm, arena, ret, err)) < 0 ||
-            (r = others_check(root, step, arena, err)) < 0)
+        if ((r = consent_check(root, arena, ret, err)) < 0 ||
+            (r = others_check(root, step, arena, err)) < 0 ||
+            (r = process_read(root, step->service, &process, err)) < 0 ||
+            (r = process_check(process, step, err)) < 0)
                 return r;
-        ret->reads_home = reads_home(ret, jvm, &step->files);
-        return host_directories_check(root, jvm, step, arena, err);
+        origin_fill(process, step, arena, ret);
+        return host_directories_check(root, process, step, arena, err);
 }
 
-int host_origin_check_unchanged(const char *root, const HostOrigin *origin, MrArena *arena,
-                                MrError *err) {
-        HostJvm *jvm;
-        size_t n = host_jvms_list(root, origin->service, arena, &jvm);
-        const struct passwd *user = getpwnam(origin->user);
+int host_origin_check_unchanged(const char *root, const HostOrigin *origin, MrError *err) {
+        _cleanup_(mr_tree_freep) MrTree *process = NULL;
 
-        if (n == 0 || (n == 1 && user && user->pw_uid == jvm->uid &&
-                       mr_streq(class_path_of(jvm, arena), origin->class_path)))
+        int r = process_read(root, origin->service, &process, err);
+        if (r < 0 || (!process && host_jvm_find(root, origin->service).pid == 0))
+                return r;
+        if (mr_streq(mr_tree_get_string(process, "user"), origin->user) &&
+            mr_streq(mr_tree_get_string(process, "class_path"), origin->class_path))
                 return 0;
         return mr_fail(err, MR_TRANSIENT, NULL,
                        "the user or the jars of %s have changed since the adoption began; undo "

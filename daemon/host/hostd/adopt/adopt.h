@@ -6,20 +6,18 @@
 #include "host/common/origin.h"
 
 /* admit.c: checks an origin.prepare against the running process, and describes that process.
- * `unit_user` is the service's User=. The result borrows from the step and the arena. */
-int host_origin_admit(const char *root, const HostStep *step, const char *unit_user, MrArena *arena,
-                      HostOrigin *ret, MrError *err) _must_check_;
+ * The result borrows from the step and the arena. */
+int host_origin_admit(const char *root, const HostStep *step, MrArena *arena, HostOrigin *ret,
+                      MrError *err) _must_check_;
 /* Fails if the service runs something else than what was recorded. */
-int host_origin_check_unchanged(const char *root, const HostOrigin *origin, MrArena *arena,
+int host_origin_check_unchanged(const char *root, const HostOrigin *origin,
                                 MrError *err) _must_check_;
 
 /* directories.c: the step must name exactly the data directories of the process. */
-int host_directories_check(const char *root, const HostJvm *jvm, const HostStep *step,
+int host_directories_check(const char *root, const MrTree *process, const HostStep *step,
                            MrArena *arena, MrError *err) _must_check_;
 int host_directories_check_unlocked(const char *root, const HostOrigin *origin,
                                     MrError *err) _must_check_;
-/* Whether a path means the same to the process as to this service. */
-bool host_jvm_shares_path(const char *root, const HostJvm *jvm, const char *path);
 
 /* former.c: completes an origin whose service is a unit of millrace. */
 int host_former_read(const char *root, const HostConfig *config, MrArena *arena, HostOrigin *origin,

@@ -2,24 +2,19 @@
  * goes on using the keys and claims of its former instance. From then on those belong to the old
  * unit: the daemon does not see them, and no step may change them. */
 
-#include <string.h>
-
 #include "adopt.h"
+#include "host/common/consent.h"
 #include "host/common/node.h"
 #include "sdk/part.h"
 
 int host_former_read(const char *root, const HostConfig *config, MrArena *arena, HostOrigin *origin,
                      MrError *err) {
-        const char *prefix = mr_arena_strf(arena, "%s@", origin->class_name);
+        const char *instance = host_service_instance(root, origin->service, arena);
         _cleanup_(mr_tree_freep) MrTree *manifest = NULL;
         _cleanup_dir_ HostDir node = HOST_DIR_INIT;
         HostProperties *properties;
 
-        if (!mr_starts_with(origin->service, prefix))
-                return 0;
-        const char *rest = origin->service + strlen(prefix),
-                   *instance = mr_arena_strndup(arena, rest, strlen(rest) - strlen(".service"));
-        int r = host_name_is_valid(instance) ? host_node_open(root, instance, &node, err) : 0;
+        int r = instance ? host_node_open(root, instance, &node, err) : 0;
         if (r < 0 || node.fd < 0)
                 return r;
         if ((r = host_node_manifest_read(&node, &manifest, err)) < 0 ||

@@ -2,14 +2,16 @@
  * script may have left it behind, or may outlive it. */
 
 #include "adopt.h"
+#include "host/common/consent.h"
+#include "host/common/groups.h"
 
-static void open_observe(const char *root, const HostOrigin *origin, MrArena *arena, MrTree *out,
+static void open_observe(const char *root, const HostOrigin *origin, MrTree *out,
                          MrTree *instance) {
-        HostJvm *jvm;
+        HostJvmSign jvm = host_jvm_find(root, origin->service);
 
-        if (host_jvms_list(root, origin->service, arena, &jvm) > 0) {
-                mr_tree_set_int(out, "pid", jvm->pid);
-                mr_tree_set_int(out, "since", jvm->since);
+        if (jvm.pid > 0) {
+                mr_tree_set_int(out, "pid", jvm.pid);
+                mr_tree_set_int(out, "since", jvm.since);
         }
         /* The next unit.write restores the block. */
         if (origin->is_taken && !host_origin_is_blocked(root, origin))
@@ -22,12 +24,16 @@ void host_origins_observe(const char *root, MrTree *answer) {
         MrTree *host = mr_tree_get(answer, "host"), *origins = mr_tree_need_map(host, "origins");
         MrList list;
 
+        host_consents_list(root, mr_tree_need_map(host, "consents"));
         if (host_origins_read(root, arena, &list, &err) < 0)
                 (void) host_problem_add(mr_tree_get(host, "problems"), NULL, NULL, &err);
         for (size_t i = 0; i < list.n; i++) {
                 const HostOrigin *origin = (const HostOrigin *) list.items + i;
                 MrTree *out = mr_tree_set(origins, origin->instance, host_origin_summary(origin));
                 host_former_hide(origin, answer);
+                if (!origin->is_consented)
+                        mr_tree_set_string(out, "root_groups",
+                                           host_groups_like_root(origin, arena));
                 if (origin->is_finished)
                         continue;
                 MrTree *instance =
@@ -35,6 +41,6 @@ void host_origins_observe(const char *root, MrTree *answer) {
                 if (!mr_tree_get(instance, "state"))
                         mr_tree_set_string(instance, "state", "absent");
                 mr_tree_set_string(instance, "class", origin->class_name);
-                open_observe(root, origin, arena, out, instance);
+                open_observe(root, origin, out, instance);
         }
 }

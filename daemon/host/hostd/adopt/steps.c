@@ -3,14 +3,12 @@
 
 #include "adopt.h"
 #include "host/common/claims.h"
+#include "host/common/consent.h"
 #include "host/common/node.h"
 #include "host/hostd/job-private.h"
 
 static bool runs_jvm(const HostJob *job, const char *unit) {
-        _cleanup_(mr_arena_wipep) MrArena *arena = mr_arena_new();
-        HostJvm *jvms;
-
-        return host_jvms_list(job->args.root, unit, arena, &jvms) > 0;
+        return host_jvm_find(job->args.root, unit).pid > 0;
 }
 
 static bool has_unit(const HostJob *job, const char *instance) {
@@ -61,10 +59,10 @@ static int claim_admit(HostJob *job, HostStep *step, MrError *err) {
                 return 0;
         /* A new cluster reuses the name of a deleted one. */
         step->origin = NULL;
-        return host_origin_remove(job->args.root, step->instance, err);
+        return host_origin_remove(job->args.root, origin, err);
 }
 
-/* The node keeps its user. Its files keep the group of the class, which has no other members. */
+/* The node keeps its user. Its files keep the group of the class. */
 static int class_resolve(HostJob *job, HostStep *step, MrError *err) {
         const HostClass *class = host_config_class(job->args.config, step->origin->class_name);
         HostClass *own = mr_arena_new_array(job->batch->arena, HostClass, 1);
@@ -99,29 +97,26 @@ int job_origin_resolve(HostJob *job, HostStep *step, MrError *err) {
 
 static int run_prepare(HostJob *job, const HostStep *step, MrError *err) {
         _cleanup_(mr_arena_wipep) MrArena *arena = mr_arena_new();
-        _cleanup_free_ char *user = NULL;
         HostOrigin origin = {};
-        bool is_bound = false;
         int r;
 
         if (step->origin && !step->origin->is_finished)
                 return 0;
         if ((r = own_check_gone(job, step, err)) < 0 ||
-            (r = host_units_describe(job->args.units, step->service, &user, &is_bound, err)) < 0 ||
-            (r = host_origin_admit(job->args.root, step, user, arena, &origin, err)) < 0 ||
-            (r = host_former_read(job->args.root, job->args.config, arena, &origin, err)) < 0)
+            (r = host_origin_admit(job->args.root, step, arena, &origin, err)) < 0 ||
+            (r = host_former_read(job->args.root, job->args.config, arena, &origin, err)) < 0 ||
+            (r = host_units_is_bound(job->args.units, step->service, err)) < 0)
                 return r;
-        origin.is_bound = is_bound;
+        origin.is_bound = r;
         return host_origin_write(job->args.root, &origin, err);
 }
 
 static int take_begin(HostJob *job, HostOrigin *origin, MrError *err) {
-        _cleanup_(mr_arena_wipep) MrArena *arena = mr_arena_new();
         const char *root = job->args.root;
         int r;
 
         origin->is_taken = true;
-        if ((r = host_origin_check_unchanged(root, origin, arena, err)) < 0 ||
+        if ((r = host_origin_check_unchanged(root, origin, err)) < 0 ||
             (r = host_origin_write(root, origin, err)) < 0 ||
             (r = host_origin_block(root, origin, err)) < 0)
                 return r;
@@ -184,14 +179,18 @@ static int run_release(HostJob *job, const HostStep *step, MrError *err) {
         int r = run_return(job, step, err);
         for (size_t i = 0; r == 0 && i < claims->n; i++)
                 r = host_claim_release(job->args.root, job->args.config, claims->items[i].key, err);
-        return r != 0 ? r : host_origin_remove(job->args.root, step->instance, err);
+        return r != 0 ? r : host_origin_remove(job->args.root, step->origin, err);
 }
 
 static int run_finish(HostJob *job, HostOrigin *origin, MrError *err) {
         int r = unit_admit(job, origin, err);
 
         origin->is_finished = true;
-        return r < 0 ? r : host_origin_write(job->args.root, origin, err);
+        if (r >= 0)
+                r = host_origin_write(job->args.root, origin, err);
+        if (r >= 0)
+                r = host_consent_remove(job->args.root, origin->service, err);
+        return r < 0 ? r : 0;
 }
 
 int job_run_origin(HostJob *job, const HostStep *step, MrError *err) {

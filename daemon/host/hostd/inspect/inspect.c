@@ -2,15 +2,16 @@
 
 #include <fcntl.h>
 #include <grp.h>
-#include <pwd.h>
 #include <signal.h>
 #include <string.h>
 #include <sys/wait.h>
 
 #include "base/clock.h"
-#include "host/common/files.h"
+#include "host/common/consent.h"
+#include "host/common/origin.h"
 #include "host/hostd/observe/facts.h"
 #include "node-files.h"
+#include "process.h"
 #include "sdk/str.h"
 
 #define PATIENCE_USEC ((uint64_t) 10 * 1000 * 1000)
@@ -102,41 +103,71 @@ static MrTree *read_as_user(const char *root, const HostJvm *jvm, MrArena *arena
         return answer;
 }
 
-static MrTree *describe(const char *root, const HostJvm *jvm, MrArena *arena, Budget *budget) {
-        MrTree *process = read_as_user(root, jvm, arena, budget) ?: mr_tree_new_map();
-        const struct passwd *user = getpwuid(jvm->uid);
+typedef struct Reading {
+        const HostInspectArgs *args;
+        MrArena *arena;
+        Budget budget;
+        HostJvm *jvms;
+        size_t n_jvms;
+        MrList origins;
+        MrTree *answer;
+} Reading;
 
-        mr_tree_set_string(process, "program", host_jvm_program(jvm));
-        mr_tree_set_int(process, "pid", jvm->pid);
-        mr_tree_set_int(process, "uid", jvm->uid);
-        mr_tree_set_string(process, "user", user ? user->pw_name : NULL);
-        mr_tree_set_string(process, "unit", jvm->unit);
+static MrTree *describe(Reading *reading, const HostJvm *jvm) {
+        MrTree *process = read_as_user(reading->args->root, jvm, reading->arena, &reading->budget)
+                                  ?: mr_tree_new_map();
+        int64_t n = 0;
+
+        for (size_t i = 0; i < reading->n_jvms; i++)
+                n += mr_streq(reading->jvms[i].unit, jvm->unit);
+        mr_tree_set_int(process, "jvms", n);
+        host_process_describe(reading->args, jvm, reading->arena, process);
         return process;
 }
 
-MrTree *host_inspect_one(const char *root, const HostJvm *jvm, MrArena *arena) {
-        return describe(root, jvm, arena, &(Budget){now_usec() + PATIENCE_USEC, ANSWER_MAX});
+static bool is_being_adopted(const Reading *reading, const char *unit) {
+        const HostOrigin *origins = reading->origins.items;
+
+        for (size_t i = 0; i < reading->origins.n; i++)
+                if (mr_streq(origins[i].service, unit) && !origins[i].is_finished)
+                        return true;
+        return false;
+}
+
+static void add(Reading *reading, const HostJvm *jvm) {
+        const char *root = reading->args->root, *unit = jvm->unit;
+        bool has_begun = is_being_adopted(reading, unit);
+
+        if (!host_jvm_program(jvm) ||
+            (unit && !has_begun && host_service_is_managed(root, unit, reading->arena)))
+                return;
+        if (reading->args->is_for_root || has_begun ||
+            (unit && host_consent_read(root, unit, reading->arena, NULL)))
+                mr_tree_append(mr_tree_get(reading->answer, "processes"), describe(reading, jvm));
+        else
+                mr_tree_append(mr_tree_need_list(reading->answer, "withheld"),
+                               mr_tree_new_string(unit ?: ""));
 }
 
 static bool is_never(const HostDistribution *distribution _unused_, void *userdata _unused_) {
         return false;
 }
 
-void host_inspect(const char *root, const HostConfig *config, MrBuf *out) {
+void host_inspect(const HostInspectArgs *args, MrBuf *out) {
         _cleanup_(mr_arena_wipep) MrArena *arena = mr_arena_new();
         _cleanup_(mr_tree_freep) MrTree *answer = mr_tree_new_map();
-        MrTree *processes = mr_tree_need_list(answer, "processes");
-        Budget budget = {now_usec() + PATIENCE_USEC, ANSWER_MAX};
-        HostJvm *jvms;
-        size_t n = host_jvms_list(root, NULL, arena, &jvms);
+        Reading reading = {args, arena, {now_usec() + PATIENCE_USEC, ANSWER_MAX}, .answer = answer};
 
+        mr_tree_need_list(answer, "processes");
+        reading.n_jvms = host_jvms_list(args->root, arena, &reading.jvms);
+        (void) !host_origins_read(args->root, arena, &reading.origins, NULL);
         /* Services come first, so that a user's processes cannot use up their budget. */
-        for (size_t i = 0; i < n; i++)
-                if (jvms[i].unit && host_jvm_program(&jvms[i]))
-                        mr_tree_append(processes, describe(root, &jvms[i], arena, &budget));
-        for (size_t i = 0; i < n; i++)
-                if (!jvms[i].unit && host_jvm_program(&jvms[i]))
-                        mr_tree_append(processes, describe(root, &jvms[i], arena, &budget));
-        mr_tree_set(answer, "host", host_facts(root, config, is_never, NULL));
+        for (size_t i = 0; i < reading.n_jvms; i++)
+                if (reading.jvms[i].unit)
+                        add(&reading, &reading.jvms[i]);
+        for (size_t i = 0; i < reading.n_jvms; i++)
+                if (!reading.jvms[i].unit)
+                        add(&reading, &reading.jvms[i]);
+        mr_tree_set(answer, "host", host_facts(args->root, args->config, is_never, NULL));
         mr_json_write(answer, 0, out);
 }

@@ -1,4 +1,6 @@
 host_sources += files(
+  'ask.c',
   'inspect.c',
   'node-files.c',
+  'process.c',
 )

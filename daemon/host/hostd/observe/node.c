@@ -218,7 +218,9 @@ static int render(const char *root, Digest *digest, const char *hex, const HostC
         digest->dropin = mr_strdup(mr_buf_text(&dropin));
         digest->launch = mr_strdup(mr_buf_text(&launch));
         digest->markers = host_node_markers(properties);
-        memcpy(digest->rendered_from, hex, MR_DIGEST_MAX);
+        /* The groups of an adopted user can change at any time. */
+        if (!origin)
+                memcpy(digest->rendered_from, hex, MR_DIGEST_MAX);
         return 0;
 }
 

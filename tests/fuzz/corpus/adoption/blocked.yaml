@@ -2,6 +2,7 @@
 live: {nodes: {"8": h8}}
 hosts:
 - {name: h2, error: the host has not joined}
+- {name: h8, processes: [], withheld: [kafka.service, ""]}
 - name: h1
   processes:
   - &broker
@@ -27,5 +28,6 @@ hosts:
     jars: [kafka_2.13-3.8.0.jar]
     options: [-Xmx1g, -Djavax.net.ssl.keyStorePassword=hush]
     files: {/k: "broker.id=2\nzookeeper.metadata.migration.enable=true\n"}
+  - {<<: *broker, unit: runuser.service, root_groups: docker, obstacles: [its unit has no User=, its data is private]}
   - {<<: *broker, unit: root.service, uid: 0, files: {}}
   - {<<: *broker, unit: confluent-server.service, jars: [kafka_2.13-7.9.1-ce.jar], files: {/k: {error: Permission denied}}}

@@ -59,7 +59,7 @@ static void a_user_cannot_pose_as_a_service_or_as_root(void **state) {
 static void assert_reads(const HostFixture *f, const char *expected) {
         _cleanup_buf_ MrBuf json = {}, names = {};
 
-        host_inspect(f->root, f->config, &json);
+        host_inspect(&(HostInspectArgs){f->root, f->config, .is_for_root = true}, &json);
         _cleanup_(mr_tree_freep) MrTree *answer = mr_json_parse(json.data);
         const MrTree *files = mr_tree_find(answer, "processes[0].files", false);
         for (size_t i = 0; i < mr_tree_size(files); i++)

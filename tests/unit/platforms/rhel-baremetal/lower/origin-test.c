@@ -148,9 +148,38 @@ static void an_unknown_node_has_no_address(void **state _unused_) {
         assert_string_equal(file(&w, "n/f")->pending, "the address of gone");
 }
 
+static void a_group_that_amounts_to_root_gives_a_warning(void **state _unused_) {
+        _cleanup_world_ w =
+                world(RECORD("true, \"service\": \"a.service\", \"root_groups\": \"docker\""),
+                      "a.service", "/srv/a", "1.0");
+        const char *reason, *message;
+
+        see_claim(&w, "/srv/a");
+        lower(&w);
+        assert_int_equal(mr_manifests_warnings(w.out), 1);
+        assert_false(mr_manifests_warning_at(w.out, 0, &reason, &message));
+        assert_string_equal(reason, "RootGroups");
+        assert_non_null(strstr(message, "docker"));
+        assert_non_null(strstr(message, "millctl adopt consent a.service"));
+}
+
+static void an_adoption_waits_for_the_consent_of_root(void **state _unused_) {
+        _cleanup_world_ other = world("{\"origins\": {}, \"consents\": {\"b.service\": true}}",
+                                      "a.service", "/srv/a", "1.0");
+        _cleanup_world_ own = world("{\"origins\": {}, \"consents\": {\"a.service\": true}}",
+                                    "a.service", "/srv/a", "1.0");
+        const MrAdoption *adoption = lower(&other);
+
+        assert_int_equal(adoption->n_steps, 0);
+        assert_non_null(strstr(adoption->problems.items[0], "millctl adopt consent a.service"));
+        assert_int_equal(lower(&own)->n_steps, 1);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(the_record_comes_before_the_claim),
+                cmocka_unit_test(a_group_that_amounts_to_root_gives_a_warning),
+                cmocka_unit_test(an_adoption_waits_for_the_consent_of_root),
                 cmocka_unit_test(an_old_hostd_stops_the_adoption),
                 cmocka_unit_test(a_unit_cannot_replace_itself),
                 cmocka_unit_test(a_new_version_changes_the_jars_but_not_the_directory),

@@ -5,6 +5,7 @@
  *      MILLRACE_SLIPS=core            plays the common ones
  *      MILLRACE_SLIPS=list            prints it
  *      MILLRACE_SLIPS_ONLY=REGEX      narrows it
+ *      MILLRACE_SLIPS_STRICT=yes      adds stories.c, and Service, Truth and Progress
  *      MILLRACE_SIM_SEED=17           picks other slips, and other timings */
 
 #include <regex.h>
@@ -30,6 +31,10 @@
 
 static uint64_t seed(void) {
         return strtoull(getenv("MILLRACE_SIM_SEED") ?: "1", NULL, 10);
+}
+
+static bool is_strict(void) {
+        return getenv("MILLRACE_SLIPS_STRICT");
 }
 
 static void narrow(MrTree *slips) {
@@ -60,8 +65,11 @@ static MrTree *choose(const char *amount) {
         MrTree *slips = mr_tree_new_list();
         const size_t n = strtoull(amount, NULL, 10) ?: SIZE_MAX;
 
-        for (const SlipCluster *cluster = slip_clusters; cluster->name; cluster++)
+        for (const SlipCluster *cluster = slip_clusters; cluster->name; cluster++) {
                 slips_generate(sim->registry, cluster, (SlipLists){core, rest});
+                if (is_strict())
+                        slips_of_stories(cluster, (SlipLists){core, rest});
+        }
         narrow(core);
         narrow(rest);
         draw(sim, core, mr_streq(amount, "core") ? n : n - n / 3, slips);
@@ -78,7 +86,8 @@ static void test_no_generated_slip_loses_a_message(void **state _unused_) {
         if (one)
                 mr_tree_append(slips, mr_tree_new_string(one));
         if (!mr_streq(amount, "list"))
-                return assert_int_equal(slips_run(slips, seed(), one), 0);
+                return assert_int_equal(
+                        slips_run_with(slips, (SlipOptions){seed(), one, is_strict()}), 0);
         TREE_EACH (slip, slips)
                 printf("%s\n", mr_tree_string(slip));
 }

@@ -8,6 +8,8 @@
 #include "store/private.h"
 #include "store/recovery.h"
 
+#define AWAIT_TRIES 200
+
 static bool is_accepted(Slip *slip, int r) {
         if (r < 0)
                 sim_note(slip->sim, "that is refused");
@@ -78,6 +80,24 @@ static void stop_if_ok(Slip *slip, const char *node, char *rest _unused_) {
                 }
 }
 
+/* --- waiting */
+
+static void await(Slip *slip, const char *first _unused_, char *rest _unused_) {
+        Sim *sim = slip->sim;
+        uint64_t since = 0;
+
+        for (int i = 0; i < AWAIT_TRIES && !sim->violation; i++) {
+                _cleanup_(mr_tree_freep) MrTree *answer = NULL;
+                sim_run(sim, 100 * SIM_MSEC);
+                if (engine_fresh(sim->engine, "Kafka", "default", "c", since, &answer, NULL) < 0)
+                        return;
+                since = (uint64_t) mr_tree_get_int(answer, "since", 0);
+                if (!mr_tree_get(answer, "pending") && slip_is_ready(mr_tree_get(answer, "status")))
+                        return sim_truth_of_wait(sim);
+        }
+        sim_note(sim, "the wait times out");
+}
+
 /* --- approvals */
 
 static void approve(Slip *slip, const char *key, char *token) {
@@ -142,6 +162,13 @@ static void restore(Slip *slip, const char *first _unused_, char *rest _unused_)
         sim_start(sim);
 }
 
+static void accept_restored(Slip *slip, const char *first _unused_, char *rest _unused_) {
+        _cleanup_(mr_tree_freep) MrTree *keys = mr_json_parse("[\"Kafka/default/c\"]"),
+                                        *answer = NULL;
+
+        is_accepted(slip, sim_review(slip->sim, keys, &answer));
+}
+
 const SlipStep slip_commands[] = {
         {"restart", restart},        /* NODE, or without one all nodes */
         {"discard", discard},        /* NODE: delete-data */
@@ -152,11 +179,13 @@ const SlipStep slip_commands[] = {
         {"move", move},              /* NODE [HOST]: by default to the emptiest */
         {"drain", drain},            /* NODE: its host */
         {"ok-to-stop", stop_if_ok},  /* NODE: if its host may stop, the user stops its nodes */
+        {"await", await},            /* millctl wait, for 20 seconds */
         {"approve", approve},        /* KIND/NAME [TOKEN]: by default all that the status lists */
         {"withdraw", withdraw},      /* NODE or KIND/NAME */
         {"set-aside", set_aside},    /* from now on the only host sets removed data aside */
         {"undelete", undelete},      /* NAME */
         {"backup", back_up},
         {"restore", restore},
+        {"accept", accept_restored}, /* what was restored of the Kafka */
         {},
 };

@@ -26,12 +26,12 @@ static void add(const Generator *g, bool is_core, const char *format, ...) {
 /* --- changes of documents */
 
 /* Members first, as `delete -f` does with the usual file. */
-static char *delete_cluster(const Generator *g) {
+char *slip_deletion(const MrTree *documents) {
         MrBuf text = {};
 
-        for (size_t i = 0; i < mr_tree_size(g->documents); i++)
-                if (mr_starts_with(mr_tree_key(g->documents, i), "KafkaNodePool/"))
-                        mr_buf_printf(&text, "delete %s; ", mr_tree_key(g->documents, i));
+        for (size_t i = 0; i < mr_tree_size(documents); i++)
+                if (mr_starts_with(mr_tree_key(documents, i), "KafkaNodePool/"))
+                        mr_buf_printf(&text, "delete %s; ", mr_tree_key(documents, i));
         mr_buf_puts(&text, "delete Kafka/c");
         return mr_buf_take(&text);
 }
@@ -39,7 +39,7 @@ static char *delete_cluster(const Generator *g) {
 /* The change meets a crash, a new daemon, a roll that is stuck, and a reinstallation. */
 static void add_change(const Generator *g, const char *change, bool is_core, bool is_all_core) {
         const char *const *brokers = g->cluster->brokers, *voter = g->cluster->voters[0];
-        _cleanup_free_ char *deletion = delete_cluster(g);
+        _cleanup_free_ char *deletion = slip_deletion(g->documents);
 
         add(g, is_core, "%s; crash %s", change, brokers[0]);
         add(g, is_all_core, "%s & daemon; crash %s", change, voter ?: brokers[1]);
@@ -81,7 +81,7 @@ static void add_changef(const Generator *g, const char *format, ...) {
 
 static void add_resources(const Generator *g) {
         static const char *const roles[] = {"\"broker\"", "\"controller\",\"broker\""};
-        _cleanup_free_ char *deletion = delete_cluster(g);
+        _cleanup_free_ char *deletion = slip_deletion(g->documents);
         _cleanup_free_ char *of_pools =
                 mr_strndup(deletion, strlen(deletion) - strlen("delete Kafka/c"));
 

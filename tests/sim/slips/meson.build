@@ -4,6 +4,8 @@ sim_sources += files(
   'faults.c',
   'fields.c',
   'generate.c',
+  'progress.c',
   'run.c',
   'steps.c',
+  'stories.c',
 )

@@ -13,7 +13,7 @@ static void freeze(Sim *sim) {
         sim->event = sd_event_unref(sim->event);
 }
 
-static int play(Slip *slip, const char *text, uint64_t seed, bool is_verbose) {
+static int play(Slip *slip, const char *text, SlipOptions options) {
         Sim *sim = slip->sim;
 
         if (sd_event_new(&sim->event) < 0)
@@ -21,12 +21,17 @@ static int play(Slip *slip, const char *text, uint64_t seed, bool is_verbose) {
         mr_buf_clear(&sim->trace);
         sim_start(sim);
         sim_run(sim, 3 * SIM_SEC);
+        sim->kafka->served_usec = sim->now;
+        sim->kafka->checks_service = sim->kafka->checks_truth = slip->checks_progress =
+                options.checks_all;
         slip_play(slip, strchr(text, ';') + 1);
-        if (is_verbose)
+        if (slip->checks_progress && mr_ends_with(text, "; revert"))
+                slip_check_progress(slip);
+        if (options.is_verbose)
                 printf("%s", mr_buf_text(&sim->trace));
         if (sim->violation)
                 printf("%s\n    MILLRACE_SIM_SEED=%" PRIu64 " MILLRACE_SLIP='%s'\n", sim->violation,
-                       seed, text);
+                       options.seed, text);
         (void) fflush(stdout);
 
         const int code = sim->violation ? EXIT_FAILURE : EXIT_SUCCESS;
@@ -34,22 +39,22 @@ static int play(Slip *slip, const char *text, uint64_t seed, bool is_verbose) {
         return code;
 }
 
-static bool passes(Slip *slip, const char *text, uint64_t seed, bool is_verbose) {
+static bool passes(Slip *slip, const char *text, SlipOptions options) {
         int status;
 
         (void) fflush(stdout);
         const pid_t pid = fork();
         if (pid == 0)
-                exit(play(slip, text, seed, is_verbose));
+                exit(play(slip, text, options));
         if (pid < 0 || waitpid(pid, &status, 0) < 0)
                 abort();
         if (WIFSIGNALED(status))
                 printf("signal %d\n    MILLRACE_SIM_SEED=%" PRIu64 " MILLRACE_SLIP='%s'\n",
-                       WTERMSIG(status), seed, text);
+                       WTERMSIG(status), options.seed, text);
         return status == 0;
 }
 
-static void run_on(const SlipCluster *cluster, const MrTree *slips, uint64_t seed, bool is_verbose,
+static void run_on(const SlipCluster *cluster, const MrTree *slips, SlipOptions options,
                    size_t *n_passed) {
         _cleanup_free_ char *prefix = mr_strf("%s;", cluster->name);
         _cleanup_(slip_done) Slip slip = {};
@@ -58,20 +63,24 @@ static void run_on(const SlipCluster *cluster, const MrTree *slips, uint64_t see
                 if (!mr_starts_with(mr_tree_string(item), prefix))
                         continue;
                 if (!slip.sim) {
-                        slip = slip_set_up(cluster, seed);
+                        slip = slip_set_up(cluster, options.seed);
                         freeze(slip.sim);
                 }
                 if (slip.sim->violation)
                         return (void) printf("%s%s: %s\n", mr_buf_text(&slip.sim->trace),
                                              cluster->name, slip.sim->violation);
-                *n_passed += passes(&slip, mr_tree_string(item), seed, is_verbose);
+                *n_passed += passes(&slip, mr_tree_string(item), options);
         }
 }
 
-size_t slips_run(const MrTree *slips, uint64_t seed, bool is_verbose) {
+size_t slips_run_with(const MrTree *slips, SlipOptions options) {
         size_t n_passed = 0;
 
         for (const SlipCluster *cluster = slip_clusters; cluster->name; cluster++)
-                run_on(cluster, slips, seed, is_verbose, &n_passed);
+                run_on(cluster, slips, options, &n_passed);
         return mr_tree_size(slips) - n_passed;
+}
+
+size_t slips_run(const MrTree *slips, uint64_t seed, bool is_verbose) {
+        return slips_run_with(slips, (SlipOptions){seed, is_verbose});
 }

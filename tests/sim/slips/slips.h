@@ -36,6 +36,7 @@ typedef struct Slip {
         Sim *sim;
         MrTree *original, *documents; /* "KIND/NAME" → what the user had, and has now */
         Store *backup;                /* may be NULL */
+        bool checks_progress;
 } Slip;
 
 /* `first` is the first word after the name. Both may be NULL. */
@@ -68,15 +69,31 @@ bool slip_is_admitted(const Registry *registry, const MrTree *document, MrError 
 void slip_step(Slip *slip, char *step); /* destroys the text */
 void slip_play(Slip *slip, const char *steps);
 
-/* generate.c and fields.c append slips to the lists `core`, which always runs, and `rest`. */
+/* progress.c */
+bool slip_is_ready(const MrTree *status); /* as `millctl wait` reads it */
+/* A step: topics and dynamic options arrive, whatever else is stuck. */
+void slip_expect_applied(Slip *slip, const char *first, char *rest);
+void slip_check_progress(Slip *slip); /* call it when all faults have ended */
+
+/* generate.c, fields.c and stories.c append slips to the lists `core`, which always runs, and
+ * `rest`. */
 typedef struct SlipLists {
         MrTree *core, *rest;
 } SlipLists;
 
 void slips_generate(const Registry *registry, const SlipCluster *cluster, SlipLists lists);
+char *slip_deletion(const MrTree *documents); /* the steps that delete the cluster */
+void slips_of_stories(const SlipCluster *cluster, SlipLists lists);
 /* Appends the steps that change one field each. Those are `near` whose parent the documents have.
  */
 void slips_of_fields(const Registry *registry, const MrTree *documents, MrTree *near, MrTree *far);
 
+typedef struct SlipOptions {
+        uint64_t seed;
+        bool is_verbose;
+        bool checks_all; /* also Service, Truth and Progress */
+} SlipOptions;
+
 /* run.c. Runs each slip in a process of its own, and prints the failures. Returns their number. */
 size_t slips_run(const MrTree *slips, uint64_t seed, bool is_verbose);
+size_t slips_run_with(const MrTree *slips, SlipOptions options);

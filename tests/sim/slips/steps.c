@@ -150,9 +150,18 @@ static const SlipStep own_steps[] = {
         {"finish", finish},          /* the adoption */
         {"undo", undo},
         {"revert", revert},
+        {"expect-applied", slip_expect_applied},
         {"wait", pass_time}, /* SECONDS: "A & wait 0.5 & B" gives B half a second after A */
         {},
 };
+
+/* The daemon must know of every fault that came before a request. */
+static void run_step(Slip *slip, const SlipStep *row, bool is_request, const char *first,
+                     char *rest) {
+        if (is_request)
+                slip->sim->kafka->fault_usec = 0;
+        row->run(slip, first, rest);
+}
 
 void slip_step(Slip *slip, char *step) {
         static const SlipStep *const tables[] = {own_steps, slip_faults, slip_commands};
@@ -163,7 +172,9 @@ void slip_step(Slip *slip, char *step) {
         for (size_t i = 0; i < MR_ELEMENTS(tables); i++)
                 for (const SlipStep *row = tables[i]; row->name; row++)
                         if (mr_streq(row->name, name))
-                                return row->run(slip, first, step);
+                                return run_step(slip, row,
+                                                tables[i] != slip_faults && row->run != pass_time,
+                                                first, step);
         sim_violated(slip->sim, "there is no step \"%s\"", name);
 }
 

@@ -136,8 +136,14 @@ static uint64_t answer(Sim *sim, KafkaCall *call) {
         }
         if (request->api == KAFKA_DESCRIBE_QUORUM && process->uses_zookeeper)
                 return 0;
+        /* The user decides on options, also on a minimum that stops writes. */
+        const bool is_step = write && request->api != KAFKA_INCREMENTAL_ALTER_CONFIGS;
+        if (is_step)
+                service_before(sim->kafka);
         (read ?: write)(&(SimRequest){sim->kafka, process, process_metadata(process, request->api),
                                       request->take_body, response});
+        if (is_step)
+                service_after(sim->kafka, NULL, kafka_message(request->api)->name);
         if (decode(call, response) < 0)
                 sim_violated(sim, "the simulated Kafka gives a malformed %s: %s",
                              kafka_message(request->api)->name, mr_error_text(&call->failure.err));

@@ -22,6 +22,7 @@ void model_fault(SimKafka *kafka, const char *format, ...) {
         _cleanup_free_ char *text = mr_vstrf(format, args);
         va_end(args);
         model_changed(kafka, "fault: %s", text);
+        kafka->fault_usec = kafka->sim->now;
 }
 
 void model_new_id(SimKafka *kafka, char ret[MR_KAFKA_ID_MAX]) {
@@ -56,6 +57,8 @@ static void tick(Sim *sim, void *data _unused_) {
                 }
         }
         ledger_check(kafka);
+        service_review(kafka);
+        truth_review(kafka);
         sim_at(sim, TICK_USEC, tick, NULL);
 }
 
@@ -86,10 +89,13 @@ bool sim_kafka_calm(Sim *sim, int64_t calm_sec, int64_t sec) {
 
 void sim_kafka_take_down(Sim *sim, const char *node, bool is_clean) {
         sim_note(sim, "fault: %s is %s", node, is_clean ? "stopped" : "killed");
+        sim->kafka->fault_usec = sim->now;
+        sim->is_fault = true;
         if (sim->kafka->kubernetes)
                 kubernetes_take_down(sim->kafka, node, is_clean);
         else
                 hosts_take_down(sim, node, is_clean);
+        sim->is_fault = false;
 }
 
 void sim_kafka_heal(Sim *sim, const char *node) {
@@ -199,5 +205,6 @@ void sim_kafka_free(SimKafka *kafka) {
         mr_tree_free(kafka->documents);
         mr_tree_free(kafka->origins);
         mr_tree_free(kafka->aside);
+        mr_tree_free(kafka->status);
         free(kafka);
 }

@@ -5,7 +5,8 @@
  *
  * In such a world one invariant replaces the rules about steps: no acknowledged message disappears
  * through a step of millrace or a start that it allowed, unless the user asked for that loss by
- * name. ledger.c checks it, and wishes.c says what counts as asking.
+ * name. ledger.c checks it, and wishes.c and consent.c say what counts as asking. A test can also
+ * turn on the invariants of service.c and truth.c.
  *
  * Not modelled: the migration from ZooKeeper, users, the page cache, and retention by size.
  * The name of a cluster must have no dash. */
@@ -35,6 +36,9 @@
 
 typedef struct SimCluster SimCluster;
 typedef struct SimKafkaTopic SimKafkaTopic;
+typedef struct SimProcess SimProcess;
+
+typedef enum SimService { SIM_SERVES_NOTHING, SIM_SERVES_READS, SIM_SERVES_WRITES } SimService;
 
 /* Messages of one partition, by their serial numbers. */
 typedef struct SimMessages {
@@ -86,6 +90,10 @@ typedef struct SimPartition {
         uint64_t sent_at;             /* SimKafka.n_changes at the last message */
         bool is_given_up;             /* the user has accepted that it loses messages */
         const SimDisk *given_up_with; /* of the node that this was asked for; may be NULL */
+        /* See service.c: */
+        SimService served;         /* before the step */
+        const SimProcess *stopped; /* by millrace, although it is needed; may be NULL */
+        uint64_t stopped_usec;
 } SimPartition;
 
 struct SimKafkaTopic {
@@ -105,7 +113,7 @@ typedef struct SimDir {
         bool is_offline; /* until the process ends */
 } SimDir;
 
-typedef struct SimProcess {
+struct SimProcess {
         char *name, *owner, *version;
         int id;
         bool is_broker, is_voter; /* a voter is a controller or a ZooKeeper server */
@@ -124,7 +132,7 @@ typedef struct SimProcess {
         SimCluster *stale;        /* the metadata that it answers with; NULL: the current one */
         uint64_t lost_files_usec; /* 0: it has them */
         int lost_files_epoch;
-} SimProcess;
+};
 
 typedef struct SimBroker {
         int id;
@@ -143,10 +151,11 @@ struct SimCluster {
         MrTree *voters; /* ID → {directory, address}; NULL: each process goes by its file */
         SimProcess *leader;
         int epoch;
-        MrTree *fetched;  /* ID → when that voter last fetched, in milliseconds */
-        MrTree *features; /* NAME → level */
-        MrTree *configs;  /* ID → {KEY: VALUE}; "" is for all brokers */
-        MrTree *quotas;   /* of the default user */
+        MrTree *fetched;         /* ID → when that voter last fetched, in milliseconds */
+        MrTree *features;        /* NAME → level */
+        MrTree *configs;         /* ID → {KEY: VALUE}; "" is for all brokers */
+        MrTree *quotas;          /* of the default user */
+        size_t n_working_voters; /* before the step; see quorum_count_if_working() */
         SIM_ARRAY(SimBroker) brokers;
         SIM_ARRAY(SimKafkaTopic) topics;
 };
@@ -169,6 +178,10 @@ struct SimKafka {
         uint64_t n_changes, changed_usec;
         int64_t n_serials;
         size_t n_acknowledged;
+        bool checks_service, checks_truth;
+        uint64_t fault_usec;  /* of the last fault; 0: the user has asked for something since */
+        uint64_t served_usec; /* when clients last got all that they need */
+        MrTree *status;       /* of the Kafka "c"; NULL: it must be read again */
 };
 
 /* --- For tests. */
@@ -198,6 +211,14 @@ void sim_kafka_lose_files(Sim *sim, const char *node);
 void sim_consent_approve(Sim *sim, const MrTree *approval); /* an entry of status.approvals */
 void sim_consent_start_empty(Sim *sim, const char *node, bool loses_data);
 void sim_consent_withdraw(Sim *sim, const char *node); /* NULL: for all nodes */
+
+/* These are about the Kafka "c". The caller frees the texts.
+ * clients.c: why a new client cannot write and read every partition, or NULL. */
+char *sim_clients_obstacle(const Sim *sim, const MrTree *status);
+/* wishes.c: a topic of the user that is missing, or a retention that a serving broker lacks. */
+char *sim_wishes_unmet(const Sim *sim);
+/* truth.c: `millctl wait` has just succeeded. */
+void sim_truth_of_wait(Sim *sim);
 
 /* aside.c. From now on the only host sets removed data aside. */
 void sim_aside_begin(Sim *sim);

@@ -213,7 +213,10 @@ static const char *start(SimKafka *kafka, const char *node) {
                     mr_tree_find(set,
                                  "spec.template.metadata.annotations[\"millrace.io/fingerprint\"]",
                                  false)))
-                return "its pod does not start";
+                return mr_tree_string(mr_tree_find(
+                               pod, "status.containerStatuses[0].lastState.terminated.message",
+                               false))
+                               ?: "its pod does not start";
         object_delete(kafka, POD, object_name(pod));
         return NULL;
 }

@@ -118,9 +118,15 @@ static void create_pod(SimKafka *kafka, const MrTree *set) {
         object_changed(kafka, POD, object_add(kafka, POD, pod), NULL);
 }
 
+bool kubernetes_wants_pod(const SimKafka *kafka, const char *node) {
+        const MrTree *set = mr_tree_get(objects_of(kafka, SET), node);
+
+        return !object_is_deleted(set) && mr_tree_int(find(set, "spec.replicas"), 0) > 0;
+}
+
 static void review_set(SimKafka *kafka, const MrTree *set) {
         const MrTree *pod = pod_of(kafka, object_name(set));
-        const bool runs = !object_is_deleted(set) && mr_tree_int(find(set, "spec.replicas"), 0) > 0;
+        const bool runs = kubernetes_wants_pod(kafka, object_name(set));
 
         if (runs && !pod && !has_neighbour(kafka, object_name(set), "quota"))
                 create_pod(kafka, set);
@@ -149,6 +155,17 @@ static MrTree *add_container(const MrTree *pod, MrTree *status) {
                               mr_tree_string(find(pod, "spec.containers[0].name")));
 }
 
+/* The launcher names an annotation, which does the same as this command. */
+static void report_end(const MrTree *pod, MrTree *container, int exit_code) {
+        MrTree *end = mr_tree_need_map(mr_tree_need_map(container, "lastState"), "terminated");
+        _cleanup_free_ char *advice =
+                mr_strf("its disk is empty; millctl start-empty %s", node_of(pod));
+
+        mr_tree_set_int(end, "exitCode", exit_code);
+        if (exit_code == BAD_STORAGE_EXIT)
+                mr_tree_set_string(end, "message", advice);
+}
+
 /* `exit_code` is 0 while the container runs. */
 static void report(SimKafka *kafka, MrTree *pod, bool is_ready, int exit_code) {
         MrTree *status = mr_tree_new_map(), *container = add_container(pod, status),
@@ -164,9 +181,7 @@ static void report(SimKafka *kafka, MrTree *pod, bool is_ready, int exit_code) {
         else {
                 mr_tree_set_string(mr_tree_need_map(state, "waiting"), "reason",
                                    "CrashLoopBackOff");
-                mr_tree_set_int(
-                        mr_tree_need_map(mr_tree_need_map(container, "lastState"), "terminated"),
-                        "exitCode", exit_code);
+                report_end(pod, container, exit_code);
                 mr_tree_set_int(hidden(pod), "retry", (int64_t) (kafka->sim->now + BACK_OFF_USEC));
         }
         set_status(kafka, pod, status);

@@ -52,6 +52,8 @@ void process_heal(SimKafka *kafka, SimProcess *process);
 
 /* quorum.c */
 void quorum_review(SimKafka *kafka);
+/* The number of all its voters, or 0 if those that run and have their log are no majority. */
+size_t quorum_count_if_working(const SimKafka *kafka, const SimCluster *cluster);
 const MrTree *quorum_voters(const SimProcess *process);
 /* The process that has this vote and follows the leader, or NULL. */
 SimProcess *quorum_voter(const SimKafka *kafka, const SimCluster *cluster, const char *id);
@@ -88,6 +90,17 @@ bool options_allow_unclean(SimOptions options);
 void options_describe(SimOptions options, const MrTree *resource, bool with_synonyms,
                       MrTree *result);
 
+/* service.c. Call the first two around each step that can take something from clients. `stopped`
+ * may be NULL. */
+void service_before(SimKafka *kafka);
+void service_after(SimKafka *kafka, const SimProcess *stopped, const char *step);
+void service_review(SimKafka *kafka);
+size_t partition_count_copies(const SimPartition *partition); /* that are in sync and alive */
+SimService partition_service(const SimPartition *partition);  /* once Kafka knows who is alive */
+
+/* truth.c */
+void truth_review(SimKafka *kafka);
+
 /* ledger.c */
 void messages_add(SimMessages *messages, int serial);
 void messages_drop_older(SimMessages *messages, const SimPartition *partition, int64_t age_ms);
@@ -99,6 +112,9 @@ void ledger_check(SimKafka *kafka);
 /* wishes.c */
 void wishes_follow(void *userdata, const StoreEvent *event);
 void wishes_review(SimKafka *kafka);
+bool wishes_delete(const SimKafka *kafka, const SimCluster *cluster);
+bool wishes_hold(const SimKafka *kafka, const char *node);
+bool wishes_resize_zookeeper(const SimKafka *kafka, const SimCluster *cluster);
 bool wishes_skip_check(const SimKafka *kafka); /* the one before a scale-down */
 bool wishes_allow_unclean(const SimKafka *kafka, const SimKafkaTopic *topic);
 
@@ -122,6 +138,7 @@ void hosts_heal(Sim *sim, const char *name);
 void kubernetes_init(SimKafka *kafka);
 void kubernetes_free(SimKubernetes *kubernetes);
 void kubernetes_review(SimKafka *kafka);
+bool kubernetes_wants_pod(const SimKafka *kafka, const char *node);
 void kubernetes_collect(SimKafka *kafka, const char *owner_uid);
 void kubernetes_take_down(SimKafka *kafka, const char *name, bool is_clean);
 void kubernetes_heal(SimKafka *kafka, const char *name);

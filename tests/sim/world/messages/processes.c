@@ -240,9 +240,7 @@ SimProcess *process_start(SimKafka *kafka, const SimLaunch *launch) {
         return process;
 }
 
-void process_end(SimKafka *kafka, SimProcess *process, bool is_clean) {
-        if (!process)
-                return;
+static void end(SimKafka *kafka, SimProcess *process, bool is_clean) {
         SimCluster *cluster = process->cluster;
         SimBroker *broker = broker_find(cluster, process->id);
 
@@ -264,4 +262,21 @@ void process_end(SimKafka *kafka, SimProcess *process, bool is_clean) {
         for (size_t i = 0; i < process->n_dirs; i++)
                 if (process->dirs[i].disk->is_unlinked)
                         sim_kafka_wipe(kafka->sim, process->dirs[i].disk);
+}
+
+/* A clean end that is no fault is a step of millrace. */
+void process_end(SimKafka *kafka, SimProcess *process, bool is_clean) {
+        if (!process)
+                return;
+        if (!is_clean || process->failure || kafka->sim->is_fault || kafka->sim->is_ending)
+                return end(kafka, process, is_clean);
+        _cleanup_free_ char *step = mr_strf("the stop of %s", process->name);
+        const unsigned n_muted = kafka->sim->n_muted;
+
+        service_before(kafka);
+        end(kafka, process, true);
+        /* A host mutes the rules about its steps, but not the invariants. */
+        kafka->sim->n_muted = 0;
+        service_after(kafka, process, step);
+        kafka->sim->n_muted = n_muted;
 }

@@ -40,11 +40,12 @@ static bool has_vote(const SimProcess *process, const SimProcess *candidate) {
 }
 
 /* Nobody votes for a candidate that lacks its log. */
-static bool has_majority(const SimKafka *kafka, const SimProcess *candidate) {
+static bool has_majority(const SimKafka *kafka, const SimProcess *candidate, bool needs_files) {
         SimIds ids = {};
 
         RUNNING_EACH (process, kafka)
                 if (has_vote(process, candidate) && !abstains(process) &&
+                    !(needs_files && process->lost_files_usec > 0) &&
                     (!process->home->cluster || process->home->cluster == candidate->home->cluster))
                         sim_ids_add(&ids, process->id);
         return 2 * ids.n > mr_tree_size(quorum_voters(candidate));
@@ -52,7 +53,15 @@ static bool has_majority(const SimKafka *kafka, const SimProcess *candidate) {
 
 static bool can_lead(const SimKafka *kafka, const SimProcess *process) {
         return is_up(process) && has_vote(process, process) && !abstains(process) &&
-               has_majority(kafka, process);
+               has_majority(kafka, process, false);
+}
+
+size_t quorum_count_if_working(const SimKafka *kafka, const SimCluster *cluster) {
+        RUNNING_EACH (process, kafka)
+                if (process->home && process->home->cluster == cluster &&
+                    can_lead(kafka, process) && has_majority(kafka, process, true))
+                        return mr_tree_size(quorum_voters(process));
+        return 0;
 }
 
 SimProcess *quorum_voter(const SimKafka *kafka, const SimCluster *cluster, const char *id) {

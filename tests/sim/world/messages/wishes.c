@@ -51,6 +51,47 @@ bool wishes_allow_unclean(const SimKafka *kafka, const SimKafkaTopic *topic) {
         return options_allow_unclean(wished_options(kafka, topic));
 }
 
+bool wishes_delete(const SimKafka *kafka, const SimCluster *cluster) {
+        return is_deleted(document(kafka, "Kafka", cluster->owner));
+}
+
+bool wishes_hold(const SimKafka *kafka, const char *node) {
+        _cleanup_(mr_tree_freep) MrTree *holds = NULL;
+
+        return store_holds(kafka->sim->store, "default", &holds, NULL) >= 0 &&
+               mr_tree_element(holds, "node", node);
+}
+
+bool wishes_resize_zookeeper(const SimKafka *kafka, const SimCluster *cluster) {
+        const MrTree *n = mr_tree_find(document(kafka, "Kafka", cluster->owner),
+                                       "spec.zookeeper.replicas", false);
+
+        RUNNING_EACH (process, kafka)
+                if (process->uses_zookeeper && process->is_voter &&
+                    (int64_t) mr_tree_size(process->listed) != mr_tree_int(n, 0))
+                        return true;
+        return false;
+}
+
+char *sim_wishes_unmet(const Sim *sim) {
+        const SimKafka *kafka = sim->kafka;
+        const SimCluster *cluster = kafka->clusters.items[0];
+
+        TREE_EACH (resource, kafka->documents)
+                if (mr_streq(text_at(resource, "kind"), "KafkaTopic") && !is_deleted(resource) &&
+                    !topic_find(cluster, text_at(resource, "metadata.name")))
+                        return mr_strf("topic %s is not created",
+                                       text_at(resource, "metadata.name"));
+        SIM_EACH (broker, cluster->brokers)
+                SIM_EACH (topic, cluster->topics)
+                        if (broker_process(cluster, broker->id) && !topic->is_deleted &&
+                            options_retention_ms(options_of(broker->process, topic)) !=
+                                    options_retention_ms(wished_options(kafka, topic)))
+                                return mr_strf("%s does not get the new retention of topic %s",
+                                               broker->process->name, topic->name);
+        return NULL;
+}
+
 bool wishes_skip_check(const SimKafka *kafka) {
         TREE_EACH (resource, kafka->documents)
                 if (mr_streq(text_at(resource, "metadata.annotations[\"strimzi.io/"
@@ -131,6 +172,8 @@ static void note_deletion(SimKafka *kafka, const StoreEvent *event, const MrTree
 void wishes_follow(void *userdata, const StoreEvent *event) {
         SimKafka *kafka = userdata;
 
+        if (mr_streq(event->kind, "Kafka"))
+                kafka->status = mr_tree_free(kafka->status);
         if (!event->json || event->is_status_only || event->change == STORE_DELETED ||
             kafka->sim->is_ending)
                 return;

@@ -1,0 +1,165 @@
+/* Slips with approvals, holds, backups, neighbours, silent faults and hasty users. Each story is
+ * told for each node, and with each request. Nothing here knows what the daemon guards. */
+
+#include <string.h>
+
+#include "slips.h"
+
+enum {
+        HOSTS = 1 << 0,
+        PODS = 1 << 1,
+        ONE_HOST = 1 << 2,
+        ADOPTING = 1 << 3,
+        OWN = 1 << 4,     /* the cluster is not being adopted */
+        BROKERS = 1 << 5, /* A, B and C are brokers */
+        ONCE = 1 << 6,    /* A has the topic with one replica */
+};
+
+#define CONFIG(key, value) "set Kafka/c spec.kafka.config[\"" key "\"]=" value
+#define ROLL CONFIG("auto.create.topics.enable", "false")
+#define LONGER CONFIG("log.retention.ms", "9592000000")
+#define NEW_TOPIC "set KafkaTopic/pairs metadata.name=\"other\""
+#define SKIP "set Kafka/c metadata.annotations[\"strimzi.io/skip-broker-scaledown-check\"]=\"true\""
+#define APPROVE "approve Kafka/c"
+
+/* $A is the node, and $B and $C are its peers. $R is a request that stops $A. $S sets the number of
+ * brokers, and $D deletes the cluster. */
+static const struct {
+        unsigned needs;
+        const char *steps;
+} stories[] = {
+        /* The platform sees nothing wrong. */
+        {0, "freeze $A"},
+        {0, "freeze $A & freeze $B"},
+        {0, "freeze $B; $R"},
+        {0, "freeze $A; $R"},
+        {0, "lose-files $A"},
+        {HOSTS, "lose-files $B; wait 15; $R"},
+        {BROKERS, "expire $A"},
+        {BROKERS, "expire $B; $R"},
+        {BROKERS, "expire $B & expire $C; $R"},
+        {BROKERS, "stale $A & stale $C; down $B; $R"},
+        /* The second step comes within a second. */
+        {0, "$R & wait 0.5 & restart $B"},
+        {0, "$R & wait 0.5 & discard $B"},
+        {0, "$R & wait 0.05 & kill $B"},
+        {0, "$R & wait 0.5 & withdraw $A"},
+        {0, "await & kill $B & wait 0.5 & $R"},
+        {BROKERS, "await & offline $B & wait 0.9 & $R"},
+        {ONCE, "$S=4; await & create-topic fresh 1 & wait 0.9 & $S=3 & await"},
+        {ONCE, "$S=4; $S=3 & wait 0.5 & $S=4"},
+        {ONCE, "$S=4 & wait 0.5 & $S=3"},
+        /* Approvals and holds */
+        {0, "discard $A; " APPROVE},
+        {0, "down $A; discard $A; " APPROVE},
+        {0, "down $B; down $A; wipe $A; renew $A; " APPROVE},
+        {0, "down $B; down $A; wipe $A; heal $B; lose-data $A"},
+        {ONCE, "discard $A; " APPROVE " & kill $B; wait 30; down $A; heal $B"},
+        {ONCE, "discard $A; hold $A; " APPROVE},
+        {ONCE, "discard $A; hold $A; " APPROVE "; withdraw $A; release $A; discard $A"},
+        {ONCE, "discard $A; down $B; " APPROVE "; withdraw Kafka/c; heal $B"},
+        {0, "hold $A; $R"},
+        {0, "hold $B; down $B; $R"},
+        /* Backups and data that is set aside */
+        {ONCE | HOSTS, "backup; $S=4; create-topic fresh 1; restore"},
+        {ONCE | HOSTS, "backup; $S=4; create-topic fresh 1; restore; accept"},
+        {HOSTS, "backup; discard $A; restore; accept"},
+        {HOSTS, "down $B; discard $A; backup; withdraw $A; heal $B; restore; accept"},
+        {ONCE | ONE_HOST | OWN, "set-aside; $D; undelete c"},
+        {ONCE | ONE_HOST | OWN, "set-aside; $D"},
+        {ONE_HOST, "set-aside; discard $A; " APPROVE "; undelete $A"},
+        {ONCE | ONE_HOST,
+         "set-aside; $S=4; create-topic fresh 1; " SKIP " & $S=3; " APPROVE "; $S=4"},
+        /* Neighbours. A roll of pods pauses for half a minute after each. */
+        {ONCE | PODS, "sidecar; wait 130; restart; wait 70"},
+        {ONCE | PODS, "gate; wait 130; restart; wait 70"},
+        {PODS, "sidecar $A; down $B; wait 130; $R"},
+        {PODS, "gate $B; $R"},
+        {ONCE | PODS, "quota; restart; wait 200"},
+        {PODS, "webhook $A; $R; kill $B"},
+        {PODS, "throttle; $R; wait 30"},
+        /* One node is stuck, and the rest goes on. */
+        {OWN, "down $A; " LONGER " & " NEW_TOPIC "; expect-applied"},
+        {OWN, "down $A; " ROLL "; " LONGER " & " NEW_TOPIC "; expect-applied"},
+        /* Adoptions */
+        {ADOPTING, "finish; $R"},
+        {ADOPTING, "finish & wait 0.5 & $R"},
+        {ADOPTING, "$R & wait 0.5 & undo"},
+        {ADOPTING, "down $A; finish"},
+        {ADOPTING, "down $A; undo"},
+        {ADOPTING | ONCE, "finish & wait 0.5 & undo"},
+        {ADOPTING | ONCE, "finish; $S=4; $S=3; discard $B"},
+};
+
+/* The last three need several machines. */
+static const char *const requests[] = {"restart $A", "discard $A", ROLL,
+                                       "move $A",    "drain $A",   "ok-to-stop $A"};
+
+typedef struct Cast {
+        const SlipCluster *cluster;
+        const MrTree *documents;
+        const char *const *nodes;
+        size_t node, request;
+} Cast;
+
+static void put_resize(const Cast *cast, MrBuf *out) {
+        const char *node = cast->cluster->brokers[0];
+        _cleanup_free_ char *pool = mr_strf("KafkaNodePool/%.*s", (int) strlen(node) - 4, node + 2);
+
+        if (mr_tree_get(cast->documents, pool))
+                mr_buf_printf(out, "set %s spec.replicas", pool);
+        else
+                mr_buf_puts(out, "set Kafka/c spec.kafka.replicas");
+}
+
+static void tell(const Cast *cast, const char *steps, MrBuf *out) {
+        for (const char *p = steps; *p; p++) {
+                if (*p != '$') {
+                        mr_buf_putc(out, *p);
+                } else if (*++p == 'R') {
+                        tell(cast, requests[cast->request], out);
+                } else if (*p == 'S') {
+                        put_resize(cast, out);
+                } else if (*p == 'D') {
+                        _cleanup_free_ char *deletion = slip_deletion(cast->documents);
+                        mr_buf_puts(out, deletion);
+                } else
+                        mr_buf_puts(out, cast->nodes[(cast->node + (size_t) (*p - 'A')) % 3]);
+        }
+}
+
+static unsigned traits_of(const Cast *cast) {
+        const SlipCluster *cluster = cast->cluster;
+        const bool is_on_hosts = cluster->platform == SIM_HOSTS,
+                   are_brokers = cast->nodes == cluster->brokers;
+
+        return (is_on_hosts ? HOSTS : PODS) |
+               (is_on_hosts && cluster->n_machines == 0 ? ONE_HOST : 0) |
+               (cluster->n_adopted > 0 ? ADOPTING : OWN) | (are_brokers ? BROKERS : 0) |
+               (are_brokers && cast->node == 0 ? ONCE : 0);
+}
+
+static void add_story(Cast cast, const char *steps, SlipLists lists) {
+        const size_t n = MR_ELEMENTS(requests) - (cast.cluster->n_machines > 0 ? 0 : 3);
+
+        for (; cast.request < (strstr(steps, "$R") ? n : 1); cast.request++) {
+                _cleanup_buf_ MrBuf text = {};
+                mr_buf_printf(&text, "%s; ", cast.cluster->name);
+                tell(&cast, steps, &text);
+                mr_buf_puts(&text, "; revert");
+                mr_tree_append(cast.node == 0 ? lists.core : lists.rest,
+                               mr_tree_new_string(text.data));
+        }
+}
+
+void slips_of_stories(const SlipCluster *cluster, SlipLists lists) {
+        _cleanup_(mr_tree_freep) MrTree *documents = slip_documents(cluster);
+
+        for (size_t i = 0; i < (cluster->voters[0] ? 6U : 3U); i++) {
+                const Cast cast = {cluster, documents, i < 3 ? cluster->brokers : cluster->voters,
+                                   i % 3};
+                for (size_t k = 0; k < MR_ELEMENTS(stories); k++)
+                        if ((stories[k].needs & ~traits_of(&cast)) == 0)
+                                add_story(cast, stories[k].steps, lists);
+        }
+}

@@ -1,0 +1,113 @@
+/* A new client knows the bootstrap addresses of the status, and then those that brokers advertise.
+ * A name that the simulated network lacks is the user's own, and leads to whoever advertises it. */
+
+#include "objects.h"
+#include "sim/world/machines.h"
+
+#define DOMAIN ".default.svc"
+
+/* --- names */
+
+static bool is_host_of(Sim *sim, const char *host, const SimProcess *process) {
+        const SimNode *node = sim_node(sim, process->name);
+        _cleanup_free_ char *name = mr_strndup(host, strcspn(host, "."));
+
+        if (mr_streq(host, "localhost"))
+                return sim->n_machines <= 1;
+        return !mr_matches(host, "^h[0-9]+(\\.example\\.com)?$") ||
+               mr_streq(name, node && node->machine ? node->machine->name : "h1");
+}
+
+static bool is_endpoint(const MrTree *service, const MrTree *pod) {
+        const MrTree *spec = mr_tree_get(service, "spec"),
+                     *selector = mr_tree_get(spec, "selector"),
+                     *labels = mr_tree_find(pod, "metadata.labels", false);
+
+        TREE_EACH (value, selector)
+                if (!mr_tree_equal(value, mr_tree_get(labels, mr_tree_key(selector, value_at))))
+                        return false;
+        return selector && (mr_tree_get_bool(spec, "publishNotReadyAddresses", false) ||
+                            mr_streq(mr_tree_string(mr_tree_find(
+                                             pod, "status.conditions[Ready].status", false)),
+                                     "True"));
+}
+
+/* SERVICE.default.svc, or POD.SERVICE.default.svc */
+static bool is_name_of_pod(const SimKafka *kafka, const char *host, const SimProcess *process) {
+        const MrTree *pod = pod_of(kafka, process->name);
+
+        if (!strstr(host, DOMAIN))
+                return true;
+        _cleanup_free_ char *names = mr_strndup(host, (size_t) (strstr(host, DOMAIN) - host));
+        char *service = names;
+        const char *own = strchr(names, '.') ? strsep(&service, ".") : NULL;
+
+        return (!own || mr_streq(own, object_name(pod))) &&
+               is_endpoint(mr_tree_get(objects_of(kafka, "Service"), service), pod);
+}
+
+static bool leads_to(const SimKafka *kafka, const char *address, const SimProcess *process) {
+        _cleanup_free_ char *host = mr_strndup(address, strcspn(address, ":"));
+
+        return kafka->kubernetes ? is_name_of_pod(kafka, host, process)
+                                 : is_host_of(kafka->sim, host, process);
+}
+
+/* --- connections */
+
+static bool is_found(const SimKafka *kafka, const SimProcess *process) {
+        _cleanup_free_ char *list =
+                mr_strdup(mr_tree_get_string(process->file, "advertised.listeners"));
+
+        for (char *rest = list, *item; (item = strsep(&rest, ","));)
+                if (!leads_to(kafka, strstr(item, "://") + strlen("://"), process))
+                        return false;
+        return true;
+}
+
+static bool can_bootstrap(const SimKafka *kafka, const SimCluster *cluster, const char *servers) {
+        _cleanup_free_ char *list = mr_strdup(servers);
+
+        for (char *rest = list, *address; (address = strsep(&rest, ","));)
+                SIM_EACH (broker, cluster->brokers)
+                        if (broker_process(cluster, broker->id) &&
+                            leads_to(kafka, address, broker->process) &&
+                            (kafka->kubernetes || process_listens(broker->process, address)))
+                                return true;
+        return false;
+}
+
+static const char *obstacle_of(const SimKafka *kafka, const SimPartition *partition) {
+        const SimAssignment *a = &partition->assignment;
+        const SimProcess *leader = broker_process(partition->topic->cluster, a->leader);
+
+        if (!leader || !log_of_leader(partition))
+                return "has no leader";
+        if (!is_found(kafka, leader))
+                return "has a leader whose advertised address leads elsewhere";
+        return partition_count_copies(partition) < a->isr.n ||
+                               partition_service(partition) < SIM_SERVES_WRITES
+                       ? "takes no writes"
+                       : NULL;
+}
+
+char *sim_clients_obstacle(const Sim *sim, const MrTree *status) {
+        const SimKafka *kafka = sim->kafka;
+        const SimCluster *cluster = kafka->clusters.items[kafka->clusters.n - 1];
+
+        SIM_EACH (other, kafka->clusters)
+                if (mr_streq(other->owner, "c") &&
+                    (other->leader || !mr_streq(cluster->owner, "c")))
+                        cluster = other;
+        TREE_EACH_IN (listener, status, "listeners")
+                if (!can_bootstrap(kafka, cluster,
+                                   mr_tree_get_string(listener, "bootstrapServers")))
+                        return mr_strf("no broker is at the bootstrap address of %s",
+                                       mr_tree_get_string(listener, "name"));
+        PARTITION_EACH (partition, cluster) {
+                const char *why = obstacle_of(kafka, partition);
+                if (why)
+                        return mr_strf("%s-%d %s", partition->topic->name, partition->index, why);
+        }
+        return NULL;
+}

@@ -4,7 +4,7 @@
 . "$(dirname "$0")/nodes-lib.sh"
 
 [ -n "${MILLRACE_NODES_IMAGES:-}" ] || set_up "the tools" "$MILLRACE_REPOSITORY/packaging/dependencies" images push
-nodes_prepare 4.3.1
+nodes_prepare 4.3.2
 read -r pause dns _ <<<"$MILLRACE_NODES_IMAGES"
 set_up "a node without our images" nodes_start 1 "$pause" "$dns"
 
@@ -16,7 +16,7 @@ at_exit "kill $!"
 set_up "the registry" wait_for 10 "the registry" curl -sf "http://$registry/v2/"
 
 deploy() { "$MILLRACE_REPOSITORY/packaging/deploy" --from "$MILLRACE_BUILD" "$@" 2>&1 | tee "$scratch/said"; }
-deploy_all() { deploy --insecure --kafka "$MILLRACE_TEST_CACHE/dist/kafka-4.3.1" "$registry/team"; }
+deploy_all() { deploy --insecure --kafka "$MILLRACE_TEST_CACHE/dist/kafka-4.3.2" "$registry/team"; }
 refuses() { fails deploy "${@:2}" && contains "$1" <"$scratch/said"; } # TEXT ARGUMENT...
 in_millrace() { kubectl -n millrace "$@"; }
 millctl() { in_millrace exec -i deployment/millrace -- millctl "$@"; }

@@ -10,7 +10,7 @@ esac
 . "$(dirname "$0")/nodes-lib.sh"
 . "$(dirname "$0")/installed-lib.sh"
 
-nodes_up 1 3.9.1 4.3.1
+nodes_up 1 3.9.1 4.3.1 4.3.2
 
 install_earlier() {
         MILLRACE_BUILD=$earlier/build/package/meson "$earlier/packaging/container/assemble" --name localhost/millrace/millraced:earlier \
@@ -24,11 +24,11 @@ upgrade() {
 }
 restart_daemon() { in_millrace delete pod -l app.kubernetes.io/name=millrace && wait_for 60 "the deployment" is_up; }
 
-# One cluster with ZooKeeper. One with a separate controller, a broker-only option and a Service per broker.
+# One cluster with ZooKeeper. One with a separate controller, a broker-only option, a Service per broker and no version.
 spec_make() {
         sed -E 's/(replicas|factor|isr): [23]/\1: 1/' "$specs/zookeeper.yaml"
         echo ---
-        sed -E -e 's/(replicas|factor): [23]/\1: 1/; s/my-cluster/other/; s/my-user/other-user/' \
+        sed -E -e 's/(replicas|factor): [23]/\1: 1/; s/my-cluster/other/; s/my-user/other-user/; /^    version:/d' \
                 -e 's/^    config:/    - {name: each, port: 9094, type: cluster-ip, tls: false}\n&\n      group.initial.rebalance.delay.ms: 0/' \
                 "$specs/kraft-dedicated.yaml"
 }

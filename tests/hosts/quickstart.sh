@@ -2,13 +2,13 @@
 # packaging/quickstart on a machine whose first process is systemd, from a clone of its own: from nothing to messages
 # that come back, and a second time, which restarts nothing.
 # What it needs is installed there already, as it is on this machine.
-# alone: it compiles the package and runs six nodes
+# alone: it compiles the package and runs three nodes
 # The stack "quickstart" is that of packaging/quickstart itself.
 MILLRACE_STACK=${MILLRACE_STACK:-test-quickstart}
 . "$(dirname "$0")/../stack/lib.sh"
 
 h1() { on h1 "$@"; }
-units="millraced zookeeper@my-cluster-zookeeper-{0,1,2} kafka@my-cluster-kafka-{0,1,2}"
+units="millraced kafka@my-cluster-kafka-{0,1,2}"
 pids() { h1 bash -c "systemctl show -P MainPID $units"; }
 
 # The clone and the cache of this machine are read-only there.
@@ -17,7 +17,7 @@ clone() {
         root=$(root_of h1)
         mkdir -p "$root/root/millrace" "$root/root/cache/dist"
         tar -C "$MILLRACE_REPOSITORY" --exclude='./build*' --exclude=./.git -cf - . | tar -C "$root/root/millrace" -xf -
-        cp -r "$MILLRACE_TEST_CACHE/dist/kafka-3.9.1" "$root/root/cache/dist/"
+        cp -r "$MILLRACE_TEST_CACHE/dist/kafka-4.3.2" "$root/root/cache/dist/"
 }
 
 quickstart() {
@@ -30,11 +30,12 @@ quickstart() {
 
 compiled_at() { h1 stat -c %y /root/millrace/build/package/meson/millraced; }
 
+set_up Kafka "$MILLRACE_REPOSITORY/tests/stack/distribution" 4.3.2
 host up h1 || bail "the host does not boot"
 clone
 check "the first run" quickstart || bail "there is no cluster"
 note "$took s"
-check "it says that it starts the nodes" contains "starting 3 ZooKeeper servers and 3 brokers" <"$scratch/said"
+check "it says that it starts the nodes" contains "starting 3 nodes of Kafka with KRaft" <"$scratch/said"
 check "its output fits on one screen" test "$(wc -l <"$scratch/said")" -le 24
 check "it sends and reads messages over mTLS" contains "reading them back, and comparing" <"$scratch/said"
 check "it ends with what to try next" contains "millctl describe kafka my-cluster" <"$scratch/said"

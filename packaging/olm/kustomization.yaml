@@ -14,7 +14,7 @@ patches:
     metadata: {name: any}
 - target:
     kind: ClusterRole
-    name: millrace|millrace-machines
+    name: millrace|millrace-adoption|millrace-machines
   patch: |
     $patch: delete
     apiVersion: any

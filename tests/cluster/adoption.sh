@@ -26,7 +26,9 @@ ephemeral_volume() { # add|remove
         kubectl patch kafkanodepool dual --type=json -p "$(jq -n --arg op "$1" '[{$op, path: "/spec/storage/volumes/1", value: {id: 1, type: "ephemeral"}}]')"
 }
 set_delete_claim() { kubectl patch kafkanodepool dual --type=json -p '[{"op": "add", "path": "/spec/storage/volumes/0/deleteClaim", "value": true}]'; }
-drop_rights() { jq 'del(.items[].rules[] | select(.resources == ["deployments"]))' "$scratch/rights" | kubectl apply -f -; }
+drop_rights() { kubectl delete clusterrolebinding daemon-adoption; }
+bind_rights() { kubectl create clusterrolebinding daemon-adoption --clusterrole=millrace-adoption --user=daemon; }
+missing="delete strimzipodsets, as the Role millrace-adoption does"
 inspect() { request kafka/my-cluster - && request kafka/my-cluster =inspect; }
 # Leaves what a daemon leaves that crashes after it has stopped the node.
 stop_node() { # NODE
@@ -62,10 +64,15 @@ resume_in() { # PHASE
 check "Strimzi has a cluster" make_cluster || bail "there is no cluster"
 credentials >"$scratch/credentials"
 "$kube/kube" certificate "$MILLRACE_STACK" daemon /CN=daemon
-check "the daemon starts with too few rights" eval 'give daemon && drop_rights && daemon_config "$directory/daemon.conf" && daemon_up'
+check "the daemon starts without the Role for adoptions" eval 'give daemon && drop_rights && daemon_config "$directory/daemon.conf" && daemon_up'
+check "it leaves the cluster alone, and misses no right" eval 'gets_event my-cluster OtherOperator "leaves it alone" &&
+        lacks -iE "forbidden|strimzipodsets|deployments" -- cat "$scratch/log"'
+check "a take-over names the missing Role" eval 'request kafka/my-cluster =stopped && gets_event my-cluster TakeOverWaits "$missing"'
+check "an adoption names it too, and does not begin" eval 'request kafka/my-cluster =start && gets_event my-cluster AdoptionWaits "$missing" &&
+        prints_nothing annotation strimzi.io/pause-reconciliation'
 check "an inspection names a missing right and a CA replacement" eval 'kubectl annotate secret my-cluster-cluster-ca strimzi.io/force-replace=true &&
-        inspect && gets_event my-cluster AdoptionWaits "patch deployments" && has_event my-cluster AdoptionWaits "replacement of a CA key"'
-check "an adoption does not begin with ephemeral storage" eval 'kubectl apply -f "$scratch/rights" && kubectl annotate secret my-cluster-cluster-ca strimzi.io/force-replace- &&
+        inspect && gets_event my-cluster AdoptionWaits "replacement of a CA key" && has_event my-cluster AdoptionWaits "delete deployments"'
+check "an adoption does not begin with ephemeral storage" eval 'bind_rights && kubectl annotate secret my-cluster-cluster-ca strimzi.io/force-replace- &&
         ephemeral_volume add && request kafka/my-cluster =start && gets_event my-cluster AdoptionWaits "does not begin: my-cluster-dual-0 has ephemeral" &&
         prints_nothing annotation strimzi.io/pause-reconciliation'
 check "the mended cluster passes the inspection" eval 'inspect && ephemeral_volume remove && set_delete_claim &&
@@ -104,9 +111,12 @@ check "users are managed only after all nodes have moved" eval '! millctl --sock
 check "finish waits while Strimzi answers a change of its pod set" eval 'request kafka/my-cluster =finish && wait_for 30 "the test" probe && daemon_down &&
         age_probe && answer && daemon_up && wait_for 30 "a new test" eval "probe | grep -vx 1" && reports "must ignore the cluster"'
 check "that wait ends when Strimzi stays silent" eval 'age_probe && wait_for 30 "its end" lacks "must ignore" -- adoption .'
-check "finish removes the pod set and the pause, and replaces the binding" eval 'resume_in Finishing && ends && binds millrace-machine-reader &&
+check "without the Role, the finish waits and keeps the pause" eval 'drop_rights && resume_in Finishing && reports "$missing" &&
+        prints true annotation strimzi.io/pause-reconciliation'
+check "finish removes the pod set and the pause, and replaces the binding" eval 'bind_rights && ends 90 && binds millrace-machine-reader &&
         prints_nothing kubectl get strimzipodsets -o name && prints_nothing annotation strimzi.io/pause-reconciliation &&
         wait_for 30 "the end of the request" prints_nothing annotation millrace.io/take-over'
+check "the Role is dropped for good" eval 'drop_rights && daemon_down && forget_steps && daemon_up'
 check "a start that is left in Git does nothing, and new nodes get Strimzi's image" eval 'request kafka/my-cluster =start && kubectl delete sts my-cluster-dual-0 &&
         wait_for 30 "the repair" prints localhost/millrace/kafka:4.3.1 kubectl get sts my-cluster-dual-0 -o "jsonpath={..containers[0].image}" &&
         prints_nothing annotation millrace.io/adoption-status'
@@ -114,5 +124,6 @@ check "the port of a removed listener leaves the Service that Strimzi made" eval
         -p "[{\"op\": \"remove\", \"path\": \"/spec/kafka/listeners/2\"}]" &&
         wait_for 30 "the Service" lacks 9095 -- kubectl get service my-cluster-kafka-bootstrap -o "jsonpath={..port}"'
 check "CAs and credentials are unchanged" eval 'credentials | diff "$scratch/credentials" -'
+check "the daemon misses no right" eval '! is_logged forbidden && ! is_logged millrace-adoption'
 check "the log has no error" prints_nothing errors
 check "the daemon stops" daemon_down

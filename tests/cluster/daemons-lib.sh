@@ -43,6 +43,7 @@ rights() { kubectl create -k "$MILLRACE_REPOSITORY/packaging/kubernetes/cluster-
 give() { # WHO
         rights >"$scratch/rights" && kubectl apply -f "$scratch/rights" &&
                 kubectl create clusterrolebinding "$1" --clusterrole=millrace "--user=$1" &&
+                kubectl create clusterrolebinding "$1-adoption" --clusterrole=millrace-adoption "--user=$1" &&
                 kubectl create clusterrolebinding "$1-machines" --clusterrole=millrace-machines "--user=$1"
 }
 

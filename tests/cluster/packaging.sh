@@ -74,6 +74,17 @@ labels=$(kustomized kubernetes/namespaced | jq -c 'select(.kind == "Deployment")
 check "network policies of clusters let the daemon in" is_let_in "$labels"
 check_fails "and nobody without its labels" is_let_in '{"app.kubernetes.io/name": "millrace"}'
 check_fails "another value is a difference" equal kubernetes/namespaced --set replicas=2
+# The patch of the manual.
+without_adoption() { # FOLDER
+        mkdir -p "$scratch/narrow" && ln -sfn "$packaging" "$scratch/packaging" &&
+                echo "{resources: [../packaging/$1], patches: [$(grep -oP '\| overlay \| add `\K[^`]+' "$packaging/doc/kubernetes.md")]}" >"$scratch/narrow/kustomization.yaml" &&
+                kubectl kustomize "$scratch/narrow" | documents objects | jq -cS . | sort
+}
+for scope in namespaced cluster-wide; do
+        check "$scope: the manual's patch and Helm's value drop the same rights" same "$(without_adoption "kubernetes/$scope")" \
+                "$(rendered --set "scope=$scope,adoption=false" | documents objects | without_note)"
+        check "$scope: no right of an adoption is left" lacks -E 'strimzipodsets|"deployments"|millrace-adoption' -- without_adoption "kubernetes/$scope"
+done
 check_fails "another right is one" equal kubernetes/namespaced --set platform=openshift
 
 # --- an installation, as the manual has it
@@ -85,7 +96,7 @@ overlay() {
                 kubectl create namespace kafka && kubectl apply --server-side --validate=strict -k "$scratch/overlay"
 }
 is_at_home() { # what gives rights, who gets them, and what is cared for
-        same "kafka kafka" "$(kubectl -n kafka get rolebinding millrace -o 'jsonpath={.metadata.namespace} {.subjects[*].namespace}')" &&
+        same "kafka kafka kafka kafka" "$(kubectl -n kafka get rolebinding millrace millrace-adoption -o 'jsonpath={.items[*].metadata.namespace} {..subjects[*].namespace}')" &&
                 same metadata.namespace "$(variable STRIMZI_NAMESPACE .valueFrom.fieldRef.fieldPath)" && prints_nothing kubectl -n millrace get rolebindings -o name
 }
 variable() { kubectl -n kafka get deployment millrace -o json | jq -r ".spec.template.spec.containers[0].env[] | select(.name == \"$1\") | $2"; } # NAME EXPRESSION
@@ -132,7 +143,7 @@ settings_hold() { # the daemon itself reads them
 }
 check "the chart has no faults" helm lint --strict "$chart"
 check "every value has an effect that is accepted" with_all
-check "a Role in each namespace" eval 'same "default millrace " "$(all_of Role .metadata.namespace | jq -r . | tr "\n" " ")"'
+check "both Roles are in each namespace" eval 'same "default default millrace millrace " "$(all_of Role .metadata.namespace | jq -r . | sort | tr "\n" " ")"'
 check "which the daemon looks at" all_has ConfigMap '.data["millraced.yaml"].platform_config == {lease: {name: "millrace"}, namespaces: ["millrace", "default"], selector: "team=a"}'
 check "settings are what the daemon knows" settings_hold
 check "and probes ask where it listens" all_has Deployment '.spec.template.spec.containers[0].ports == [{name: "http", containerPort: 9000}]'
@@ -152,7 +163,7 @@ check "it is the chart" eval 'diff <(helm template millrace "$archive" --namespa
 kubectl delete -f "$crds" >"$scratch/deleted" 2>&1
 check "it is installed" helm install millrace "$archive" --namespace millrace
 check "with the definitions" established "$crds"/*.yaml
-check "and all objects" eval 'same 5 "$(release)"'
+check "and all objects" eval 'same 7 "$(release)"'
 check_fails "another one beside it is refused" helm install other "$archive" --namespace millrace
 check "it is upgraded" helm upgrade millrace "$archive" --namespace millrace --set replicas=2
 check "and uninstalled" eval 'helm uninstall millrace --namespace millrace && same 0 "$(release)"'
@@ -182,7 +193,7 @@ for file in "$bundle"/manifests/*; do
 done
 
 of() { kustomized openshift/cluster-wide | jq -cS "select(.kind == \"$1\" and .metadata.name == \"$2\") | $3"; } # KIND NAME EXPRESSION
-check "its rights are those of the daemon" same "$(of ClusterRole millrace .rules)" "$(csv '.spec.install.spec.permissions[] | .rules')"
+check "its rights are those of the daemon, with an entry for adoptions" same "$(of ClusterRole millrace .rules && of ClusterRole millrace-adoption .rules)" "$(csv '.spec.install.spec.permissions[] | .rules')"
 check "and across the cluster, those of machines" same "$(of ClusterRole millrace-machines .rules)" "$(csv '.spec.install.spec.clusterPermissions[] | .rules')"
 check "the deployment is that of kustomize but for its settings, and told which namespaces" same \
         "$(of Deployment millrace '.spec | del(.template.spec.volumes[0]) | .template.spec.containers[0].env += [{name: "STRIMZI_NAMESPACE", valueFrom: {fieldRef: {fieldPath: "metadata.annotations['"'olm.targetNamespaces'"']"}}}]')" \

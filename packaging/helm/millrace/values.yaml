@@ -14,6 +14,9 @@ namespaces: []
 # other than zone and region. Without it, such brokers do not start, and the status says why.
 machines: true
 
+# The Role millrace-adoption, with the rights to move a cluster from Strimzi. They cover every Deployment of the namespaces.
+adoption: true
+
 # All but one of them wait for the one that holds the lease. Without a number there is one, or as many as `kubectl scale` has said.
 replicas: null
 

@@ -5,6 +5,7 @@ namespace: millrace
 resources:
 - account.yaml
 - rights.yaml
+- adoption.yaml
 - settings.yaml
 - deployment.yaml
 labels:

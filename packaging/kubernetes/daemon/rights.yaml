@@ -64,13 +64,6 @@ rules:
 - apiGroups: [kafka.strimzi.io]
   resources: [kafkabridges/finalizers, kafkaconnects/finalizers, kafkamirrormaker2s/finalizers, kafkamirrormakers/finalizers]
   verbs: [update]
-# Only for clusters from Strimzi. An adoption moves nodes out of their pod sets, and stops the Entity Operator.
-- apiGroups: [core.strimzi.io]
-  resources: [strimzipodsets]
-  verbs: [list, watch, patch, delete]
-- apiGroups: [apps]
-  resources: [deployments]
-  verbs: [list, watch, patch, delete]
 # Optional. The daemon writes Events for its steps, and reads why a StatefulSet cannot create its pod.
 - apiGroups: [events.k8s.io]
   resources: [events]

@@ -362,6 +362,9 @@ spec:
       permissions:
       - serviceAccountName: millrace
         rules: []
+      # For adoptions. OLM makes a Role of each entry.
+      - serviceAccountName: millrace
+        rules: []
       clusterPermissions:
       - serviceAccountName: millrace
         rules: []

@@ -18,6 +18,10 @@ replacements:
   targets:
   - select: {kind: ClusterServiceVersion}
     fieldPaths: [spec.install.spec.permissions.0.rules]
+- source: {kind: ClusterRole, name: millrace-adoption, fieldPath: rules}
+  targets:
+  - select: {kind: ClusterServiceVersion}
+    fieldPaths: [spec.install.spec.permissions.1.rules]
 - source: {kind: ClusterRole, name: millrace-machines, fieldPath: rules}
   targets:
   - select: {kind: ClusterServiceVersion}

@@ -163,6 +163,19 @@ int inventory_state(const Inventory *inventory, MrError *err) {
         return r;
 }
 
+char *inventory_advice(const char *plural) {
+        return mr_strf("give the daemon the right to list, watch, patch and delete %s, as the Role "
+                       "millrace-adoption does",
+                       plural);
+}
+
+char *inventory_forbidden(const Inventory *inventory) {
+        for (size_t i = 0; i < MR_ELEMENTS(optional_kinds); i++)
+                if (inventory->stocks[i].watch && watch_is_forbidden(inventory->stocks[i].watch))
+                        return inventory_advice(optional_kinds[i].plural);
+        return NULL;
+}
+
 void inventory_retry(const Inventory *inventory) {
         for (size_t i = 0; inventory && i < MR_ELEMENTS(optional_kinds); i++)
                 if (inventory->stocks[i].watch)

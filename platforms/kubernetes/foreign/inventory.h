@@ -16,6 +16,10 @@ Inventory *inventory_new(MrPlatform *platform, const Watched *cluster);
 Inventory *inventory_free(Inventory *inventory);
 /* As watch_state(). */
 int inventory_state(const Inventory *inventory, MrError *err);
+/* What to do if the daemon lacks a right to pod sets or Deployments. The caller frees it. */
+char *inventory_advice(const char *plural);
+/* That advice if it may not list one of them, else NULL. */
+char *inventory_forbidden(const Inventory *inventory);
 /* Looks again for the kinds that were missing or forbidden. */
 void inventory_retry(const Inventory *inventory);
 /* In the version that the server has. NULL: it is no kind of an inventory. */

@@ -201,6 +201,10 @@ MrTree *inventory_report(const Inventory *inventory, const Watched *cluster, Cac
 
         if (inventory_state(inventory, &err) <= 0)
                 mr_tree_set_string(report.fact, "unknown", err.message ?: BEING_READ);
+        /* Objects that cannot be listed would count as gone. Before the start, the survey tells. */
+        _cleanup_free_ char *forbidden = inventory_forbidden(inventory);
+        if (watched_adoption_phase(cluster))
+                mr_tree_set_string(report.fact, "unknown", forbidden);
         mr_tree_set_bool(report.fact, "active", cluster->adoption.is_active);
         mr_tree_set_bool(report.fact, "paused", watched_is_quiet(cluster));
         mr_tree_set_string(report.fact, "companion", inventory_companion(inventory));

@@ -120,23 +120,28 @@ static void need_rights_of_adoption(Survey *survey, const Inventory *inventory) 
 
 static void ask_next_right(Survey *survey);
 
+static char *advice_for(const MrTree *right) {
+        const char *resource = mr_tree_get_string(right, "resource"),
+                   *part = mr_tree_get_string(right, "subresource")
+                                   ?: mr_tree_get_string(right, "name");
+
+        if (mr_matches(resource, MR_FOREIGN_SET_PLURAL "|deployments"))
+                return inventory_advice(resource);
+        return mr_strf("give the daemon the right to %s %s%s%s", mr_tree_get_string(right, "verb"),
+                       resource, part ? "/" : "", part ?: "");
+}
+
 static void on_reviewed(void *userdata, int r, const MrError *err, unsigned status _unused_,
                         MrTree *take_answer) {
         _cleanup_(mr_tree_freep) MrTree *answer = take_answer;
         Survey *survey = userdata;
-        const MrTree *right = mr_tree_at(survey->rights, 0);
-        const char *part =
-                mr_tree_get_string(right, "subresource") ?: mr_tree_get_string(right, "name");
 
         survey->request = NULL;
         if (r < 0)
                 add_failure(survey, r, err);
         else if (!mr_tree_get_bool(mr_tree_get(answer, "status"), "allowed", false))
                 add_problem(survey, survey->n_of_adoption > 0 ? "adoption_problems" : "problems",
-                            mr_strf("give the daemon the right to %s %s%s%s",
-                                    mr_tree_get_string(right, "verb"),
-                                    mr_tree_get_string(right, "resource"), part ? "/" : "",
-                                    part ?: ""));
+                            advice_for(mr_tree_at(survey->rights, 0)));
         mr_tree_remove_at(survey->rights, 0);
         survey->n_of_adoption -= survey->n_of_adoption > 0;
         ask_next_right(survey);
@@ -186,7 +191,9 @@ static void on_listed(void *userdata, int r, const MrError *err, unsigned status
         mr_tree_free(survey->page);
         survey->page = take_answer;
         survey->next = 0;
-        if (r < 0 && status != 404 && !(status == 403 && kind_of(survey)->is_optional))
+        if (status == 403 && lists_sets(survey))
+                add_problem(survey, "problems", inventory_advice(MR_FOREIGN_SET_PLURAL));
+        else if (r < 0 && status != 404 && !(status == 403 && kind_of(survey)->is_optional))
                 add_failure(survey, r, err);
         go_on(survey);
 }

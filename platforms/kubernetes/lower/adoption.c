@@ -89,9 +89,10 @@ const char *adoption_built_image(const Lowering *lowering, const char *group) {
 
 /* --- checks */
 
-static void refuse_all(const MrParts *parts, const MrTree *problems) {
+static void refuse_all(const MrParts *parts, const MrTree *problems, const MrTree *told) {
         for (size_t i = 0; i < mr_tree_size(problems); i++)
-                mr_adoption_refuse(parts, "%s", mr_tree_string(mr_tree_at(problems, i)));
+                if (!mr_tree_has_string(told, mr_tree_string(mr_tree_at(problems, i))))
+                        mr_adoption_refuse(parts, "%s", mr_tree_string(mr_tree_at(problems, i)));
 }
 
 static void check_nodes(const Adopting *adopting) {
@@ -132,8 +133,9 @@ static void check(const Adopting *adopting) {
         const char *work = mr_tree_get_string(adopting->survey, "work")
                                    ?: mr_tree_get_string(adopting->fact, "work");
 
-        refuse_all(parts, mr_tree_get(adopting->survey, "problems"));
-        refuse_all(parts, mr_tree_get(adopting->survey, "adoption_problems"));
+        const MrTree *problems = mr_tree_get(adopting->survey, "problems");
+        refuse_all(parts, problems, NULL);
+        refuse_all(parts, mr_tree_get(adopting->survey, "adoption_problems"), problems);
         if (work)
                 mr_adoption_refuse(parts, "%s is under way; let " MR_FOREIGN_OPERATOR " finish it",
                                    work);

@@ -36,12 +36,13 @@ struct Watch {
         sd_event_source *timer; /* until the next try, or while an optional kind is asked for */
         char *version;          /* NULL: a list is needed */
         char *next_page;
-        unsigned page;  /* page size of the current list; 0: not listing */
-        bool is_synced; /* a list was read to its end */
-        bool has_begun; /* the server accepted the watch */
-        bool is_cut;    /* cut off and not yet resumed */
-        bool is_ended;  /* by an ERROR event */
-        bool is_late;   /* the request has had no answer for PATIENCE_SEC */
+        unsigned page;     /* page size of the current list; 0: not listing */
+        bool is_synced;    /* a list was read to its end */
+        bool has_begun;    /* the server accepted the watch */
+        bool is_cut;       /* cut off and not yet resumed */
+        bool is_ended;     /* by an ERROR event */
+        bool is_late;      /* the request has had no answer for PATIENCE_SEC */
+        bool is_forbidden; /* that is why it is absent */
         bool is_absent;
         bool was_known; /* the kind has existed */
         unsigned failures;
@@ -204,6 +205,7 @@ static void on_listed(void *userdata, int r, const MrError *err, unsigned status
         }
         if (is_absence(watch, status)) {
                 watch->is_synced = watch->is_absent = true;
+                watch->is_forbidden = status == 403;
                 watch->page = watch->failures = 0;
                 note_success(watch);
                 timer_after(watch->timer,
@@ -230,7 +232,7 @@ static void on_listed(void *userdata, int r, const MrError *err, unsigned status
                 watch->page = 0;
                 set_text(&watch->version, mr_tree_get_string(metadata, "resourceVersion"));
                 watch->is_synced = true;
-                watch->is_absent = false;
+                watch->is_absent = watch->is_forbidden = false;
                 watch->was_known = true;
                 if (!was_synced)
                         notify(watch);
@@ -398,6 +400,10 @@ int watch_state(const Watch *watch, MrError *err) {
                 return watch->error;
         }
         return watch->is_synced && !watch->is_cut;
+}
+
+bool watch_is_forbidden(const Watch *watch) {
+        return watch->is_forbidden;
 }
 
 int watch_new(const WatchArgs *args, Watch **ret, MrError *err) {

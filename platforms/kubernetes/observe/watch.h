@@ -35,6 +35,8 @@ int watch_new(const WatchArgs *args, Watch **ret, MrError *err) _must_check_;
 Watch *watch_free(Watch *watch);
 /* Returns 1 if in sync, 0 if not yet, or a negative errno (-ENOENT: no such kind). */
 int watch_state(const Watch *watch, MrError *err);
+/* Whether an optional kind counts as absent because its list was refused. */
+bool watch_is_forbidden(const Watch *watch);
 /* Call after a write of this kind, even a failed one: an absent kind is then checked again. */
 void watch_note_written(Watch *watch, const ApiKind *kind);
 /* Begins the watch of an optional kind again. One on a server that hangs only stays silent. */

@@ -3,22 +3,28 @@
 {{- if and $global .Values.namespaces }}
 {{- fail "namespaces are for scope namespaced: a cluster-wide daemon cares for all of them" }}
 {{- end }}
-{{- range $namespace := ternary (list "") (include "millrace.namespaces" . | fromJsonArray) $global }}
+{{- $roles := dict "millrace" (include "millrace.rules" . | fromYamlArray) }}
+{{- /* An upgrade with --reuse-values from 0.3 lacks the value. */}}
+{{- if ne (toString .Values.adoption) "false" }}
+{{- $_ := set $roles "millrace-adoption" (index (.Files.Get "files/adoption.yaml" | splitList "\n---\n") 0 | fromYaml).rules }}
+{{- end }}
+{{- range $name, $rules := $roles }}
+{{- range $namespace := ternary (list "") (include "millrace.namespaces" $ | fromJsonArray) $global }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: {{ $prefix }}Role
 metadata:
-  name: millrace
+  name: {{ $name }}
   {{- if $namespace }}
   namespace: {{ $namespace }}
   {{- end }}
   labels: {{- include "millrace.labels" $ | nindent 4 }}
-rules: {{- include "millrace.rules" $ | nindent 0 }}
+rules: {{- toYaml $rules | nindent 0 }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: {{ $prefix }}RoleBinding
 metadata:
-  name: millrace
+  name: {{ $name }}
   {{- if $namespace }}
   namespace: {{ $namespace }}
   {{- end }}
@@ -26,7 +32,8 @@ metadata:
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: {{ $prefix }}Role
-  name: millrace
+  name: {{ $name }}
 subjects:
 - {{ include "millrace.subject" $ | nindent 2 | trim }}
+{{- end }}
 {{- end }}

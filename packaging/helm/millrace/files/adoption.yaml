@@ -1,0 +1,1 @@
+../../../kubernetes/daemon/adoption.yaml

@@ -176,6 +176,8 @@ test_upgrade() {
         consent broker
         check "a later consent changes the node's drop-in" observes '.instances["a-broker"].dropin' edited
         check "a later consent takes those groups at the next start" eval 'apply "$(unit)" "$(verb stop)" && run_ours && prints "adm kafka streams" groups_of_node'
+        millctl adopt revoke broker.service
+        check "a revoked consent gives no group back" observes '.instances["a-broker"].dropin + (.host.origins["a-broker"].root_groups // "")' intact
         check "that adoption is undone" eval 'apply "$(move withdraw broker)" "$(move return broker)" && runs broker && apply "$(move release broker)"'
 }
 

@@ -44,6 +44,13 @@ check "a node cannot make a user namespace" contains "not permitted" < <(inside 
 check "a process of the nodes' user outside a node reads no key" fails as kafka cat /etc/millrace/nodes/a-1/key
 check "check says that the nodes are isolated" finds "^OK .*isolated"
 
+h1 sh -c 'groupadd -f docker && usermod -aG docker,adm kafka && install -m 0640 -g docker /etc/hostname /srv/docker && install -m 0640 -g adm /etc/hostname /srv/adm'
+check "a new group that amounts to root outdates the drop-in" observes '.instances["a-0"].dropin' edited
+check "the nodes start with the new drop-in" eval 'apply "$(node 0)" "$(node 1)" && start'
+check "a node keeps only the harmless groups of its user" prints /srv/adm inside 'grep -ls . /srv/docker /srv/adm'
+h1 sh -c 'cp /bin/sleep /srv/java && systemd-run -q -u own -p Type=exec -p User=kafka /srv/java infinity'
+check "check names a foreign service of the nodes' user" finds "^WARN .*own.service runs as kafka"
+
 host sysctl h1 user.max_user_namespaces=0
 check "the nodes start just after user namespaces were switched off" start
 if python3 -c 'import ctypes; exit(ctypes.CDLL(None).syscall(444, None, 0, 1) < 2)'; then

@@ -4,6 +4,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "claims.h"
 #include "sdk/part.h"
 #include "sdk/str.h"
 
@@ -31,8 +32,9 @@ static bool is_like_root(gid_t gid, MrArena *arena) {
 }
 
 static bool must_go(const HostOrigin *origin, gid_t gid, MrArena *arena) {
-        return origin->is_consented && is_like_root(gid, arena) &&
-               !mr_strings_has(&origin->kept_groups, name_of(gid, arena));
+        return (!origin || (origin->is_consented &&
+                            !mr_strings_has(&origin->kept_groups, name_of(gid, arena)))) &&
+               is_like_root(gid, arena);
 }
 
 /* What the user database lists, beginning with `primary`. */
@@ -44,20 +46,33 @@ static size_t listed_groups(const char *user, gid_t primary, MrArena *arena, gid
         return getgrouplist(user, primary, *ret, &n) < 0 ? 0 : (size_t) n;
 }
 
-HostGroups host_groups_of(const HostOrigin *origin, const char *fallback, MrArena *arena) {
-        gid_t primary = (gid_t) origin->gid, *listed;
-        size_t n_listed = listed_groups(origin->user, primary, arena, &listed);
-        HostGroups groups = {
-                .primary = must_go(origin, primary, arena) ? fallback
-                                                           : mr_arena_strf(arena, "%u", primary),
-                .others = mr_arena_new_array(arena, gid_t, origin->groups.n + 1),
-        };
+static void add(HostGroups *groups, const HostOrigin *origin, gid_t gid, MrArena *arena) {
+        const char *number = mr_arena_strf(arena, "%u", gid);
 
-        for (size_t i = 0; i < origin->groups.n; i++)
-                if (!must_go(origin, (gid_t) origin->groups.items[i], arena))
-                        groups.others[groups.n_others++] = (gid_t) origin->groups.items[i];
-        for (size_t i = 0; i < n_listed; i++)
-                groups.drops_listed |= must_go(origin, listed[i], arena);
+        if (must_go(origin, gid, arena))
+                groups->is_exact = true;
+        else if (!mr_strings_has(&groups->others, number))
+                mr_strings_add(arena, &groups->others, number);
+}
+
+/* An adopted user may be a person's, who gets further groups at any time. */
+HostGroups host_groups_of(const HostClass *class, const HostOrigin *origin, MrArena *arena) {
+        HostGroups groups = {.primary = class->group, .is_exact = origin && origin->is_consented};
+        gid_t primary = origin ? (gid_t) origin->gid : 0, *listed;
+
+        mr_strings_add(arena, &groups.others, class->group);
+        if (!origin && host_class_ids(class, &(uid_t){0}, &primary, NULL) < 0)
+                return groups;
+        if (origin && !must_go(origin, primary, arena))
+                groups.primary = mr_arena_strf(arena, "%u", primary);
+        for (size_t i = 0; origin && i < origin->groups.n; i++)
+                add(&groups, origin, (gid_t) origin->groups.items[i], arena);
+        /* An origin of 0.3 keeps its drop-in as it is. */
+        if (origin && !origin->is_consented)
+                return groups;
+        size_t n = listed_groups(origin ? origin->user : class->user, primary, arena, &listed);
+        for (size_t i = 0; i < n; i++)
+                add(&groups, origin, listed[i], arena);
         return groups;
 }
 

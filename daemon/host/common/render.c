@@ -63,39 +63,40 @@ static bool has_volume_in(const HostProperties *p, const char *data) {
         return false;
 }
 
-static void render_groups(const HostGroups *groups, char separator, MrBuf *out) {
-        for (size_t i = 0; i < groups->n_others; i++)
-                mr_buf_printf(out, "%c%u", separator, groups->others[i]);
+static void render_words(const MrStrings *words, const char *separator, MrBuf *out) {
+        for (size_t i = 0; i < words->n; i++)
+                mr_buf_printf(out, "%s%s", i > 0 ? separator : "", words->items[i]);
 }
 
-/* systemd adds each group that the user database lists, and no setting prevents that. So setpriv
- * changes the user instead, and leaves no capability. */
-static void render_exact_groups(const HostOrigin *origin, const HostGroups *groups,
-                                const HostClass *class, MrBuf *out) {
-        mr_buf_printf(out,
-                      "ExecStart=\nExecStart=!/usr/bin/setpriv --reuid=%s --regid=%s --groups=%s",
-                      origin->user, groups->primary, class->group);
-        render_groups(groups, ',', out);
-        mr_buf_puts(out,
-                    " --inh-caps=-all --bounding-set=-all "
-                    "/usr/libexec/millrace/millrace-launch " HOST_NODES_DIRECTORY "/%i /run/%p/%i\n"
-                    "CapabilityBoundingSet=CAP_SETUID CAP_SETGID CAP_SETPCAP\n"
-                    "SystemCallFilter=@setuid capset\n");
+/* systemd adds each group that the user database lists, and no setting prevents that. So where one
+ * must go, setpriv changes the user instead. It leaves no capability. */
+static void render_user(const HostClass *class, const HostOrigin *origin, MrBuf *out) {
+        _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
+        HostGroups groups = host_groups_of(class, origin, arena);
+        const char *user = origin ? origin->user : class->user;
+
+        if (origin) {
+                mr_buf_printf(out, "User=%s\nGroup=%s\nSupplementaryGroups=", user, groups.primary);
+                render_words(&groups.others, " ", out);
+                mr_buf_putc(out, '\n');
+        }
+        if (!groups.is_exact)
+                return;
+        mr_buf_printf(out, "ExecStart=\nExecStart=!/usr/bin/setpriv --reuid=%s --regid=%s --groups=",
+                      user, groups.primary);
+        render_words(&groups.others, ",", out);
+        mr_buf_puts(out, " --inh-caps=-all --bounding-set=-all /usr/libexec/millrace/millrace-launch "
+                         HOST_NODES_DIRECTORY "/%i /run/%p/%i\n"
+                         "CapabilityBoundingSet=CAP_SETUID CAP_SETGID CAP_SETPCAP\n"
+                         "SystemCallFilter=@setuid capset\n");
 }
 
 /* No path of the caller is bound, so the node reaches only what it could reach before. That user
  * may have other processes, whose IPC objects must stay. */
-static void render_origin(const HostProperties *p, const HostClass *class, MrBuf *out) {
-        _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
+static void render_origin(const HostProperties *p, MrBuf *out) {
         const HostOrigin *origin = p->origin;
-        HostGroups groups = host_groups_of(origin, class->group, arena);
 
-        mr_buf_printf(out, "User=%s\nGroup=%s\nSupplementaryGroups=%s", origin->user,
-                      groups.primary, class->group);
-        render_groups(&groups, ' ', out);
-        mr_buf_puts(out, "\nRemoveIPC=no\n");
-        if (groups.drops_listed)
-                render_exact_groups(origin, &groups, class, out);
+        mr_buf_puts(out, "RemoveIPC=no\n");
         if (origin->cwd)
                 mr_buf_printf(out, "WorkingDirectory=-%s\n", origin->cwd);
         if (origin->former)
@@ -162,6 +163,7 @@ static void render_order(const HostProperties *p, MrBuf *out) {
 
 void host_render_dropin(const char *class_name, const char *instance, const HostProperties *p,
                         const HostConfig *config, MrBuf *out) {
+        const HostClass *class = host_config_class(config, class_name);
         const HostVolume *volumes = p->volumes.items;
 
         mr_buf_printf(
@@ -180,8 +182,10 @@ void host_render_dropin(const char *class_name, const char *instance, const Host
                 }
         render_order(p, out);
         mr_buf_puts(out, "\n[Service]\n");
+        if (class)
+                render_user(class, p->origin, out);
         if (p->origin)
-                render_origin(p, host_config_class(config, class_name), out);
+                render_origin(p, out);
         render_paths(p, config, out);
         render_limits(p, out);
         render_networks(p, out);

@@ -76,6 +76,15 @@ static int class_resolve(HostJob *job, HostStep *step, MrError *err) {
         return 0;
 }
 
+/* The origin keeps what the consent says of groups, so a later revocation gives none back. */
+static int origin_save(const HostJob *job, const HostOrigin *origin, MrError *err) {
+        int r = host_origin_write(job->args.root, origin, err);
+
+        if (r >= 0 && origin->is_finished)
+                r = host_consent_remove(job->args.root, origin->service, err);
+        return r < 0 ? r : 0;
+}
+
 int job_origin_resolve(HostJob *job, HostStep *step, MrError *err) {
         int r = host_former_protect(job->args.root, step, err);
         if (r >= 0 && step->instance)
@@ -90,6 +99,9 @@ int job_origin_resolve(HostJob *job, HostStep *step, MrError *err) {
         r = class_resolve(job, step, err);
         if (r >= 0 && (step->properties || step->op == HOST_START || step->op == HOST_RESTART))
                 r = unit_admit(job, step->origin, err);
+        if (r >= 0 && step->properties &&
+            host_consent_read(job->args.root, step->origin->service, NULL, NULL))
+                r = origin_save(job, step->origin, err);
         return r;
 }
 
@@ -186,11 +198,7 @@ static int run_finish(HostJob *job, HostOrigin *origin, MrError *err) {
         int r = unit_admit(job, origin, err);
 
         origin->is_finished = true;
-        if (r >= 0)
-                r = host_origin_write(job->args.root, origin, err);
-        if (r >= 0)
-                r = host_consent_remove(job->args.root, origin->service, err);
-        return r < 0 ? r : 0;
+        return r < 0 ? r : origin_save(job, origin, err);
 }
 
 int job_run_origin(HostJob *job, const HostStep *step, MrError *err) {

@@ -20,6 +20,7 @@ typedef struct Digest {
         /* For a manifest: the rendered files. They are cached because decoding the properties
          * dominates the cost of observing a node. */
         char rendered_from[MR_DIGEST_MAX];
+        struct stat rendered_groups;
         char *dropin, *launch;
         MrTree *markers;
         /* For a JSON file: its parsed content, and the file's identity at that time. */
@@ -201,7 +202,10 @@ static int render(const char *root, Digest *digest, const char *hex, const HostC
         HostProperties *properties = NULL;
         HostOrigin *origin = NULL;
 
-        if (mr_streq(digest->rendered_from, hex))
+        /* The drop-in also depends on the groups of the node's user. */
+        struct stat groups = {};
+        (void) stat("/etc/group", &groups);
+        if (mr_streq(digest->rendered_from, hex) && stat_equal(&digest->rendered_groups, &groups))
                 return 0;
         int r = host_properties_decode(node->properties, config, arena, &properties, err);
         if (r >= 0)
@@ -218,7 +222,8 @@ static int render(const char *root, Digest *digest, const char *hex, const HostC
         digest->dropin = mr_strdup(mr_buf_text(&dropin));
         digest->launch = mr_strdup(mr_buf_text(&launch));
         digest->markers = host_node_markers(properties);
-        /* The groups of an adopted user can change at any time. */
+        digest->rendered_groups = groups;
+        /* Root's consent to an adoption can change at any time. */
         if (!origin)
                 memcpy(digest->rendered_from, hex, MR_DIGEST_MAX);
         return 0;

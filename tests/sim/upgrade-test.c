@@ -12,7 +12,7 @@
 
 #include "base/build-id.h"
 #include "sdk/str.h"
-#include "sim/world/sim.h"
+#include "several-hosts.h"
 
 #define SPEC(heap)                                                                                 \
         "apiVersion: kafka.strimzi.io/v1beta2\nkind: Kafka\nmetadata: {name: c}\nspec:\n"          \
@@ -269,6 +269,35 @@ static void what_is_learned_late_is_no_news(void **state) {
         assert_null(sim->violation);
 }
 
+#define KRAFT(version)                                                                             \
+        "apiVersion: kafka.strimzi.io/v1\nkind: Kafka\nmetadata: {name: c}\nspec: {kafka: "        \
+        "{" version "listeners: [{name: plain, port: 9092, type: internal, tls: false}]}}\n"
+
+/* Only the units still tell the release. Newer ones are installed. */
+static void stopped_nodes_on_several_hosts_keep_their_release_without_a_status(void **state) {
+        Sim *sim = *state = sim_new(7);
+
+        start_hosts(sim, 3, false);
+        apply_pool(sim, "a", "controller, broker", 3, 0);
+        sim_apply(sim, KRAFT("version: 3.9.2, "));
+        assert_true(sim_settle(sim, 600));
+        for (size_t i = 0; i < sim->n_nodes; i++)
+                sim_node_down(sim, sim->nodes[i], SIM_FAILED);
+        sim_write_status(sim, "Kafka/default/c", mr_tree_new_map());
+        sim_apply(sim, KRAFT(""));
+        sim_crash(sim);
+        assert_true(sim_settle(sim, 900));
+        assert_int_equal(sim->n_nodes, 3);
+        for (size_t i = 0; i < sim->n_nodes; i++)
+                assert_string_equal(
+                        mr_tree_get_string(
+                                mr_tree_get(mr_tree_get(sim->instances, sim->nodes[i]->instance),
+                                            "unit"),
+                                "version"),
+                        "3.9.2");
+        assert_null(sim->violation);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test_setup_teardown(nothing_restarts, set_up, tear_down),
@@ -286,6 +315,9 @@ int main(void) {
                                                 tear_down),
                 cmocka_unit_test_setup_teardown(a_status_without_a_build_is_no_upgrade, set_up,
                                                 tear_down),
+                cmocka_unit_test_teardown(
+                        stopped_nodes_on_several_hosts_keep_their_release_without_a_status,
+                        tear_down),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -241,7 +241,7 @@ static int check_old(KafkaCluster *cluster, MrError *err) {
                                name);
         if (cluster->is_kraft && !kafka_version_is_at_least(cluster->version, 3, 7))
                 return mr_fail(err, MR_INVALID, "spec.kafka.version",
-                               "KRaft needs Kafka 3.7 or newer, not %s; use 3.9.1 for a new "
+                               "KRaft needs Kafka 3.7 or newer, not %s; use 4.3.2 for a new "
                                "cluster, and upgrade a running one first",
                                name);
         kafka_note(cluster, "OldRelease",

@@ -127,6 +127,10 @@ static bool was_filled(const Assignment *a, const Pool *pool, int64_t id) {
         return mr_record_get(a->facts, MR_RECORD_FILLED, pool->resource->ns, name_of(a, pool, id));
 }
 
+static bool exists(const Assignment *a, const Pool *pool, int64_t id) {
+        return ids_have(&pool->there, id) || was_filled(a, pool, id);
+}
+
 static bool has_data(const Assignment *a, const Pool *pool, int64_t id) {
         const IdHolder *own = holders_get(a->holders, name_of(a, pool, id));
 
@@ -141,8 +145,7 @@ static bool is_held(const Assignment *a, const Pool *pool, int64_t id, bool by_c
                 if (id_of(pool, holder->node) < 0 && (holder->fact || by_claims))
                         return true;
         for (const Pool *other = a->pools; other < a->pools + a->n; other++)
-                if (other != pool && ids_have(&other->nodes, id) &&
-                    (ids_have(&other->there, id) || was_filled(a, other, id)))
+                if (other != pool && ids_have(&other->nodes, id) && exists(a, other, id))
                         return true;
         return false;
 }
@@ -209,14 +212,14 @@ static NodeIds annotation(const Assignment *a, const Pool *pool, const char *nam
 }
 
 /* Returns the highest id, preferring nodes that no longer exist. */
-static int64_t highest(const Pool *pool) {
+static int64_t highest(const Assignment *a, const Pool *pool) {
         int64_t best = -1;
 
         for (size_t i = 0; i < pool->nodes.n; i++) {
                 int64_t id = pool->nodes.items[i];
                 if (ids_have(&pool->surplus, id))
                         continue;
-                if (!ids_have(&pool->there, id) || best < 0 || ids_have(&pool->there, best))
+                if (!exists(a, pool, id) || best < 0 || exists(a, pool, best))
                         best = id;
         }
         return best;
@@ -228,7 +231,7 @@ static void shrink(const Assignment *a, Pool *pool) {
 
         while ((int64_t) pool->nodes.n - (int64_t) pool->surplus.n > pool->wanted) {
                 int64_t id = node_ids_first(&first, may_leave, &fit);
-                ids_add(a->arena, &pool->surplus, id < 0 ? highest(pool) : id);
+                ids_add(a->arena, &pool->surplus, id < 0 ? highest(a, pool) : id);
         }
         for (size_t i = 0; i < pool->nodes.n; i++)
                 if (!ids_have(&pool->surplus, pool->nodes.items[i]))

@@ -321,6 +321,16 @@ static void a_node_that_runs_beside_its_former_claim_stays_ephemeral(void **stat
                                       "{" CLAIM("c-a-0", "\"unmarked\": true") "}"));
 }
 
+/* Node 1 is between two hosts, so it has neither a unit nor a claim. */
+static void a_pool_with_a_surplus_node_keeps_the_one_that_moves(void **state _unused_) {
+        _cleanup_(world_freep) World *world = world_of(A_AND_B("status: {nodeIds: [1]}\n"));
+
+        world_see_nodes(world, "{" CONTROLLER_0 ", \"c-b-2\": " RUNNING "}");
+        world_see_view(world, "kafka", "{\"partitions\": {\"hosted\": {\"1\": 1}}}");
+        facts_remember(world->facts, "filled/default/c-b-1", "id");
+        assert_nodes(world, "c-a-0 c-b-1");
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(an_empty_claim_founds_a_new_quorum_and_joins_an_old_one),
@@ -346,6 +356,7 @@ int main(void) {
                 cmocka_unit_test(of_two_stopped_brokers_with_one_id_none_starts),
                 cmocka_unit_test(a_claim_that_does_not_report_its_type_is_persistent),
                 cmocka_unit_test(a_node_that_runs_beside_its_former_claim_stays_ephemeral),
+                cmocka_unit_test(a_pool_with_a_surplus_node_keeps_the_one_that_moves),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

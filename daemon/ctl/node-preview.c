@@ -1,5 +1,6 @@
 #include "ctl/node-preview.h"
 
+#include "ctl/adopt/adopt.h"
 #include "ctl/ctl-api.h"
 #include "ctl/nodes.h"
 #include "ctl/only-copies.h"
@@ -49,6 +50,19 @@ int node_preview(Ctl *ctl, const char *name, const char *fate, MrError *err) {
                 print_claim(ctl, claim, mr_tree_get_string(node, "host"));
         print_partitions(ctl, described, node);
         return 1;
+}
+
+bool node_preview_is_adopted(Ctl *ctl, const char *name) {
+        _cleanup_(mr_tree_freep) MrTree *described = NULL, *kafka = NULL, *ids = mr_tree_new_map();
+
+        if (nodes_find_cluster(ctl, name, &described, NULL) < 0 || !described ||
+            adopt_get(ctl, "Kafka", mr_tree_get_string(described, "name"), &kafka, NULL) < 0)
+                return false;
+        only_copies_add_id(ids, mr_tree_element(mr_tree_get(described, "nodes"), "name", name));
+        TREE_EACH (entry, mr_tree_find(kafka, "spec.inherited.nodes", false))
+                if (mr_tree_get(ids, NUMBER_KEY(mr_tree_get_int(entry, "id", -1))))
+                        return mr_tree_get(entry, "service");
+        return false;
 }
 
 static int print_listed(Ctl *ctl, const char *plural, const char *what, const char *name,

@@ -9,3 +9,5 @@
 int node_preview(Ctl *ctl, const char *name, const char *fate, MrError *err) _must_check_;
 /* The same for deleting the storage of a removed node. `name` may be the ID of set-aside data. */
 int node_preview_removed(Ctl *ctl, const char *name, MrError *err) _must_check_;
+/* Whether the node ran in another unit before. False if the daemon does not tell. */
+bool node_preview_is_adopted(Ctl *ctl, const char *name);

@@ -94,8 +94,11 @@ int verb_move(Ctl *ctl) {
                 return ctl_misused(ctl,
                                    "name a node and a host: millctl move my-cluster-kafka-1 h2");
         const char *host = ctl->options.arguments[1];
-        _cleanup_free_ char *would =
-                mr_strf("would start empty on %s, when other nodes have all its data", host);
+        _cleanup_free_ char *would = mr_strf(
+                "would start empty on %s, when other nodes have all its data%s", host,
+                ctl->options.dry_run && node_preview_is_adopted(ctl, ctl->options.arguments[0])
+                        ? ", and its entry in spec.inherited.nodes is right for that host"
+                        : "");
         _cleanup_free_ char *does = mr_strf("moves to %s when other nodes have all its data; "
                                             "'millctl plan' shows what it waits for",
                                             host);

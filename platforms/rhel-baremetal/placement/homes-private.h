@@ -35,6 +35,13 @@ bool homes_is_maintained(const MrMachine *machine);
 /* Why the nodes of a machine should go elsewhere, as in "is drained". NULL: they may stay. */
 const char *homes_why_left(MrArena *arena, const MrMachine *machine);
 
+/* homes-origin.c: where an adopted node may run. Both return NULL for any other node. */
+
+/* Why it must not move to this machine, or NULL. */
+const char *homes_origin_forbids(const Housing *housing, const Home *home, const char *to);
+/* Why it must neither start nor change where it is, or NULL. */
+const char *homes_origin_waits(const Housing *housing, const Home *home);
+
 /* homes-traits.c: what the placement of other resources must know of a node. */
 
 /* The text to store. */

@@ -306,7 +306,9 @@ static void decide_leaving(const Housing *housing, PlaceInput *board, size_t at,
         traits_read(housing, board);
         PlaceNode moved = try_move(housing, board, at, target);
         why = why ? mr_arena_strf(housing->arena, "host %s %s", home->machine, why) : NULL;
-        if (moved.machine && (target || is_worth_it(housing, board, &moved))) {
+        bool fits = moved.machine && (target || is_worth_it(housing, board, &moved));
+        const char *forbids = fits ? homes_origin_forbids(housing, home, moved.machine) : NULL;
+        if (fits && !forbids) {
                 home->leaves =
                         mr_arena_strf(housing->arena, "it moves from %s to %s%s%s", home->machine,
                                       moved.machine, why ? ", because " : "", why ? why : "");
@@ -314,9 +316,9 @@ static void decide_leaving(const Housing *housing, PlaceInput *board, size_t at,
                 return;
         }
         home->rests = why;
-        if (target)
-                mr_manifests_block(out, "MoveWaits", "%s cannot move to %s: %s", moved.name, target,
-                                   moved.reason);
+        if (target || forbids)
+                mr_manifests_block(out, "MoveWaits", "%s cannot move to %s: %s", moved.name,
+                                   target ?: moved.machine, forbids ?: moved.reason);
 }
 
 /* --- the result */
@@ -444,6 +446,8 @@ Homes homes_make(const char *ns, const MrParts *parts, const MrFacts *facts, MrM
                 describe(&housing, &homes->items[i]);
                 decide_leaving(&housing, &board, i, out);
                 remember(&housing, &homes->items[i], &board.nodes[i], out);
+                if (!homes->items[i].waits)
+                        homes->items[i].waits = homes_origin_waits(&housing, &homes->items[i]);
         }
         return *homes;
 }

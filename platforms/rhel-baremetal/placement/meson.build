@@ -12,6 +12,7 @@ host_placement_sources += files(
 
 rhel_baremetal_sources += files(
   'homes-board.c',
+  'homes-origin.c',
   'homes-traits.c',
   'homes.c',
 )

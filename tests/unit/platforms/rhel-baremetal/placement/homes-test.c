@@ -8,6 +8,7 @@
 
 #include <cmocka.h>
 
+#include "retained.h"
 #include "rhel-baremetal/fleet/machines.c"
 #include "rhel-baremetal/fleet/observation.c"
 #include "rhel-baremetal/names.c"
@@ -50,17 +51,8 @@ static void document(World *w, size_t i, const char *text) {
         w->machines[i].document = w->documents[i] = yaml(text);
 }
 
-static int set_up(void **state) {
-        static const char *const names[] = {"h1", "h2", "h3"};
-        World *w = *state = mr_new(World, 1);
-
+static void want_two_nodes(World *w) {
         w->bare = bare_world("default");
-        w->stored = mr_tree_new_map();
-        for (size_t i = 0; i < N_HOSTS; i++) {
-                w->machines[i].name = names[i];
-                answer(w, i, EMPTY);
-                document(w, i, "{spec: {}}");
-        }
         for (size_t i = 0; i < 2; i++) {
                 const char *node = i == 0 ? "a" : "b";
                 bare_add_node(&w->bare, node);
@@ -68,6 +60,19 @@ static int set_up(void **state) {
                 bare_add_endpoint(&w->bare, node, "e", 7000);
                 bare_add_file(&w->bare, node, "f", "@{addr:a}:@{port:a/e},@{addr:b}:@{port:b/e}",
                               MR_EFFECT_RESTART);
+        }
+}
+
+static int set_up(void **state) {
+        static const char *const names[] = {"h1", "h2", "h3"};
+        World *w = *state = mr_new(World, 1);
+
+        want_two_nodes(w);
+        w->stored = mr_tree_new_map();
+        for (size_t i = 0; i < N_HOSTS; i++) {
+                w->machines[i].name = names[i];
+                answer(w, i, EMPTY);
+                document(w, i, "{spec: {}}");
         }
         return 0;
 }
@@ -342,6 +347,69 @@ static void an_ipv6_address_gets_brackets_before_a_port(void **state) {
         assert_string_equal(mr_manifests_find_address(w->bare.out, "b", NULL)->host, "fd00::2");
 }
 
+/* The node b was adopted, and its options are for this host and name this address. */
+static void inherit(World *w, const char *host, const char *address) {
+        bare_world_done(&w->bare);
+        want_two_nodes(w);
+        mr_parts_add_origin(w->bare.parts, (MrOrigin){"b", host, "old.service"});
+        mr_parts_add_address(w->bare.parts, (MrAddress){"b", "old", address, 7000});
+        pass(w);
+}
+
+static const char *why_no_move(const World *w) {
+        const char *reason, *message;
+
+        assert_null(wanted(w, "b")->leaves);
+        for (size_t i = 0; i < mr_manifests_warnings(w->bare.out); i++)
+                if (mr_manifests_warning_at(w->bare.out, i, &reason, &message) &&
+                    mr_streq(reason, "MoveWaits"))
+                        return message;
+        return NULL;
+}
+
+static void an_adopted_node_moves_once_its_addresses_are_those_of_the_new_host(void **state) {
+        World *w = *state;
+
+        run_on_two_hosts(w);
+        mr_tree_set_string(w->stored, "move/default/b", "h3");
+        inherit(w, "h2", "h2.example");
+        assert_has(why_no_move(w), "set host: h3");
+        assert_null(wanted(w, "b")->pending);
+        inherit(w, "h3", "h2.example");
+        assert_has(why_no_move(w), "h2.example is an address of h2");
+        inherit(w, "h3", "h3.example");
+        assert_string_equal(wanted(w, "b")->leaves, "it moves from h2 to h3");
+        answer(w, 1, EMPTY);
+        pass(w);
+        assert_string_equal(wanted(w, "b")->machine, "h3");
+        assert_null(mr_manifests_find(w->bare.out, "File", "default", "b/f")->pending);
+}
+
+static void an_adopted_node_never_gets_the_addresses_of_another_host(void **state) {
+        World *w = *state;
+
+        run_on_two_hosts(w);
+        inherit(w, "h3", "h3.example");
+        assert_has(wanted(w, "b")->pending, "millctl move b h3");
+        w->machines[1].offline = "no route";
+        document(w, 2, "{spec: {replaces: h2}}");
+        inherit(w, "h2", "h2.example");
+        assert_has(wanted(w, "b")->pending, "set host: h3");
+        inherit(w, "h3", "h2.example");
+        assert_has(wanted(w, "b")->pending, "h2.example is an address of h2");
+        inherit(w, "h3", "h3.example");
+        assert_null(wanted(w, "b")->pending);
+}
+
+static void a_drain_does_not_move_an_adopted_node_away_from_its_address(void **state) {
+        World *w = *state;
+
+        run_on_two_hosts(w);
+        document(w, 1, "{spec: {drain: true}}");
+        inherit(w, "h2", "h2.example");
+        assert_has(why_no_move(w), "set host: h3");
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 int main(void) {
@@ -362,6 +430,9 @@ int main(void) {
                 TEST(a_node_on_two_hosts_is_left_alone),
                 TEST(times_of_a_host_are_corrected_by_its_clock),
                 TEST(an_ipv6_address_gets_brackets_before_a_port),
+                TEST(an_adopted_node_moves_once_its_addresses_are_those_of_the_new_host),
+                TEST(an_adopted_node_never_gets_the_addresses_of_another_host),
+                TEST(a_drain_does_not_move_an_adopted_node_away_from_its_address),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

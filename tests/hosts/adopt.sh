@@ -31,7 +31,7 @@ has_unit() { units | grep .; }
 make_keys() (
         set -e
         mkdir -p "$(root_of h1)$keys" && cd "$(root_of h1)$keys"
-        new=(openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 30)
+        new=(openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 90)
         "${new[@]}" -subj /CN=bus-ca -keyout ca.key -out ca.crt
         for name in node user; do
                 "${new[@]}" -subj "/O=Bus/CN=$name" -CA ca.crt -CAkey ca.key -addext subjectAltName=DNS:h1 \

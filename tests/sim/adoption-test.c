@@ -117,6 +117,15 @@ static void a_foreign_node_that_is_down_is_not_started_and_stops_the_adoption(vo
         assert_says(slip->sim, "procedure.progress.message", "is not ready");
 }
 
+static void approve_first(Sim *sim) {
+        _cleanup_(mr_tree_freep) MrTree *status = sim_status(sim, "Kafka", "c");
+        const MrTree *approval = mr_tree_at(mr_tree_get(status, "approvals"), 0);
+
+        assert_true(sim_give_approval(sim, "Kafka", "c", mr_tree_get_string(approval, "token")) >=
+                    0);
+        sim_run(sim, 120 * SIM_SEC);
+}
+
 static void a_failed_node_goes_back_and_a_retry_needs_an_approval(void **state) {
         Slip *slip = *state;
         Sim *sim = slip->sim;
@@ -127,12 +136,7 @@ static void a_failed_node_goes_back_and_a_retry_needs_an_approval(void **state) 
         sim->kafka->fails_own_units = false;
         sim_run(sim, 900 * SIM_SEC);
         assert_runs(sim, 0, 1);
-
-        _cleanup_(mr_tree_freep) MrTree *status = sim_status(sim, "Kafka", "c");
-        const MrTree *approval = mr_tree_at(mr_tree_get(status, "approvals"), 0);
-        assert_true(sim_give_approval(sim, "Kafka", "c", mr_tree_get_string(approval, "token")) >=
-                    0);
-        sim_run(sim, 120 * SIM_SEC);
+        approve_first(sim);
         assert_runs(sim, 3, 4);
 }
 
@@ -213,6 +217,42 @@ static void a_node_on_an_unknown_host_counts_for_the_restart_rules(void **state)
         assert_runs(slip->sim, 2, 4);
 }
 
+static void a_shorter_retention_needs_one_approval_before_any_node_moves(void **state) {
+        Slip *slip = *state;
+
+        slip_play(slip, "set KafkaNodePool/dual & set Kafka/c spec.kafka.config");
+        assert_runs(slip->sim, 0, 0);
+        assert_says(slip->sim, "approvals", "older than 7 days are deleted (before: 30 days)");
+        approve_first(slip->sim);
+        assert_runs(slip->sim, 3, 3);
+}
+
+static void a_retention_that_is_shortened_midway_stops_the_adoption(void **state) {
+        Slip *slip = *state;
+
+        slip_adopt(slip, 1);
+        slip_play(slip, "set Kafka/c spec.kafka.config");
+        assert_int_equal(sim_origins_count(slip->sim, "taken"), 1);
+        slip_play(slip, "revert");
+        assert_int_equal(sim_origins_count(slip->sim, "taken"), 3);
+}
+
+static const char *adopted_directory(const Sim *sim) {
+        return mr_tree_get_string(mr_tree_get(sim->claims, "data-c-dual-1"), "directory");
+}
+
+/* own-units.md says when the old directory may be deleted. */
+static void start_empty_keeps_an_adopted_directory_and_delete_data_leaves_it(void **state) {
+        Slip *slip = *state;
+
+        slip_play(slip, "revert; " ASK("finish") "; wipe c-dual-1; renew c-dual-1");
+        assert_true(sim_hosts_is_well(slip->sim, sim_node(slip->sim, "c-dual-1")));
+        assert_string_equal(adopted_directory(slip->sim), "/srv/c-dual-1");
+        slip_play(slip, "discard c-dual-1");
+        assert_true(sim_hosts_is_well(slip->sim, sim_node(slip->sim, "c-dual-1")));
+        assert_false(mr_streq(adopted_directory(slip->sim), "/srv/c-dual-1"));
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 int main(void) {
@@ -227,6 +267,9 @@ int main(void) {
                 TEST(scaling_waits_for_finish_and_does_not_block_undo),
                 TEST(crashes_around_every_phase_cause_no_further_restart),
                 TEST(a_node_on_an_unknown_host_counts_for_the_restart_rules),
+                TEST(a_shorter_retention_needs_one_approval_before_any_node_moves),
+                TEST(a_retention_that_is_shortened_midway_stops_the_adoption),
+                TEST(start_empty_keeps_an_adopted_directory_and_delete_data_leaves_it),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

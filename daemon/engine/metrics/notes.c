@@ -3,6 +3,7 @@
 
 #include <inttypes.h>
 
+#include "adoption.h"
 #include "claim-fact.h"
 #include "crypto/certificate-expiry.h"
 #include "private.h"
@@ -135,6 +136,24 @@ static void note_certificate(MrTree *ports, const MrFile *file, const Desire *de
         }
 }
 
+/* An adopted node has certificates that are in none of our files. */
+static void note_inherited(MrTree *notes, const Desire *desire, const MrFacts *facts) {
+        const MrTree *view = mr_facts_view(facts, "tls");
+
+        for (size_t i = 0; i < mr_tree_size(view); i++) {
+                const char *node = mr_tree_key(view, i);
+                const MrTree *ports = mr_tree_at(view, i);
+                for (size_t k = 0; mr_parts_origin(desire->parts, node) && k < mr_tree_size(ports);
+                     k++)
+                        if (mr_tree_get(mr_tree_at(ports, k), "not_after"))
+                                mr_tree_set_int(
+                                        mr_tree_need_map(mr_tree_need_map(notes, "certificates"),
+                                                         node),
+                                        mr_tree_key(ports, k),
+                                        mr_tree_get_int(mr_tree_at(ports, k), "not_after", 0));
+        }
+}
+
 static void note_partitions(MrTree *notes, const MrTree *view) {
         static const char *const keys[] = {"total", "under_replicated", "below_minimum", "offline"};
         const MrTree *partitions = mr_tree_get(view, "partitions");
@@ -164,6 +183,7 @@ void meter_note_pass(const Tracked *tracked, const Desire *desire, const MrFacts
                         note_certificate(mr_tree_need_map(mr_tree_need_map(notes, "certificates"),
                                                           part->file.node),
                                          &part->file, desire, facts);
+        note_inherited(notes, desire, facts);
         mr_tree_set(notes, "targets", meter_targets_of(&tracked->document->resource, desire));
         mr_tree_free(tracked->metrics->pass);
         tracked->metrics->pass = notes;

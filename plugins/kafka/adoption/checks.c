@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "claim-fact.h"
+#include "plugins/kafka/cluster/dynamic.h"
 #include "plugins/kafka/listeners/listener.h"
 #include "sdk/adoption.h"
 
@@ -229,14 +230,23 @@ static const char *missing_option(const KafkaCluster *cluster, const KafkaNode *
         return NULL;
 }
 
+/* The move to mutual TLS cannot be undone, so the user learns first what else is needed. */
+static const char *controller_waits(const KafkaCluster *cluster, const KafkaNode *node) {
+        return mr_arena_strf(
+                cluster->arena, "%s is not created: %sa new controller needs %s", node->name,
+                node->is_broker ? "add brokers in a pool that has only the role broker, because "
+                                : "",
+                cluster->is_dynamic ? "millrace's own listeners; " SECURE_FIRST
+                                    : "millrace's own listeners and a dynamic quorum; " SECURE_FIRST
+                                      ", and then, on Kafka 4.1 or newer, annotate the Kafka "
+                                      "with " QUORUM_ANNOTATION "=dynamic");
+}
+
 const char *inherited_node_waits(const KafkaCluster *cluster, const KafkaNode *node) {
         if (!cluster->spec->inherited)
                 return NULL;
         if (node->is_controller && !inherited_is_secured(cluster))
-                return mr_arena_strf(cluster->arena,
-                                     "%s is not created: a new controller needs millrace's own "
-                                     "listeners; " SECURE_FIRST,
-                                     node->name);
+                return controller_waits(cluster, node);
         const char *missing =
                 node->is_broker && !node->entry ? missing_option(cluster, node) : NULL;
         return missing ? mr_arena_strf(cluster->arena,

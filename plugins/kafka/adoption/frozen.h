@@ -10,3 +10,5 @@ void frozen_report(const KafkaCluster *cluster, MrParts *parts);
  * reaches brokers only there. Ours do not get control.plane.listener.name, so one roll can close
  * it. */
 bool frozen_has_control_plane(const KafkaCluster *cluster);
+/* retention.c: no broker moves to a shorter retention without an approval. */
+void frozen_guard_retention(const KafkaCluster *cluster, MrDesired *out);

@@ -99,6 +99,19 @@ void inherited_record(const KafkaCluster *cluster, const KafkaNode *node, MrPair
 /* Why a node cannot be added yet, or NULL. */
 const char *inherited_node_waits(const KafkaCluster *cluster, const KafkaNode *node);
 
+/* --- hosts.c */
+
+/* Whether the node is on another host than its entry names. */
+bool inherited_is_away(const KafkaCluster *cluster, const KafkaNode *node);
+/* States the hosts that inherited listeners name, and holds moves that cannot work. */
+void inherited_guard_hosts(const KafkaCluster *cluster, MrDesired *out);
+
+/* --- expiry.c */
+
+/* Adds "NODE/ENDPOINT" for each listener with an inherited certificate. */
+void inherited_add_handshakes(const KafkaCluster *cluster, MrStrings *endpoints);
+void inherited_warn_of_expiry(const KafkaCluster *cluster, MrParts *parts);
+
 /* --- kept.c */
 
 #define KEPT_STATUS_KEY "inheritedOverrides"

@@ -30,18 +30,6 @@ static const KafkaSpec *with_names(MrArena *arena, const KafkaSpec *spec) {
         return copy;
 }
 
-/* Only the user knows the names and key stores for another host. */
-static void note_move(KafkaCluster *cluster, const KafkaNode *node) {
-        const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
-
-        if (node->entry && node->entry->host && fact && fact->host &&
-            !mr_streq(fact->host, node->entry->host))
-                kafka_note(cluster, "InheritedOptions",
-                           "%s is on %s now, but its inherited options are for %s; correct its "
-                           "host, listeners and key stores in spec.inherited.nodes",
-                           node->name, fact->host, node->entry->host);
-}
-
 int inherited_settle(KafkaCluster *cluster, MrError *err) {
         if (!cluster->spec->inherited)
                 return 0;
@@ -50,7 +38,6 @@ int inherited_settle(KafkaCluster *cluster, MrError *err) {
         for (KafkaNode *node = cluster->nodes; node < cluster->nodes + cluster->n_nodes; node++) {
                 node->entry = inherited_entry(cluster->spec->inherited, node->id);
                 node->inherited = inherited_options(cluster, node);
-                note_move(cluster, node);
         }
         /* Another millrace made the cluster, so the usual names belong to listeners with its CA. */
         if (mr_streq(inherited_between_brokers(cluster->arena, &cluster->inherited),

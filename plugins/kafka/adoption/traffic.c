@@ -6,6 +6,7 @@
 #include "plugins/kafka/listeners/listener.h"
 #include "retained.h"
 #include "sdk/login.h"
+#include "sdk/records.h"
 
 #define REASON "InternalTraffic"
 #define ENDPOINT_ADVERTISED "advertised"
@@ -65,12 +66,18 @@ static const char *securing_waits(const KafkaCluster *cluster) {
         return NULL;
 }
 
+/* Such a node may itself wait for the last stage. */
+static bool is_new(const KafkaCluster *cluster, const KafkaNode *node) {
+        return !mr_facts_node(cluster->facts, node->name) &&
+               !mr_record_get(cluster->facts, MR_RECORD_FILLED, cluster->resource->ns, node->name);
+}
+
 /* A broker shows that a stage works by catching up. Before that it would also be the first to
  * restart again. */
 static bool are_in_sync(const KafkaCluster *cluster) {
         for (const KafkaNode *node = cluster->nodes; node < cluster->nodes + cluster->n_nodes;
              node++)
-                if (node->is_broker &&
+                if (node->is_broker && !is_new(cluster, node) &&
                     (!view_lists_broker(cluster->view, node->id) ||
                      mr_number_or(view_count(cluster->view->partitions.not_in_sync, node->id),
                                   -1) != 0))
@@ -164,7 +171,9 @@ void inherited_redirect(const KafkaCluster *cluster, MrProbe *probe) {
                 if (!node.is_broker)
                         continue;
                 /* It may not listen at the address of its host, or lack it in its certificate. */
-                OldListener own = inherited_advertised(arena, &node, name);
+                OldListener own = inherited_is_away(cluster, &node)
+                                          ? (OldListener){}
+                                          : inherited_advertised(arena, &node, name);
                 if (i >= cluster->n_nodes &&
                     !kafka_leftover_address(cluster, &cluster->leftovers[i - cluster->n_nodes],
                                             name, &own.host, &own.port))

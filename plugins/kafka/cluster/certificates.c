@@ -355,7 +355,10 @@ void certificates_add_probe(const KafkaCluster *cluster, bool is_anybody_late, M
                                        mr_arena_strf(cluster->arena, "%s/%s", node->name,
                                                      endpoints.items[k]));
         }
-        if (probe.endpoints.n > 0 && inherited_uses_own_tls(cluster))
+        if (!inherited_uses_own_tls(cluster))
+                probe.endpoints = (MrStrings){};
+        inherited_add_handshakes(cluster, &probe.endpoints);
+        if (probe.endpoints.n > 0)
                 probes->items[probes->n++] = probe;
 }
 

@@ -364,6 +364,9 @@ int kafka_desire(const MrResource *resource, const KafkaSpec *spec, const MrFact
         faults_desire(&cluster, ret);
         survivors_elect_only_replicas(&cluster, ret);
         inherited_keep_overrides(&cluster, ret);
+        inherited_guard_hosts(&cluster, ret);
+        inherited_warn_of_expiry(&cluster, ret->parts);
+        frozen_guard_retention(&cluster, ret);
         minimum_guard(&cluster, ret);
         ret->health.roll = kafka_pace(&cluster);
         dynamic_convert(&cluster, ret);

@@ -98,6 +98,17 @@ static const char *value_now(const Override *o, const KafkaNode *node) {
         return top ? top : file_value(o, node);
 }
 
+const char *overrides_value_lost(const KafkaCluster *cluster, const KafkaNode *node,
+                                 const Retention *option, const char *next) {
+        Override o = override_of(cluster, option, NULL);
+        const char *file = file_value(&o, node);
+
+        return file && retention_loses(option, file, next) &&
+                               retention_loses(option, value_now(&o, node), next)
+                       ? file
+                       : NULL;
+}
+
 static bool keeps_enough(const Override *o, const char *value) {
         return o->goal && !retention_loses(o->option, o->goal, value);
 }

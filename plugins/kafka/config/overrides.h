@@ -4,6 +4,7 @@
  * old and the new spec keep. */
 
 #include "plugins/kafka/cluster/cluster.h"
+#include "retention.h"
 
 #define OVERRIDES_STATUS_KEY "specifiedRetention"
 
@@ -11,3 +12,7 @@
 void overrides_add_settings(const KafkaCluster *cluster, MrParts *parts);
 /* Records the values that the spec has had, for as long as a broker may use them. */
 void overrides_record(const KafkaCluster *cluster, MrTree *status);
+/* The value in the file of a running broker, if `next` keeps less than that and than any override.
+ * Otherwise NULL. */
+const char *overrides_value_lost(const KafkaCluster *cluster, const KafkaNode *node,
+                                 const Retention *option, const char *next);

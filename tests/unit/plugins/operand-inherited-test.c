@@ -1,5 +1,6 @@
 /* A cluster with spec.inherited, and what is frozen during an adoption. */
 
+#include <inttypes.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -11,6 +12,7 @@
 #include "operand-fixture.h"
 #include "sdk/adoption.h"
 #include "sdk/procedure.h"
+#include "sdk/retained.h"
 #include "str.h"
 
 #define ID "MkU3OEVBNTcwNTJENDM2Qg"
@@ -258,6 +260,84 @@ static void a_node_on_another_host_than_its_options_is_reported(void **state _un
         assert_true(is_warned(parts, "InheritedOptions", "c-a-0 is on h9 now"));
 }
 
+static void a_new_controller_is_told_all_it_needs_and_that_brokers_need_none(
+        void **state _unused_) {
+        _cleanup_(world_freep) World *world = later("replicas: 2", "replicas: 3");
+        _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
+
+        assert_false(is_wanted(parts, "c-a-2"));
+        assert_true(is_warned(parts, "InheritedOptions", "a pool that has only the role broker"));
+        assert_true(is_warned(parts, "InheritedOptions", "internalTraffic: mtls"));
+        assert_true(is_warned(parts, "InheritedOptions", "millrace.io/quorum=dynamic"));
+}
+
+/* The spec with internalTraffic: mtls and more documents, after the first roll. */
+static World *opened(const char *more) {
+        _cleanup_(world_freep) World *first = later(SECURE);
+        _cleanup_(mr_parts_freep) MrParts *parts = parts_of(first);
+        const char *at = strstr(spec, "quorum: static");
+        _cleanup_free_ char *yaml =
+                mr_strf("%.*sinternalTraffic: mtls, %s\n%s", (int) (at - spec), spec, at, more);
+        World *world = world_of(yaml);
+
+        run(world, "c-a-0", parts);
+        run(world, "c-a-1", parts);
+        return world;
+}
+
+static void the_move_to_mutual_tls_does_not_wait_for_a_node_that_waits_for_it(
+        void **state _unused_) {
+        _cleanup_(world_freep) World *world = opened(POOL("b", "1", "broker, controller", ""));
+
+        world_see_view(world, "kafka", LAGGING(""));
+        _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
+        assert_string_equal(setting_of(parts, "c-a-0", "inter.broker.listener.name"),
+                            "REPLICATION-9091");
+}
+
+static void an_inherited_certificate_gets_a_warning_before_it_expires(void **state _unused_) {
+        for (int64_t days = 29; days < 32; days += 2) {
+                _cleanup_(world_freep) World *world = later("", "");
+                _cleanup_free_ char *view =
+                        mr_strf("{\"c-a-1\": {\"tcp-apps\": {\"not_after\": %" PRId64 "}}}",
+                                mr_facts_now(world->facts) + days * 86400);
+                world_see_view(world, "tls", view);
+                _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
+                assert_int_equal(is_warned(parts, "InheritedCertificate",
+                                           "APPS of c-a-1 expires within 30 days"),
+                                 days == 29);
+        }
+}
+
+static bool states_host(const MrParts *parts, const char *node, const char *host) {
+        const MrAddress *address;
+
+        for (size_t i = 0; (address = mr_parts_address_at(parts, i)); i++)
+                if (mr_streq(address->node, node) && mr_streq(address->host, host))
+                        return true;
+        return false;
+}
+
+static void the_platform_is_told_each_host_that_inherited_listeners_name(void **state _unused_) {
+        _cleanup_(world_freep) World *world =
+                later("listeners: 'APPS://h0:9091,", "advertised.listeners: 'APPS://outer:9091', "
+                                                     "listeners: 'APPS://inner:9091,");
+        _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
+
+        assert_true(states_host(parts, "c-a-0", "outer"));
+        assert_true(states_host(parts, "c-a-0", "inner"));
+}
+
+static void a_controller_moves_only_after_the_move_to_mutual_tls(void **state _unused_) {
+        _cleanup_(world_freep) World *world = edited("id: 0,", "id: 0, host: h9,");
+        MrHealth health = {};
+
+        world_see_nodes(world, "{\"c-a-0\": {\"state\": \"running\", \"host\": \"h0\"}}");
+        assert_int_equal(world_health(world, world_find(world, "Kafka", "c"), &health, NULL), 0);
+        assert_false(health.items[0].may_lose_data);
+        assert_non_null(strstr(health.items[0].only_here, "internalTraffic: mtls"));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(a_node_on_another_host_than_its_options_is_reported),
@@ -270,6 +350,11 @@ int main(void) {
                         overrides_from_before_the_adoption_stay_until_the_spec_changes_them),
                 cmocka_unit_test(each_roll_to_mutual_tls_ends_before_the_next_begins),
                 cmocka_unit_test(a_later_broker_needs_a_key_store_and_gets_the_inherited_names),
+                cmocka_unit_test(a_new_controller_is_told_all_it_needs_and_that_brokers_need_none),
+                cmocka_unit_test(the_move_to_mutual_tls_does_not_wait_for_a_node_that_waits_for_it),
+                cmocka_unit_test(an_inherited_certificate_gets_a_warning_before_it_expires),
+                cmocka_unit_test(the_platform_is_told_each_host_that_inherited_listeners_name),
+                cmocka_unit_test(a_controller_moves_only_after_the_move_to_mutual_tls),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

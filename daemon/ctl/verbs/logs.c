@@ -62,6 +62,11 @@ static int journal_show(Ctl *ctl, const char *ns, const char *node) {
         char *argv[MR_ELEMENTS(arguments)];
         memcpy(argv, arguments, sizeof(argv));
         (void) execvp(argv[0], argv);
+        if (errno == ENOENT)
+                return ctl_fail_text(ctl,
+                                     "there is no journalctl here; for a node in a pod, run "
+                                     "'kubectl logs %s-0 -n %s'",
+                                     node, ns);
         return ctl_fail_text(ctl, "cannot run journalctl: %s", strerror(errno));
 }
 

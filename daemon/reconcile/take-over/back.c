@@ -2,6 +2,8 @@
 
 #include "model/manifests.h"
 #include "private.h"
+#include "reconcile/order/gates.h"
+#include "sdk/alias.h"
 
 enum { STOPPING, RETURNING };
 
@@ -33,9 +35,16 @@ const char *transfer_back_waits(const Transfer *transfer, MrParts *parts) {
                                 (MrApproval){"HandBack", transfer->resource->name, .loss = loss});
 }
 
+/* It would keep the node's name, and lacks the ports of the other operator's pod. */
+static bool is_alias(const MrManifest *found) {
+        return mr_streq(found->kind, "EndpointSlice") ||
+               (found->is_way && mr_ends_with(found->name, MR_ALIAS_SUFFIX));
+}
+
 /* A pod that waits to read a claim keeps the volume attached to its machine. */
 static bool is_in_the_way(const MrManifest *found) {
-        return found->lingers || mr_matches(found->kind, "Pod|" MR_FOREIGN_BINDING);
+        return found->lingers || is_alias(found) ||
+               mr_matches(found->kind, "Pod|" MR_FOREIGN_BINDING);
 }
 
 static bool has_stopped(const Transfer *transfer) {
@@ -47,14 +56,34 @@ static bool has_stopped(const Transfer *transfer) {
         return !transfer->own_node;
 }
 
+static int start_order(const Transfer *transfer, const MrManifest *found) {
+        const MrNodeFact *fact = found->node ? mr_facts_node(transfer->facts, found->node) : NULL;
+
+        return fact ? fact->order : 0;
+}
+
+/* A node needs those that start before it, and their names, to shut down cleanly. */
+static const char *who_ends_first(const Transfer *transfer, const MrManifest *found) {
+        const MrManifest *other;
+
+        for (size_t i = 0; found->lingers && (other = next_own(transfer, &i));)
+                if (other->lingers && start_order(transfer, other) > start_order(transfer, found))
+                        return other->node;
+        return is_alias(found) ? transfer->own_node : NULL;
+}
+
 static void stop(Transfer *transfer) {
         const char *waits =
                 transfer_enter(transfer, &kind, STOPPING, GOES_BACK " once its nodes have stopped");
         const MrManifest *found;
 
-        for (size_t i = 0; (found = next_own(transfer, &i));)
-                if (is_in_the_way(found))
-                        transfer_remove(transfer, found, GOES_BACK, waits);
+        for (size_t i = 0; (found = next_own(transfer, &i));) {
+                if (!is_in_the_way(found))
+                        continue;
+                const char *first = waits ? NULL : who_ends_first(transfer, found);
+                transfer_remove(transfer, found, GOES_BACK,
+                                first ? gates_after(transfer->out->plan, first, "ends") : waits);
+        }
 }
 
 /* Returns false if there is nothing to return. The first foreign service makes the cluster foreign,

@@ -1,15 +1,17 @@
-/* Which steps end the time in which a cluster can go back to Strimzi. */
+/* Which steps end the time in which a cluster can go back to Strimzi, and how it goes back. */
 
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <string.h>
 
 #include <cmocka.h>
 
 #include "model/facts.h"
+#include "model/manifests.h"
 #include "reconcile/secrets/secrets.h"
-#include "reconcile/take-over/take-over.h"
+#include "reconcile/take-over/private.h"
 
 /* The node "a" runs version 1. */
 static bool ends_way_back(Step step, const char *wanted_version, const char *uid) {
@@ -72,6 +74,63 @@ static void removing_a_node_or_a_claim_is_irreversible(void **state _unused_) {
         assert_false(change_ends_it(MR_VERB_REMOVE, (MrManifest){}, "{}"));
 }
 
+#define OWNER "Kafka/ns/c"
+
+static void see(MrManifests *observed, MrManifest manifest) {
+        manifest.ns = "ns";
+        manifest.owner = OWNER;
+        manifest.body = mr_tree_new_map();
+        mr_manifests_add(observed, manifest);
+}
+
+/* `nodes` is a map of facts. `expected` has the steps of a hand-back that may run. */
+static void assert_goes_back_with(const char *nodes, bool has_alias, const char *expected) {
+        _cleanup_(mr_tree_freep) MrTree *all = mr_json_parse(nodes),
+                                        *record = mr_json_parse("{\"kind\": \"HandBack\"}");
+        _cleanup_(mr_manifests_freep) MrManifests *observed = mr_manifests_new();
+        _cleanup_(facts_freep) MrFacts *facts = facts_new(0, "kubernetes");
+        _cleanup_(desire_freep) Desire *desire = desire_new();
+        _cleanup_buf_ MrBuf text = {};
+
+        for (size_t i = 0; i < mr_tree_size(all); i++) {
+                const char *node = mr_tree_key(all, i);
+                facts_add_node(facts, node, mr_tree_at(all, i));
+                see(observed,
+                    (MrManifest){
+                            .kind = "StatefulSet", .name = node, .node = node, .lingers = true});
+        }
+        see(observed, (MrManifest){.kind = "Service", .name = "c-nodes", .is_way = true});
+        if (has_alias) {
+                see(observed, (MrManifest){.kind = "Service", .name = "c-0-alias", .is_way = true});
+                see(observed, (MrManifest){.kind = "EndpointSlice",
+                                           .name = "c-0-alias-ipv4",
+                                           .is_way = true});
+        }
+        desire->owner = OWNER;
+        desire->plan = plan_new();
+        transfer_back(&(Transfer){&(MrResource){.ns = "ns", .name = "c"}, facts, observed,
+                                  .own_node = mr_tree_size(all) > 0 ? "c-0" : NULL,
+                                  .record = record, .out = desire});
+        for (size_t i = 0; i < plan_size(desire->plan); i++)
+                if (!plan_at(desire->plan, i)->waits)
+                        mr_buf_printf(&text, "%s %s;", mr_verb_name(plan_at(desire->plan, i)->verb),
+                                      plan_at(desire->plan, i)->manifest->name);
+        assert_string_equal(mr_buf_text(&text), expected);
+}
+
+#define VOTER "\"c-voter\": {\"state\": \"running\"}"
+
+static void a_hand_back_stops_the_quorum_after_the_brokers(void **state _unused_) {
+        assert_goes_back_with("{\"c-0\": {\"state\": \"running\", \"order\": 1}, " VOTER "}", true,
+                              "remove c-0;");
+        assert_goes_back_with("{" VOTER "}", true, "remove c-voter;");
+}
+
+static void a_hand_back_removes_the_aliases_after_the_nodes(void **state _unused_) {
+        assert_goes_back_with("{}", true, "remove c-0-alias-ipv4;remove c-0-alias;");
+        assert_goes_back_with("{}", false, "update c-nodes;");
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(only_a_restart_into_another_version_is_irreversible),
@@ -79,6 +138,8 @@ int main(void) {
                 cmocka_unit_test(a_feature_is_irreversible_and_an_option_is_not),
                 cmocka_unit_test(a_new_ca_key_is_irreversible_and_a_renewal_is_not),
                 cmocka_unit_test(removing_a_node_or_a_claim_is_irreversible),
+                cmocka_unit_test(a_hand_back_stops_the_quorum_after_the_brokers),
+                cmocka_unit_test(a_hand_back_removes_the_aliases_after_the_nodes),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

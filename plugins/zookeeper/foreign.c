@@ -83,6 +83,10 @@ void ensemble_add_reverse_names(const Ensemble *ensemble, const char *node, MrSt
 }
 
 void ensemble_prepare_adoption(const Ensemble *ensemble, MrParts *parts) {
+        if (mr_streq(mr_pairs_get(&ensemble->resource->annotations, MR_FOREIGN_ANNOTATION), "true"))
+                mr_parts_warn(
+                        parts, "AdoptionChanges", "%seach node restarts once more after the finish",
+                        ensemble->n == 1 ? "ZooKeeper is down while its only member moves; " : "");
         if (ensemble->n == 2 && java_is_in_container(ensemble->facts))
                 mr_adoption_refuse(parts, "two ZooKeeper members have no quorum while one moves; "
                                           "set spec.zookeeper.replicas to 3 first");

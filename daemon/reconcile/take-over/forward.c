@@ -69,8 +69,28 @@ static void copy_warnings(const Desire *usual, MrParts *parts) {
         }
 }
 
-/* An inspection also answers for the adoption of the running cluster. */
-static void report_adoption(const MrAdoption *adoption, Desire *out) {
+static void report_stopped(const char *why, bool is_inspected, Desire *out) {
+        if (why) {
+                out->state = (DesireState){
+                        "TakeOverWaits",
+                        mr_arena_strf(out->arena, "millrace does not take it over %s: %s",
+                                      is_inspected ? "as a stopped cluster" : "yet", why),
+                        .is_quiet = true};
+                mr_parts_block(out->parts, "TakeOverWaits", "%s", out->state.message);
+                return;
+        }
+        out->state = (DesireState){
+                "TakeOverPossible",
+                mr_arena_strf(out->arena,
+                              "nothing blocks its take-over%s; stop it, and annotate it "
+                              "with " MR_TAKE_OVER_ANNOTATION "=" MR_TAKE_OVER_STOPPED,
+                              mr_parts_warnings(out->parts) > 0 ? ", but read its warnings first"
+                                                                : "")};
+}
+
+/* An inspection also answers for the adoption of the running cluster. If that is possible, it does
+ * not matter what blocks the other way. Returns whether it is. */
+static bool report_adoption(const MrAdoption *adoption, const char *why_not_stopped, Desire *out) {
         _cleanup_buf_ MrBuf text = {};
 
         for (size_t i = 0; i < adoption->problems.n; i++)
@@ -78,11 +98,17 @@ static void report_adoption(const MrAdoption *adoption, Desire *out) {
         if (text.size > 0)
                 mr_parts_warn(out->parts, "AdoptionWaits", "it cannot be adopted while it runs: %s",
                               mr_buf_text(&text) + 2);
-        else if (!adoption->unknown)
-                out->state = (DesireState){"TakeOverPossible",
-                                           "nothing blocks its adoption while it runs; read its "
-                                           "warnings, and annotate it with " MR_TAKE_OVER_ANNOTATION
-                                           "=" MR_TAKE_OVER_START};
+        if (text.size > 0 || adoption->unknown)
+                return false;
+        out->state = (DesireState){
+                "TakeOverPossible",
+                mr_arena_strf(
+                        out->arena,
+                        "nothing blocks its adoption while it runs; read its warnings, and "
+                        "annotate it with " MR_TAKE_OVER_ANNOTATION "=" MR_TAKE_OVER_START "%s%s",
+                        why_not_stopped ? ". It cannot be taken over as a stopped cluster: " : "",
+                        why_not_stopped ?: "")};
+        return true;
 }
 
 /* --- steps */
@@ -157,25 +183,11 @@ void transfer_forward(Transfer *transfer, const Desire *usual, const MrError *fa
                 return run(transfer);
         if (!transfer->record)
                 copy_warnings(usual, out->parts);
-        if (why) {
-                out->state = (DesireState){
-                        "TakeOverWaits",
-                        mr_arena_strf(out->arena, "millrace does not take it over %s: %s",
-                                      is_inspected ? "as a stopped cluster" : "yet", why),
-                        .is_quiet = true};
-                mr_parts_block(out->parts, "TakeOverWaits", "%s", out->state.message);
-        } else {
-                out->state = (DesireState){
-                        "TakeOverPossible",
-                        mr_arena_strf(out->arena,
-                                      "nothing blocks its take-over%s; stop it, and annotate it "
-                                      "with " MR_TAKE_OVER_ANNOTATION "=" MR_TAKE_OVER_STOPPED,
-                                      mr_parts_warnings(out->parts) > 0
-                                              ? ", but read its warnings first"
-                                              : "")};
-        }
-        if (is_inspected && !failure && !transfer->own_node && transfer->foreign.pods.n > 0)
-                report_adoption(mr_parts_adoption(usual->parts), out);
+        if (is_inspected && !failure && !transfer->own_node && transfer->foreign.pods.n > 0 &&
+            report_adoption(mr_parts_adoption(usual->parts), why, out))
+                why = NULL;
+        else
+                report_stopped(why, is_inspected, out);
         add_steps(transfer, plan_wait(out->plan, (Wait){WAIT_HOLD, "TakeOverWaits",
                                                         .message = why ?: "it is only inspected"}));
 }

@@ -117,6 +117,19 @@ static void an_ensemble_of_two_is_not_adopted(void **state _unused_) {
         assert_int_equal(mr_parts_adoption(parts)->problems.n, 1);
 }
 
+static void an_inspection_names_the_downtime_of_one_member_and_the_second_restart(
+        void **state _unused_) {
+        _cleanup_(world_freep) World *world =
+                in_pods("apiVersion: kafka.strimzi.io/v1beta2\nkind: Kafka\n"
+                        "metadata: {name: c, annotations: {millrace.io/foreign: 'true'}}\n"
+                        "spec: {kafka: {version: 3.9.1, replicas: 1, " DISK ", " LISTENERS "},\n"
+                        " zookeeper: {replicas: 1, " DISK "}}\n");
+        _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
+
+        assert_true(is_warned(parts, "AdoptionChanges", "ZooKeeper is down while"));
+        assert_true(is_warned(parts, "AdoptionChanges", "restarts once more"));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(a_member_moves_with_the_newest_version_of_the_server_list),
@@ -124,6 +137,8 @@ int main(void) {
                 cmocka_unit_test(a_certificate_covers_the_reverse_names_of_all_services),
                 cmocka_unit_test(brokers_open_the_control_plane_only_during_an_adoption),
                 cmocka_unit_test(an_ensemble_of_two_is_not_adopted),
+                cmocka_unit_test(
+                        an_inspection_names_the_downtime_of_one_member_and_the_second_restart),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,6 +1,8 @@
 library_sources += files(
   'alloc.c',
   'buf.c',
+  'chain-check.c',
+  'chain.c',
   'clock.c',
   'error.c',
   'file.c',

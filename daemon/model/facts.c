@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "chain.h"
 #include "core-kinds.h"
 #include "facts-private.h"
 #include "inline-secrets.h"
@@ -326,16 +327,18 @@ static const char *declared_secret(const MrFacts *facts, const char *name, const
 }
 
 /* A recorded pass has a mask in place of the key, and must still replay. */
-static const char *converted_key(const MrFacts *facts, const char *name, const char *key) {
+static const char *converted(const MrFacts *facts, const char *name, const char *key) {
         _cleanup_free_ char *plain = mr_strndup(key, strcspn(key, "#"));
         const char *pem = mr_facts_secret(facts, name, plain);
 
+        if (mr_ends_with(key, MR_WITHOUT_ISSUERS))
+                return mr_chain_without_issuers(facts->arena, pem);
         return !pem || strstr(pem, MR_SECRET_MASK) ? pem : mr_pkcs8(facts->arena, pem);
 }
 
 const char *mr_facts_secret(const MrFacts *facts, const char *name, const char *key) {
-        if (mr_ends_with(key, MR_AS_PKCS8))
-                return converted_key(facts, name, key);
+        if (mr_ends_with(key, MR_AS_PKCS8) || mr_ends_with(key, MR_WITHOUT_ISSUERS))
+                return converted(facts, name, key);
         const char *declared = declared_secret(facts, name, key);
 
         return declared ? declared : find_pair(&facts->secrets, name, key);

@@ -7,15 +7,13 @@
 #include "desire.h"
 #include "ignored.h"
 #include "model/facts.h"
+#include "paper-time.h"
 #include "plan.h"
 #include "reconcile/report/inline.h"
 #include "reconcile/report/mask.h"
 #include "reconcile/report/summary.h"
 #include "str.h"
 #include "strays.h"
-
-/* Offline plans use a fixed time, so that they are reproducible. */
-#define PAPER_TIME 1767225600
 
 static void add_warnings(const OfflineArgs *args, const Document *document, MrTree *warnings) {
         size_t n = mr_tree_size(warnings);
@@ -185,7 +183,7 @@ static int plan_one(const Paper *paper, MrFacts *facts, const Document *document
 
 /* A resource sees those of its namespace and the global ones, and other clusters as strangers. */
 static MrFacts *paper_facts(const OfflineArgs *args, const char *ns) {
-        MrFacts *facts = facts_new(PAPER_TIME, args->platform->name);
+        MrFacts *facts = facts_new(MR_PAPER_TIME, args->platform->name);
 
         if (mr_tree_size(args->host) > 0)
                 facts_set_host(facts, args->host);

@@ -5,6 +5,7 @@ test_support_sources += files(
 unit_tests += [
   'crypto/certificate',
   'crypto/certificate-check',
+  'crypto/chain',
   'crypto/issue',
   'crypto/key-store',
   'crypto/pem',

@@ -156,7 +156,9 @@ static int brief_read(X509 *certificate, CertificateBrief *ret) {
 
         if (r < 0)
                 return r;
-        *ret = (CertificateBrief){.not_after = facts.not_after, .is_authority = facts.is_authority};
+        *ret = (CertificateBrief){.not_before = facts.not_before,
+                                  .not_after = facts.not_after,
+                                  .is_authority = facts.is_authority};
         copy_text(ret->common_name, sizeof(ret->common_name), facts.common_name);
         copy_text(ret->digest, sizeof(ret->digest), facts.digest);
         copy_text(ret->key_digest, sizeof(ret->key_digest), facts.key_digest);
@@ -188,6 +190,9 @@ static CertificateBriefs briefs_read(PemCache *read, const char *pem, MrArena *a
         for (size_t i = 0; i < n; i++)
                 if (brief_read(sk_X509_value(certificates, (int) i), &items[i]) < 0)
                         return (CertificateBriefs){};
+        MrChain chain = n > 1 ? mr_chain_read(arena, pem) : (MrChain){};
+        for (size_t i = 0; i < chain.n && i < n; i++)
+                items[i].is_issuer = chain.items[i].is_issuer;
         return (CertificateBriefs){.items = items, .n = n};
 }
 
@@ -296,4 +301,29 @@ bool certificate_memo_is_key(CertificateMemo *memo, const char *key) {
         const int *answer = find_answer(memo, digest);
         return answer ? *answer
                       : remember_answer(memo, digest, key_read_kind(key, &kind, NULL) >= 0);
+}
+
+/* Only success is cached, as for certificates. */
+MrSignerVerdict certificate_memo_check_signer(CertificateMemo *memo, const MrSigner *signer,
+                                              MrArena *arena) {
+        _cleanup_(mr_buf_wipe) MrBuf question = {};
+        char digest[MR_DIGEST_MAX];
+
+        mr_buf_printf(&question, "signer %u ", signer->roles);
+        mr_buf_netstring(&question, signer->chain);
+        mr_buf_netstring(&question, signer->key);
+        for (size_t i = 0; i < signer->n_leaves; i++) {
+                const MrLeaf *leaf = &signer->leaves[i];
+                mr_buf_netstring(&question, leaf->common_name);
+                mr_buf_netstring(&question, leaf->organization);
+                for (size_t k = 0; k < leaf->names.n; k++)
+                        mr_buf_netstring(&question, leaf->names.items[k]);
+        }
+        mr_digest(question.data, question.size, digest);
+        if (find_answer(memo, digest))
+                return (MrSignerVerdict){.is_authority = true};
+        MrSignerVerdict verdict = mr_signer_check(arena, *signer);
+        if (!verdict.fault)
+                remember_answer(memo, digest, true);
+        return verdict;
 }

@@ -5,6 +5,7 @@
  * result, because its key covers every input of the check. */
 
 #include "crypto/certificate-check.h"
+#include "sdk/chain.h"
 #include "sdk/str.h"
 
 typedef struct CertificateMemo CertificateMemo;
@@ -13,8 +14,9 @@ typedef struct CertificateMemo CertificateMemo;
 typedef struct CertificateBrief {
         char common_name[80]; /* "" if missing or too long */
         char digest[MR_DIGEST_MAX], key_digest[MR_DIGEST_MAX], name_digest[MR_DIGEST_MAX];
-        int64_t not_after;
+        int64_t not_before, not_after;
         bool is_authority;
+        bool is_issuer; /* within its text; see MrChainLink */
 } CertificateBrief;
 
 typedef struct CertificateBriefs {
@@ -44,3 +46,6 @@ bool certificate_memo_is_signed_by(CertificateMemo *memo, const char *certificat
                                    const char *authority);
 /* Whether a text is a private key that can sign. */
 bool certificate_memo_is_key(CertificateMemo *memo, const char *key);
+/* Like mr_signer_check(), but cached in `memo`. */
+MrSignerVerdict certificate_memo_check_signer(CertificateMemo *memo, const MrSigner *signer,
+                                              MrArena *arena);

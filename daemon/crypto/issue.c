@@ -5,6 +5,7 @@
 
 #include "crypto/certificate.h"
 #include "crypto/pkcs12.h"
+#include "sdk/chain.h"
 #include "sdk/str.h"
 
 /* The certificate of a CA key that was replaced. */
@@ -344,8 +345,9 @@ static int issue_leaf(Issue *issue, MrError *err) {
         if (r < 0)
                 return r;
 
-        _cleanup_free_ char *chain =
-                secret_text_join(certificate, issue->authority_certificate, NULL);
+        /* A user's ca.crt may also hold other CAs, and Java refuses a chain with those. */
+        _cleanup_free_ char *chain = secret_text_join(
+                certificate, mr_chain_path(issue->arena, issue->authority_certificate), NULL);
         Secret *secret = issue_add_secret(issue, issue->wanted.name);
         if (issue->wanted.with_pkcs12) {
                 r = leaf_add_store(issue, key, chain, secret, err);

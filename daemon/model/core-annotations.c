@@ -55,6 +55,8 @@ const MrAnnotation core_annotations[] = {
                 "edit](troubleshooting.md#a-resource-was-refused)"},
         {MR_DONE_NOTE, .use = MR_ANNOTATION_OWN,
          .doc = "the last request that was carried out for a Secret"},
+        {"millrace.io/signers", .use = MR_ANNOTATION_OWN,
+         .doc = "the CA keys in a trust bundle that have signed certificates"},
         {"millrace.io/renewable", .use = MR_ANNOTATION_OWN,
          .doc = "marks a password that `force-renew` may replace"},
         {"millrace.io/kept", .use = MR_ANNOTATION_OWN,

@@ -9,7 +9,7 @@
 
 typedef struct Loading {
         const char *ns;
-        const MrParts *parts;
+        MrParts *parts; /* changed only to ask for an approval */
         const MrFacts *facts;
         const MrManifests *wanted;   /* lowered by the platform */
         const MrManifests *observed; /* NULL for an offline plan */

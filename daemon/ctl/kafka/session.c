@@ -1,6 +1,7 @@
 #include "ctl/kafka/session.h"
 
 #include <errno.h>
+#include <openssl/x509.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/stat.h>
@@ -48,6 +49,18 @@ static void set_file(Settings *settings, const char *key, const MrBuf *content) 
         set(settings, key, path);
 }
 
+/* A trusted CA need not be a root, but librdkafka does not allow a partial chain. OpenSSL gives
+ * this error only if the chain has reached a trusted certificate, and then checks all the rest. */
+static int on_certificate(rd_kafka_t *client _unused_, const char *broker _unused_,
+                          int32_t id _unused_, int *error, int depth _unused_,
+                          const char *der _unused_, size_t size _unused_, char *reason,
+                          size_t reason_size, void *userdata _unused_) {
+        if (*error == X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT)
+                *error = X509_V_OK;
+        snprintf(reason, reason_size, "%s", X509_verify_cert_error_string(*error));
+        return *error == X509_V_OK;
+}
+
 static void set_security(Settings *settings, const Admin *admin) {
         static const char *const protocols[2][2] = {{"plaintext", "ssl"},
                                                     {"sasl_plaintext", "sasl_ssl"}};
@@ -58,6 +71,7 @@ static void set_security(Settings *settings, const Admin *admin) {
         set(settings, "ssl.endpoint.identification.algorithm",
             mr_tree_get_bool(admin->contact, "anyName", false) ? "none" : "https");
         set_file(settings, "ssl.ca.location", &admin->pem[ADMIN_TRUST]);
+        (void) rd_kafka_conf_set_ssl_cert_verify_cb(settings->conf, on_certificate);
         set_file(settings, "ssl.certificate.location", &admin->pem[ADMIN_CERTIFICATE]);
         set_file(settings, "ssl.key.location", &admin->pem[ADMIN_KEY]);
         if (!user)

@@ -149,7 +149,8 @@ static int set_value(Secret *secret, const char *key, const MrTree *value, char 
 static int put_literal(Batch *batch, const MrManifest *manifest, MrError *err) {
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
         MrPairs labels = mr_pairs_of(arena, mr_tree_get(manifest->body, "labels")), notes = {};
-        const char *done = mr_tree_get_string(manifest->body, DONE_ANNOTATION);
+        const char *done = mr_tree_get_string(manifest->body, DONE_ANNOTATION),
+                   *signers = mr_tree_get_string(manifest->body, SIGNERS_NOTE);
         _cleanup_(mr_tree_freep) MrTree *values = NULL;
         _cleanup_(secret_freep) Secret *secret = secret_new(manifest->name);
         _cleanup_(secret_text_freep) char *random = NULL;
@@ -157,6 +158,8 @@ static int put_literal(Batch *batch, const MrManifest *manifest, MrError *err) {
         mr_pairs_set(arena, &notes, MR_OWNER_NOTE, batch->key);
         if (done)
                 mr_pairs_set(arena, &notes, DONE_ANNOTATION, done);
+        if (signers)
+                mr_pairs_set(arena, &notes, SIGNERS_NOTE, signers);
         int r = mr_json_read(manifest->payload, strlen(manifest->payload), NULL, &values, err);
         for (size_t i = 0; r >= 0 && i < mr_tree_size(values); i++)
                 r = set_value(secret, mr_tree_key(values, i), mr_tree_at(values, i), &random, err);

@@ -2,6 +2,8 @@
 
 #include "authority-private.h"
 
+#include <string.h>
+
 #include "crypto/certificate.h"
 #include "model/facts.h"
 #include "str.h"
@@ -9,118 +11,163 @@
 typedef struct Bundle {
         const Loading *loading;
         const Authority *authority;
+        const BundleTerms *terms;
         int drops_formers; /* -1: not computed yet, because that is slow */
-        MrStrings texts;
-        MrStrings digests;
+        CertificateList stored, result;
 } Bundle;
+
+bool certificate_list_has(const CertificateList *list, const char *digest) {
+        for (size_t i = 0; i < list->n; i++)
+                if (mr_streq(list->items[i].brief->digest, digest))
+                        return true;
+        return false;
+}
+
+static void list_add(MrArena *arena, CertificateList *list, const ListedCertificate *one) {
+        ListedCertificate *items = mr_arena_new_array(arena, ListedCertificate, list->n + 1);
+
+        if (list->n > 0)
+                memcpy(items, list->items, list->n * sizeof(*items));
+        items[list->n] = *one;
+        *list = (CertificateList){items, list->n + 1};
+}
 
 static bool is_renewal(const Authority *authority, const CertificateBrief *brief) {
         return mr_streq(brief->key_digest, authority->key) &&
                mr_streq(brief->name_digest, authority->name_digest);
 }
 
-static void add_text(Bundle *bundle, const char *text, const CertificateBrief *brief) {
-        MrArena *arena = bundle->loading->arena;
-
-        if (!brief || mr_strings_has(&bundle->digests, brief->digest))
-                return;
-        mr_strings_add(arena, &bundle->texts, text);
-        mr_strings_add(arena, &bundle->digests, brief->digest);
+static void add(Bundle *bundle, const ListedCertificate *one) {
+        if (!certificate_list_has(&bundle->result, one->brief->digest))
+                list_add(bundle->loading->arena, &bundle->result, one);
 }
 
-/* Certificates other than the present ones. */
-static void add_former(Bundle *bundle, const char *text) {
-        const CertificateBrief *brief = authority_brief(bundle->loading, text);
+/* A certificate that is trusted only while something may show what it has signed. */
+static void add_former(Bundle *bundle, const ListedCertificate *one) {
+        const CertificateBrief *brief = one->brief;
 
-        if (!brief || !brief->is_authority || authority_has_ended(bundle->loading, brief) ||
-            is_renewal(bundle->authority, brief) || mr_strings_has(&bundle->digests, brief->digest))
+        if (!brief->is_authority || authority_has_ended(bundle->loading, brief) ||
+            is_renewal(bundle->authority, brief) ||
+            certificate_list_has(&bundle->result, brief->digest))
                 return;
         if (bundle->drops_formers < 0)
                 bundle->drops_formers = !bundle->authority->trust->is_public &&
                                         authority_is_moved(bundle->loading, bundle->authority);
         if (!bundle->drops_formers)
-                add_text(bundle, text, brief);
+                add(bundle, one);
 }
 
 /* A renewed certificate keeps its key and name, so a node that trusts one trusts both. The older
  * one stays until it is about to expire, which avoids a reload. */
-static const char *older_text(const Bundle *bundle, const MrStrings *stored) {
+static const ListedCertificate *find_older(const Bundle *bundle) {
         const Loading *loading = bundle->loading;
         int64_t soon = mr_facts_now(loading->facts) +
                        certificate_days_sec(bundle->authority->trust->renewal_days,
                                             facts_day(loading->facts));
 
-        for (size_t i = 0; i < stored->n; i++) {
-                const CertificateBrief *brief = authority_brief(loading, stored->items[i]);
-                if (brief && is_renewal(bundle->authority, brief) && brief->not_after > soon)
-                        return stored->items[i];
+        for (size_t i = 0; i < bundle->stored.n; i++) {
+                const ListedCertificate *one = &bundle->stored.items[i];
+                if (is_renewal(bundle->authority, one->brief) && one->brief->not_after > soon)
+                        return one;
         }
         return NULL;
 }
 
-static void add_present(Bundle *bundle, const MrStrings *stored) {
-        const char *older = older_text(bundle, stored);
-        MrStrings present = {};
-
-        if (authority_split(bundle->loading, bundle->authority->certificate, &present) < 0)
-                return;
-        for (size_t i = 0; i < present.n; i++) {
-                const char *text = i == 0 && older ? older : present.items[i];
-                add_text(bundle, text, authority_brief(bundle->loading, text));
-        }
+static bool is_admitted(const Bundle *bundle, const CertificateBrief *brief) {
+        return bundle->terms->is_unchanged ? certificate_list_has(&bundle->stored, brief->digest)
+                                           : !brief->is_issuer;
 }
 
-static const char *common_name(const Loading *loading, const char *text) {
-        const CertificateBrief *brief = authority_brief(loading, text);
+/* Adds the certificates of one key of the Secret. */
+static void add_declared(Bundle *bundle, const char *pem) {
+        CertificateList all = authority_list(bundle->loading, pem);
 
-        return brief && *brief->common_name ? brief->common_name : "a certificate";
+        for (size_t i = 0; i < all.n; i++)
+                if (is_admitted(bundle, all.items[i].brief))
+                        add(bundle, &all.items[i]);
 }
 
-static const char *bundle_reason(const Bundle *bundle, const MrStrings *stored) {
+static void add_dated(Bundle *bundle, const char *pem) {
+        CertificateList all = authority_list(bundle->loading, pem);
+
+        for (size_t i = 0; i < all.n; i++)
+                if (i == 0 || is_admitted(bundle, all.items[i].brief))
+                        add_former(bundle, &all.items[i]);
+}
+
+static void fill(Bundle *bundle) {
+        const Authority *authority = bundle->authority;
         const Loading *loading = bundle->loading;
-        MrArena *arena = loading->arena;
+        CertificateList own = authority_list(loading, authority->certificate);
+
+        add(bundle, find_older(bundle) ?: &own.items[0]);
+        for (size_t i = 1; i < own.n; i++)
+                if (is_admitted(bundle, own.items[i].brief))
+                        add(bundle, &own.items[i]);
+        for (size_t i = 0; i < authority->further.n; i++)
+                add_declared(bundle, authority_former(loading, authority->name,
+                                                      authority->further.items[i]));
+        for (size_t i = 0; i < authority->formers.n; i++)
+                add_dated(bundle,
+                          authority_former(loading, authority->name, authority->formers.items[i]));
+        for (size_t i = 0; i < bundle->stored.n; i++)
+                if (bundle->terms->is_unchanged ||
+                    mr_strings_has(&bundle->terms->signers,
+                                   bundle->stored.items[i].brief->key_digest))
+                        add_former(bundle, &bundle->stored.items[i]);
+}
+
+const ListedCertificate *certificate_list_next_lacking(const CertificateList *list,
+                                                       const CertificateList *other,
+                                                       size_t *cursor) {
+        while (*cursor < list->n)
+                if (!certificate_list_has(other, list->items[(*cursor)++].brief->digest))
+                        return &list->items[*cursor - 1];
+        return NULL;
+}
+
+static const char *common_name(const ListedCertificate *one) {
+        return *one->brief->common_name ? one->brief->common_name : "a certificate";
+}
+
+/* NULL if both have the same certificates. Their order alone is no reason to restart nodes. */
+static const char *bundle_reason(const Bundle *bundle) {
+        const CertificateList *stored = &bundle->stored, *result = &bundle->result;
+        const ListedCertificate *dropped =
+                                        certificate_list_next_lacking(stored, result, &(size_t){0}),
+                                *added =
+                                        certificate_list_next_lacking(result, stored, &(size_t){0});
+        MrArena *arena = bundle->loading->arena;
 
         if (stored->n == 0)
                 return "it does not exist yet";
-        if (bundle->texts.n < stored->n)
-                for (size_t i = 0; i < stored->n; i++)
-                        if (!mr_strings_has(&bundle->texts, stored->items[i]))
-                                return mr_arena_strf(arena, "nothing needs to trust %s any more",
-                                                     common_name(loading, stored->items[i]));
-        for (size_t i = 0; i < bundle->texts.n; i++)
-                if (!mr_strings_has(stored, bundle->texts.items[i]))
-                        return mr_arena_strf(arena,
-                                             bundle->texts.n > stored->n ? "%s must be trusted, too"
-                                                                         : "%s was renewed",
-                                             common_name(loading, bundle->texts.items[i]));
-        return "it differs from the spec";
+        if (dropped && (!added || result->n < stored->n))
+                return mr_arena_strf(arena, "nothing needs to trust %s any more",
+                                     common_name(dropped));
+        return added ? mr_arena_strf(arena,
+                                     result->n > stored->n ? "%s must be trusted, too"
+                                                           : "%s was renewed",
+                                     common_name(added))
+                     : NULL;
 }
 
-const char *authority_bundle(const Loading *loading, const Authority *authority,
-                             const char **ret_reason) {
-        const MrTrust *trust = authority->trust;
-        const char *bundled = mr_facts_secret(loading->facts, trust->name, trust->key),
-                   *text = NULL;
-        Bundle bundle = {.loading = loading, .authority = authority, .drops_formers = -1};
-        MrStrings stored = {};
+BundleText authority_bundle(const Loading *loading, const Authority *authority,
+                            const BundleTerms *terms) {
+        Bundle bundle = {.loading = loading,
+                         .authority = authority,
+                         .terms = terms,
+                         .drops_formers = -1,
+                         .stored = authority_list(loading, terms->stored)};
+        _cleanup_buf_ MrBuf text = {};
 
-        *ret_reason = NULL;
-        if (!authority->key)
-                return NULL;
-        if (authority->formers.n == 0 && mr_streq(bundled, authority->certificate))
-                return bundled;
-        if (bundled && authority_split(loading, bundled, &stored) < 0)
-                stored = (MrStrings){};
-        add_present(&bundle, &stored);
-        for (size_t i = 0; i < authority->formers.n; i++)
-                add_former(&bundle,
-                           authority_former(loading, authority->name, authority->formers.items[i]));
-        for (size_t i = 0; i < stored.n; i++)
-                add_former(&bundle, stored.items[i]);
-        for (size_t i = 0; i < bundle.texts.n; i++)
-                text = mr_arena_strf(loading->arena, "%s%s", text ? text : "",
-                                     bundle.texts.items[i]);
-        if (!mr_streq(text, bundled))
-                *ret_reason = bundle_reason(&bundle, &stored);
-        return text;
+        fill(&bundle);
+        const char *reason = bundle_reason(&bundle);
+        for (size_t i = 0; reason && i < bundle.result.n; i++)
+                mr_buf_puts(&text, bundle.result.items[i].text);
+        return (BundleText){
+                .text = reason ? mr_arena_strdup(loading->arena, mr_buf_text(&text))
+                               : terms->stored,
+                .reason = reason,
+                .certificates = bundle.result,
+        };
 }

@@ -1,13 +1,69 @@
 #pragma once
 
-/* Declarations shared by the files that read authorities. */
+/* Declarations shared by the files that read authorities and build their bundles. */
 
 #include "authority.h"
 #include "crypto/certificate-memo.h"
 
-/* The text of a former certificate, NULL when it is not there. */
+typedef struct ListedCertificate {
+        const char *text;
+        const CertificateBrief *brief;
+} ListedCertificate;
+
+typedef struct CertificateList {
+        const ListedCertificate *items;
+        size_t n;
+} CertificateList;
+
+/* authority.c */
+
+/* The text of FORMER.crt in the authority's public secret, NULL when it is not there. */
 const char *authority_former(const Loading *loading, const char *name, const char *former);
 /* A summary of the first certificate in `pem`, or NULL. */
 const CertificateBrief *authority_brief(const Loading *loading, const char *pem);
-int authority_split(const Loading *loading, const char *pem, MrStrings *ret);
+/* Empty if `pem` is NULL or damaged. */
+CertificateList authority_list(const Loading *loading, const char *pem);
 bool authority_has_ended(const Loading *loading, const CertificateBrief *brief);
+
+/* authority-bundle.c */
+
+typedef struct BundleTerms {
+        const char *stored; /* what nodes trust now; may be NULL */
+        /* Digests of keys that have signed. Of what the Secret no longer has, only these stay. */
+        MrStrings signers;
+        /* Renewals and key replacements go on, but nothing else comes or goes; see trust-change.c.
+         */
+        bool is_unchanged;
+} BundleTerms;
+
+typedef struct BundleText {
+        const char *text;
+        const char *reason; /* how it differs from what is stored; NULL: it does not */
+        CertificateList certificates;
+} BundleText;
+
+/* What nodes should trust. The authority must have a certificate. */
+BundleText authority_bundle(const Loading *loading, const Authority *authority,
+                            const BundleTerms *terms);
+bool certificate_list_has(const CertificateList *list, const char *digest);
+/* Iterates over the certificates of `list` that `other` lacks. Start with *cursor 0. */
+const ListedCertificate *certificate_list_next_lacking(const CertificateList *list,
+                                                       const CertificateList *other,
+                                                       size_t *cursor);
+
+/* trust-change.c */
+
+/* One key of a trust bundle. */
+typedef struct TrustKey {
+        const MrTrust *trust;
+        Authority authority;
+        const char *fault; /* why the authority is not used, or NULL */
+        BundleTerms terms;
+} TrustKey;
+
+/* Fills in the terms of all keys of one bundle. Returns the warning if they must keep an earlier
+ * trust for now, else NULL. */
+const char *trust_choose_terms(const Loading *loading, TrustKey *keys, size_t n);
+/* The value of SIGNERS_NOTE for bundles with these contents. NULL: it stays as it is. */
+const char *trust_note(const Loading *loading, const TrustKey *keys, const BundleText *texts,
+                       size_t n);

@@ -7,6 +7,7 @@
 #include "crypto/certificate-memo.h"
 #include "crypto/certificate.h"
 #include "model/facts.h"
+#include "secrets.h"
 #include "str.h"
 
 static const char *public_secret(const Loading *loading, const char *name) {
@@ -25,19 +26,27 @@ static const MrTrust *find_trust(const Loading *loading, const char *name) {
         return NULL;
 }
 
-static void read_formers(const Loading *loading, Authority *authority) {
-        MrStrings keys = mr_facts_secret_keys(
-                loading->facts, public_secret(loading, authority->name), loading->arena);
+/* In a user's Secret, a former certificate has a date in its name, or its key beside it. */
+static void read_other_keys(const Loading *loading, Authority *authority) {
+        const char *public = public_secret(loading, authority->name);
+        MrStrings keys = mr_facts_secret_keys(loading->facts, public, loading->arena);
+        bool is_written = facts_is_written(loading->facts, public);
 
         for (size_t i = 0; i < keys.n; i++) {
                 const char *key = keys.items[i];
-                if (!mr_starts_with(key, "ca-") || !mr_ends_with(key, ".crt"))
+                if (!mr_ends_with(key, ".crt") || mr_streq(key, "ca.crt"))
                         continue;
-                char *former = mr_arena_strndup(loading->arena, key, strlen(key) - strlen(".crt"));
-                mr_strings_add(loading->arena, &authority->formers, former);
-                if (mr_facts_secret(loading->facts, authority->name,
-                                    mr_arena_strf(loading->arena, "%s.key", former)))
-                        mr_strings_add(loading->arena, &authority->former_keys, former);
+                char *name = mr_arena_strndup(loading->arena, key, strlen(key) - strlen(".crt"));
+                bool has_key = mr_facts_secret(loading->facts, authority->name,
+                                               mr_arena_strf(loading->arena, "%s.key", name)),
+                     is_former = mr_starts_with(name, "ca-") &&
+                                 (!is_written || has_key ||
+                                  mr_matches(name, "ca-[0-9]{4}-[0-9]{2}-[0-9]{2}.*"));
+                if (is_former || is_written)
+                        mr_strings_add(loading->arena,
+                                       is_former ? &authority->formers : &authority->further, name);
+                if (is_former && has_key)
+                        mr_strings_add(loading->arena, &authority->former_keys, name);
         }
 }
 
@@ -45,9 +54,17 @@ static CertificateBriefs briefs_of(const Loading *loading, const char *pem) {
         return certificate_memo_briefs(facts_certificate_memo(loading->facts), pem, loading->arena);
 }
 
-int authority_split(const Loading *loading, const char *pem, MrStrings *ret) {
-        return certificate_memo_split(facts_certificate_memo(loading->facts), pem, loading->arena,
-                                      ret, NULL);
+CertificateList authority_list(const Loading *loading, const char *pem) {
+        CertificateBriefs briefs = briefs_of(loading, pem);
+        MrStrings texts;
+
+        if (briefs.n == 0 || certificate_memo_split(facts_certificate_memo(loading->facts), pem,
+                                                    loading->arena, &texts, NULL) < 0)
+                return (CertificateList){};
+        ListedCertificate *items = mr_arena_new_array(loading->arena, ListedCertificate, briefs.n);
+        for (size_t i = 0; i < briefs.n; i++)
+                items[i] = (ListedCertificate){texts.items[i], &briefs.items[i]};
+        return (CertificateList){items, briefs.n};
 }
 
 /* A summary of the first certificate in `pem`, or NULL. */
@@ -88,10 +105,11 @@ static const char *former_certificate(const Loading *loading, const Authority *a
         const MrTrust *trust = authority->trust;
         const char *bundled =
                 trust ? mr_facts_secret(loading->facts, trust->name, trust->key) : NULL;
+        CertificateList list = authority_list(loading, bundled);
         MrStrings texts = {};
 
-        if (bundled && authority_split(loading, bundled, &texts) < 0)
-                texts = (MrStrings){};
+        for (size_t i = 0; i < list.n; i++)
+                mr_strings_add(loading->arena, &texts, list.items[i].text);
         for (size_t i = 0; i < authority->formers.n; i++)
                 mr_strings_add(
                         loading->arena, &texts,
@@ -148,10 +166,27 @@ static void choose_signer(const Loading *loading, const char *former, const char
         authority->signer = signer || authority->waits ? signer : "ca";
         if (signer || authority->grace_ends)
                 authority->issuers =
-                        mr_arena_strf(loading->arena, "%s\n%s", former, authority->certificate);
+                        mr_arena_strf(loading->arena, "%s\n%s", former, authority->issuers);
         if (!authority->waits)
                 authority->waits = mr_arena_strf(loading->arena, "clients have until %s",
                                                  grace_time(loading->arena, authority->grace_ends));
+}
+
+/* What an issuer of the CA has signed is reissued, because nodes will not trust it. But a bundle
+ * without the note still has the issuers, and an upgrade must restart no node. */
+static const char *accepted_issuers(const Loading *loading, const Authority *authority) {
+        CertificateBriefs briefs = briefs_of(loading, authority->certificate);
+        const char *text = "";
+
+        if (briefs.n == 1 ||
+            (authority->trust &&
+             !facts_annotation(loading->facts, authority->trust->name, SIGNERS_NOTE)))
+                return authority->certificate;
+        CertificateList all = authority_list(loading, authority->certificate);
+        for (size_t i = 0; i < all.n; i++)
+                if (!all.items[i].brief->is_issuer)
+                        text = mr_arena_strf(loading->arena, "%s%s", text, all.items[i].text);
+        return text;
 }
 
 static void read_signer(const Loading *loading, Authority *authority) {
@@ -159,7 +194,7 @@ static void read_signer(const Loading *loading, Authority *authority) {
                                                                    loading->ns, authority->name));
 
         authority->signer = "ca";
-        authority->issuers = authority->certificate;
+        authority->issuers = accepted_issuers(loading, authority);
         if (known.key && !mr_streq(known.key, authority->key)) {
                 const char *former = former_certificate(loading, authority, known.key);
                 authority->waits = authority->trust ? trust_waits(loading, authority)
@@ -218,7 +253,7 @@ Authority authority_read(const Loading *loading, const char *name) {
         authority.key = brief->key_digest;
         authority.name_digest = brief->name_digest;
         authority.not_after = brief->not_after;
-        read_formers(loading, &authority);
+        read_other_keys(loading, &authority);
         read_signer(loading, &authority);
         return authority;
 }

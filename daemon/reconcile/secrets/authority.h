@@ -27,6 +27,7 @@ typedef struct Authority {
         int64_t not_after;
         MrStrings formers;     /* "ca-2027-…Z": certificates that are kept beside it */
         MrStrings former_keys; /* of which the private key is there, too */
+        MrStrings further;     /* "ca2": the other certificates in a user's Secret */
         const char *signer;    /* "ca", one of the formers, or NULL: nothing can be signed now */
         const char *issuers;   /* PEM: the accepted issuers */
         const char *waits;     /* why the present key does not sign yet; NULL: it does */
@@ -39,10 +40,6 @@ typedef struct Authority {
 Authority authority_read(const Loading *loading, const char *name);
 /* Whether no certificate signed by a former key is in use by what belongs to this resource. */
 bool authority_is_moved(const Loading *loading, const Authority *authority);
-/* The text the bundle of its nodes should hold; NULL while there is no certificate. *ret_reason
- * says how it differs from what is stored, NULL when it does not. */
-const char *authority_bundle(const Loading *loading, const Authority *authority,
-                             const char **ret_reason);
 /* Whether this former certificate is still needed. */
 bool authority_keeps(const Loading *loading, const Authority *authority, const char *former);
 /* Whether clients must trust the authority, because it signs the nodes' certificates. */

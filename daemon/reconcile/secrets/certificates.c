@@ -35,8 +35,8 @@ static const MrAddress *reserved_of(Lowering *lowering, const char *name) {
 /* An endpoint's host may repeat the node's address. Hosts that are not assigned yet are omitted,
  * and the certificate is reissued once they are known. A node's own address may be unknown while
  * its machine is offline. The certificate waits for it, because a reissue restarts the node. */
-static int resolve_names(Lowering *lowering, const MrStrings *names, MrStrings *ret,
-                         const char **ret_waits, MrError *err) {
+int certificate_resolve_names(Lowering *lowering, const MrStrings *names, MrStrings *ret,
+                              const char **ret_waits, MrError *err) {
         for (size_t i = 0; i < names->n; i++) {
                 const MrAddress *reserved = reserved_of(lowering, names->items[i]);
                 const char *name;
@@ -189,6 +189,8 @@ static int lower_leaf(Lowering *lowering, const MrCertificate *certificate, MrMa
                 reason = mr_strdup("requested by the annotation " RENEW_ANNOTATION);
         terms.is_kept = reason && verdict.need == CERTIFICATE_COPY && !requested;
         terms.done = requested;
+        if (!manifest.pending)
+                manifest.pending = lower_authority_awaited(lowering, &authority);
         if (!terms.is_kept && !manifest.pending)
                 manifest.pending = signing_waits(lowering, &authority);
         return add_certificate(lowering, certificate, &terms, manifest, reason, err);
@@ -347,7 +349,8 @@ int lower_certificate(Lowering *lowering, const MrCertificate *part, MrError *er
         };
 
         certificate.names = (MrStrings){};
-        int r = resolve_names(lowering, &part->names, &certificate.names, &manifest.pending, err);
+        int r = certificate_resolve_names(lowering, &part->names, &certificate.names,
+                                          &manifest.pending, err);
         if (r < 0)
                 return mr_error_within(err, r, "%s", part->name);
         return part->authority ? lower_leaf(lowering, &certificate, manifest, err)

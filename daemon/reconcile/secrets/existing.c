@@ -115,18 +115,26 @@ static bool may_hold_data(const MrFacts *facts, const MrManifest *found) {
                 (claim.capacity.is_known || !mr_tree_get(found->body, "spec")));
 }
 
+const char *existing_data(const MrFacts *facts, const MrManifests *wanted,
+                          const MrManifests *observed) {
+        const MrManifest *one;
+
+        for (size_t i = 0; (one = mr_manifests_at(wanted, i)); i++) {
+                const MrManifest *found =
+                        identity_is_carried(one) ? find_same(observed, one) : NULL;
+                if (found && may_hold_data(facts, found))
+                        return found->name;
+        }
+        return NULL;
+}
+
 /* Why the cluster must have run before, or NULL. */
 static const char *find_past(const MrResource *resource, const MrFacts *facts,
                              const MrManifests *observed, const Desire *desire) {
-        const MrManifest *wanted;
+        const char *claim = existing_data(facts, desire->wanted, observed);
 
-        for (size_t i = 0; (wanted = mr_manifests_at(desire->wanted, i)); i++) {
-                const MrManifest *found =
-                        identity_is_carried(wanted) ? find_same(observed, wanted) : NULL;
-                if (found && may_hold_data(facts, found))
-                        return mr_arena_strf(desire->arena, "%s has data of this cluster",
-                                             found->name);
-        }
+        if (claim)
+                return mr_arena_strf(desire->arena, "%s has data of this cluster", claim);
         return has_copies(facts) && mr_pairs_get(&resource->labels, RESTORED_LABEL)
                        ? "this cluster comes from a backup"
                        : NULL;

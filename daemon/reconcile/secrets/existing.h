@@ -17,3 +17,6 @@ int existing_check(const MrResource *resource, const MrFacts *facts, const MrMan
 void existing_spare(const MrFacts *facts, const MrManifests *observed, Desire *desire);
 /* Whether an observed object belongs to another resource. */
 bool existing_is_foreign(const Desire *desire, const MrFacts *facts, const MrManifest *observed);
+/* The name of a wanted claim that may hold data already, or NULL. */
+const char *existing_data(const MrFacts *facts, const MrManifests *wanted,
+                          const MrManifests *observed);

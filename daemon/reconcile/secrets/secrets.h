@@ -18,6 +18,8 @@
 #define KEY_GENERATION "strimzi.io/ca-key-generation"
 #define CERTIFICATE_GENERATION "strimzi.io/ca-cert-generation"
 #define DONE_ANNOTATION MR_DONE_NOTE
+/* A note of a trust bundle, and a key in the body of its manifest; see trust-change.c. */
+#define SIGNERS_NOTE "millrace.io/signers"
 
 /* In the body of an authority's manifest: ca.crt gets its former certificates, too. */
 #define FORMERS_FOR_CLIENTS "formers_for_clients"

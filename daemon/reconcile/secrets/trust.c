@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "authority.h"
+#include "authority-private.h"
 #include "crypto/certificate.h"
 #include "model/facts.h"
 #include "str.h"
@@ -51,12 +51,14 @@ static void warn_of_authority(Lowering *lowering, const MrTrust *trust,
         int64_t left = authority->not_after - mr_facts_now(lowering->facts);
         const char *public = certificate_public_secret(lowering->arena, authority->name);
 
-        warn_of_grace(lowering, trust, authority);
-        if (authority->waits && !authority->is_trusted)
-                mr_manifests_warn(lowering->wanted, "CertificateRotation",
-                                  "%s has a new key, which signs when every node trusts it; waits: "
-                                  "%s",
-                                  authority->name, authority->waits);
+        for (size_t i = 0; i < authority->further.n; i++)
+                if (!authority_brief(&lowering->loading,
+                                     authority_former(&lowering->loading, authority->name,
+                                                      authority->further.items[i])))
+                        mr_manifests_warn(lowering->wanted, "UnusableAuthority",
+                                          "%s.crt of the Secret %s is not trusted, because it "
+                                          "cannot be read as PEM; correct or remove it",
+                                          authority->further.items[i], public);
         if (authority->key && facts_is_written(lowering->facts, public) &&
             left < certificate_days_sec(trust->renewal_days, facts_day(lowering->facts)))
                 mr_manifests_warn(lowering->wanted, "CertificateRenewal",
@@ -64,23 +66,83 @@ static void warn_of_authority(Lowering *lowering, const MrTrust *trust,
                                   public, left > 0 ? "expires soon" : "has ended");
 }
 
-static void add_bundle(Lowering *lowering, const MrTrust *trust, Bundles *bundles) {
-        Authority authority = authority_read(&lowering->loading, trust->authority);
-        const char *stored = mr_facts_secret(lowering->facts, trust->name, trust->key);
-        const char *reason, *text = authority_bundle(&lowering->loading, &authority, &reason);
-
-        if (authority.signing.key)
+static void follow_rotation(Lowering *lowering, const MrTrust *trust, const Authority *authority) {
+        if (authority->signing.key)
                 mr_record_set(lowering->wanted, MR_RECORD_SIGNS, lowering->loading.ns,
-                              authority.name, grace_remember(lowering->arena, &authority.signing));
-        warn_of_authority(lowering, trust, &authority);
-        if (!text)
-                bundles->pending =
-                        mr_arena_strf(lowering->arena, "secret %s-cert", trust->authority);
-        bundles->reason = reason ? reason : bundles->reason;
-        mr_tree_set_string(bundles->values, trust->key, text ? text : "");
-        lower_digest(mr_tree_need_map(bundles->wanted, "digests"), trust->key, text ? text : "");
+                              authority->name,
+                              grace_remember(lowering->arena, &authority->signing));
+        warn_of_grace(lowering, trust, authority);
+        if (authority->waits && !authority->is_trusted)
+                mr_manifests_warn(lowering->wanted, "CertificateRotation",
+                                  "%s has a new key, which signs when every node trusts it; waits: "
+                                  "%s",
+                                  authority->name, authority->waits);
+}
+
+static TrustKey read_key(Lowering *lowering, const MrTrust *trust) {
+        TrustKey key = {trust, authority_read(&lowering->loading, trust->authority)};
+
+        key.fault = lower_authority_fault(lowering, &key.authority);
+        if (key.fault)
+                mr_manifests_block(lowering->wanted, "UnusableAuthority",
+                                   "the CA in the Secrets %s-cert and %s is not used, because %s; "
+                                   "nodes keep their certificates and their trust until you "
+                                   "correct it",
+                                   trust->authority, trust->authority, key.fault);
+        else
+                follow_rotation(lowering, trust, &key.authority);
+        warn_of_authority(lowering, trust, &key.authority);
+        return key;
+}
+
+static BundleText add_bundle(Lowering *lowering, const TrustKey *key, Bundles *bundles) {
+        const MrTrust *trust = key->trust;
+        const char *stored = mr_facts_secret(lowering->facts, trust->name, trust->key);
+        BundleText bundle = {};
+
+        if (key->fault)
+                bundle = (BundleText){stored,
+                                      .certificates = authority_list(&lowering->loading, stored)};
+        else if (key->authority.key)
+                bundle = authority_bundle(&lowering->loading, &key->authority, &key->terms);
+        if (!bundle.text)
+                bundles->pending = lower_authority_awaited(lowering, &key->authority)
+                                           ?: mr_arena_strf(lowering->arena, "secret %s-cert",
+                                                            trust->authority);
+        bundles->reason = bundle.reason ?: bundles->reason;
+        mr_tree_set_string(bundles->values, trust->key, bundle.text ?: "");
+        lower_digest(mr_tree_need_map(bundles->wanted, "digests"), trust->key, bundle.text ?: "");
         if (stored)
                 lower_digest(mr_tree_need_map(bundles->found, "digests"), trust->key, stored);
+        return bundle;
+}
+
+static void add_note(const Lowering *lowering, const char *secret, const char *note,
+                     Bundles *bundles) {
+        if (!note || mr_streq(note, facts_annotation(lowering->facts, secret, SIGNERS_NOTE)))
+                return;
+        mr_tree_set_string(bundles->wanted, SIGNERS_NOTE, note);
+        bundles->reason = bundles->reason ?: "it records which CA keys have signed";
+}
+
+static void add_bundles(Lowering *lowering, const char *secret, Bundles *bundles) {
+        const MrParts *parts = lowering->loading.parts;
+        size_t n = 0;
+
+        PART_EACH (part, parts, MR_PART_TRUST)
+                n++;
+        TrustKey *keys = mr_arena_new_array(lowering->arena, TrustKey, n);
+        BundleText *texts = mr_arena_new_array(lowering->arena, BundleText, n);
+        n = 0;
+        PART_EACH (part, parts, MR_PART_TRUST)
+                if (mr_streq(part->trust.name, secret))
+                        keys[n++] = read_key(lowering, &part->trust);
+        const char *waits = trust_choose_terms(&lowering->loading, keys, n);
+        if (waits)
+                mr_manifests_warn(lowering->wanted, "TrustChange", "%s", waits);
+        for (size_t i = 0; i < n; i++)
+                texts[i] = add_bundle(lowering, &keys[i], bundles);
+        add_note(lowering, secret, trust_note(&lowering->loading, keys, texts, n), bundles);
 }
 
 static bool is_first_of_secret(const Lowering *lowering, size_t i) {
@@ -115,11 +177,7 @@ int lower_trust(Lowering *lowering, size_t at, MrError *err) {
                                first->name);
         bundles.wanted = mr_tree_new_map();
         bundles.found = mr_tree_new_map();
-        for (size_t i = at; i < mr_parts_size(parts); i++) {
-                const MrPart *part = mr_parts_at(parts, i);
-                if (part->kind == MR_PART_TRUST && mr_streq(part->trust.name, first->name))
-                        add_bundle(lowering, &part->trust, &bundles);
-        }
+        add_bundles(lowering, first->name, &bundles);
         for (size_t i = 0; i < first->labels.n; i++) {
                 const MrPair *pair = &first->labels.items[i];
                 mr_tree_set_string(mr_tree_need_map(bundles.wanted, "labels"), pair->key,

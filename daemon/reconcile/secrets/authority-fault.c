@@ -1,0 +1,107 @@
+/* Checks a CA that a user supplied, before anything is signed with it or trusts it. */
+
+#include "private.h"
+
+#include <string.h>
+
+#include "authority-private.h"
+#include "chain.h"
+#include "crypto/certificate.h"
+#include "model/facts.h"
+#include "paper-time.h"
+#include "str.h"
+
+static void add_leaves(Lowering *lowering, const char *authority, MrSigner *signer) {
+        const MrParts *parts = lowering->loading.parts;
+        MrLeaf *leaves = mr_arena_new_array(lowering->arena, MrLeaf, mr_parts_size(parts));
+        const char *waits;
+
+        signer->leaves = leaves;
+        PART_EACH (part, parts, MR_PART_CERTIFICATE) {
+                const MrCertificate *wanted = &part->certificate;
+                MrLeaf leaf = {wanted->common_name, wanted->organization};
+                if (mr_streq(wanted->authority, authority) &&
+                    certificate_resolve_names(lowering, &wanted->names, &leaf.names, &waits,
+                                              NULL) >= 0)
+                        leaves[signer->n_leaves++] = leaf;
+        }
+}
+
+/* A tenant leaves purposes and names to its cluster, which accepts or refuses the CA. */
+static MrSignerVerdict judge(Lowering *lowering, const Authority *authority) {
+        CertificateMemo *memo = facts_certificate_memo(lowering->facts);
+        const MrTrust *trust = authority->trust;
+        MrSigner signer = {.chain = authority->certificate,
+                           .key = mr_facts_secret(lowering->facts, authority->name, "ca.key")};
+
+        if (trust) {
+                signer.roles = MR_TLS_CLIENT | (trust->is_public ? 0 : MR_TLS_SERVER);
+                add_leaves(lowering, authority->name, &signer);
+        }
+        /* Where another CA server signs all clients, Strimzi's users put any text there. */
+        if (trust && trust->is_public && signer.key && !strstr(signer.key, "PRIVATE KEY-----"))
+                signer.key = NULL;
+        return certificate_memo_check_signer(memo, &signer, lowering->arena);
+}
+
+/* Clients that it has signed get in today, so its flaws must not stop their renewals. */
+static bool serves_clients_already(const Lowering *lowering, const Authority *authority) {
+        const MrTrust *trust = authority->trust;
+
+        if (!trust || !trust->is_public)
+                return false;
+        const char *note = facts_annotation(lowering->facts, trust->name, SIGNERS_NOTE);
+        const CertificateBrief *first = authority_brief(
+                &lowering->loading, mr_facts_secret(lowering->facts, trust->name, trust->key));
+        return note ? strstr(note, mr_arena_strf(lowering->arena, "%s=%s", trust->key,
+                                                 authority->key)) != NULL
+                    : first && mr_streq(first->key_digest, authority->key);
+}
+
+static const char *time_fault(const Lowering *lowering, const Authority *authority) {
+        const CertificateBrief *brief = authority_brief(&lowering->loading, authority->certificate);
+        int64_t now = mr_facts_now(lowering->facts);
+
+        if (authority_has_ended(&lowering->loading, brief))
+                return mr_arena_strf(lowering->arena, "the certificate expired at %s",
+                                     grace_time(lowering->arena, brief->not_after));
+        if (brief->not_before > now + CERTIFICATE_SKEW_SEC && now != MR_PAPER_TIME)
+                return mr_arena_strf(lowering->arena, "the certificate is not valid before %s",
+                                     grace_time(lowering->arena, brief->not_before));
+        return NULL;
+}
+
+static const char *find_fault(Lowering *lowering, const Authority *authority) {
+        if (!authority->key)
+                return "the certificate cannot be read as PEM";
+        MrSignerVerdict verdict = judge(lowering, authority);
+        if (!verdict.fault)
+                return time_fault(lowering, authority);
+        if (!verdict.is_authority || !serves_clients_already(lowering, authority))
+                return verdict.fault;
+        mr_manifests_warn(
+                lowering->wanted, "UnusableAuthority",
+                "the CA in the Secrets %s-cert and %s stays trusted, but %s; correct them",
+                authority->name, authority->name, verdict.fault);
+        return time_fault(lowering, authority);
+}
+
+const char *lower_authority_fault(Lowering *lowering, const Authority *authority) {
+        const char *known = mr_pairs_get(&lowering->faults, authority->name);
+
+        if (!known && authority->certificate &&
+            facts_is_written(lowering->facts,
+                             certificate_public_secret(lowering->arena, authority->name))) {
+                known = find_fault(lowering, authority) ?: "";
+                mr_pairs_set(lowering->arena, &lowering->faults, authority->name, known);
+        }
+        return mr_is_empty(known) ? NULL : known;
+}
+
+const char *lower_authority_awaited(Lowering *lowering, const Authority *authority) {
+        const char *fault = lower_authority_fault(lowering, authority);
+
+        return fault ? mr_arena_strf(lowering->arena, "a usable CA in the secret %s-cert (%s)",
+                                     authority->name, fault)
+                     : NULL;
+}

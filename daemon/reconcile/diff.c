@@ -5,6 +5,7 @@
 #include <ctype.h>
 #include <string.h>
 
+#include "node-notes.h"
 #include "reconcile/report/words.h"
 #include "str.h"
 #include "unreadable.h"
@@ -175,12 +176,20 @@ int diff_make(MrArena *arena, const PlanInput *input, Diff **ret, MrError *err) 
         return 0;
 }
 
+static MrTree *without_notes(const MrTree *settings) {
+        MrTree *copy = settings ? mr_tree_copy(settings) : NULL;
+
+        for (size_t i = 0; i < mr_tree_size(settings); i++)
+                if (mr_starts_with(mr_tree_key(settings, i), MR_NODE_NOTE))
+                        mr_tree_remove(copy, mr_tree_key(settings, i));
+        return copy;
+}
+
 const char *diff_restart_reason(MrArena *arena, const Diff *diff, const MrNodeWanted *wanted,
                                 const MrNodeFact *fact) {
-        const char *reason =
-                fact->settings && wanted->settings
-                        ? words_of_change(arena, fact->settings, wanted->settings, NULL)
-                        : NULL;
+        _cleanup_(mr_tree_freep) MrTree *before = without_notes(fact->settings),
+                                        *after = without_notes(wanted->settings);
+        const char *reason = before && after ? words_of_change(arena, before, after, NULL) : NULL;
 
         if (reason)
                 return reason;

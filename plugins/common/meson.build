@@ -9,6 +9,7 @@ operand_common_sources += files(
   'secret-keys.c',
   'tags.c',
   'template-spec.c',
+  'trusted.c',
   'version-choice.c',
   'version.c',
   'written.c',

@@ -1,6 +1,5 @@
 #include "secret-keys.h"
 
-#include <fnmatch.h>
 #include <string.h>
 
 #include "pkcs8.h"
@@ -49,37 +48,6 @@ int trusted_certificate_rule(const void *object, MrError *err) {
         return 0;
 }
 
-/* Separates values with a newline, because a value may lack its final one. Adds none at the end,
- * because Strimzi's classes would expect another certificate. */
-static void add_value(MrBuf *text, const char *secret, const char *key) {
-        mr_buf_printf(text, "%s@{secret:%s/%s}", text->size > 0 ? "\n" : "", secret, key);
-}
-
-static void add_matching(MrArena *arena, const MrFacts *facts, const TrustedCertificate *trusted,
-                         MrBuf *text) {
-        MrStrings keys = mr_facts_secret_keys(facts, trusted->secret, arena);
-        size_t before = text->size;
-
-        for (size_t i = 0; i < keys.n; i++)
-                if (fnmatch(trusted->pattern, keys.items[i], 0) == 0)
-                        add_value(text, trusted->secret, keys.items[i]);
-        if (text->size == before)
-                add_value(text, trusted->secret, trusted->pattern);
-}
-
-const char *trusted_certificates_text(MrArena *arena, const MrFacts *facts, const MrList *trusted) {
-        _cleanup_buf_ MrBuf text = {};
-
-        for (size_t i = 0; i < trusted->n; i++) {
-                const TrustedCertificate *one = (const TrustedCertificate *) trusted->items + i;
-                if (one->pattern)
-                        add_matching(arena, facts, one, &text);
-                else
-                        add_value(&text, one->secret, one->certificate);
-        }
-        return mr_arena_strdup(arena, mr_buf_text(&text));
-}
-
 const char *key_pair_key(MrArena *arena, const MrFacts *facts, const KeyPairSecret *pair) {
         const char *pem = mr_facts_secret(facts, pair->secret, pair->key);
 
@@ -87,4 +55,24 @@ const char *key_pair_key(MrArena *arena, const MrFacts *facts, const KeyPairSecr
                 return pair->key;
         const char *converted = mr_arena_strf(arena, "%s" MR_AS_PKCS8, pair->key);
         return mr_facts_secret(facts, pair->secret, converted) ? converted : NULL;
+}
+
+MrPairVerdict key_pair_check(MrArena *arena, const MrFacts *facts, const KeyPairSecret *pair,
+                             MrTlsRole role) {
+        MrKeyPair texts = {mr_facts_secret(facts, pair->secret, pair->certificate),
+                           mr_facts_secret(facts, pair->secret, pair->key), role};
+
+        return texts.chain && texts.key ? mr_key_pair_check(arena, texts, mr_facts_now(facts))
+                                        : (MrPairVerdict){};
+}
+
+const char *key_pair_refuse(MrParts *parts, const char *where, const KeyPairSecret *pair,
+                            const char *faults) {
+        mr_parts_block(parts, "UnusableKey",
+                       "%s: %s and %s of the Secret %s are not used, because %s; running nodes "
+                       "keep their pair, and none is started or restarted until you correct it",
+                       where, pair->certificate, pair->key, pair->secret, faults);
+        /* No Secret can have a key with "#". */
+        return mr_arena_strf(mr_parts_arena(parts), "@{secret:%s/%s#usable}", pair->secret,
+                             pair->certificate);
 }

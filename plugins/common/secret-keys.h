@@ -2,6 +2,7 @@
 
 /* The ways in which a spec names values of Secrets. */
 
+#include "chain.h"
 #include "facts.h"
 #include "part.h"
 
@@ -28,9 +29,13 @@ typedef struct KeyPairSecret {
 extern const MrField secret_key_fields[], key_pair_fields[], trusted_certificate_fields[];
 int trusted_certificate_rule(const void *object, MrError *err);
 
-/* The content of a file with all certificates in `trusted`, a list of TrustedCertificate. If a
- * Secret is missing, the file waits for it. */
-const char *trusted_certificates_text(MrArena *arena, const MrFacts *facts, const MrList *trusted);
 /* The key of the Secret that gives the private key as PKCS#8: pair->key, unless it needs a
  * conversion. NULL if the private key cannot be read. */
 const char *key_pair_key(MrArena *arena, const MrFacts *facts, const KeyPairSecret *pair);
+/* A missing value is no fault, because its file waits for it. */
+MrPairVerdict key_pair_check(MrArena *arena, const MrFacts *facts, const KeyPairSecret *pair,
+                             MrTlsRole role);
+/* Warns of a pair with faults. Returns the content for its file, which then waits as for a missing
+ * Secret. `where` is the path of the pair in the resource. */
+const char *key_pair_refuse(MrParts *parts, const char *where, const KeyPairSecret *pair,
+                            const char *faults);

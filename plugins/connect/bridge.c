@@ -77,22 +77,26 @@ static void set_list(Bridge *bridge, const char *key, const MrStrings *values) {
                                mr_parts_literal(bridge->workers.parts, values->items[i]));
 }
 
-static void set_secret_file(Bridge *bridge, const char *option, const char *file, const char *key) {
+static void set_secret_file(Bridge *bridge, const char *option, const char *file, const char *key,
+                            const char *refused) {
         Workers *workers = &bridge->workers;
 
         mr_pairs_set(workers->arena, &workers->space.files, file,
-                     mr_arena_strf(workers->arena, "@{secret:%s/%s}",
-                                   bridge->spec->http->tls->key_pair->secret, key));
+                     refused
+                             ?: mr_arena_strf(workers->arena, "@{secret:%s/%s}",
+                                              bridge->spec->http->tls->key_pair->secret, key));
         set(bridge, option, mr_arena_strf(workers->arena, "@{file:%s}", file));
 }
 
 static void set_https(Bridge *bridge, const BridgeTls *tls) {
         Workers *workers = &bridge->workers;
+        const char *refused = workers_refuse_pair(workers, tls->key_pair, MR_TLS_SERVER,
+                                                  "spec.http.tls.certificateAndKey");
 
         set(bridge, "http.ssl.enable", "true");
         set_secret_file(bridge, "http.ssl.certificate.location", "https.crt",
-                        tls->key_pair->certificate);
-        set_secret_file(bridge, "http.ssl.key.location", "https.key", tls->key_pair->key);
+                        tls->key_pair->certificate, refused);
+        set_secret_file(bridge, "http.ssl.key.location", "https.key", tls->key_pair->key, refused);
         for (size_t i = 0; i < tls->config.n; i++) {
                 const MrPair *pair = &tls->config.items[i];
                 if (mr_matches(pair->key, "ssl\\.enabled\\.(protocols|cipher\\.suites)"))

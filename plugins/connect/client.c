@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "plugins/common/java/jaas.h"
+#include "trusted.h"
 
 #define MODULES "org.apache.kafka.common.security."
 #define PROTOCOL "security.protocol"
@@ -26,10 +27,8 @@ static void set(Making *making, const char *key, const char *value) {
 /* The name follows from the content, so clients with the same certificates share the file. */
 static const char *trust_file(Workers *workers, const MrList *trusted) {
         const char *text = trusted_certificates_text(workers->arena, workers->facts, trusted);
-        char digest[MR_DIGEST_MAX];
+        const char *name = trusted_certificates_file(workers->arena, text);
 
-        mr_digest(text, strlen(text), digest);
-        const char *name = mr_arena_strf(workers->arena, "trusted-%.8s.crt", digest);
         workers_share(workers, name, text);
         return name;
 }
@@ -136,29 +135,31 @@ static int set_oauth(Making *making, MrError *err) {
         return r;
 }
 
-static const char *key_value(const Making *making, const KeyPairSecret *pair) {
-        Workers *workers = making->workers;
-        const char *key = key_pair_key(workers->arena, workers->facts, pair);
+/* `source` is `key`, or stands for its converted value. That one's file has another name. */
+static const char *pair_value(Workers *workers, const KeyPairSecret *pair, const char *key,
+                              const char *source, const char *refused) {
+        const char *name = workspace_file_name(workers->arena, source == key ? "secret" : "pkcs8",
+                                               pair->secret, key);
 
-        if (!key)
-                java_warn(workers->parts, "UnusableKey",
-                          "%s.authentication.certificateAndKey: Kafka cannot read %s of the "
-                          "Secret %s; put a private key there as PEM, without a password",
-                          making->where, pair->key, pair->secret);
-        if (!key || key == pair->key)
-                return secret_value(workers, pair->secret, pair->key);
-        /* Without the line break, a platform may mount the value straight from the Secret. */
-        const char *name = workspace_file_name(workers->arena, "pkcs8", pair->secret, pair->key);
         workers_share(workers, name,
-                      mr_arena_strf(workers->arena, "@{secret:%s/%s}\n", pair->secret, key));
+                      refused
+                              ?: mr_arena_strf(workers->arena, "@{secret:%s/%s}%s", pair->secret,
+                                               source, source == key ? "" : "\n"));
         return workers_value(workers, name);
 }
 
 static void set_key_pair(Making *making, const KeyPairSecret *pair) {
+        Workers *workers = making->workers;
+        const char *key = key_pair_key(workers->arena, workers->facts, pair) ?: pair->key;
+        const char *refused = workers_refuse_pair(
+                workers, pair, MR_TLS_CLIENT,
+                mr_arena_strf(workers->arena, "%s.authentication.certificateAndKey",
+                              making->where));
+
         set(making, "ssl.keystore.type", "PEM");
         set(making, "ssl.keystore.certificate.chain",
-            secret_value(making->workers, pair->secret, pair->certificate));
-        set(making, "ssl.keystore.key", key_value(making, pair));
+            pair_value(workers, pair, pair->certificate, pair->certificate, refused));
+        set(making, "ssl.keystore.key", pair_value(workers, pair, pair->key, key, refused));
 }
 
 static void set_custom(Making *making) {

@@ -201,6 +201,7 @@ static const MrTree *configs_of(const Workers *workers, const MirrorConnectors *
 
 int mirror_desire(const MrResource *resource, const MrFacts *facts, MrDesired *ret, MrError *err) {
         static const WorkersKind kind = {
+                .has_sources = true,
                 .component = "kafka-mirror-maker-2",
                 .suffix = "mirrormaker2",
                 .has_file_provider = true,

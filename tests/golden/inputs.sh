@@ -128,12 +128,13 @@ prints "a broker's Java property is not a reference" "-Da=@{secret:s/k}" \
 plans "True in an annotation is true" "connector one" < <(connect "" True && connector "")
 plans "False in an annotation is false" '!topic t' < <(kafka && member KafkaTopic "t, annotations: {strimzi.io/managed: 'False'}" "")
 
-key_pair() { data Secret "stringData: {c: '-----BEGIN CERTIFICATE-----'}, data: {k: $(base64 -w0 <<<"$1")}"; }
+key_pair() { data Secret "data: {c: $(base64 -w0 <<<"$certificate"), k: $(base64 -w0 <<<"$1")}"; }
 login() { connect "authentication: {type: tls, certificateAndKey: {secretName: s, certificate: c, key: k}}"; }
 for key in "$(openssl genrsa -traditional 2048 2>/dev/null)" "$(openssl ecparam -genkey -name prime256v1)"; do
+        certificate=$(openssl req -x509 -key <(echo "$key") -subj /CN=c)
         converted=$({ openssl pkcs8 -topk8 -nocrypt <<<"$key" && echo; } | sha256sum)
         prints "a client gets PKCS#8 for ${key%%$'\n'*}" "pkcs8_s_k: ${converted%% *}" '!PRIVATE KEY' < <(key_pair "$key" && login)
-        converted=$({ openssl pkcs8 -topk8 -nocrypt <<<"$key" && printf '\n%s\n' '-----BEGIN CERTIFICATE-----'; } | sha256sum)
+        converted=$({ openssl pkcs8 -topk8 -nocrypt <<<"$key" && printf '\n%s\n\n' "$certificate"; } | sha256sum)
         platform=rhel-baremetal prints "a listener gets PKCS#8 for ${key%%$'\n'*}" "digest: ${converted%% *}" \
                 < <(key_pair "$key" && kafka "configuration: {brokerCertChainAndKey: {secretName: s, certificate: c, key: k}}")
 done

@@ -8,7 +8,7 @@
 
 #define REFERENCE "@{secret:"
 
-/* "@{secret:NAME/KEY}" and nothing else. */
+/* "@{secret:NAME/KEY}" and nothing else. A key with "#" stands for a derived value. */
 static bool is_reference(Lowering *lowering, const char *text, NodeFile *file) {
         size_t n = strlen(text), start = strlen(REFERENCE);
         const char *slash;
@@ -16,7 +16,7 @@ static bool is_reference(Lowering *lowering, const char *text, NodeFile *file) {
         if (!mr_starts_with(text, REFERENCE) || strchr(text, '}') != text + n - 1)
                 return false;
         slash = strchr(text, '/');
-        if (!slash)
+        if (!slash || strchr(slash, '#'))
                 return false;
         file->secret =
                 mr_arena_strndup(lowering->arena, text + start, (size_t) (slash - text) - start);

@@ -6,6 +6,7 @@
 
 #include "claim.h"
 #include "lower.h"
+#include "node-notes.h"
 #include "owner.h"
 #include "rhel-baremetal/names.h"
 #include "str.h"
@@ -269,6 +270,15 @@ static int set_running(Lowering *lowering, const MrWorkload *workload, MrTree *p
                                  &workload->settings, err);
 }
 
+/* Other notes are for volumes without a claim, which a host does not have. */
+static void set_notes(const MrWorkload *workload, MrTree *properties) {
+        for (size_t i = 0; i < workload->notes.n; i++)
+                if (mr_starts_with(workload->notes.items[i].key, MR_NODE_NOTE))
+                        mr_tree_set_string(mr_tree_get(properties, "settings"),
+                                           workload->notes.items[i].key,
+                                           workload->notes.items[i].value);
+}
+
 /* These properties matter only before the first start, so they stay out of the fingerprint. */
 static int set_first_start(Lowering *lowering, const MrWorkload *workload, MrTree *properties,
                            MrError *err) {
@@ -345,6 +355,7 @@ int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err)
         if (r < 0)
                 return mr_error_within(err, r, "%s", workload->node);
         set_limits(workload, properties);
+        set_notes(workload, properties);
         set_owner(lowering, workload, properties);
         mr_tree_set_int(properties, "order", workload->order);
         mr_tree_set_string(body, "class", workload->role);

@@ -10,6 +10,15 @@ void workers_share(Workers *workers, const char *name, const char *content) {
                      mr_arena_strf(workers->arena, SHARED_DIRECTORY "/%s", name), name);
 }
 
+const char *workers_refuse_pair(const Workers *workers, const KeyPairSecret *pair, MrTlsRole role,
+                                const char *where) {
+        const char *faults = key_pair_check(workers->arena, workers->facts, pair, role).faults;
+
+        return faults && !workers->resource->is_deleted
+                       ? key_pair_refuse(workers->parts, where, pair, faults)
+                       : NULL;
+}
+
 const char *workers_value(const Workers *workers, const char *name) {
         return mr_arena_strf(workers->arena, "${strimzidir:" SHARED_DIRECTORY ":%s}", name);
 }

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "tags.h"
+#include "trusted.h"
 
 #define DISCOVERY "strimzi.io/discovery"
 #define NAME_LABEL "strimzi.io/name"
@@ -161,6 +162,9 @@ void workers_end(const Workers *workers, MrDesired *ret) {
         const MrResource *resource = workers->resource;
         MrTree *status = ret->status;
 
+        trusted_certificates_narrow(
+                (TrustedOwner){resource, workers->kind->has_sources ? NULL : TRUSTED_FILE_PREFIX},
+                workers->facts, workers->parts);
         workers_release_surplus(workers, &ret->health);
         add_account(workers);
         add_guard(workers);

@@ -13,6 +13,7 @@
 #include "plugins/common/java/providers.h"
 #include "plugins/common/java/variables.h"
 #include "plugins/common/nodes/rack.h"
+#include "secret-keys.h"
 #include "str.h"
 #include "version.h"
 
@@ -57,6 +58,7 @@ typedef struct WorkersKind {
         bool is_private;        /* only workers and the daemon may reach the ports */
         bool has_own_metrics;   /* it needs no agent for spec.metricsConfig */
         bool has_sessions;      /* a client must keep reaching the same worker */
+        bool has_sources;       /* its connectors are clients of further clusters */
         bool has_file_provider; /* ${file:PATH:KEY} works by default */
 } WorkersKind;
 
@@ -128,6 +130,10 @@ void workers_report(Workers *workers, MrPairs *options);
 
 /* Adds a file that options can refer to by workers_value(). A change restarts the workers. */
 void workers_share(Workers *workers, const char *name, const char *content);
+/* NULL if the pair works in its role. Otherwise the content for both of its files, with which the
+ * workers keep what they have. */
+const char *workers_refuse_pair(const Workers *workers, const KeyPairSecret *pair, MrTlsRole role,
+                                const char *where);
 /* The placeholder for the content of a shared file. It is the same on all workers. */
 const char *workers_value(const Workers *workers, const char *name);
 /* Adds a volume and its mount to the templates. Returns the stored volume. */

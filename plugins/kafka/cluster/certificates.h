@@ -9,6 +9,9 @@
 void certificates_add(const KafkaCluster *cluster, MrParts *parts);
 /* Certificate and files of one node, and the settings that make it read them again. */
 void certificates_add_node(const KafkaCluster *cluster, const KafkaNode *node, MrParts *parts);
+/* Keeps unusable key pairs and the issuers of trusted certificates out of the files. Call it after
+ * adding all nodes. */
+void certificates_check(const KafkaCluster *cluster, MrParts *parts);
 /* Adds a TLS probe of the listeners that can reload. If a node is late to become ready, also probes
  * the internal ports of all nodes. `probes` must have room for one more. */
 void certificates_add_probe(const KafkaCluster *cluster, bool is_anybody_late, MrProbes *probes);

@@ -325,6 +325,7 @@ static int add_parts(KafkaCluster *cluster, MrParts *parts, MrError *err) {
                 add_files(cluster, node, &properties.all, &log, parts);
                 add_workload(cluster, node, &properties.restart, &log, metrics, parts);
         }
+        certificates_check(cluster, parts);
         inherited_add_origins(cluster, parts);
         add_settings(cluster, &log, parts);
         quotas_warn(cluster, parts);

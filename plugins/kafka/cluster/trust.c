@@ -1,5 +1,7 @@
 #include "trust.h"
 
+#include "trusted.h"
+
 void trust_add_file(const KafkaCluster *cluster, const KafkaNode *node, const char *file,
                     const MrList *trusted, MrParts *parts) {
         if (trusted->n > 0)

@@ -127,7 +127,7 @@ spec:
         secrets:
         - {secretName: passwords, key: users}
 ---
-# What the listeners need beside their files; the key is none.
+# What the listeners need beside their files; a masked key is not checked.
 apiVersion: v1
 kind: Secret
 metadata:
@@ -135,11 +135,16 @@ metadata:
 stringData:
   tls.crt: |
     -----BEGIN CERTIFICATE-----
-    AAAA
+    MIIBDDCBs6ADAgECAgEBMAoGCCqGSM49BAMCMA8xDTALBgNVBAMMBHRlc3QwIBcN
+    MjAwMTAxMDAwMDAwWhgPMjEyMDAxMDEwMDAwMDBaMA8xDTALBgNVBAMMBHRlc3Qw
+    WTATBgcqhkjOPQIBBggqhkjOPQMBBwNCAAQGER+z4/nH6A/JVj4tsezHzSzWhBeX
+    mZXlJ9wDapJxYsJucAIriX3kWsNudDB5tIKWQ/zmjksphXYzf4VuKICAMAoGCCqG
+    SM49BAMCA0gAMEUCIQCTvdxtQoFB0Bir2D0/vn1OiW83Jr0WpuAXerTXCK1uuAIg
+    TkdmiZR9IT4SyFUoGNPVvtLAoP4aQEYLWu355cYAZps=
     -----END CERTIFICATE-----
   tls.key: |
     -----BEGIN PRIVATE KEY-----
-    AAAA
+    (masked in this file)
     -----END PRIVATE KEY-----
 ---
 apiVersion: v1

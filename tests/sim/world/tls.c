@@ -70,9 +70,20 @@ static void add_names(Sim *sim, const char *bundle, MrTree *list) {
                 mr_tree_append(list, mr_tree_new_string(briefs.items[i].name_digest));
 }
 
+/* A listener may have a certificate of its own. */
+static const char *shown_at(const SimNode *node, const char *endpoint) {
+        _cleanup_free_ char *prefix = mr_strf("listener-%s-", endpoint + strlen("tcp-"));
+
+        for (size_t i = 0; i < mr_tree_size(node->loaded); i++)
+                if (mr_starts_with(mr_tree_key(node->loaded, i), prefix))
+                        return mr_tree_string(mr_tree_at(node->loaded, i));
+        return own_certificate(node);
+}
+
 static MrTree *see_endpoint(Sim *sim, const SimNode *node, const char *endpoint) {
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
-        CertificateBriefs briefs = certificate_memo_briefs(sim->memo, own_certificate(node), arena);
+        CertificateBriefs briefs =
+                certificate_memo_briefs(sim->memo, shown_at(node, endpoint), arena);
         MrTree *shown = mr_tree_new_map();
 
         if (!sim_node_answers(node) || briefs.n == 0) {

@@ -33,6 +33,7 @@ unit_tests += [
   'plugins/operand-shapes',
   'plugins/operand-state',
   'plugins/operand-storage',
+  'plugins/operand-trusted',
   'plugins/operand-versions',
   'plugins/operand-workers',
   'plugins/rebalance/balance',

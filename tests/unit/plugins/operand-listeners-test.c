@@ -12,6 +12,7 @@
 
 #include "operand-world.h"
 #include "str.h"
+#include "unit/crypto/pki.h"
 
 #define CLUSTER(replicas, rest)                                                                    \
         "apiVersion: kafka.strimzi.io/v1beta2\nkind: Kafka\nmetadata: {name: c}\nspec: {kafka: "   \
@@ -162,8 +163,9 @@ static void a_certificate_of_ones_own_is_shown(void **state _unused_) {
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 
         assert_non_null(parts_find(waiting, MR_PART_FILE, "c-kafka-0", "listener-a-9093.pem"));
-        facts_add_secret(world->facts, "s", "tls.crt", CRT);
-        facts_add_secret(world->facts, "s", "tls.key", KEY);
+        Pem own = pki_ca(&(Pki){mr_parts_arena(waiting), WORLD_NOW}, "own", NULL);
+        facts_add_secret(world->facts, "s", "tls.crt", own.crt);
+        facts_add_secret(world->facts, "s", "tls.key", own.key);
         facts_add_secret(world->facts, "c-cluster-ca-cert", "ca.crt", "PEM");
         _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
         const MrFile *file =
@@ -174,7 +176,8 @@ static void a_certificate_of_ones_own_is_shown(void **state _unused_) {
                                "pem}\n"));
         assert_int_equal(world_status(world, world_find(world, "Kafka", "c"), status, &err), 0);
         assert_string_equal(
-                mr_tree_string(mr_tree_find(status, "listeners[0].certificates[0]", false)), CRT);
+                mr_tree_string(mr_tree_find(status, "listeners[0].certificates[0]", false)),
+                own.crt);
 }
 
 static void secrets_that_do_not_fit_are_refused(void **state _unused_) {

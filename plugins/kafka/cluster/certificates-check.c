@@ -1,0 +1,61 @@
+/* Checks the certificates from users' Secrets before they reach a broker. */
+
+#include "certificates.h"
+#include "plugins/kafka/listeners/listener.h"
+#include "trusted.h"
+
+/* Only these classes read trusted certificates, for listeners and for Keycloak. */
+#define OAUTH_CLASSES "io.strimzi.kafka.oauth."
+
+static bool is_shown(const KafkaCluster *cluster, const Listener *listener) {
+        const KeyPairSecret *pair = listener->configuration->key_pair;
+        const MrTree *view = mr_facts_view(cluster->facts, "tls");
+        const char *endpoint = listener_endpoint(cluster->arena, listener);
+        MrChain chain = mr_chain_read(
+                cluster->arena, mr_facts_secret(cluster->facts, pair->secret, pair->certificate));
+
+        for (size_t i = 0; chain.n > 0 && i < mr_tree_size(view); i++)
+                if (mr_streq(mr_tree_get_string(mr_tree_get(mr_tree_at(view, i), endpoint),
+                                                "certificate"),
+                             chain.items[0].digest))
+                        return true;
+        return false;
+}
+
+static void replace_files(MrParts *parts, const char *name, const char *content) {
+        for (size_t i = 0; i < mr_parts_size(parts); i++) {
+                MrPart *part = mr_parts_edit(parts, i);
+                if (part->kind == MR_PART_FILE && mr_streq(part->file.name, name))
+                        part->file.content = content;
+        }
+}
+
+/* If brokers show the certificate already, there is no better one to keep, and rolls must go on. */
+static void check_pair(const KafkaCluster *cluster, const Listener *listener, size_t i,
+                       MrParts *parts) {
+        MrArena *arena = cluster->arena;
+        const KeyPairSecret *pair = listener->configuration->key_pair;
+        MrPairVerdict verdict = key_pair_check(arena, cluster->facts, pair, MR_TLS_SERVER);
+        const char *where = mr_arena_strf(
+                arena, "spec.kafka.listeners[%zu].configuration.brokerCertChainAndKey", i);
+
+        if (verdict.faults && verdict.is_loadable && is_shown(cluster, listener))
+                mr_parts_warn(parts, "UnusableKey",
+                              "%s: clients refuse %s of the Secret %s, because %s; write a new one",
+                              where, pair->certificate, pair->secret, verdict.faults);
+        else if (verdict.faults)
+                replace_files(parts, listener_key_pair_file(arena, listener),
+                              key_pair_refuse(parts, where, pair, verdict.faults));
+}
+
+void certificates_check(const KafkaCluster *cluster, MrParts *parts) {
+        const MrList *listeners = &cluster->spec->kafka->listeners;
+
+        for (size_t i = 0; i < listeners->n && !cluster->resource->is_deleted; i++) {
+                const Listener *listener = (const Listener *) listeners->items + i;
+                if (listener_key_pair_file(cluster->arena, listener))
+                        check_pair(cluster, listener, i, parts);
+        }
+        trusted_certificates_narrow((TrustedOwner){cluster->resource, OAUTH_CLASSES},
+                                    cluster->facts, parts);
+}

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "labels.h"
+#include "no-cluster.h"
 #include "plugins/common/nodes/cluster.h"
 #include "plugins/common/nodes/pools.h"
 #include "plugins/kafka/health/pace.h"
@@ -112,15 +113,21 @@ KafkaPolicy policy_of(const MrResource *kafka, const MrTree *standalone, MrArena
 int policy_of_tenant(const MrResource *tenant, const MrFacts *facts, MrDesired *out,
                      KafkaPolicy *ret, MrError *err) {
         const MrTree *standalone = mr_tree_get(mr_facts_view(facts, MR_SYSTEM_VIEW), "standalone");
-        const char *name = mr_pairs_get(&tenant->labels, CLUSTER_LABEL);
+        const char *name = mr_pairs_get(&tenant->labels, CLUSTER_LABEL),
+                   *why_not = mr_facts_remembered(facts, MR_NO_CLUSTER_FACT);
         MrArena *arena = mr_parts_arena(out->parts);
 
-        *ret = policy_of(name && !standalone ? mr_facts_resource(facts, "Kafka", name) : NULL,
+        *ret = policy_of(name && !standalone && !why_not ? mr_facts_resource(facts, "Kafka", name)
+                                                         : NULL,
                          standalone, arena);
         ret->cluster = name;
         if (ret->kafka)
                 mr_tree_set_string(out->status, MR_TENANT_CLUSTER,
                                    mr_arena_strf(arena, "%s/%s", ret->kafka->ns, ret->kafka->name));
+        else if (!standalone)
+                mr_tree_set_string(
+                        out->status, MR_TENANT_CLUSTER,
+                        mr_tree_get_string(mr_tree_get(tenant->tree, "status"), MR_TENANT_CLUSTER));
         if (ret->kafka || standalone)
                 return 0;
         if (mr_is_empty(name) && !tenant->is_deleted)
@@ -128,7 +135,7 @@ int policy_of_tenant(const MrResource *tenant, const MrFacts *facts, MrDesired *
                                "a %s belongs to a cluster; add the label " CLUSTER_LABEL
                                " with the cluster's name",
                                tenant->kind == &topic_kind ? "topic" : "user");
-        ret->missing = kafka_missing(name ? name : "", facts, tenant->ns, arena);
+        ret->missing = why_not ?: kafka_missing(name ? name : "", facts, tenant->ns, arena);
         ret->authority = mr_arena_strf(arena, "%s-clients-ca", name ? name : "");
         return 0;
 }

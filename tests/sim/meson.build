@@ -30,6 +30,7 @@ sim_tests += [
   'metrics',
   'migration',
   'moves',
+  'namesakes',
   'outages',
   'overrides',
   'owners',

@@ -1,7 +1,9 @@
 /* Which system a tenant lives in, and how the system of a managed cluster is reached. */
 
-#include "protocols/access.h"
+#include <string.h>
+
 #include "private.h"
+#include "protocols/access.h"
 #include "sdk/adoption.h"
 #include "sdk/environment.h"
 
@@ -22,31 +24,94 @@ static System *need_system(Tenants *tenants, Tracked *cluster, const MrTenantOps
         return system;
 }
 
-/* A cluster in the tenant's own namespace comes first. */
-static Tracked *find_cluster(const Tenants *tenants, const MrResource *tenant,
-                             const MrTenantOps *ops) {
-        const MrKind *kind = tenant->kind;
-        const char *name = mr_pairs_get(&tenant->labels, kind->about_label);
-        Tracked *own = name ? cache_get(tenants->cache, kind->about_kind, tenant->ns, name) : NULL;
+static const char *recorded_cluster(const MrResource *tenant) {
+        return mr_tree_get_string(mr_tree_get(tenant->tree, "status"), MR_TENANT_CLUSTER);
+}
 
-        for (size_t i = 0; !own && i < cache_resources(tenants->cache)->n; i++) {
-                Tracked *tracked = cache_resources(tenants->cache)->items[i];
-                const MrResource *cluster = tracked->document ? &tracked->document->resource : NULL;
-                if (cluster && mr_streq(cluster->name, name) &&
-                    mr_streq(cluster->kind->name, kind->about_kind) &&
-                    ops->serves(cluster, kind, tenant->ns))
-                        return tracked;
+static const MrTenantOps *ops_of(const Tenants *tenants, const MrResource *tenant) {
+        return registry_operand_of(tenants->args->registry, tenant->kind)->tenants;
+}
+
+static bool is_live(const Tracked *cluster) {
+        return cluster && cluster->document && !cluster->document->resource.is_deleted;
+}
+
+static bool accepts(const Tenants *tenants, const Tracked *cluster, const MrResource *tenant) {
+        return is_live(cluster) &&
+               ops_of(tenants, tenant)
+                       ->serves(&cluster->document->resource, tenant->kind, tenant->ns);
+}
+
+/* The cluster of a tenant, or why it has none. Both are NULL if there is simply no such cluster. */
+typedef struct Home {
+        Tracked *cluster;
+        char *why_not;
+} Home;
+
+static void home_done(Home *home) {
+        free(home->why_not);
+}
+
+static Home find_recorded(const Tenants *tenants, const MrResource *tenant, const char *name) {
+        const char *recorded = recorded_cluster(tenant), *kind = tenant->kind->about_kind;
+        _cleanup_free_ char *ns = mr_strndup(recorded, strcspn(recorded, "/"));
+        Tracked *cluster = cache_get(tenants->cache, kind, ns, name);
+
+        if (mr_streq(ns, tenant->ns) || accepts(tenants, cluster, tenant))
+                return (Home){cluster};
+        return (Home){.why_not = mr_strf(
+                              "it belongs to the %s %s, which %s; undo that, or delete this "
+                              "resource and create it again for another cluster",
+                              kind, recorded,
+                              is_live(cluster) ? "no longer accepts this namespace" : "is gone")};
+}
+
+static Home find_accepting(const Tenants *tenants, const MrResource *tenant, const char *name) {
+        const char *kind = tenant->kind->about_kind;
+        _cleanup_buf_ MrBuf names = {};
+        Tracked *found = NULL;
+        size_t n = 0;
+
+        TRACKED_EACH (tracked, cache_resources(tenants->cache)) {
+                if (!is_live(tracked) || !mr_streq(tracked->name, name) ||
+                    !mr_streq(tracked->kind->name, kind) || !accepts(tenants, tracked, tenant))
+                        continue;
+                mr_buf_printf(&names, "%s%s/%s", n++ > 0 ? " and " : "", tracked->ns, name);
+                found = tracked;
         }
-        return own;
+        if (n <= 1)
+                return (Home){found};
+        return (Home){.why_not = mr_strf("more than one %s accepts this namespace: %s; let only "
+                                         "one of them accept it",
+                                         kind, mr_buf_text(&names))};
+}
+
+/* A tenant stays with its cluster for as long as its label names it. Otherwise whoever creates a
+ * namesake would get its data and its passwords. For a new one, its own namespace comes first. */
+static Home find_home(const Tenants *tenants, const MrResource *tenant) {
+        const char *name = mr_pairs_get(&tenant->labels, tenant->kind->about_label),
+                   *recorded = recorded_cluster(tenant),
+                   *slash = recorded ? strchr(recorded, '/') : NULL;
+
+        if (!name)
+                return (Home){};
+        if (slash && mr_streq(slash + 1, name))
+                return find_recorded(tenants, tenant, name);
+        Tracked *own = cache_get(tenants->cache, tenant->kind->about_kind, tenant->ns, name);
+        return own ? (Home){own} : find_accepting(tenants, tenant, name);
+}
+
+char *tenant_why_homeless(const Tenants *tenants, const MrResource *resource) {
+        return find_home(tenants, resource).why_not;
 }
 
 System *system_of_tenant(Tenants *tenants, const MrResource *resource) {
-        const MrTenantOps *ops =
-                registry_operand_of(tenants->args->registry, resource->kind)->tenants;
-        Tracked *cluster = find_cluster(tenants, resource, ops);
+        const MrTenantOps *ops = ops_of(tenants, resource);
+        _cleanup_(home_done) Home home = find_home(tenants, resource);
+        Tracked *cluster = home.cluster;
 
         /* What a deleted cluster leaves behind must not move into the standalone one. */
-        if (!cluster && mr_tree_find(resource->tree, "status." MR_TENANT_CLUSTER, false))
+        if (home.why_not || (!cluster && recorded_cluster(resource)))
                 return NULL;
         System *standalone = tenants->standalone;
         if (!cluster)
@@ -56,9 +121,7 @@ System *system_of_tenant(Tenants *tenants, const MrResource *resource) {
                                                resource->tree)
                                ? standalone
                                : NULL;
-        return cluster->document && !cluster->document->resource.is_deleted
-                       ? need_system(tenants, cluster, ops)
-                       : NULL;
+        return is_live(cluster) ? need_system(tenants, cluster, ops) : NULL;
 }
 
 /* The next record counts, because a platform reports tenants as soon as that is saved. */

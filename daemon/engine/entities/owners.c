@@ -6,6 +6,7 @@
 #include "model/annotations.h"
 #include "model/facts.h"
 #include "private.h"
+#include "sdk/no-cluster.h"
 
 /* A preview reads entities again that are older than this. */
 #define FRESH_USEC (10 * SEC)
@@ -146,8 +147,12 @@ void tenant_add_facts(Tenants *tenants, const MrResource *resource, MrFacts *fac
         System *system = system_of_tenant(tenants, resource);
         Entry *entries[MR_OWNED_MAX];
 
-        if (!system)
+        if (!system) {
+                _cleanup_free_ char *why = tenant_why_homeless(tenants, resource);
+                if (why)
+                        facts_remember(facts, MR_NO_CLUSTER_FACT, why);
                 return;
+        }
         size_t n = abandons_entities(system, resource, known)
                            ? 0
                            : entries_of(system, resource, entries, NULL);
@@ -160,7 +165,7 @@ void tenant_add_facts(Tenants *tenants, const MrResource *resource, MrFacts *fac
                 mr_tree_remove(
                         mr_tree_set(view, "standalone", mr_tree_copy(tenants->args->standalone)),
                         "password");
-        else if (!mr_streq(cluster->ns, resource->ns))
+        else if (!mr_streq(cluster->ns, resource->ns)) /* it comes before a namesake here */
                 facts_add_resource(facts, cluster);
         for (size_t i = 0; i < n; i++) {
                 _cleanup_free_ char *key = mr_strf("%s/%s", entries[i]->kind, entries[i]->name);

@@ -141,6 +141,8 @@ void system_run(System *system);
 
 /* The system that a tenant lives in; NULL: there is none. */
 System *system_of_tenant(Tenants *tenants, const MrResource *resource);
+/* Why no cluster with the name in its label may have it, or NULL. The caller frees it. */
+char *tenant_why_homeless(const Tenants *tenants, const MrResource *resource);
 
 /* Queues the cluster, if it owns the entities. */
 void system_wake_owner(const System *system);

@@ -52,6 +52,7 @@ sim_tests += [
   'tenants-waiting',
   'topic-guards',
   'topics',
+  'trust',
   'upgrade',
   'users',
   'verdict',

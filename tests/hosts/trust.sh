@@ -1,0 +1,98 @@
+#!/bin/bash
+# Release 0.3 trusted the root of an own chain, and ignored ca2.crt. An upgrade keeps that for a cluster and a Connect, and restarts
+# nothing. After the approvals, a sibling CA's client is refused and the partner's is admitted. Brokers keep a listener's good pair.
+MILLRACE_VERSIONS=4.3.1
+. "$(dirname "$0")/../stack/lib.sh"
+. "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/../stack/workers.sh"
+
+certificate() { # NAME ISSUER IS-CA [DAYS]
+        openssl req -new -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout "$1.key" -subj "/CN=$1" -out request &&
+                openssl x509 -req -in request -days "${4:-800}" -extfile <(echo "basicConstraints=critical,CA:$3") -out "$1.crt" \
+                        $([ "$1" = "$2" ] && echo "-key $1.key" || echo "-CA $2.crt -CAkey $2.key")
+}
+make_certificates() (
+        mkdir -p "$pki" && cd "$pki" && certificate root root TRUE && certificate partner partner TRUE &&
+                certificate issuing root TRUE && certificate sibling root TRUE && certificate member issuing FALSE &&
+                certificate stranger sibling FALSE && certificate guest partner FALSE && certificate expired issuing FALSE -1 &&
+                cat issuing.crt root.crt >chain.crt && cat sibling.crt >>stranger.crt
+)
+secret() { # NAME KEY=FILE...
+        local pair data=
+        for pair in "${@:2}"; do data+="${pair%=*}: $(base64 -w0 "$pki/${pair#*=}"), "; done
+        resource Secret "$1" "data: {$data}" v1
+}
+apply_cluster() {
+        {
+                secret my-cluster-cluster-ca ca.key=issuing.key
+                secret my-cluster-clients-ca ca.key=issuing.key
+                secret my-cluster-cluster-ca-cert ca.crt=chain.crt
+                secret my-cluster-clients-ca-cert ca.crt=chain.crt ca2.crt=partner.crt
+                secret own crt=member.crt key=member.key
+                secret member crt=member.crt key=member.key
+                resource KafkaNodePool "dual, labels: {strimzi.io/cluster: my-cluster}" \
+                        "spec: {replicas: 1, roles: [controller, broker], $heap, storage: {type: persistent-claim, size: 1Gi}}"
+                resource Kafka my-cluster "spec: {clusterCa: {generateCertificateAuthority: false}, clientsCa: {generateCertificateAuthority: false},
+  kafka: {version: 4.3.1, config: {offsets.topic.replication.factor: 1, offsets.topic.num.partitions: 1, log.cleaner.dedupe.buffer.size: 4194304},
+    listeners: [{name: tls, port: 9093, type: internal, tls: true, authentication: {type: tls}},
+      {name: own, port: 9094, type: internal, tls: true, configuration: {brokerCertChainAndKey: {secretName: own, certificate: crt, key: key}}}]}}"
+                resource KafkaConnect c "spec: {version: 4.3.1, replicas: 1, bootstrapServers: 'my-cluster-kafka-bootstrap:9093', $(trusts my-cluster),
+  authentication: {type: tls, certificateAndKey: {secretName: member, certificate: crt, key: key}}, $heap, $(group c), config: {$light}}"
+        } | ctl apply -f -
+}
+# Java sends its certificate only if the broker names its CA. kcat always does, so the broker decides.
+logs_in() { # CLIENT PORT
+        h1 kcat -L -m 15 -b "h1:$2" -X security.protocol=ssl -X ssl.ca.location=/root/pki/chain.crt \
+                -X "ssl.certificate.location=/root/pki/$1.crt" -X "ssl.key.location=/root/pki/$1.key" 2>&1
+}
+is_refused() { { logs_in "$@" || true; } | contains "alert"; }
+both_ready() { settled 400 && ctl wait kafkaconnect/c --timeout=400s; }
+processes() { pids kafka@my-cluster-dual-0 connect@c-connect-0; }
+approval() { ctl get "$1" "$2" -o json | jq -er ".status.approvals[] | select(.reason == \"TrustChange\") | .$3"; } # KIND NAME FIELD
+lists() { approval "$1" "$2" loss | contains "$3"; }
+approve() { ctl approve "$1" "$2" "$(approval "$1" "$2" token)"; }
+worker_trusts() { same "$1" "$(h1 sh -c 'cat /etc/millrace/nodes/c-connect-0/trusted-*.crt' | grep -c BEGIN)"; } # NUMBER
+shows() { h1 sh -c 'openssl s_client -connect h1:9094 </dev/null 2>/dev/null' | openssl x509 -noout -subject | contains "$1"; }
+sends() { ctl kafka topics create greetings && h1 sh -c 'echo hello | millctl kafka produce greetings'; }
+
+earlier=$(MILLRACE_UPGRADE_FROM=1377447d "$MILLRACE_REPOSITORY/tests/stack/earlier")
+case $? in
+0) ;;
+77) echo "ok - an earlier package # SKIP no history here" && exit 0 ;;
+*) bail "the earlier package does not build" ;;
+esac
+package=${MILLRACE_PACKAGE:-$("$MILLRACE_REPOSITORY/packaging/build")} || bail "the package does not build"
+MILLRACE_PACKAGE=$(echo "$earlier"/build/packages/millrace_*.deb) host_with_package h1
+pki=$(root_of h1)/root/pki
+set_up "the certificates" make_certificates
+check "the earlier release runs a cluster and a Connect with a chain" eval 'apply_cluster && both_ready' || bail "there is no cluster"
+check "it admits a sibling CA's client" logs_in stranger 9093
+before=$(processes)
+
+cp "$package" "$(root_of h1)/var/tmp/this.deb"
+check "the host is upgraded" h1 dpkg --force-confold -i /var/tmp/this.deb
+check "an approval lists the dropped root" wait_for 120 "the approval" lists kafka my-cluster "my-cluster-clients-ca drops CN=root"
+check "it lists the added partner" lists kafka my-cluster "my-cluster-clients-ca adds CN=partner"
+check "the Connect lists its root" wait_for 120 "the approval" lists kafkaconnect c "drops CN=root"
+check "both are ready" both_ready
+check "nothing has restarted" same "$before" "$(processes)"
+check "the sibling's client still gets in" logs_in stranger 9093
+check "the partner's client is still refused" is_refused guest 9093
+check "the worker still trusts the root" worker_trusts 2
+
+check "the user approves the cluster's change" approve kafka my-cluster
+check "the partner's client is admitted" wait_for 300 "the new trust" logs_in guest 9093
+check "the user approves the Connect's change" approve kafkaconnect c
+check "the worker trusts only the issuing CA" wait_for 300 "the new trust" worker_trusts 1
+check "both are ready again" both_ready
+check "the own CA's client is admitted" logs_in member 9093
+for port in 9093 9091 9090; do check "the sibling's client is refused on $port" is_refused stranger $port; done
+check "millctl sends a message without the root" sends
+
+before=$(processes)
+check "an expired listener certificate with a wrong key is applied" ctl apply -f - < <(secret own crt=expired.crt key=guest.key)
+check "a warning names both faults" wait_for 60 "the warning" warning "does not match the certificate, and the certificate expired on"
+check "the broker keeps its pair" shows member
+check "the good pair is applied again" ctl apply -f - < <(secret own crt=member.crt key=member.key)
+calm "the cluster is ready"
+check "that restarted nothing" same "$before" "$(processes)"

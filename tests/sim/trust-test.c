@@ -1,0 +1,302 @@
+/* Nodes trust what the user declared and no more, and get no certificate that cannot work.
+ * MILLRACE_SIM_TEST=NAME runs one of the tests. */
+
+#include "approvals.h"
+#include "base/clock.h"
+#include "tls-cluster.h"
+#include "unit/crypto/pki.h"
+
+#define OWN                                                                                        \
+        "  clusterCa: {generateCertificateAuthority: false}\n"                                     \
+        "  clientsCa: {generateCertificateAuthority: false}\n"
+
+typedef struct Company {
+        Sim *sim;
+        Pki pki;
+        Pem root, issuing, partner;
+        const char *chain;
+} Company;
+
+static int set_up(void **state) {
+        Company *c = *state = mr_new(Company, 1);
+
+        c->sim = sim_new(5);
+        c->sim->start_usec = 600 * SIM_MSEC;
+        c->sim->catch_up_usec = 200 * SIM_MSEC;
+        sim_start(c->sim);
+        c->pki = (Pki){mr_arena_new(), now_realtime_sec()};
+        c->root = pki_ca(&c->pki, "root", NULL);
+        c->issuing = pki_ca(&c->pki, "issuing", &c->root);
+        c->partner = pki_ca(&c->pki, "partner", NULL);
+        c->chain = pki_join(&c->pki, c->issuing, c->root);
+        return 0;
+}
+
+static int tear_down(void **state) {
+        Company *c = *state;
+
+        sim_free(c->sim);
+        mr_arena_free(c->pki.arena);
+        free(c);
+        return 0;
+}
+
+/* Both CAs get this key, and these keys and values in their public Secret. */
+#define supply(c, key, ...)                                                                        \
+        do {                                                                                       \
+                sim_apply((c)->sim, pki_secret(&(c)->pki, "c-cluster-ca-cert", __VA_ARGS__));      \
+                sim_apply((c)->sim, pki_secret(&(c)->pki, "c-clients-ca-cert", __VA_ARGS__));      \
+                sim_apply((c)->sim, pki_secret(&(c)->pki, "c-cluster-ca", "ca.key", key));         \
+                sim_apply((c)->sim, pki_secret(&(c)->pki, "c-clients-ca", "ca.key", key));         \
+        } while (0)
+
+static void start(Company *c) {
+        sim_apply(c->sim, WITHOUT_ZOOKEEPER(OWN));
+        assert_true(sim_settle(c->sim, 900));
+        c->sim->checks_trust = true;
+        sim_tls_check(c->sim);
+}
+
+/* The names in a file that the first node's process has read. */
+static const char *loaded(Company *c, const char *file) {
+        return pki_names(&c->pki, mr_tree_get_string(sim_node(c->sim, "c-p-0")->loaded, file));
+}
+
+static void assert_trust(Company *c, const char *cluster, const char *clients) {
+        settle(c->sim);
+        assert_string_equal(loaded(c, "cluster-ca.crt"), cluster);
+        assert_string_equal(loaded(c, "clients-ca.crt"), clients);
+}
+
+static const char *warning(Company *c, const char *reason) {
+        _cleanup_(mr_tree_freep) MrTree *status = sim_status(c->sim, "Kafka", "c");
+        const MrTree *found = mr_tree_element(mr_tree_get(status, "conditions"), "reason", reason);
+
+        return mr_arena_strdup(c->pki.arena, mr_tree_get_string(found, "message") ?: "");
+}
+
+static void assert_has(const char *text, const char *part) {
+        if (!strstr(text, part))
+                fail_msg("\"%s\" lacks \"%s\"", text, part);
+}
+
+static const char *running(Company *c) {
+        _cleanup_free_ char *text = processes(c->sim, "kafka");
+
+        return mr_arena_strdup(c->pki.arena, text);
+}
+
+/* An earlier release wrote no note. */
+static void upgrade(Company *c) {
+        assert_true(store_secret_annotate(c->sim->store, "default", "c-trustbundle",
+                                          "millrace.io/signers", NULL, NULL) >= 0);
+        assert_true(store_remember(c->sim->store, "version", "0.3.0", NULL) >= 0);
+        sim_crash(c->sim);
+}
+
+static void the_root_of_a_chain_is_not_trusted(void **state) {
+        Company *c = *state;
+
+        supply(c, c->issuing.key, "ca.crt", c->chain);
+        start(c);
+        assert_trust(c, "issuing", "issuing");
+        sim_check_settled(c->sim);
+}
+
+static void further_keys_count_until_they_are_removed(void **state) {
+        Company *c = *state;
+
+        supply(c, c->issuing.key, "ca.crt", c->chain, "ca-partner.crt", c->partner.crt, "root.crt",
+               c->root.crt);
+        start(c);
+        assert_trust(c, "issuing partner root", "issuing partner root");
+        supply(c, c->issuing.key, "ca.crt", c->chain);
+        assert_trust(c, "issuing", "issuing");
+}
+
+static void a_dated_key_is_trusted_without_its_root_and_ends(void **state) {
+        Company *c = *state;
+
+        supply(c, c->partner.key, "ca.crt", c->partner.crt, "ca-2026-01-02T03-04-05Z.crt",
+               c->chain);
+        start(c);
+        assert_trust(c, "partner", "partner issuing");
+}
+
+static void a_switch_to_an_own_chain_never_adds_the_root(void **state) {
+        Company *c = *state;
+
+        sim_apply(c->sim, WITHOUT_ZOOKEEPER(""));
+        assert_true(sim_settle(c->sim, 900));
+        c->sim->checks_trust = true;
+        sim_tls_check(c->sim);
+        const char *before = running(c);
+        upgrade(c);
+        assert_trust(c, "cluster-ca v0", "clients-ca v0");
+        assert_string_equal(running(c), before);
+        sim_apply(c->sim, WITHOUT_ZOOKEEPER(OWN));
+        supply(c, c->issuing.key, "ca.crt", c->chain);
+        assert_trust(c, "issuing", "issuing clients-ca v0");
+        assert_string_equal(warning(c, "TrustChange"), "");
+}
+
+static void nodes_move_from_a_root_to_a_ca_below_it(void **state) {
+        Company *c = *state;
+
+        supply(c, c->root.key, "ca.crt", c->root.crt);
+        start(c);
+        supply(c, c->issuing.key, "ca.crt", c->chain);
+        assert_trust(c, "issuing", "issuing root");
+}
+
+static void a_node_presents_no_unrelated_ca(void **state) {
+        Company *c = *state;
+
+        supply(c, c->issuing.key, "ca.crt", pki_join(&c->pki, c->issuing, c->partner, c->root));
+        start(c);
+        assert_trust(c, "issuing partner", "issuing partner");
+        assert_string_equal(loaded(c, "c-p-0.pem"), "c-kafka issuing root");
+}
+
+static void an_upgrade_keeps_the_trust_until_an_approval(void **state) {
+        Company *c = *state;
+
+        supply(c, c->issuing.key, "ca.crt", c->chain, "root.crt", c->root.crt);
+        start(c);
+        const char *before = running(c);
+        supply(c, c->issuing.key, "ca.crt", c->chain, "ca2.crt", c->partner.crt);
+        upgrade(c);
+        assert_trust(c, "issuing root", "issuing root");
+        sim_crash(c->sim);
+        assert_trust(c, "issuing root", "issuing root");
+        assert_string_equal(running(c), before);
+        assert_has(warning(c, "TrustChange"), "c-cluster-ca drops CN=root");
+        assert_has(warning(c, "TrustChange"), "c-clients-ca adds CN=partner");
+        assert_true(sim_approve(c->sim, "Kafka", "c", "TrustChange"));
+        assert_trust(c, "issuing partner", "issuing partner");
+        sim_crash(c->sim);
+        assert_trust(c, "issuing partner", "issuing partner");
+        assert_string_equal(warning(c, "TrustChange"), "");
+}
+
+static void a_key_is_replaced_while_the_approval_waits(void **state) {
+        Company *c = *state;
+        Pem next = pki_ca(&c->pki, "next", &c->root);
+
+        supply(c, c->issuing.key, "ca.crt", c->chain, "root.crt", c->root.crt);
+        start(c);
+        supply(c, c->issuing.key, "ca.crt", c->chain);
+        upgrade(c);
+        settle(c->sim);
+        supply(c, next.key, "ca.crt", pki_join(&c->pki, next, c->root));
+        assert_trust(c, "next root", "next root issuing");
+        assert_true(sim_approve(c->sim, "Kafka", "c", "TrustChange"));
+        assert_trust(c, "next", "next issuing");
+}
+
+/* As after a take-over from a Strimzi that has no bundle. */
+static void a_cluster_without_a_bundle_trusts_the_first_of_each_key(void **state) {
+        Company *c = *state;
+
+        supply(c, c->issuing.key, "ca.crt", c->chain);
+        start(c);
+        supply(c, c->issuing.key, "ca.crt", pki_join(&c->pki, c->issuing, c->root, c->partner));
+        sim_lose_secret(c->sim, "c-trustbundle");
+        sim_crash(c->sim);
+        assert_trust(c, "issuing", "issuing");
+        assert_has(warning(c, "TrustChange"), "c-clients-ca adds CN=partner");
+}
+
+static void an_unusable_ca_reaches_no_node(void **state) {
+        Company *c = *state;
+        const Pki *pki = &c->pki;
+        const struct {
+                Pem pem;
+                const char *words;
+        } cases[] = {
+                {pki_make(pki, (PkiOrder){"leaf", &c->root, PKI_LEAF}), "is not a CA"},
+                {{pki_join(pki, c->root, c->issuing), c->issuing.key}, "wrong order"},
+                {{c->root.crt, c->issuing.key}, "key does not match"},
+                {pki_make(pki, (PkiOrder){"old", NULL, PKI_CA, -9, -2}), "expired"},
+                {pki_make(pki, (PkiOrder){"web", NULL, PKI_CA " extendedKeyUsage=serverAuth"}),
+                 "lacks clientAuth"},
+        };
+        Pem fenced = pki_make(pki, (PkiOrder){"fenced", NULL,
+                                              PKI_CA " nameConstraints=permitted;DNS:example.com"});
+
+        supply(c, fenced.key, "ca.crt", fenced.crt);
+        sim_apply(c->sim, WITHOUT_ZOOKEEPER(OWN));
+        sim_run(c->sim, 30 * SIM_SEC);
+        assert_has(warning(c, "UnusableAuthority"), "name constraints of CN=fenced exclude");
+        for (size_t i = 0; i < c->sim->n_nodes; i++)
+                assert_false(sim_node_is_up(c->sim->nodes[i]));
+        supply(c, c->issuing.key, "ca.crt", c->chain);
+        start(c);
+        const char *before = running(c);
+        _cleanup_free_ char *user = value_of(c->sim, "u", "user.crt");
+        for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
+                supply(c, cases[i].pem.key, "ca.crt", cases[i].pem.crt);
+                sim_run(c->sim, 60 * SIM_SEC);
+                assert_has(warning(c, "UnusableAuthority"), cases[i].words);
+                assert_string_equal(loaded(c, "clients-ca.crt"), "issuing");
+                _cleanup_free_ char *now = value_of(c->sim, "u", "user.crt");
+                assert_string_equal(now, user);
+        }
+        supply(c, c->issuing.key, "ca.crt", c->chain);
+        assert_trust(c, "issuing", "issuing");
+        assert_string_equal(running(c), before);
+}
+
+static void a_clients_ca_needs_no_key_to_be_trusted(void **state) {
+        Company *c = *state;
+
+        supply(c, c->issuing.key, "ca.crt", c->chain);
+        sim_apply(c->sim, pki_secret(&c->pki, "c-clients-ca", "ca.key", "none\n"));
+        sim_apply(c->sim, WITHOUT_ZOOKEEPER(OWN));
+        sim_run(c->sim, 60 * SIM_SEC);
+        assert_string_equal(loaded(c, "clients-ca.crt"), "issuing");
+}
+
+static void brokers_keep_a_listener_pair_that_works(void **state) {
+        static const char file[] = "c-p-0/listener-tls-9093.pem";
+        Company *c = *state;
+        Pem good = pki_make(&c->pki, (PkiOrder){"good", &c->root, PKI_LEAF}),
+            old = pki_make(&c->pki, (PkiOrder){"old", &c->root, PKI_LEAF, -9, -2});
+
+        sim_apply(c->sim, pki_secret(&c->pki, "own", "crt", good.crt, "key", good.key));
+        sim_apply(c->sim, WITHOUT_ZOOKEEPER(""));
+        sim_patch(c->sim, "Kafka", "c",
+                  "spec: {kafka: {listeners: [{name: tls, port: 9093, type: internal, tls: true, "
+                  "configuration: {brokerCertChainAndKey: {secretName: own, certificate: crt, "
+                  "key: key}}}]}}");
+        sim_run(c->sim, 60 * SIM_SEC);
+        const char *before = running(c);
+        sim_apply(c->sim, pki_secret(&c->pki, "own", "crt", old.crt, "key", c->partner.key));
+        sim_run(c->sim, 60 * SIM_SEC);
+        assert_string_equal(pki_names(&c->pki, mr_tree_get_string(c->sim->contents, file)), "good");
+        assert_has(warning(c, "UnusableKey"), "key does not match");
+        assert_has(warning(c, "UnusableKey"), "expired on");
+        assert_string_equal(running(c), before);
+}
+
+#define TEST(f) cmocka_unit_test_setup_teardown(f, set_up, tear_down)
+
+int main(void) {
+        const struct CMUnitTest tests[] = {
+                TEST(the_root_of_a_chain_is_not_trusted),
+                TEST(further_keys_count_until_they_are_removed),
+                TEST(a_dated_key_is_trusted_without_its_root_and_ends),
+                TEST(a_switch_to_an_own_chain_never_adds_the_root),
+                TEST(nodes_move_from_a_root_to_a_ca_below_it),
+                TEST(a_node_presents_no_unrelated_ca),
+                TEST(an_upgrade_keeps_the_trust_until_an_approval),
+                TEST(a_key_is_replaced_while_the_approval_waits),
+                TEST(a_cluster_without_a_bundle_trusts_the_first_of_each_key),
+                TEST(an_unusable_ca_reaches_no_node),
+                TEST(a_clients_ca_needs_no_key_to_be_trusted),
+                TEST(brokers_keep_a_listener_pair_that_works),
+        };
+
+        cmocka_set_test_filter(getenv("MILLRACE_SIM_TEST"));
+        return cmocka_run_group_tests(tests, NULL, NULL);
+}

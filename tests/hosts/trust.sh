@@ -7,9 +7,10 @@ MILLRACE_VERSIONS=4.3.1
 . "$(dirname "$0")/../stack/workers.sh"
 
 certificate() { # NAME ISSUER IS-CA [DAYS]
+        local signer=(-CA "$2.crt" -CAkey "$2.key")
+        [ "$1" != "$2" ] || signer=(-key "$1.key")
         openssl req -new -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout "$1.key" -subj "/CN=$1" -out request &&
-                openssl x509 -req -in request -days "${4:-800}" -extfile <(echo "basicConstraints=critical,CA:$3") -out "$1.crt" \
-                        $([ "$1" = "$2" ] && echo "-key $1.key" || echo "-CA $2.crt -CAkey $2.key")
+                openssl x509 -req -in request -days "${4:-800}" -extfile <(echo "basicConstraints=critical,CA:$3") -out "$1.crt" "${signer[@]}"
 }
 make_certificates() (
         mkdir -p "$pki" && cd "$pki" && certificate root root TRUE && certificate partner partner TRUE &&

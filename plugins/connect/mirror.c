@@ -143,6 +143,17 @@ static void check_factors(const Workers *workers, const MirrorSpec *spec, size_t
                                     "offset-syncs.topic.replication.factor", 3);
 }
 
+static void warn_of_replaced(const Workers *workers, const MrPairs *own, const MrPairs *all,
+                             size_t i, size_t role) {
+        for (size_t k = 0; k < own->n; k++)
+                if (mr_matches(own->items[k].key, "(topics|groups)(\\.exclude)?") &&
+                    !mr_streq(own->items[k].value, mr_pairs_get(all, own->items[k].key)))
+                        java_warn(workers->parts, "IgnoredOption",
+                                  "spec.mirrors[%zu].%s.config.%s has no effect, because the "
+                                  "mirror's pattern replaces it; remove one of the two",
+                                  i, roles[role].field, own->items[k].key);
+}
+
 /* A connector's own options win over those of its clusters, and the patterns over both. */
 static int add_mirror(Workers *workers, const MirrorSpec *spec, size_t i, MirrorConnectors *ret,
                       MrError *err) {
@@ -175,6 +186,8 @@ static int add_mirror(Workers *workers, const MirrorSpec *spec, size_t i, Mirror
                 options_add(arena, "", &shared, &connector->config);
                 options_add(arena, "", &mirror->connectors[role]->config, &connector->config);
                 set_patterns(arena, mirror, &connector->config);
+                warn_of_replaced(workers, &mirror->connectors[role]->config, &connector->config, i,
+                                 role);
         }
         return r;
 }

@@ -281,6 +281,25 @@ plans "a demoted id that is no broker is named" "lists 9, which is not a broker"
 plans "a range of demoted brokers may have gaps" '!is not a broker' < <(demoting "[0-3]")
 plans "a demotion of all brokers is warned about" "lists every broker" < <(demoting "[0-3]")
 
+# --- addresses, classes and placeholders
+
+two_brokers() { kafka "$@" | sed 's/replicas: 1,/replicas: 2,/'; }
+same_host="configuration: {advertisedHostTemplate: k.example.com}"
+plans "two brokers behind one host and one port are warned about" "brokers 0 and 1 both advertise k.example.com:9093" \
+        < <(two_brokers "$same_host" | sed 's/type: internal/type: loadbalancer/')
+plans "brokers with a node port each may share a host" '!both advertise' < <(two_brokers "$same_host" | sed 's/type: internal/type: nodeport/')
+platform=rhel-baremetal plans "so may brokers that share a machine" '!both advertise' < <(two_brokers "$same_host")
+plans "an advertised name that no pod has is warned about" "k-all-0.k-kafka-brokers.default.svc" "{nodePodName}-0" \
+        < <(kafka "configuration: {advertisedHostTemplate: '{nodePodName}.k-kafka-brokers.default.svc'}")
+plans "the name of the pod itself is not" '!warning' < <(kafka "configuration: {advertisedHostTemplate: '{nodePodName}-0.k-kafka-brokers.default.svc'}")
+platform=rhel-baremetal plans "Keycloak's authorizer needs a jar of its own" "jar kafka-oauth-keycloak-authorizer" '!jar kafka-oauth-server' \
+        < <(kafka "" "authorization: {type: custom, authorizerClass: io.strimzi.kafka.oauth.server.authorizer.KeycloakAuthorizer}")
+# shellcheck disable=SC2016 # the placeholder is Kafka's
+plans "a broker's placeholder without a provider is warned about" "no provider has the alias secrets" \
+        < <(kafka 'authentication: {type: custom, sasl: true, listenerConfig: {a.sasl.jaas.config: "${secrets:default/s:key}"}}')
+plans "a pattern that replaces a connector's option is warned about" "checkpointConnector.config.topics has no effect" \
+        < <(mirror "" "topicsPattern: a, checkpointConnector: {config: {topics: b}}")
+
 # --- old releases
 
 old_kafka() { # VERSION

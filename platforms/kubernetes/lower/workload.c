@@ -162,6 +162,26 @@ static void note_move(Lowering *lowering, MrNodeWanted *node) {
         }
 }
 
+/* Specs from other operators take the name of the node for that of its pod. */
+static void warn_of_missing_alias(const Lowering *lowering, const MrWorkload *workload) {
+        if (lowering->aliases)
+                return;
+        const char *name =
+                mr_arena_strf(lowering->arena, "//%s.%s.", workload->node, workload->service);
+        PART_EACH (part, lowering->parts, MR_PART_FILE) {
+                const char *found = mr_streq(part->file.node, workload->node)
+                                            ? strstr(part->file.content, name)
+                                            : NULL;
+                if (found)
+                        return mr_manifests_warn(
+                                lowering->out, "AdvertisedAddress",
+                                "%.*s does not resolve, because the pod is called %s-0; write that "
+                                "name, or {nodePodName}-0 in a template",
+                                (int) strspn(found + 2, "abcdefghijklmnopqrstuvwxyz0123456789.-"),
+                                found + 2, workload->node);
+        }
+}
+
 static int check_name(const MrWorkload *workload, MrError *err) {
         if (strlen(workload->node) <= NAME_MAX_OF_SET)
                 return 0;
@@ -186,6 +206,7 @@ int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err)
                 files.pending = lower_awaited(lowering);
         if (!files.pending)
                 files.pending = stream_awaited(lowering, workload);
+        warn_of_missing_alias(lowering, workload);
         MrTree *pod = lower_pod(lowering, workload, &files);
         const char *image = stream_image(lowering, workload),
                    *fingerprint = fingerprint_of(lowering, workload, pod, &files),

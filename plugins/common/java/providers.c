@@ -63,6 +63,22 @@ MrStrings provider_placeholders(MrArena *arena, const char *alias, const MrPairs
         return ret;
 }
 
+/* Only these aliases count, because connectors have expressions such as ${date:now:yyyy} too. */
+void providers_warn_of_aliases(MrParts *parts, const MrPairs *options, const MrTree *others) {
+        static const char *const usual[] = {"secret", "secrets", "configmap", "configmaps"};
+        MrArena *arena = mr_parts_arena(parts);
+
+        for (size_t i = 0; i < MR_ELEMENTS(usual); i++) {
+                const char *key = provider_key(arena, usual[i]);
+                if (!mr_pairs_get(options, key) &&
+                    provider_placeholders(arena, usual[i], options, others).n > 0)
+                        java_warn(parts, "PlaceholderUnresolved",
+                                  "no provider has the alias %s, so its placeholders stay text; "
+                                  "correct the alias, or add it to " PROVIDERS " and set %s",
+                                  usual[i], key);
+        }
+}
+
 /* "NS/NAME:KEY" or "NAME:KEY" */
 static void link_placeholder(Workspace *space, const char *text, bool is_secret) {
         if (!mr_matches(text, "([a-z0-9-]+/)?[a-z0-9][a-z0-9.-]*:\\.?[A-Za-z0-9_-][A-Za-z0-9._-]*"))

@@ -25,6 +25,8 @@ void provider_add(MrArena *arena, MrPairs *options, MrPair provider, const char 
 /* The "PATH:KEY" of each placeholder for this alias. `others` is a list of maps, or NULL. */
 MrStrings provider_placeholders(MrArena *arena, const char *alias, const MrPairs *options,
                                 const MrTree *others);
+/* Warns of placeholders whose alias no provider has. The arguments are as above. */
+void providers_warn_of_aliases(MrParts *parts, const MrPairs *options, const MrTree *others);
 /* Without containers: links the files that the placeholders name. `class` is Strimzi's provider for
  * Secrets or ConfigMaps. Returns the class that takes its place. */
 const char *provider_link(Workspace *space, const char *class, const MrStrings *placeholders);

@@ -11,25 +11,10 @@ static void serve(Workers *workers, MrPair *option, const MrStrings *placeholder
         option->value = provider_link(&workers->space, option->value, placeholders);
 }
 
-/* Only these aliases count, because connectors have expressions such as ${date:now:yyyy} too. */
-static void warn_of_aliases(Workers *workers, const MrPairs *options, const MrTree *others) {
-        static const char *const usual[] = {"secret", "secrets", "configmap", "configmaps"};
-
-        for (size_t i = 0; i < MR_ELEMENTS(usual); i++) {
-                const char *key = provider_key(workers->arena, usual[i]);
-                if (!mr_pairs_get(options, key) &&
-                    provider_placeholders(workers->arena, usual[i], options, others).n > 0)
-                        java_warn(workers->parts, "PlaceholderUnresolved",
-                                  "no provider has the alias %s, so its placeholders stay text; "
-                                  "correct the alias, or add it to " PROVIDERS " and set %s",
-                                  usual[i], key);
-        }
-}
-
 void workers_provide(Workers *workers, MrPairs *options, const MrTree *others) {
         MrArena *arena = workers->arena;
 
-        warn_of_aliases(workers, options, others);
+        providers_warn_of_aliases(workers->parts, options, others);
         /* Secrets need a jar and the account's token, so pods get that provider only if it may be
          * used.
          */

@@ -36,6 +36,7 @@ int providers_add(const KafkaCluster *cluster, const KafkaNode *node, ServerProp
         const MrTree *container = kafka_template(cluster, node, "kafkaContainer");
         bool reads_variables = false;
 
+        providers_warn_of_aliases(cluster->parts, &properties->all, NULL);
         for (const MrPair *provider = strimzi_providers; provider->key; provider++)
                 if (add(cluster, *provider, &space, properties))
                         reads_variables |= mr_streq(provider->key, ENV_ALIAS);

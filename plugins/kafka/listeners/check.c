@@ -241,6 +241,46 @@ static void warn_of_brokers(const KafkaCluster *cluster, size_t i, MrParts *part
         }
 }
 
+/* "HOST:PORT" if the spec tells it where services lead to the brokers, or else NULL. */
+static const char *address_at_service(const KafkaCluster *cluster, const Listener *listener,
+                                      const KafkaNode *node) {
+        MrArena *arena = cluster->arena;
+        const char *host = listener_host(arena, listener, node),
+                   *port = listener_advertised_port(arena, listener, node);
+        bool is_routed = listener->type == LISTENER_ROUTE || listener->type == LISTENER_INGRESS ||
+                         listener->type == LISTENER_TLS_ROUTE;
+
+        if (!node->is_broker || has_reference(host) ||
+            (has_reference(port) && listener->type == LISTENER_NODE_PORT))
+                return NULL;
+        if (has_reference(port))
+                port = is_routed ? "443" : mr_arena_strf(arena, "%" PRId64, listener->port);
+        return listener_address(arena, host, port);
+}
+
+/* check_address() refuses this only for declared ports, because stored specs must stay valid. */
+static void warn_of_same_address(const KafkaCluster *cluster, size_t i, MrParts *parts) {
+        const Listener *listener = listener_at(cluster, i);
+        MrPairs ids = {};
+
+        if (!listener->configuration || !mr_environment(cluster->facts)->has_services)
+                return;
+        for (size_t k = 0; k < cluster->n_nodes; k++) {
+                const char *address = address_at_service(cluster, listener, &cluster->nodes[k]);
+                if (!address)
+                        continue;
+                const char *id = kafka_id_text(cluster, cluster->nodes[k].id),
+                           *other = mr_pairs_get(&ids, address);
+                if (other)
+                        return mr_parts_warn(parts, "AdvertisedAddress",
+                                             "spec.kafka.listeners[%zu].configuration: brokers %s "
+                                             "and %s both advertise %s, so clients reach only one; "
+                                             "give each a host or a port of its own",
+                                             i, other, id, address);
+                mr_pairs_set(cluster->arena, &ids, address, id);
+        }
+}
+
 static void warn_of_bootstrap(const KafkaCluster *cluster, size_t i, MrParts *parts) {
         const Listener *listener = listener_at(cluster, i);
         const ListenerBootstrap *bootstrap =
@@ -320,6 +360,7 @@ static void warn_of_lockout(const KafkaCluster *cluster, MrParts *parts) {
 void listeners_warn(const KafkaCluster *cluster, MrParts *parts) {
         for (size_t i = 0; i < n_listeners(cluster); i++) {
                 warn_of_brokers(cluster, i, parts);
+                warn_of_same_address(cluster, i, parts);
                 warn_of_bootstrap(cluster, i, parts);
                 warn_of_authentication(cluster, i, parts);
         }

@@ -110,6 +110,9 @@ int manifest_copy(const char *node_directory, const char *run_directory,
 int storage_check(const Launch *launch, Failure *failure) _must_check_;
 int storage_make(const Launch *launch, Failure *failure) _must_check_;
 bool storage_is_prepared(const Launch *launch);
+/* Names the first directory on a full volume, or returns NULL. The daemon parses the text; see
+ * platforms/kubernetes/observe/state-serving.c. The caller frees it. */
+char *storage_describe_full(const Launch *launch);
 
 /* fill.c: copies files to the run directory and expands "@{variable:NAME}". */
 int files_fill(const char *node_directory, const char *run_directory, const Launch *launch,
@@ -203,6 +206,10 @@ int retry_pause_sec(unsigned ends);
 int self_copy(const char *path, Failure *failure) _must_check_;
 int file_copy(const char *from, const char *path, Failure *failure) _must_check_;
 /* The readiness check: whether process 1 has bound all `ready` ports. */
-int self_check_ready(const char *node_directory, Failure *failure) _must_check_;
+int self_check_ready(const char *node_directory, pid_t pid, Failure *failure) _must_check_;
 /* The liveness check of process 1. `settings` are for liveness_parse(). */
-int self_check_alive(const char *settings, Failure *failure) _must_check_;
+int self_check_alive(const char *settings, pid_t pid, Failure *failure) _must_check_;
+/* Where the containers of a pod share their processes, the node is not process 1. So the launcher
+ * leaves its process id for the probes. */
+void self_note_process(const char *run_directory);
+pid_t self_main_process(const char *run_directory);

@@ -70,7 +70,8 @@ static void tell_container(const char *text) {
 
         if (!file)
                 return;
-        fprintf(file, "%s", text);
+        if (ftruncate(fileno(file), 0) == 0)
+                fprintf(file, "%s", text);
         fclose(file);
 }
 
@@ -80,6 +81,17 @@ static int report(const Failure *failure) {
         tell_container(failure->text);
         fprintf(stderr, "%s%s\n", getenv("JOURNAL_STREAM") ? "<3>" : "", failure->text);
         return failure->code;
+}
+
+/* Java leaves no termination message, and the daemon can read neither its log nor its disk. So a
+ * full volume is noted in advance. A node that starts all the same can free space itself. */
+static void prepare_container(const char *run_directory, const Launch *launch) {
+        _cleanup_(text_free) char *full = storage_describe_full(launch);
+
+        if (full)
+                tell_container(full);
+        if (getpid() != 1)
+                self_note_process(run_directory);
 }
 
 static int identify(const char *volume, const char *marker, Failure *failure) {
@@ -138,11 +150,15 @@ int main(int argc, char **argv) {
         if (strcmp(argv[1], "--inspect") == 0)
                 return inspect(argv[2]);
         if (strcmp(argv[1], "--ready") == 0)
-                return self_check_ready(argv[2], &failure) < 0 ? report(&failure) : 0;
+                return self_check_ready(argv[2], self_main_process(dirname(argv[0])), &failure) < 0
+                               ? report(&failure)
+                               : 0;
         /* The liveness probe has no flag of its own, because a pod may get the launcher of an older
          * image. That one would fail on a new flag, and the kubelet would kill a healthy node. */
         if (strcmp(argv[1], "--ended") == 0 && strncmp(argv[2], "port=", strlen("port=")) == 0)
-                return self_check_alive(argv[2], &failure) < 0 ? report(&failure) : 0;
+                return self_check_alive(argv[2], self_main_process(dirname(argv[0])), &failure) < 0
+                               ? report(&failure)
+                               : 0;
         if (strcmp(argv[1], "--ended") == 0) {
                 retry_count(argv[2]);
                 return 0;
@@ -151,6 +167,8 @@ int main(int argc, char **argv) {
                 return 0;
         if (launch_prepare(argv[1], argv[2], &launch, &failure) < 0)
                 return report(&failure);
+        if (launch_is_in_image(&launch))
+                prepare_container(argv[2], &launch);
         watcher_start(argv[1], &launch);
         return java_become(&launch, &failure) < 0 ? report(&failure) : 0;
 }

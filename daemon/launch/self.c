@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/sendfile.h>
 #include <sys/stat.h>
@@ -11,7 +12,6 @@
 #include "launch.h"
 
 #define SELF "/proc/self/exe"
-#define MAIN_PROCESS 1
 
 static int send_all(int to, int from) {
         for (;;) {
@@ -52,19 +52,37 @@ int self_copy(const char *path, Failure *failure) {
         return file_copy(SELF, path, failure);
 }
 
-int self_check_ready(const char *node_directory, Failure *failure) {
+void self_note_process(const char *run_directory) {
+        _cleanup_(text_free) char *path = text_format("%s/pid", run_directory);
+        FILE *file = fopen(path, "we");
+
+        if (!file)
+                return;
+        fprintf(file, "%d\n", (int) getpid());
+        (void) fclose(file);
+}
+
+pid_t self_main_process(const char *run_directory) {
+        _cleanup_(text_free) char *path = text_format("%s/pid", run_directory), *text = NULL;
+        size_t size;
+        long pid = file_read(path, &text, &size) ? strtol(text, NULL, 10) : 0;
+
+        return pid > 0 ? (pid_t) pid : 1;
+}
+
+int self_check_ready(const char *node_directory, pid_t pid, Failure *failure) {
         _cleanup_(launch_done) Launch launch = {};
 
         if (launch_read(node_directory, &launch, failure) < 0)
                 return -1;
-        const char *port = ports_waiting(&launch, MAIN_PROCESS);
+        const char *port = ports_waiting(&launch, pid);
         return port ? failure_set(failure, LAUNCH_NOT_READY, "waiting for port %s", port) : 0;
 }
 
-int self_check_alive(const char *settings, Failure *failure) {
+int self_check_alive(const char *settings, pid_t pid, Failure *failure) {
         Liveness probe = liveness_parse(settings);
 
-        if (!liveness_is_hung(MAIN_PROCESS, probe.port, probe.timeout_sec))
+        if (!liveness_is_hung(pid, probe.port, probe.timeout_sec))
                 return 0;
         return failure_set(failure, LAUNCH_NOT_READY, LIVENESS_HUNG);
 }

@@ -7,9 +7,11 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 #include <unistd.h>
 
 #include "launch.h"
+#include "sdk/space.h"
 
 /* Writes and syncs a temporary file for a later rename. Follows no link. */
 static int file_stage(const char *path, const char *data, size_t size, mode_t mode) {
@@ -221,4 +223,19 @@ int storage_make(const Launch *launch, Failure *failure) {
                                  failure) < 0)
                         return -1;
         return 0;
+}
+
+char *storage_describe_full(const Launch *launch) {
+        for (size_t i = 0; i < launch->directories.n; i++) {
+                struct statvfs fs;
+                if (statvfs(launch->directories.items[i], &fs) < 0)
+                        continue;
+                int64_t size = (int64_t) (fs.f_blocks * fs.f_frsize),
+                        available = (int64_t) (fs.f_bavail * fs.f_frsize);
+                if (mr_fill(size, available) == MR_FILL_FULL)
+                        return text_format("the volume of %s is full: %lld of %lld bytes are free",
+                                           launch->directories.items[i], (long long) available,
+                                           (long long) size);
+        }
+        return NULL;
 }

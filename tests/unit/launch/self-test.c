@@ -86,7 +86,7 @@ static void a_node_is_not_ready_before_its_port_is_bound(void **state) {
         assert_int_equal(bind(fd, (struct sockaddr *) &address, size), 0);
         assert_int_equal(getsockname(fd, (struct sockaddr *) &address, &size), 0);
         describe(p, ntohs(address.sin_port));
-        assert_int_equal(self_check_ready(p->directory, &failure), -1);
+        assert_int_equal(self_check_ready(p->directory, 1, &failure), -1);
         assert_int_equal(failure.code, LAUNCH_NOT_READY);
         assert_non_null(strstr(failure.text, "waiting for port"));
 }
@@ -95,12 +95,34 @@ static void without_a_description_nothing_is_ready(void **state) {
         const Place *p = *state;
         _cleanup_(failure_done) Failure failure = {};
 
-        assert_int_equal(self_check_ready(p->directory, &failure), -1);
+        assert_int_equal(self_check_ready(p->directory, 1, &failure), -1);
         assert_int_equal(failure.code, LAUNCH_BAD_FILE);
+}
+
+static void a_node_need_not_be_the_first_process_of_its_container(void **state) {
+        const Place *p = *state;
+        _cleanup_(failure_done) Failure failure = {};
+        _cleanup_(text_free) char *note = text_format("%s/pid", p->directory);
+        struct sockaddr_in address = {.sin_family = AF_INET, .sin_addr = {htonl(INADDR_LOOPBACK)}};
+        socklen_t size = sizeof(address);
+        _cleanup_(fd_close) int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+
+        assert_int_equal(bind(fd, (struct sockaddr *) &address, size), 0);
+        assert_int_equal(listen(fd, 1), 0);
+        assert_int_equal(getsockname(fd, (struct sockaddr *) &address, &size), 0);
+        describe(p, ntohs(address.sin_port));
+        assert_int_equal(self_main_process(p->directory), 1);
+        self_note_process(p->directory);
+        pid_t pid = self_main_process(p->directory);
+        assert_int_equal(unlink(note), 0);
+        assert_int_equal(pid, getpid());
+        assert_int_equal(self_check_ready(p->directory, pid, &failure), 0);
 }
 
 int main(void) {
         const struct CMUnitTest tests[] = {
+                cmocka_unit_test_setup_teardown(
+                        a_node_need_not_be_the_first_process_of_its_container, setup, teardown),
                 cmocka_unit_test_setup_teardown(the_copy_is_this_program_and_can_be_run, setup,
                                                 teardown),
                 cmocka_unit_test(a_place_that_cannot_be_written_is_named),

@@ -268,11 +268,24 @@ static void shorten_end(const MrWorkload *workload, MrTree *spec) {
                 mr_tree_set_int(spec, "terminationGracePeriodSeconds", GRACE_SEC);
 }
 
+/* The cluster autoscaler removes no machine with an emptyDir on disk, unless the pod lists it. */
+static void allow_eviction(const Lowering *lowering, MrTree *template) {
+        static const char key[] = "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes";
+        MrTree *annotations =
+                mr_tree_need_map(mr_tree_need_map(template, "metadata"), "annotations");
+        const char *asked = mr_tree_get_string(annotations, key);
+
+        mr_tree_set_string(annotations, key,
+                           asked ? mr_arena_strf(lowering->arena, "%s," RUN_VOLUME, asked)
+                                 : RUN_VOLUME);
+}
+
 void lower_pod_start(Lowering *lowering, const MrWorkload *workload, MrTree *template) {
         MrTree *spec = mr_tree_get(template, "spec");
         MrTree *before = mr_tree_need_list(spec, "initContainers");
 
         shorten_end(workload, spec);
+        allow_eviction(lowering, template);
         mr_tree_set_string(mr_tree_at(mr_tree_get(spec, "containers"), 0), "image",
                            container_image(lowering, workload));
         user_choose(lowering, workload, spec);

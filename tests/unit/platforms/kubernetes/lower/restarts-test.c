@@ -259,8 +259,21 @@ static void a_pod_with_the_launcher_of_0_1_has_no_liveness_probe(void **state _u
         assert_true(has_liveness_probe("{\"launcher_image\": \"r/l:0.10.0\"}"));
 }
 
+#define EVICTABLE "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes"
+
+static void a_running_pod_is_marked_for_the_autoscaler_without_a_restart(void **state _unused_) {
+        _cleanup_world_ w = kube_world("kubernetes");
+
+        kube_add_node(&w, "n");
+        kube_must_lower(&w);
+        _cleanup_free_ char *same = mr_strdup(kube_fingerprint(&w));
+        assert_string_equal(annotation_of(see_running(&w, same), EVICTABLE) ?: "", "millrace-run");
+        assert_string_equal(wanted_fingerprint(&w), same);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
+                cmocka_unit_test(a_running_pod_is_marked_for_the_autoscaler_without_a_restart),
                 cmocka_unit_test(other_sizes_are_no_reason_to_restart),
                 cmocka_unit_test(a_node_that_does_not_get_its_sizes_restarts),
                 cmocka_unit_test(the_quality_of_a_pod_stays_while_it_runs),

@@ -2,14 +2,18 @@
 
 #include <string.h>
 
+#include "kubernetes/observe/keep.h"
+#include "kubernetes/observe/owned.h"
 #include "str.h"
 
-#define MANAGED_BY "app.kubernetes.io/managed-by"
-#define NOT_OURS "labelSelector=app.kubernetes.io%2Fmanaged-by%21%3Dmillrace"
+/* Tools that copy a Secret to another namespace take its labels along, so those are not enough. */
+static bool is_ours(const MrTree *object) {
+        const MrTree *metadata = mr_tree_get(object, "metadata"),
+                     *annotations = mr_tree_get(metadata, "annotations");
 
-static bool is_ours(const MrTree *metadata) {
-        return mr_streq(mr_tree_get_string(mr_tree_get(metadata, "labels"), MANAGED_BY),
-                        "millrace");
+        return mr_streq(mr_tree_get_string(mr_tree_get(metadata, "labels"), MANAGED_BY), MANAGER) &&
+               (mr_tree_get(annotations, RESOURCE_ANNOTATION) ||
+                mr_tree_get(annotations, KEPT_ANNOTATION) || owned_is_applied(object));
 }
 
 static const char *namespace_of(const ReferenceGroup *group) {
@@ -57,7 +61,7 @@ static void on_put(void *userdata, MrTree *object) {
         if (!is_changed)
                 return;
         reference->number = number;
-        if (is_ours(metadata) || is_deleting) {
+        if (is_ours(object) || is_deleting) {
                 if (reference->is_reported)
                         report_gone(reference);
                 reference->is_seen = false;
@@ -203,7 +207,7 @@ static int begin_shared(ReferenceGroup *group, MrError *err) {
         WatchArgs args = watch_args(group);
 
         args.sink = &shared;
-        args.selector = NOT_OURS;
+        args.selector = "";
         args.changed = on_shared_changed;
         args.userdata = group;
         return group->watch ? 0 : watch_new(&args, &group->watch, err);

@@ -262,10 +262,12 @@ static void all_data_is_known_before_it_counts(void **state) {
         w->follow->concerns = on_concerned;
         fake_api_answer(w->fake.api,
                         (FakeAnswer){.request = "/pearls/white ", .body = FISH("sea", "white")});
-        fake_api_answer(w->fake.api,
-                        (FakeAnswer){.request = "/pearls/ours ",
-                                     .body = LABELLED("sea", "ours", "app.kubernetes.io/managed-by",
-                                                      "millrace")});
+        fake_api_answer(
+                w->fake.api,
+                (FakeAnswer){.request = "/pearls/ours ",
+                             .body = "{\"metadata\": {\"resourceVersion\": \"2\", \"labels\": "
+                                     "{\"app.kubernetes.io/managed-by\": \"millrace\"}, "
+                                     "\"annotations\": {\"millrace.io/kept\": \"{}\"}}}"});
         fake_api_answer(w->fake.api, (FakeAnswer){.request = "/pearls/black ", .status = "404 No"});
         while (references_set(w->follow, "Fish/sea/cod", &wanted, NULL) == 0)
                 /* What asks has its own turn each time. */

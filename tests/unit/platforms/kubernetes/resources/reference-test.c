@@ -13,7 +13,7 @@
 #include "unit/platforms/kubernetes/fake-client.h"
 
 #define PEARLS 60U
-#define SHARED "/pearls?labelSelector=app.kubernetes.io%2Fmanaged-by%21%3Dmillrace&"
+#define SHARED "/pearls?&"
 #define PEARL(name, version)                                                                       \
         "{\"metadata\": {\"namespace\": \"sea\", \"name\": \"" name                                \
         "\", \"resourceVersion\": \"" version "\"}}"
@@ -176,8 +176,28 @@ static void the_last_referrer_ends_all_watches(void **state) {
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
+#define LABELLED(name, more)                                                                       \
+        "{\"metadata\": {\"namespace\": \"sea\", \"name\": \"" name "\", \"resourceVersion\": "    \
+        "\"2\", \"labels\": {\"app.kubernetes.io/managed-by\": \"millrace\"}" more "}}"
+#define MADE LABELLED("p0", ", \"annotations\": {\"millrace.io/resource\": \"Fish/sea/f\"}")
+
+/* kubernetes-replicator copies the labels of a Secret, and not its annotations. */
+static void a_copy_with_only_our_labels_is_the_users(void **state) {
+        World *w = *state;
+
+        answer(w, "/pearls/p0 ", MADE);
+        answer(w, "%3Dp0&limit", LIST(MADE));
+        answer(w, "/pearls/p1 ", LABELLED("p1", ""));
+        answer(w, "%3Dp1&limit", LIST(LABELLED("p1", "")));
+        for (unsigned i = 0; i < 2; i++)
+                RUN_UNTIL(w, refer(w, i, 1) == 1);
+        assert_false(has(w, "p0", "2"));
+        assert_true(has(w, "p1", "2"));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
+                TEST(a_copy_with_only_our_labels_is_the_users),
                 TEST(further_objects_get_no_watch_of_their_own),
                 TEST(a_later_reference_outlives_older_events),
                 TEST(a_new_list_shows_what_was_deleted),

@@ -6,6 +6,9 @@
 #include "manifest.h"
 
 #define MR_RESERVED_PORT (-1)
+/* A host that is reserved for an endpoint's name with this suffix goes into certificates beside the
+ * endpoint's own. So both work while the host changes. */
+#define MR_SECOND_HOST "/second"
 
 /* A NULL `host` says that the endpoint may have one that cannot be read. Certificates then wait. */
 static inline void mr_manifests_reserve_host(MrManifests *manifests, const char *node,

@@ -56,6 +56,8 @@ check "the spec names free hosts" eval 'listener own.example.com boot.example.co
 check "both hosts lead to the broker until its turn" serves c-c-out-0 "$generated own.example.com"
 check "its certificate gets the admitted hosts" soon eval 'has_name own.example.com && has_name boot.example.com'
 check "the old bootstrap host serves until the broker has that certificate" serves c-kafka-out-bootstrap "boot.example.com $bootstrap"
+check "the status names the old bootstrap host until then" same "$bootstrap:443" "$(first_contact)"
+check "the new certificate has that host too" has_name "$bootstrap"
 check "it moves in its turn" eval 'advertises "$generated" && turn && advertises own.example.com'
 check "one Route remains for each" soon eval 'router && same "c-c-out-0 c-kafka-out-bootstrap" "$(kubectl get routes -o "jsonpath={.items[*].metadata.name}")"'
 check "they have the new hosts" soon eval 'serves c-c-out-0 own.example.com && same boot.example.com:443 "$(first_contact)" && is_settled'
@@ -70,9 +72,9 @@ check "then it gets a generated host" soon eval 'same "$generated" "$(host_of c-
 check "which the broker does not advertise before it is admitted" advertises own.example.com
 check "but afterwards" soon eval 'router && advertises "$generated"'
 check "then the old host goes" soon serves c-c-out-0 "$generated"
-check "a dropped bootstrap host is generated again" eval 'listener && soon eval "router && has_name $bootstrap" && same "$bootstrap:443" "$(first_contact)"'
-check "the old one serves until the broker has restarted" serves c-kafka-out-bootstrap "boot.example.com $bootstrap"
-check "and no longer" eval 'turn && soon serves c-kafka-out-bootstrap "$bootstrap" && soon is_settled'
+check "the broker settles" eval 'soon is_settled && before=$(broker_state)'
+check "a dropped bootstrap host is generated again" eval 'listener && soon eval "router && same $bootstrap:443 \$(first_contact)"'
+check "the certificate still has it, so nothing restarts" eval 'soon serves c-kafka-out-bootstrap "$bootstrap" && soon is_settled && is_untouched'
 
 before=$(broker_state)
 check "the spec names the generated host" eval 'listener "" "$bootstrap" && soon is_settled'

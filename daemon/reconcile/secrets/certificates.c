@@ -11,6 +11,7 @@
 #include "model/manifests.h"
 #include "reconcile/references.h"
 #include "sdk/adoption.h"
+#include "sdk/reserved.h"
 #include "str.h"
 
 static const char *lookup_fact(const char *secret, const char *key, void *userdata) {
@@ -19,7 +20,7 @@ static const char *lookup_fact(const char *secret, const char *key, void *userda
 }
 
 /* The reserved host of a name "@{host:NODE/ENDPOINT}" or "@{addr:NODE}", or NULL. */
-static const MrAddress *reserved_of(Lowering *lowering, const char *name) {
+static const MrAddress *reserved_of(Lowering *lowering, const char *name, const char *suffix) {
         static const char start[] = "@{host:";
 
         if (!mr_starts_with(name, start) && !mr_starts_with(name, "@{addr:"))
@@ -27,9 +28,10 @@ static const MrAddress *reserved_of(Lowering *lowering, const char *name) {
         name += strlen(start);
         size_t n = strcspn(name, "/}");
         const char *endpoint = name + n + (name[n] == '/');
-        return manifests_find_reserved(
-                lowering->wanted, mr_arena_strndup(lowering->arena, name, n),
-                mr_arena_strndup(lowering->arena, endpoint, strcspn(endpoint, "}")));
+        return manifests_find_reserved(lowering->wanted, mr_arena_strndup(lowering->arena, name, n),
+                                       mr_arena_strf(lowering->arena, "%.*s%s",
+                                                     (int) strcspn(endpoint, "}"), endpoint,
+                                                     suffix));
 }
 
 /* An endpoint's host may repeat the node's address. Hosts that are not assigned yet are omitted,
@@ -38,7 +40,8 @@ static const MrAddress *reserved_of(Lowering *lowering, const char *name) {
 int certificate_resolve_names(Lowering *lowering, const MrStrings *names, MrStrings *ret,
                               const char **ret_waits, MrError *err) {
         for (size_t i = 0; i < names->n; i++) {
-                const MrAddress *reserved = reserved_of(lowering, names->items[i]);
+                const MrAddress *reserved = reserved_of(lowering, names->items[i], ""),
+                                *second = reserved_of(lowering, names->items[i], MR_SECOND_HOST);
                 const char *name;
                 if (reserved && !reserved->host)
                         *ret_waits = "a host of its node that cannot be read";
@@ -52,6 +55,8 @@ int certificate_resolve_names(Lowering *lowering, const MrStrings *names, MrStri
                 bool is_assigned = mr_starts_with(names->items[i], "@{host:");
                 if (r == 0 && !(is_assigned && mr_strings_has(ret, name)))
                         mr_strings_add(lowering->arena, ret, name);
+                if (second && !mr_strings_has(ret, second->host))
+                        mr_strings_add(lowering->arena, ret, second->host);
         }
         return 0;
 }

@@ -42,6 +42,7 @@ typedef struct KubeService {
         const char *refused; /* why it is not used */
         const char *named;   /* the host in a route's spec */
         bool is_generated;
+        const MrTree *routers; /* list of those that have answered about that host */
         const char *class;
         const MrTree *families;  /* list */
         const MrTree *addresses; /* list; of an alias only */
@@ -49,6 +50,7 @@ typedef struct KubeService {
         /* What we requested. */
         const char *asked;    /* a route's host */
         const char *recorded; /* in HOST_ANNOTATION */
+        const char *former;   /* in FORMER_HOST_ANNOTATION */
         const char *aliases;  /* in ALIASES_ANNOTATION */
         const char *asked_class;
         const char *asked_policy;

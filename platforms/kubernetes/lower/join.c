@@ -84,11 +84,27 @@ static size_t reach_of(const MrManifest *service) {
         return 0;
 }
 
+/* The status names the recorded host, so the record waits for the last node; see routing.h. */
+static MrTree *with_old_hosts(MrTree *take_body, const MrManifest *found) {
+        const MrTree *old = mr_tree_find(found->body, "metadata.annotations", false);
+        MrTree *annotations = mr_tree_find(take_body, "metadata.annotations", false);
+
+        if (mr_tree_get(old, HOST_ANNOTATION) && mr_tree_get(annotations, HOST_ANNOTATION)) {
+                mr_tree_remove(annotations, FORMER_HOST_ANNOTATION);
+                object_copy(annotations, old, FORMER_HOST_ANNOTATION);
+                mr_tree_set_string(annotations, HOST_ANNOTATION,
+                                   mr_tree_get_string(old, HOST_ANNOTATION));
+        }
+        return take_body;
+}
+
 static MrTree *join_services(const MrManifest *wanted, const MrManifest *found) {
         if (reach_of(wanted) < reach_of(found))
                 return mr_tree_copy(found->body);
         /* Clients know the node port, which follows the port's name, so do not merge. */
-        return reach_of(wanted) == 1 ? NULL : with_list(wanted, found, "ports", join_ports);
+        return reach_of(wanted) == 1
+                       ? NULL
+                       : with_old_hosts(with_list(wanted, found, "ports", join_ports), found);
 }
 
 static const char *host_of(const MrManifest *route) {

@@ -263,7 +263,8 @@ typedef struct Reached {
         /* Without a host: whether certificates need one all the same; see sdk/reserved.h. */
         bool is_reserved;
         const char *reserved;
-        bool is_moving; /* the host changes in the turn of the node */
+        const char *second; /* a host that certificates need as well, or NULL */
+        bool is_moving;     /* the host changes in the turn of the node */
 } Reached;
 
 /* False when there is no such endpoint. */

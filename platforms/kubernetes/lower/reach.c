@@ -76,6 +76,11 @@ static void reach_routed(const Lowering *lowering, const MrService *service, Rea
         ret->reserved = routing.host ? routing.host : service->host;
         ret->is_reserved = !ret->host && (ret->reserved || routing.is_unreadable);
         ret->is_moving = routing.is_moving;
+        ret->second = routing.former;
+        if (ret->host && routing.is_former_in_use) {
+                ret->host = routing.former;
+                ret->second = routing.host;
+        }
 }
 
 void lower_reach_service(const Lowering *lowering, const MrService *service,
@@ -89,8 +94,9 @@ void lower_reach_service(const Lowering *lowering, const MrService *service,
         } else
                 reach_assigned(lowering, service, port, ret);
         if ((!ret->host && !ret->learned.variable) || ret->port == 0)
-                ret->pending =
-                        mr_arena_strf(lowering->arena, "the address of service %s", service->name);
+                ret->pending = routing_awaited(lowering, service)
+                                       ?: mr_arena_strf(lowering->arena,
+                                                        "the address of service %s", service->name);
 }
 
 bool lower_reach(Lowering *lowering, const char *node, const char *endpoint, Reached *ret) {

@@ -5,11 +5,12 @@
 /* An observed route. All members are empty if there is none. */
 typedef struct Route {
         const char *name;
-        const char *host;     /* in its spec */
-        const char *asked;    /* the same, if we have set it */
-        const char *admitted; /* the same, if a router has admitted it */
-        const char *refused;  /* why a router has not */
-        bool is_generated;    /* OpenShift generated a host for it once */
+        const char *host;      /* in its spec */
+        const char *asked;     /* the same, if we have set it */
+        const char *admitted;  /* the same, if a router has admitted it */
+        const char *refused;   /* why a router has not */
+        const MrTree *routers; /* that have answered */
+        bool is_generated;     /* OpenShift generated a host for it once */
 } Route;
 
 static const char *kind_of(const MrService *service) {
@@ -31,6 +32,7 @@ static Route seen_route(const Lowering *lowering, const MrService *service, cons
                        .asked = is_route ? seen.asked : seen.named,
                        .admitted = seen.host,
                        .refused = seen.refused,
+                       .routers = seen.routers,
                        .is_generated = seen.is_generated};
 }
 
@@ -46,11 +48,20 @@ static const char *recorded_host(const Lowering *lowering, const MrService *serv
         return record ? mr_below(record, kind_of(service)) : NULL;
 }
 
+/* Routers answer one by one, and the last may be the one that refuses. */
+static const char *silent_router(const Route *route, const Route *spare) {
+        for (size_t i = 0; i < mr_tree_size(route->routers); i++)
+                if (!mr_tree_has_string(spare->routers,
+                                        mr_tree_string(mr_tree_at(route->routers, i))))
+                        return mr_tree_string(mr_tree_at(route->routers, i));
+        return NULL;
+}
+
 static const char *host_in_use(const char *wanted, const char *recorded, const Route *route,
                                const Route *spare) {
         if (route->admitted && (wanted ? mr_streq(route->host, wanted) : !route->asked))
                 return route->admitted;
-        if (wanted && mr_streq(spare->admitted, wanted))
+        if (wanted && mr_streq(spare->admitted, wanted) && !silent_router(route, spare))
                 return wanted;
         return recorded ? recorded : route->admitted;
 }
@@ -91,29 +102,58 @@ Routing routing_of(const Lowering *lowering, const MrService *service) {
         routing.is_unseen = routing.is_unreadable && recorded && !route.name && !spare.name;
         if (routing.host)
                 share_hosts(wanted, recorded ? recorded : routing.host, &route, &spare, &routing);
+        if (service->node || !recorded)
+                return routing;
+        bool is_changing = !mr_streq(recorded, routing.host);
+        routing.former =
+                is_changing ? recorded : lower_seen_service(lowering, service->name).former;
+        routing.is_former_in_use = is_changing && (mr_streq(route.admitted, recorded) ||
+                                                   mr_streq(spare.admitted, recorded));
         return routing;
 }
 
-const char *routing_record(const Lowering *lowering, const MrService *service) {
+void routing_record(const Lowering *lowering, const MrService *service, MrTree *body) {
+        if (!lower_is_live(lowering) || !is_answered(lowering, service))
+                return;
+        Routing routing = routing_of(lowering, service);
+        if (!routing.host)
+                return;
+        MrTree *annotations = mr_tree_need_map(mr_tree_get(body, "metadata"), "annotations");
+        mr_tree_set_string(annotations, HOST_ANNOTATION,
+                           mr_arena_strf(lowering->arena, "%s/%s", routing.kind, routing.host));
+        mr_tree_set_string(annotations, FORMER_HOST_ANNOTATION, routing.former);
+}
+
+const char *routing_awaited(const Lowering *lowering, const MrService *service) {
         if (!lower_is_live(lowering) || !is_answered(lowering, service))
                 return NULL;
-        Routing routing = routing_of(lowering, service);
-        return routing.host ? mr_arena_strf(lowering->arena, "%s/%s", routing.kind, routing.host)
-                            : NULL;
+        return mr_arena_strf(lowering->arena, "a router to admit %s for route %s",
+                             service->host ?: "a generated host", service->route);
 }
 
 /* --- warnings */
 
 static void warn_of_change(const Lowering *lowering, const MrService *service, const char *host,
-                           const char *refused, const char *old) {
+                           const char *refused, const char *router, const char *old) {
         if (refused)
                 mr_manifests_block(lowering->out, "RouteRefused",
                                    "route %s does not get the host %s, so clients stay on %s: %s",
                                    service->route, host, old, refused);
         else
                 mr_manifests_block(lowering->out, "RoutePending",
-                                   "route %s waits for a router to admit %s; clients stay on %s",
-                                   service->route, host, old);
+                                   "route %s waits for %s%s to admit %s; clients stay on %s",
+                                   service->route, router ? "the router " : "a router",
+                                   router ?: "", host, old);
+}
+
+/* The files of a node name its host, so they cannot be written without one. */
+static void warn_of_no_host(const Lowering *lowering, const MrService *service) {
+        if (mr_facts_node(lowering->facts, service->node))
+                mr_manifests_block(lowering->out, "RoutePending",
+                                   "no router has admitted %s for route %s, and until then %s gets "
+                                   "no other change; see 'oc describe route %s'",
+                                   service->host ?: "a host", service->route, service->node,
+                                   service->route);
 }
 
 /* OpenShift keeps its annotation when the host changes, so the name must fit too. */
@@ -136,10 +176,14 @@ void routing_warn(const Lowering *lowering, const MrService *service) {
 
         if (routing.host && next && !mr_streq(next, routing.host))
                 warn_of_change(lowering, service, next,
-                               mr_streq(asking->host, next) ? asking->refused : NULL, routing.host);
+                               mr_streq(asking->host, next) ? asking->refused : NULL,
+                               spare.admitted ? silent_router(&route, &spare) : NULL, routing.host);
         else if (route.refused && !(spare.admitted && mr_streq(spare.admitted, route.host)))
-                mr_manifests_warn(lowering->out, "RouteRefused", "route %s does not lead to %s: %s",
-                                  service->route, service->name, route.refused);
+                mr_manifests_block(lowering->out, "RouteRefused",
+                                   "route %s does not lead to %s: %s", service->route,
+                                   service->name, route.refused);
+        if (!routing.host && route.name)
+                warn_of_no_host(lowering, service);
         if (!service->host && route.host && !route.asked && !has_generated_host(lowering, &route))
                 mr_manifests_warn(lowering->out, "HostNotInSpec",
                                   "route %s keeps the host %s, which the spec does not name; add "

@@ -132,10 +132,7 @@ static void lower_plain(Lowering *lowering, const MrService *service) {
         object_copy(spec, service->options, "sessionAffinity");
         object_copy(spec, service->own, "externalIPs");
         set_balancer(lowering, body, spec, service);
-        const char *record = routing_record(lowering, service);
-        if (record)
-                mr_tree_set_string(mr_tree_need_map(mr_tree_get(body, "metadata"), "annotations"),
-                                   HOST_ANNOTATION, record);
+        routing_record(lowering, service, body);
         add_way(lowering, service, "Service", service->name, body);
 }
 
@@ -237,6 +234,12 @@ static void add_addresses(Lowering *lowering, const MrService *service) {
                 if (reached.is_reserved)
                         mr_manifests_reserve_host(lowering->out, service->name,
                                                   service->ports[i].name, reached.reserved);
+                if (reached.second)
+                        mr_manifests_reserve_host(lowering->out, service->name,
+                                                  mr_arena_strf(lowering->arena,
+                                                                "%s" MR_SECOND_HOST,
+                                                                service->ports[i].name),
+                                                  reached.second);
                 if (reached.host || is_everywhere)
                         mr_manifests_add_address(lowering->out,
                                                  (MrAddress){.node = service->name,

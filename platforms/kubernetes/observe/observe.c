@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "kubernetes/lower/aliases.h"
+#include "kubernetes/lower/routing.h"
 #include "owner.h"
 
 const Object *seen_find(const Seen *seen, const char *manifest, const char *ns, const char *name) {
@@ -116,10 +117,12 @@ static void add_service(Seen *seen, const Object *object, MrTree *all) {
                 .class = mr_tree_get_string(state, "class"),
                 .port = mr_tree_get_number(state, "port"),
                 .is_generated = mr_tree_get_bool(state, "generated", false),
+                .routers = mr_tree_get(state, "routers"),
                 .families = mr_tree_get(state, "families"),
                 .addresses = mr_tree_get(state, "clusterIPs"),
                 .asked = mr_tree_get_string(asked, "host"),
                 .recorded = mr_tree_get_string(annotations, HOST_ANNOTATION),
+                .former = mr_tree_get_string(annotations, FORMER_HOST_ANNOTATION),
                 .aliases = mr_tree_get_string(annotations, ALIASES_ANNOTATION),
                 .asked_class = mr_tree_get_string(asked, "loadBalancerClass"),
                 .asked_policy = mr_tree_get_string(asked, "ipFamilyPolicy"),

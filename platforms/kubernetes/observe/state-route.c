@@ -1,13 +1,21 @@
-/* The state of a Route or a TLSRoute: named (the host in its spec), generated, and either host (a
- * router has admitted it) or refused (why not). An answer about an earlier host does not count. */
+/* The state of a Route or a TLSRoute: named (the host in its spec), generated, routers (that have
+ * answered), and either host (a router has admitted it) or refused (why not). An answer about an
+ * earlier host does not count. */
 
 #include "state.h"
 #include "str.h"
 
-/* Each router reports separately. One that admits the route is enough. */
+#define CLAIMED "HostAlreadyClaimed"
+
+/* Each router reports separately. One that admits the route is enough, unless another gives the
+ * host to another route: DNS may lead clients to that router. */
 static void note_answer(MrTree *state, const char *host, const MrTree *condition) {
         const char *status = mr_tree_get_string(condition, "status");
 
+        if (mr_starts_with(mr_tree_get_string(state, "refused") ?: "", CLAIMED))
+                return;
+        if (mr_streq(mr_tree_get_string(condition, "reason"), CLAIMED) && mr_streq(status, "False"))
+                mr_tree_remove(state, "host");
         if (mr_tree_get(state, "host"))
                 return;
         if (mr_streq(status, "True")) {
@@ -31,11 +39,16 @@ void state_of_route(MrTree *state, const MrTree *route) {
                 mr_tree_set_bool(state, "generated", true);
         for (size_t i = 0; i < mr_tree_size(routers); i++) {
                 const MrTree *router = mr_tree_at(routers, i);
-                const char *host = mr_tree_get_string(router, "host");
-                if (!named || mr_streq(host, named))
-                        note_answer(state, host,
-                                    mr_tree_element(mr_tree_get(router, "conditions"), "type",
-                                                    "Admitted"));
+                const MrTree *answer =
+                        mr_tree_element(mr_tree_get(router, "conditions"), "type", "Admitted");
+                const char *host = mr_tree_get_string(router, "host"),
+                           *name = mr_tree_get_string(router, "routerName");
+                if (!answer || (named && !mr_streq(host, named)))
+                        continue;
+                note_answer(state, host, answer);
+                if (name)
+                        mr_tree_append(mr_tree_need_list(state, "routers"),
+                                       mr_tree_new_string(name));
         }
 }
 

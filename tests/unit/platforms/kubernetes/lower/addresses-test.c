@@ -78,8 +78,8 @@ static void a_route_that_is_refused_is_no_address(void **state _unused_) {
                 mr_parts_edit(w.parts, 2)->service.host = i == 0 ? NULL : "own.example.com";
                 kube_see_host(&w, refused);
                 kube_must_lower(&w);
-                assert_string_equal(kube_find(&w, "StatefulSet", "n")->pending,
-                                    "the address of service c-out-0");
+                assert_true(mr_starts_with(kube_find(&w, "StatefulSet", "n")->pending,
+                                           "a router to admit"));
                 assert_int_equal(mr_manifests_warnings(w.out), 1);
                 mr_manifests_warning_at(w.out, 0, &reason, &message);
                 assert_string_equal(reason, "RouteRefused");

@@ -281,8 +281,18 @@ static void paths_of_the_api(void **state _unused_) {
         assert_null(api_kind_of_manifest("Secret"));
 }
 
+#define CLAIMED                                                                                    \
+        "{\"host\": \"a\", \"conditions\": [{\"type\": \"Admitted\", \"status\": \"False\", "      \
+        "\"reason\": \"HostAlreadyClaimed\", \"message\": \"by x\"}]}"
+
+static void a_host_that_one_router_gives_to_another_route_is_refused(void **state _unused_) {
+        assert_route(CLAIMED ", " ROUTER("a", "True"), NULL, "HostAlreadyClaimed: by x");
+        assert_route(ROUTER("a", "True") ", " CLAIMED, NULL, "HostAlreadyClaimed: by x");
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
+                cmocka_unit_test(a_host_that_one_router_gives_to_another_route_is_refused),
                 cmocka_unit_test(an_overridden_instance_label_does_not_change_the_owner),
                 cmocka_unit_test(claims_say_whose_they_are),
                 cmocka_unit_test(a_disk_with_data_is_known),

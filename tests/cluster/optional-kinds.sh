@@ -76,3 +76,13 @@ check "the deletion ends" soon is_logged "Kafka/default/old is deleted"
 check "the warnings go" soon eval 'lacks "cannot be watched" -- conditions kafka/c && lacks "cannot be watched" -- conditions kafkaconnect/k'
 check "nothing was built or changed" eval 'no_build && same "$before" "$(state)"'
 check "no step has failed" lacks "a step failed" -- cat "$scratch/log"
+
+# OpenShift always has Routes, so these answers are outages too.
+for code in 403 404; do
+        check "$code on Routes: a Route is deleted while the daemon is down" eval 'daemon_down && remove route/c-kafka-out-bootstrap &&
+                echo "$code route.openshift.io" >"$scratch/outage" && daemon_up'
+        check "$code on Routes: a deleted Service comes back" comes_back service/c-kafka-bootstrap
+        check "$code on Routes: the status says so" soon says kafka/c "routes cannot be watched: the API server answers $code"
+        rm "$scratch/outage"
+        check "$code on Routes: afterwards the Route comes back" wait_for 30 "the Route" kubectl get route/c-kafka-out-bootstrap
+done

@@ -173,7 +173,8 @@ static bool try_next_version(Watch *watch, unsigned status) {
 
 /* An optional kind is not installed, or we may not read it. */
 static bool is_absence(const Watch *watch, unsigned status) {
-        return watch->args.kind->is_optional && (status == 404 || status == 403);
+        return watch->args.kind->is_optional && !watch->args.is_expected &&
+               (status == 404 || status == 403);
 }
 
 /* The cache is stale until the next full list. */
@@ -449,9 +450,13 @@ void watch_note_written(Watch *watch, const ApiKind *kind) {
                 timer_after(watch->timer, 0);
 }
 
+/* Observations wait for the answer, or the next plan would begin with the same write. */
 void watch_doubt(Watch *watch) {
-        if (watch->args.kind->is_optional && watch->request && watch->version && watch->has_begun)
-                begin(watch);
+        if (!watch->args.kind->is_optional || !watch->request || !watch->version ||
+            !watch->has_begun)
+                return;
+        watch->is_cut = true;
+        begin(watch);
 }
 
 WatchScope watch_scope(const Watch *watch) {

@@ -21,10 +21,11 @@ typedef struct WatchArgs {
         Cache *cache;          /* or, with a sink, NULL */
         const WatchSink *sink; /* gets the same userdata */
         const ApiKind *kind;
-        const char *selector;            /* query string; NULL: our label; copied */
-        const char *ns;                  /* NULL: all; copied */
-        const char *name;                /* of a single object; NULL: all; copied */
-        bool is_once;                    /* it stops when it is in sync */
+        const char *selector; /* query string; NULL: our label; copied */
+        const char *ns;       /* NULL: all; copied */
+        const char *name;     /* of a single object; NULL: all; copied */
+        bool is_once;         /* it stops when it is in sync */
+        bool is_expected;     /* the server has this optional kind, so 403 and 404 are failures */
         void (*changed)(void *userdata); /* watch_state() changed */
         void *userdata;
 } WatchArgs;
@@ -58,7 +59,8 @@ WatchScope watch_scope(const Watch *watch);
 int watches_state(Watch *const *watches, size_t n, MrTree *unseen, MrError *err);
 /* The optional kinds that have failed, as sdk/unreadable.h has them. The caller frees the map. */
 MrTree *watches_unreadable(Watch *const *watches, size_t n);
-/* Call after a write of this kind that the server did not answer, or answered with 5xx. */
+/* Call after a write of this kind that the server did not answer, or answered with 403, 404 or
+ * 5xx. */
 void watches_doubt(Watch *const *watches, size_t n, const ApiKind *kind);
 /* The kind in the version that the server serves, or `kind` if unknown. Borrowed from the
  * watches. */

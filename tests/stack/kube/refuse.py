@@ -4,7 +4,7 @@
 when, 429 or the answer of the server, method and path. The port is in DIRECTORY/port.
 
 DIRECTORY/outage may have "503 GROUP..." or "silence GROUP...". Those API groups then behave as behind an aggregated API server that
-is down or hangs: their watches end, and their requests get 503 or no answer."""
+is down or hangs: their watches end, and their requests get 503 or no answer. 403 and 404 work like 503."""
 import http.client
 import http.server
 import random
@@ -66,9 +66,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.end_headers()
         self.wfile.write(text)
 
-    def be_unavailable(self):
-        self.note(503)
-        self.send_response(503)
+    def be_unavailable(self, status):
+        self.note(status)
+        self.send_response(status)
         self.send_header("Content-Length", "20")
         self.end_headers()
         self.wfile.write(b"service unavailable\n")
@@ -77,8 +77,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
         body = self.rfile.read(int(self.headers.get("Content-Length") or 0))
         while outage(self.path) == "silence":
             time.sleep(0.1)
-        if outage(self.path):
-            self.be_unavailable()
+        if mode := outage(self.path):
+            self.be_unavailable(int(mode) if mode.isdigit() else 503)
             return
         share, after = settings()
         if random.random() < share:

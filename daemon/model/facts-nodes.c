@@ -7,11 +7,13 @@
 #include "adoption.h"
 #include "alias.h"
 #include "facts-private.h"
+#include "facts-unready.h"
 #include "node-fact.h"
 #include "node-version.h"
 #include "owner.h"
 #include "str.h"
 #include "strays.h"
+#include "unready.h"
 
 /* MrObservedNode cannot grow, so this key has no row. */
 #define APPLIED_VERSION "applied_version"
@@ -171,6 +173,13 @@ const MrNodeFact *mr_facts_next_node(const MrFacts *facts, const char *cluster, 
 
         return i < facts->n_nodes && mr_starts_with(facts->nodes[i].name, prefix)
                        ? mr_facts_node_at(facts, i)
+                       : NULL;
+}
+
+const char *facts_node_unready(const MrFacts *facts, const char *node) {
+        return mr_facts_node(facts, node)
+                       ? mr_tree_get_string(facts->nodes[place_of(facts, node)].observed,
+                                            MR_UNREADY_KEY)
                        : NULL;
 }
 

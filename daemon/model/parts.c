@@ -33,7 +33,7 @@ struct MrParts {
         size_t n_addresses, allocated_addresses;
         MrTree *findings; /* among the trees; NULL: none */
         Asked *asked;
-        MrPairs inspections, restarts, pinned, deferred;
+        MrPairs inspections, restarts, refusals, pinned, deferred;
         MrPairs verdicts; /* claim → why it stays, or "" */
         MrTree *losses;   /* among the trees; NULL: none */
         MrEmptyStart *empty_starts;
@@ -211,6 +211,14 @@ void mr_parts_restart(MrParts *parts, const char *node, const char *reason) {
 
 const char *mr_parts_restart_reason(const MrParts *parts, const char *node) {
         return parts ? mr_pairs_get(&parts->restarts, node) : NULL;
+}
+
+void mr_parts_refuse_restart(MrParts *parts, const char *node, const char *why) {
+        mr_pairs_set(parts->arena, &parts->refusals, node, why);
+}
+
+const char *mr_parts_restart_refusal(const MrParts *parts, const char *node) {
+        return parts ? mr_pairs_get(&parts->refusals, node) : NULL;
 }
 
 void mr_parts_pin_endpoint(MrParts *parts, const char *endpoint) {

@@ -7,6 +7,7 @@
 #include "adoption.h"
 #include "claim-fact.h"
 #include "entities.h"
+#include "model/facts-unready.h"
 #include "model/manifests.h"
 #include "owner.h"
 #include "reconcile/adoption/adoption.h"
@@ -184,6 +185,19 @@ static void settle_health(const Loading *loading, MrHealth *health) {
                                                loaded_outlives(loading, health->items[i].node);
 }
 
+/* Of a node that runs, the operand's objection says more than the platform's. */
+static void add_unready(const MrFacts *facts, MrArena *arena, MrHealth *health) {
+        for (size_t i = 0; i < health->n; i++) {
+                MrNodeHealth *item = &health->items[i];
+                const char *why = facts_node_unready(facts, item->node);
+                if (!why ||
+                    (!item->is_ready && mr_facts_node(facts, item->node)->state == MR_NODE_RUNNING))
+                        continue;
+                item->is_ready = false;
+                item->waits = mr_arena_strdup(arena, why);
+        }
+}
+
 static int fill(const Registry *registry, const MrPlatformOps *platform, const Document *document,
                 const MrFacts *facts, const MrManifests *observed, Desire *desire, MrError *err) {
         Scope scope = {
@@ -217,6 +231,7 @@ static int fill(const Registry *registry, const MrPlatformOps *platform, const D
         desire_record_procedure(desire);
         entities_lower(&loading, desire->wanted, desire->found);
         settle_health(&loading, &desire->health);
+        add_unready(facts, desire->arena, &desire->health);
         desire->owner = mr_owner_key(desire->arena, &document->resource);
         if (observed && document->resource.is_deleted)
                 existing_spare(facts, observed, desire);

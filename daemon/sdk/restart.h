@@ -9,3 +9,8 @@
 void mr_parts_restart(MrParts *parts, const char *node, const char *reason);
 /* NULL: none is asked for. `parts` may be NULL. */
 const char *mr_parts_restart_reason(const MrParts *parts, const char *node);
+
+/* A node that is still starting restarts on request whatever its health says, because all nodes may
+ * have the same wrong configuration. This prevents that, for one that the others already need. */
+void mr_parts_refuse_restart(MrParts *parts, const char *node, const char *why);
+const char *mr_parts_restart_refusal(const MrParts *parts, const char *node);

@@ -3,10 +3,12 @@
 #include "gates.h"
 
 #include "claim-fact.h"
+#include "model/facts-unready.h"
 #include "pace.h"
 #include "reconcile/report/advice.h"
 #include "records.h"
 #include "sdk/adoption.h"
+#include "sdk/restart.h"
 #include "sdk/stored.h"
 #include "str.h"
 #include "unreadable.h"
@@ -179,6 +181,15 @@ static bool is_postponed(const PlanInput *input, const char *node) {
                mr_foreign_fact(input->facts, node).state == MR_FOREIGN_NONE;
 }
 
+/* Whether the node does its work, and only its platform calls it unready. */
+static bool works_unready(const PlanInput *input, const char *node) {
+        const MrNodeHealth *health = gates_health(input, node);
+        const char *why = facts_node_unready(input->facts, node);
+
+        return why && health && mr_streq(health->waits, why) &&
+               gates_state(input, node) == MR_NODE_RUNNING;
+}
+
 /* Describes the first unready node other than `except`. Held nodes are skipped. With `is_urgent`,
  * so are nodes that have been unready for long. */
 static const char *who_is_not_ready(const PlanInput *input, Plan *plan, const char *except,
@@ -191,6 +202,9 @@ static const char *who_is_not_ready(const PlanInput *input, Plan *plan, const ch
                 if (mr_streq(node, except) || gates_hold(input, node) || is_postponed(input, node))
                         continue;
                 if (state == MR_NODE_RUNNING && (!health || health->is_ready))
+                        continue;
+                /* Both may have the same broken sidecar, which only a restart replaces. */
+                if (works_unready(input, node) && facts_node_unready(input->facts, except))
                         continue;
                 Wait wait = {WAIT_HEALTH, "NodeNotReady", node};
                 /* It may run, so even an urgent restart could break a quorum. */
@@ -218,7 +232,8 @@ static const char *stop_waits(Plan *plan, const MrNodeHealth *health) {
 static const char *lock_waits(const PlanInput *input, Plan *plan, const MrNodeHealth *health) {
         const MrTree *record = mr_facts_stored(input->facts, MR_PROCEDURE_KEY);
 
-        if (!mr_procedure_locks(record) || !health || !health->is_ready || health->has_expired)
+        if (!mr_procedure_locks(record) || !health || health->has_expired ||
+            (!health->is_ready && !works_unready(input, health->node)))
                 return NULL;
         return plan_waitf(plan, (Wait){WAIT_STEP, "MovingData"},
                           "data is being moved, and the current batch ends first");
@@ -255,15 +270,19 @@ const char *gates_discard(const PlanInput *input, Plan *plan, const char *node) 
 bool gates_is_urgent(const PlanInput *input, const char *node) {
         const MrNodeHealth *health = gates_health(input, node);
 
-        return gates_has_expired(input, node) || (health && !health->is_ready && health->may_stop);
+        return gates_has_expired(input, node) ||
+               (health && !health->is_ready && health->may_stop && !works_unready(input, node));
 }
 
 static const char *starting_waits(const PlanInput *input, Plan *plan, const MrNodeFact *fact) {
         bool is_asked = input->restarts && mr_pairs_get(input->restarts, fact->node);
         int64_t patience = fact->since + STARTING_PATIENCE_SEC - mr_facts_now(input->facts);
 
-        if (fact->state != MR_NODE_STARTING || (is_asked && patience <= 0))
+        if (fact->state != MR_NODE_STARTING)
                 return NULL;
+        const char *needed = mr_parts_restart_refusal(input->parts, fact->node);
+        if (needed || (is_asked && patience <= 0))
+                return plan_wait(plan, (Wait){WAIT_HEALTH, "Starting", .message = needed});
         Wait wait = {WAIT_HEALTH, "Starting", .message = STARTING_WAITS};
         if (is_asked) {
                 plan_set_recheck(plan, patience);
@@ -281,7 +300,8 @@ const char *gates_turn(const PlanInput *input, Plan *plan, const MrNodeWanted *w
         if (hold)
                 return hold;
         if (fact->state == MR_NODE_STOPPING)
-                return plan_waitf(plan, (Wait){WAIT_HEALTH, "Stopping"}, "it is stopping");
+                return plan_waitf(plan, (Wait){WAIT_HEALTH, "Stopping"}, "%s",
+                                  facts_node_unready(input->facts, fact->node) ?: "it is stopping");
         const char *starting = starting_waits(input, plan, fact);
         if (starting)
                 return starting;

@@ -53,6 +53,15 @@ bool pod_mounts(const Object *pod, const char *claim) {
         return pod && (!claims || mr_tree_get(claims, claim));
 }
 
+/* Only a node that keeps exiting tells the free space, and only of a full volume. */
+static MrSpace space_of(const Object *pod, const char *directory) {
+        const MrTree *full = pod && directory ? mr_tree_get(pod->state, "full") : NULL;
+        const char *path = mr_tree_get_string(full, "path");
+
+        return mr_space_read(
+                path && (mr_streq(path, directory) || mr_below(path, directory)) ? full : NULL);
+}
+
 /* Records which node uses the claim and whether it holds data. All claims of a ready pod do. */
 static void add_use(const Seen *seen, const char *ns, const char *name, bool is_there,
                     MrClaimFact *claim) {
@@ -60,11 +69,12 @@ static void add_use(const Seen *seen, const char *ns, const char *name, bool is_
         const char *set = mr_tree_key(users, 0), *directory = mr_tree_string(mr_tree_at(users, 0));
         const Object *pod = set ? cache_pod(seen->cache, ns, set) : NULL;
         bool is_ready = pod && pod_mounts(pod, mr_below(name, ns)) && is_there &&
-                        mr_tree_get_bool(pod->state, "ready", false);
+                        mr_tree_get_bool(pod->state, "serves", false);
         bool held_data = directory && (is_ready || is_known(seen, ns, set, directory));
 
         claim->node = set;
         claim->directory = directory;
+        claim->space = space_of(pod, directory);
         if (held_data || has_files(seen, ns, set))
                 claim->held_data = mr_truth(held_data);
         claim->lost_data = mr_truth(

@@ -6,6 +6,7 @@
 #include "node-version.h"
 #include "observe.h"
 #include "state.h"
+#include "unready.h"
 
 /* The StatefulSet controller labels each pod with the revision of its template. */
 #define REVISION_LABEL "controller-revision-hash"
@@ -18,7 +19,7 @@ static MrNodeState node_state(const Object *set, const Object *pod) {
         /* The controller needs a moment to delete the pod of a set that was scaled down. */
         if (pod->is_deleting || (set && mr_tree_get_int(set->state, "replicas", 1) == 0))
                 return MR_NODE_STOPPING;
-        if (mr_tree_get_bool(pod->state, "ready", false))
+        if (mr_tree_get_bool(pod->state, "serves", false))
                 return MR_NODE_RUNNING;
         return mr_tree_get_bool(pod->state, "failed", false) ? MR_NODE_FAILED : MR_NODE_STARTING;
 }
@@ -86,7 +87,27 @@ static MrNodeFact fact_of_pod(const Seen *seen, const Object *set, const Object 
                 .learned = mr_tree_get(pod->state, "learned"),
                 .settings = mr_tree_get(pod->state, "settings"),
                 .object = mr_tree_get(pod->state, "object"),
+                .is_cached = mr_tree_get(pod->state, "silent"),
         };
+}
+
+/* See sdk/unready.h. */
+static const char *unready_of(const Seen *seen, const Object *pod, MrNodeState state) {
+        const char *machine = mr_tree_get_string(pod->state, "silent"),
+                   *cause = mr_tree_get_string(pod->state, "unready");
+
+        if (machine && state == MR_NODE_STOPPING)
+                return mr_arena_strf(seen->arena,
+                                     "its pod cannot end, because its machine %s does not report; "
+                                     "start the machine, or make sure that it is off and run "
+                                     "'kubectl delete node %s'",
+                                     machine, machine);
+        if (state != MR_NODE_RUNNING || !cause)
+                return NULL;
+        return machine ? mr_arena_strf(seen->arena, "its machine %s does not report", machine)
+                       : mr_arena_strf(seen->arena,
+                                       "it runs, but Services send no clients to its pod: %s",
+                                       cause);
 }
 
 /* Either `set` or `pod` may be NULL. */
@@ -107,6 +128,7 @@ static void add_node(Seen *seen, const char *ns, const char *name, const Object 
                                   .run = pod ? pod->uid : NULL,
                                   .aliases = mr_tree_get_string(any->state, "aliases")});
         mr_node_set_applied_version(node, set ? mr_tree_get_string(set->state, "version") : NULL);
+        mr_tree_set_string(node, MR_UNREADY_KEY, pod ? unready_of(seen, pod, fact.state) : NULL);
         mr_tree_set(seen->out->nodes, seen_key(seen, ns, name), node);
         if (pod)
                 add_pod(seen, name, pod);

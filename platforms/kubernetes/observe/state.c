@@ -124,8 +124,9 @@ static void note_containers(MrTree *state, const MrTree *status, const char *own
                         note_waiting(state, mr_tree_at(before, i));
         note_waiting(state, ours);
         if (mr_tree_get_int(last_end(ours), "exitCode", 0) == BAD_STORAGE_EXIT &&
-            !mr_tree_get_bool(state, "ready", false))
+            !mr_tree_get_bool(state, "serves", false))
                 mr_tree_set_bool(state, "lost", true);
+        state_of_full_volume(state, mr_tree_get_string(last_end(ours), "message"));
 }
 
 /* An unschedulable pod has failed, unless it only waits for a new or recreated claim to bind. */
@@ -150,13 +151,30 @@ static const MrTree *true_condition(const MrTree *conditions, const char *type) 
         return mr_streq(mr_tree_get_string(condition, "status"), "True") ? condition : NULL;
 }
 
-/* Records why a resize is stuck. A resize that is only slow has no reason. */
-static void note_unresized(MrTree *state, const MrTree *conditions) {
-        const MrTree *pending = true_condition(conditions, "PodResizePending"),
-                     *begun = true_condition(conditions, "PodResizeInProgress");
+/* Whether another client, such as the Vertical Pod Autoscaler, has asked for the last resize. */
+static bool is_resized_by_other(const MrTree *metadata) {
+        const MrTree *managers = mr_tree_get(metadata, "managedFields");
+        int64_t ours = 0, others = -1;
 
-        mr_tree_set_string(state, "unresized",
-                           mr_tree_get_string(pending ? pending : begun, "reason"));
+        for (size_t i = 0; i < mr_tree_size(managers); i++) {
+                const MrTree *entry = mr_tree_at(managers, i);
+                int64_t time = seconds_of(mr_tree_get_string(entry, "time")),
+                        *last = mr_streq(mr_tree_get_string(entry, "manager"), FIELD_MANAGER)
+                                        ? &ours
+                                        : &others;
+                if (mr_streq(mr_tree_get_string(entry, "subresource"), "resize") && time > *last)
+                        *last = time;
+        }
+        return others >= ours;
+}
+
+/* Records why our resize is stuck. A resize that is only slow has no reason. */
+static void note_unresized(MrTree *state, const MrTree *metadata, const MrTree *conditions) {
+        const MrTree *stuck = true_condition(conditions, "PodResizePending")
+                                      ?: true_condition(conditions, "PodResizeInProgress");
+
+        if (stuck && !is_resized_by_other(metadata))
+                mr_tree_set_string(state, "unresized", mr_tree_get_string(stuck, "reason"));
 }
 
 /* The mutable parts of a pod; see lower/running.c. */
@@ -221,7 +239,8 @@ static void state_of_pod(MrTree *state, const MrTree *pod) {
         mr_tree_set_int(state, "created",
                         seconds_of(mr_tree_get_string(metadata, "creationTimestamp")));
         mr_tree_set(state, "object", object_of(pod, mr_tree_get_string(state, "role")));
-        note_unresized(state, conditions);
+        state_of_serving(state, pod, own_container(mr_tree_get(pod, "spec")));
+        note_unresized(state, metadata, conditions);
         note_unplaced(state, conditions);
         note_containers(state, status, mr_tree_get_string(state, "role"));
         note_learned(state, status);

@@ -16,6 +16,11 @@
 MrTree *state_of(const ApiKind *kind, const MrTree *object);
 /* state-build.c: adds to what state_of() has found, if the object belongs to a build. */
 void state_of_build(MrTree *state, const ApiKind *kind, const MrTree *object);
+/* state-serving.c: adds serves, unready (why the pod of a node that serves is not ready) and silent
+ * (the name of a machine that does not report). `container` is the node's, in the pod's spec. */
+void state_of_serving(MrTree *state, const MrTree *pod, const MrTree *container);
+/* Adds full, {path, size, free}, if the node is down and its termination message says so. */
+void state_of_full_volume(MrTree *state, const char *message);
 /* state-route.c */
 void state_of_route(MrTree *state, const MrTree *route);
 void state_of_tls_route(MrTree *state, const MrTree *route);

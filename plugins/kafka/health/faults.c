@@ -3,6 +3,7 @@
 #include <inttypes.h>
 
 #include "claim-fact.h"
+#include "environment.h"
 #include "look.h"
 #include "plugins/kafka/cluster/volumes.h"
 #include "sdk/records.h"
@@ -163,7 +164,7 @@ static bool has_room_again(Volume volume, const MrTree *noted) {
 }
 
 static const char *ways_out(const KafkaCluster *cluster, const KafkaNode *node, Volume volume) {
-        if (!volume.facts.space.size.is_known)
+        if (!volume.facts.space.size.is_known || mr_environment(cluster->facts)->has_services)
                 return "raise the size of its storage";
         if (mr_number_or(volume.facts.reserve, 0) == 0)
                 return "enlarge its disk, or free space on it";

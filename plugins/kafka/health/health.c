@@ -7,6 +7,7 @@
 #include "plugins/kafka/cluster/ids.h"
 #include "plugins/kafka/config/logging.h"
 #include "retained.h"
+#include "sdk/restart.h"
 #include "stop.h"
 
 #include <inttypes.h>
@@ -138,6 +139,11 @@ static void judge_node(const KafkaCluster *cluster, const KafkaNode *node, MrNod
         judge_readiness(cluster, node, health);
         former_mark_unready(cluster->arena, former, health);
         health->in_the_way = conflict ?: stop_waits(cluster, node, &health->passes_sec);
+        if (look_needs_starting_voter(cluster, node)) {
+                health->in_the_way = "it is still starting, but the quorum needs its vote; bring "
+                                     "the other controllers back first";
+                mr_parts_refuse_restart(cluster->parts, node->name, health->in_the_way);
+        }
         health->may_stop = !health->in_the_way;
         judge_data(cluster, node, health);
         health->start_waits = conflict ?: health->start_waits;

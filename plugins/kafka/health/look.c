@@ -8,6 +8,7 @@
 #include "former.h"
 
 #define DEFAULT_FETCH_TIMEOUT_MS 2000
+#define STARTED_SEC 30
 
 bool look_node_runs(const KafkaCluster *cluster, const KafkaNode *node) {
         const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
@@ -81,6 +82,33 @@ int64_t look_others_caught_up(const KafkaCluster *cluster, const KafkaNode *node
                 if (!mr_streq(voter->key, ID_KEY(node->id)) && !is_seen_down(cluster, voter->key))
                         n += voter == leading || is_caught_up(cluster, voter, leader_ms);
         return n;
+}
+
+/* A node votes long before its broker has recovered its logs and bound its ports. The view may
+ * still show the last process of one that has only just started. */
+static bool votes_while_starting(const KafkaCluster *cluster, const KafkaNode *node) {
+        const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
+        const SeenMembers voters = cluster->quorum->voters;
+        const SeenMember *leading = MR_FIND(voters, ID_KEY(view_leader(cluster->quorum))),
+                         *own = MR_FIND(voters, ID_KEY(node->id));
+
+        return fact && fact->state == MR_NODE_STARTING && fact->since > 0 &&
+               mr_facts_now(cluster->facts) - fact->since >= STARTED_SEC && own && leading &&
+               (own == leading ||
+                is_caught_up(cluster, own, mr_number_or(leading->last_caught_up_ms, -1)));
+}
+
+bool look_needs_starting_voter(const KafkaCluster *cluster, const KafkaNode *node) {
+        int64_t total = (int64_t) cluster->quorum->voters.n;
+        KafkaNode other;
+
+        /* Fewer than three voters lose their majority with any restart. */
+        if (cluster->view->error || total < 3 || !votes_while_starting(cluster, node))
+                return false;
+        int64_t n = look_others_caught_up(cluster, node);
+        for (size_t i = 0; kafka_member_at(cluster, i, &other); i++)
+                n += other.id != node->id && votes_while_starting(cluster, &other);
+        return n < total / 2 + 1;
 }
 
 bool kafka_majority_without(const KafkaCluster *cluster, const KafkaNode *node) {

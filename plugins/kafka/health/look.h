@@ -13,3 +13,5 @@ int64_t look_others_caught_up(const KafkaCluster *cluster, const KafkaNode *node
 /* Whether the cluster can unregister a removed controller. That needs Kafka 4.4 and metadata
  * version 4.4-IV2. Only then does the probe list the registered controllers. */
 bool look_may_unregister_controllers(const KafkaCluster *cluster);
+/* Whether the node is still starting, and the quorum has its majority only with it. */
+bool look_needs_starting_voter(const KafkaCluster *cluster, const KafkaNode *node);

@@ -2,6 +2,7 @@
  * that votes. */
 
 #include "operand-health.h"
+#include "sdk/restart.h"
 
 static void a_controller_may_lose_its_log_while_others_are_a_majority(void **state _unused_) {
         static const char pools[] = KRAFT_CLUSTER(POOL("p", "3", "controller, broker")),
@@ -102,8 +103,32 @@ static void without_a_view_no_controller_is_stopped(void **state _unused_) {
         assert_says(of(c, "c-b-1")->waits, "no leader");
 }
 
+#define STARTING "{\"state\": \"starting\", \"since\": 1}"
+
+static bool refuses_restart(const char *third, const char *lag_of_first) {
+        _cleanup_free_ char *nodes = mr_strf("{\"c-a-0\": " RUNNING ", \"c-b-1\": " STARTING
+                                             ", \"c-b-2\": " RUNNING ", \"c-b-3\": %s}",
+                                             third),
+                            *view = mr_strf(QUORUM("\"1\": {\"lag\": %s}, \"2\": {\"lag\": 0}, "
+                                                   "\"3\": {\"lag\": 0}"),
+                                            lag_of_first);
+        _cleanup_(case_freep) Case *c =
+                judge(KRAFT_CLUSTER(POOL("a", "1", "broker") POOL("b", "3", "controller")), nodes,
+                      view, NULL);
+
+        return mr_parts_restart_refusal(c->world->parts[0], "c-b-1");
+}
+
+static void a_starting_voter_stays_up_while_the_majority_needs_it(void **state _unused_) {
+        assert_true(refuses_restart("{\"state\": \"failed\"}", "0"));
+        assert_false(refuses_restart("{\"state\": \"failed\"}", "90"));
+        assert_false(refuses_restart(RUNNING, "0"));
+        assert_false(refuses_restart(STARTING, "0"));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
+                cmocka_unit_test(a_starting_voter_stays_up_while_the_majority_needs_it),
                 cmocka_unit_test(a_controller_may_lose_its_log_while_others_are_a_majority),
                 cmocka_unit_test(controllers_that_caught_up_can_spare_one),
                 cmocka_unit_test(a_controller_is_ready_when_it_has_caught_up),

@@ -2,6 +2,8 @@
 
 #include "world.h"
 
+#include "sdk/restart.h"
+
 static void one_node_restarts_at_a_time(void **state _unused_) {
         _cleanup_world_ *w = running("012");
 
@@ -384,8 +386,63 @@ static void a_held_node_is_not_called_stopped_by_hand(void **state _unused_) {
         assert_string_equal(step_of(w, MR_VERB_START, "a")->reason, "it is stopped");
 }
 
+#define SIDECAR "its sidecar crashes"
+
+static void see_unready(World *w, size_t i) {
+        see(w, names[i], "running", "old", NOW - 1000);
+        mr_tree_set_string(w->trees[w->n_trees - 1], "unready", SIDECAR);
+        w->health[i].is_ready = false;
+        w->health[i].waits = SIDECAR;
+}
+
+static World *with_unready_node(const char *state_of_other) {
+        World *w = running("");
+
+        facts_free(w->facts);
+        w->facts = facts_new(NOW, "paper");
+        see(w, "zk", state_of_other, "new", NOW - 1000);
+        see_unready(w, 1);
+        return w;
+}
+
+static void nodes_that_only_their_platform_calls_unready_restart_in_turn(void **state _unused_) {
+        _cleanup_world_ *w = with_unready_node("running"), *busy = with_unready_node("stopping");
+
+        see_unready(w, 2);
+        assert_plan(w, "restart a, restart b?");
+        w->health[1].may_stop = false;
+        assert_plan(w, "restart a?, restart b?");
+        see_unready(busy, 2);
+        assert_plan(busy, "restart a?, restart b?");
+}
+
+/* The change may be what has broken the first node's pod. */
+static void a_node_that_its_platform_calls_unready_stops_the_roll(void **state _unused_) {
+        _cleanup_world_ *w = with_unready_node("running");
+
+        mr_tree_set_string(w->trees[w->n_trees - 1], "fingerprint", "new");
+        see(w, "b", "running", "old", NOW - 1000);
+        assert_plan(w, "restart b?");
+        assert_string_equal(step_of(w, MR_VERB_RESTART, "b")->waits, "a is not ready: " SIDECAR);
+}
+
+static void no_request_restarts_a_starting_node_that_the_others_need(void **state _unused_) {
+        _cleanup_(mr_parts_freep) MrParts *parts = mr_parts_new();
+        _cleanup_world_ *w = running("");
+
+        w->parts = parts;
+        mr_parts_refuse_restart(parts, "a", "it votes");
+        mr_pairs_set(w->arena, &w->restarts, "a", "it hangs");
+        see_starting(w, NOW - 121);
+        assert_plan(w, "restart a?");
+        assert_string_equal(step_of(w, MR_VERB_RESTART, "a")->waits, "it votes");
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
+                cmocka_unit_test(no_request_restarts_a_starting_node_that_the_others_need),
+                cmocka_unit_test(nodes_that_only_their_platform_calls_unready_restart_in_turn),
+                cmocka_unit_test(a_node_that_its_platform_calls_unready_stops_the_roll),
                 cmocka_unit_test(a_held_node_is_not_called_stopped_by_hand),
                 cmocka_unit_test(one_node_restarts_at_a_time),
                 cmocka_unit_test(the_operand_says_who_is_next),

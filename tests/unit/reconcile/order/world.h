@@ -29,6 +29,7 @@ typedef struct World {
         size_t n_trees;
         bool is_deleted;
         const MrPlatformOps *platform;
+        const MrParts *parts;
         Plan *plan;
 } World;
 
@@ -139,6 +140,7 @@ static inline void make(World *w) {
         _cleanup_error_ MrError err = {};
         PlanInput input = {
                 .platform = w->platform,
+                .parts = w->parts,
                 .wanted = w->wanted,
                 .found = w->found,
                 .facts = w->facts,

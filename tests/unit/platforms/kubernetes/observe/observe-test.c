@@ -313,8 +313,114 @@ static void annotations_ask(void **state _unused_) {
         assert_null((look(&cache, &seen), seen.asks));
 }
 
+#define NOT_READY(reason) "{\"type\": \"Ready\", \"status\": \"False\"" reason "}"
+#define OWN_READY "{\"name\": \"fish\", \"ready\": true}"
+#define CONTAINERS_READY ", {\"type\": \"ContainersReady\", \"status\": \"True\"}"
+
+static void a_node_runs_whatever_else_keeps_its_pod_unready(void **state _unused_) {
+        static const struct {
+                const char *conditions, *containers, *cause;
+        } cases[] = {
+                {NOT_READY(""), OWN_READY ", {\"name\": \"mesh\", \"ready\": false}", "mesh"},
+                {NOT_READY(", \"reason\": \"ReadinessGatesNotReady\", \"message\": \"gate a/b\"")
+                         CONTAINERS_READY,
+                 OWN_READY, "gate a/b"},
+                {NOT_READY("") CONTAINERS_READY, OWN_READY, "machine m does not report"},
+        };
+
+        for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
+                _cleanup_(cache_done) Cache cache = {};
+                _cleanup_(mr_observation_done) MrObservation seen = {};
+                _cleanup_free_ char *status =
+                        mr_strf("\"conditions\": [%s], \"containerStatuses\": [%s]",
+                                cases[i].conditions, cases[i].containers);
+
+                put_set(&cache, 1);
+                put_pod(&cache, "1", "", status);
+                const MrTree *node = look(&cache, &seen);
+                assert_string_equal(mr_tree_get_string(node, "state"), "running");
+                assert_non_null(strstr(mr_tree_get_string(node, "unready"), cases[i].cause));
+        }
+}
+
+/* A busy machine may fail to run the readiness probe in time. */
+static void a_node_runs_once_its_startup_probe_has_passed(void **state _unused_) {
+        _cleanup_(cache_done) Cache cache = {};
+
+        put_set(&cache, 1);
+        put_pod(&cache, "1", "",
+                "\"containerStatuses\": [{\"name\": \"fish\", \"started\": true}]");
+        assert_state(&cache, "starting");
+        assert_true(put(&cache, "Pod", "2", "\"name\": \"n-0\"",
+                        "\"spec\": {\"containers\": [{\"name\": \"fish\", \"startupProbe\": {}}]}, "
+                        "\"status\": {\"containerStatuses\": [{\"name\": \"fish\", "
+                        "\"started\": true}]}"));
+        assert_state(&cache, "running");
+}
+
+static void a_pod_that_cannot_end_on_a_lost_machine_names_the_way_out(void **state _unused_) {
+        _cleanup_(cache_done) Cache cache = {};
+        _cleanup_(mr_observation_done) MrObservation seen = {};
+
+        put_set(&cache, 1);
+        put_pod(&cache, "1", ", \"deletionTimestamp\": \"2026-01-02T03:04:07Z\"",
+                "\"conditions\": [" NOT_READY("") CONTAINERS_READY "]");
+        const MrTree *node = look(&cache, &seen);
+        assert_string_equal(mr_tree_get_string(node, "state"), "stopping");
+        assert_non_null(strstr(mr_tree_get_string(node, "unready") ?: "", "kubectl delete node m"));
+}
+
+#define RESIZER(manager, time)                                                                     \
+        "{\"manager\": \"" manager "\", \"subresource\": \"resize\", "                             \
+        "\"time\": \"2026-01-0" time "T00:00:00Z\"}"
+#define DEFERRED                                                                                   \
+        "\"conditions\": [{\"type\": \"PodResizePending\", \"status\": \"True\", "                 \
+        "\"reason\": \"Deferred\"}]"
+
+static void a_stuck_resize_of_an_autoscaler_is_no_reason_to_restart(void **state _unused_) {
+        _cleanup_(cache_done) Cache cache = {};
+        _cleanup_(mr_observation_done) MrObservation seen = {};
+
+        put_set(&cache, 1);
+        put_pod(&cache, "1",
+                ", \"managedFields\": [" RESIZER("millrace", "1") ", " RESIZER("vpa", "2") "]",
+                DEFERRED);
+        assert_null(mr_tree_get(look(&cache, &seen), "unresized"));
+        put_pod(&cache, "2",
+                ", \"managedFields\": [" RESIZER("millrace", "3") ", " RESIZER("vpa", "2") "]",
+                DEFERRED);
+        assert_non_null(mr_tree_get(look(&cache, &seen), "unresized"));
+}
+
+#define ENDED_FULL                                                                                 \
+        "\"lastState\": {\"terminated\": {\"exitCode\": 1, \"message\": \"the volume of "          \
+        "/var/lib/fish/v/log is full: 4096 of 1000000000 bytes are free\"}}"
+
+static void a_claim_is_full_while_its_node_keeps_exiting_on_it(void **state _unused_) {
+        _cleanup_(cache_done) Cache cache = {};
+        _cleanup_(mr_observation_done) MrObservation seen = {};
+
+        put_set(&cache, 1);
+        assert_true(put(&cache, "PersistentVolumeClaim", "1", "\"name\": \"data-n\"", ""));
+        put_pod(&cache, "1", "", "\"containerStatuses\": [{\"name\": \"fish\", " ENDED_FULL "}]");
+        (void) look(&cache, &seen);
+        const MrTree *space = mr_tree_get(mr_tree_get(seen.claims, "d/data-n"), "space");
+        assert_int_equal(mr_tree_get_int(space, "size", 0), 1000000000);
+        assert_int_equal(mr_tree_get_int(space, "free", 0), 4096);
+        put_pod(&cache, "2", "",
+                "\"containerStatuses\": [{\"name\": \"fish\", \"ready\": true, " ENDED_FULL "}]");
+        (void) look(&cache, &seen);
+        assert_int_equal(mr_tree_size(mr_tree_get(mr_tree_get(seen.claims, "d/data-n"), "space")),
+                         0);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
+                cmocka_unit_test(a_node_runs_whatever_else_keeps_its_pod_unready),
+                cmocka_unit_test(a_node_runs_once_its_startup_probe_has_passed),
+                cmocka_unit_test(a_pod_that_cannot_end_on_a_lost_machine_names_the_way_out),
+                cmocka_unit_test(a_stuck_resize_of_an_autoscaler_is_no_reason_to_restart),
+                cmocka_unit_test(a_claim_is_full_while_its_node_keeps_exiting_on_it),
                 cmocka_unit_test(a_node_is_as_its_pod),
                 cmocka_unit_test(what_cannot_start_has_failed),
                 cmocka_unit_test(a_set_that_may_make_no_pod_says_why),

@@ -1,0 +1,8 @@
+#pragma once
+
+/* A platform may know what an operand cannot see: that it keeps clients from a node that runs, or
+ * that a node cannot end. It then puts the cause under this key of the node's observation.
+ *
+ * Such a node is not ready, so it stops a roll. If it runs, it still serves its peers: it restarts
+ * only when its operand allows that. */
+#define MR_UNREADY_KEY "unready"

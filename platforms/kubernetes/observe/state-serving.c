@@ -1,0 +1,88 @@
+/* Whether the node in a pod serves, and what keeps the pod from being ready or from ending.
+ *
+ * The condition Ready also depends on sidecars, on readiness gates and on the kubelet's heartbeat.
+ * Peers and clients reach the node through the headless Service whatever these say. */
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "state.h"
+#include "str.h"
+
+/* The launcher's termination message; see storage_describe_full(). */
+#define FULL_START "the volume of "
+#define FULL_MIDDLE " is full: "
+
+static const MrTree *condition_of(const MrTree *status, const char *type) {
+        return mr_tree_element(mr_tree_get(status, "conditions"), "type", type);
+}
+
+/* When a kubelet falls silent, the control plane turns Ready off and changes nothing else. Minutes
+ * later it deletes the pod, which only that kubelet can end. */
+static bool is_machine_silent(const MrTree *status) {
+        const MrTree *ready = condition_of(status, "Ready");
+
+        if (!mr_streq(mr_tree_get_string(ready, "status"), "False"))
+                return false;
+        return (!mr_tree_get(ready, "reason") &&
+                mr_streq(mr_tree_get_string(condition_of(status, "ContainersReady"), "status"),
+                         "True")) ||
+               mr_streq(mr_tree_get_string(condition_of(status, "DisruptionTarget"), "reason"),
+                        "DeletionByTaintManager");
+}
+
+/* The caller frees the text. */
+static char *unready_cause(const MrTree *status) {
+        const MrTree *containers = mr_tree_get(status, "containerStatuses");
+
+        for (size_t i = 0; i < mr_tree_size(containers); i++)
+                if (!mr_tree_get_bool(mr_tree_at(containers, i), "ready", false))
+                        return mr_strf("its container %s is not ready",
+                                       mr_tree_get_string(mr_tree_at(containers, i), "name") ?: "");
+        return mr_strdup(mr_tree_get_string(condition_of(status, "Ready"), "message")
+                                 ?: "see 'kubectl describe pod'");
+}
+
+void state_of_serving(MrTree *state, const MrTree *pod, const MrTree *container) {
+        const MrTree *status = mr_tree_get(pod, "status"),
+                     *own = mr_tree_element(mr_tree_get(status, "containerStatuses"), "name",
+                                            mr_tree_get_string(container, "name"));
+        bool is_ready = mr_tree_get_bool(state, "ready", false);
+        /* Without a startup probe, every container that runs counts as started. */
+        bool is_bound =
+                mr_tree_get_bool(own, "ready", false) ||
+                (mr_tree_get(container, "startupProbe") && mr_tree_get_bool(own, "started", false));
+        bool serves =
+                is_ready || (is_bound && !mr_streq(mr_tree_get_string(status, "phase"), "Failed"));
+
+        mr_tree_set_bool(state, "serves", serves);
+        if (is_machine_silent(status))
+                mr_tree_set_string(state, "silent",
+                                   mr_tree_get_string(mr_tree_get(pod, "spec"), "nodeName"));
+        if (!serves || is_ready)
+                return;
+        _cleanup_free_ char *cause = unready_cause(status);
+        int64_t since =
+                seconds_of(mr_tree_string(mr_tree_find(own, "state.running.startedAt", false)));
+        mr_tree_set_string(state, "unready", cause);
+        if (since > 0)
+                mr_tree_set_int(state, "since", since);
+}
+
+void state_of_full_volume(MrTree *state, const char *message) {
+        const char *middle = message && mr_starts_with(message, FULL_START)
+                                     ? strstr(message, FULL_MIDDLE)
+                                     : NULL;
+        char *end;
+
+        if (!middle || mr_tree_get_bool(state, "serves", false))
+                return;
+        int64_t available = strtoll(middle + strlen(FULL_MIDDLE), &end, 10);
+        if (!mr_starts_with(end, " of "))
+                return;
+        const char *path = message + strlen(FULL_START);
+        MrTree *full = mr_tree_need_map(state, "full");
+        mr_tree_set(full, "path", mr_tree_new_string_n(path, (size_t) (middle - path)));
+        mr_tree_set_int(full, "free", available);
+        mr_tree_set_int(full, "size", strtoll(end + strlen(" of "), NULL, 10));
+}

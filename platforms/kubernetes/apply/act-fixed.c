@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "act.h"
+#include "kubernetes/lower/routing.h"
 
 /* The storage class does not allow expansion. The status reports this; other steps proceed. */
 bool act_is_no_growth(const Act *act, const MrError *err) {
@@ -28,9 +29,15 @@ bool act_needs_recreation(const Act *act, const MrError *err) {
         return false;
 }
 
-/* OpenShift keeps the host of a Route when an update omits it. Only a new Route gets another. */
-bool act_drops_host(const Object *former, const MrManifest *manifest) {
-        return former && mr_streq(manifest->kind, "Route") &&
-               mr_tree_find(former->body, "spec.host", false) &&
-               !mr_tree_find(manifest->body, "spec.host", false);
+/* OpenShift keeps the host of a Route when an update omits it. Only a new Route gets another.
+ * Routers give a host to its oldest Route, so an old one could take it from another project. Only
+ * a Route in use keeps its age: its spare has shown that the host is free. */
+bool act_needs_new_route(const Object *former, const MrManifest *manifest) {
+        if (!former || !mr_streq(manifest->kind, "Route"))
+                return false;
+        const char *host = mr_tree_string(mr_tree_find(manifest->body, "spec.host", false));
+        if (!host)
+                return mr_tree_find(former->body, "spec.host", false);
+        return !mr_streq(host, mr_tree_get_string(former->state, "named")) &&
+               (!mr_tree_get(former->state, "host") || mr_ends_with(former->name, SPARE_SUFFIX));
 }

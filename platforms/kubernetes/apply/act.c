@@ -81,6 +81,7 @@ static void on_written(void *userdata, int r, const MrError *err, unsigned statu
         else if (known(act) && act_is_no_growth(act, err))
                 cache_refused(cache_of(act), known(act), action->manifest->body);
         else if (status == 409 && act->is_creation) {
+                look_for_kind(act);
                 act_check_existing(act);
                 return;
         } else if (!act->is_replaced && act_needs_recreation(act, err)) {
@@ -89,14 +90,13 @@ static void on_written(void *userdata, int r, const MrError *err, unsigned statu
         } else if (!act->is_replaced && act_is_fixed_claim(act, err)) {
                 act_replace_claim(act);
                 return;
-        } else if (status == 0 || status >= 500) {
-                watches_doubt(act->batch->platform->watches, act->batch->platform->n_watches,
-                              act->kind);
         } else if (r == -ENOENT && is_of_unknown_kind(act)) {
                 look_for_kind(act);
                 finish_unknown(act);
                 return;
-        }
+        } else if (status == 0 || status == 403 || status == 404 || status >= 500)
+                watches_doubt(act->batch->platform->watches, act->batch->platform->n_watches,
+                              act->kind);
         act_done(act, r, err);
 }
 
@@ -154,6 +154,7 @@ void act_send(Act *act, const char *method, const char *query, const char *type,
                                               .type = type,
                                               .content = content,
                                               .is_secret = mr_streq(act->kind->kind, "Secret"),
+                                              .takes_503 = act->kind->is_optional,
                                               .timeout_sec = TIMEOUT_SEC,
                                               .place_usec = act->batch->place_usec,
                                               .done = done,
@@ -250,7 +251,7 @@ static int write_object(Act *act, MrError *err) {
         if (former && former->is_deleting)
                 return mr_fail(err, MR_TRANSIENT, NULL,
                                "the former one is being deleted and is not gone yet");
-        if (!act->is_replaced && act_drops_host(former, manifest)) {
+        if (!act->is_replaced && act_needs_new_route(former, manifest)) {
                 replace_object(act);
                 return 1;
         }
@@ -329,22 +330,14 @@ static int remove_pod(Act *act) {
         return act_remove(act);
 }
 
-static bool follows_restart(const Act *act) {
-        for (size_t i = 0; i < act->at; i++)
-                if (act->batch->actions[i].verb == MR_VERB_RESTART)
-                        return true;
-        return false;
-}
-
-/* An unready pod serves no clients, so it is deleted without consulting the budget. Of nodes that
- * restart together, the first uses up the budget, which keeps drains away from all of them. */
-static int evict_pod(Act *act) {
+/* A node that is down has nothing to lose, so its pod is deleted without any check. */
+static int restart_pod(Act *act) {
         const Object *pod = cache_pod(cache_of(act), action_of(act)->ns, action_of(act)->node);
 
-        if (!pod || !mr_tree_get_bool(pod->state, "ready", false) || follows_restart(act))
+        if (!pod || pod->is_deleting || !mr_tree_get_bool(pod->state, "serves", false))
                 return remove_pod(act);
         set_target(act, "Pod", pod->name);
-        return act_evict(act);
+        return act_evict_if_admitted(act);
 }
 
 static int scale(Act *act, int replicas, MrError *err) {
@@ -419,8 +412,10 @@ static void on_resized(void *userdata, int r, const MrError *err, unsigned statu
 
         mr_tree_free(take_answer);
         act->request = NULL;
-        /* If the server rejects the resize, the node restarts instead. */
-        if (r < 0 && pod && (r == -ENOENT || mr_error_kind(err, r) != MR_TRANSIENT)) {
+        /* If the server rejects the resize, the node restarts instead. A quota would refuse the new
+         * pod too. */
+        if (r < 0 && pod && !act_exceeds_quota(err) &&
+            (r == -ENOENT || mr_error_kind(err, r) != MR_TRANSIENT)) {
                 pod->is_refused = true;
                 cache_touch(cache_of(act), pod);
         }
@@ -479,7 +474,7 @@ int act_begin(Act *act, MrError *err) {
         case MR_VERB_STOP:
                 return scale(act, 0, err);
         case MR_VERB_RESTART:
-                return evict_pod(act);
+                return restart_pod(act);
         default:
                 return mr_fail(err, MR_BUG, NULL, "Kubernetes does not support this step");
         }

@@ -17,6 +17,7 @@ typedef struct Act {
         bool is_checked;  /* it exists, and was read to find its owner */
         unsigned n_looks; /* polls for the end of that deletion */
         unsigned stage;   /* of a step with several requests */
+        char *refusal;    /* what a quota has said of the node's next pod */
 } Act;
 
 struct Batch {
@@ -55,7 +56,7 @@ void act_check_existing(Act *act);
 /* act-fixed.c. `err` is the answer to a write; `former` is the cached object, or NULL. */
 bool act_is_no_growth(const Act *act, const MrError *err);
 bool act_needs_recreation(const Act *act, const MrError *err);
-bool act_drops_host(const Object *former, const MrManifest *manifest);
+bool act_needs_new_route(const Object *former, const MrManifest *manifest);
 /* act-claim.c: detects and handles a change to an immutable field of a claim. */
 bool act_is_fixed_claim(const Act *act, const MrError *err);
 void act_replace_claim(Act *act);
@@ -64,6 +65,9 @@ bool claim_is_blank(const MrTree *claim);
 /* act-transfer.c. It returns like act_begin(). */
 bool act_is_transfer(const Act *act);
 int act_transfer(Act *act);
+/* admission.c: calls act_evict() unless the server would refuse the next pod. */
+int act_evict_if_admitted(Act *act);
+bool act_exceeds_quota(const MrError *err);
 /* evict.c: evicts the node's pod. Returns like act_begin(). */
 int act_evict(Act *act);
 void act_send_eviction(Act *act, const char *uid, bool is_dry_run, ClientDone done);

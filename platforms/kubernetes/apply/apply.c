@@ -25,6 +25,7 @@ static Batch *batch_free(Batch *batch) {
         for (size_t i = 0; i < batch->n; i++) {
                 client_cancel(batch->platform->client, batch->acts[i].request);
                 free(batch->acts[i].name);
+                free(batch->acts[i].refusal);
         }
         free(batch->acts);
         sd_event_source_disable_unref(batch->go);

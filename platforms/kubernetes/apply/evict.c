@@ -1,5 +1,5 @@
-/* Restarts a ready node by evicting its pod. The server then checks the disruption budget, which
- * covers a drain that began after our last observation. */
+/* Restarts a node that serves by evicting its pod. The server then checks the disruption budget,
+ * which covers a drain that began after our last observation. */
 
 #include <string.h>
 
@@ -58,20 +58,26 @@ typedef enum Verdict {
         NO_SUCH,   /* the server has no evictions, or no such pod */
 } Verdict;
 
-/* The server never evicts a pod with several budgets, and reports that as a 500. */
-static bool has_several_budgets(const MrError *err) {
-        return err->message && strstr(err->message, "more than one PodDisruptionBudget");
+/* The status does not tell: the server also throttles with 429, it answers 500 for a pod with
+ * several budgets, and a webhook or a policy that leaves the pod to us chooses its own. */
+static bool is_refusal(const MrError *err) {
+        static const char *const words[] = {"disruption budget",
+                                            "more than one PodDisruptionBudget",
+                                            "denied the request", "denied request"};
+
+        for (size_t i = 0; err->message && i < MR_ELEMENTS(words); i++)
+                if (strstr(err->message, words[i]))
+                        return true;
+        return false;
 }
 
 static Verdict verdict_of(int r, const MrError *err, unsigned status) {
         if (r >= 0)
                 return EVICTED;
-        if (status == 404 || status == 405)
-                return NO_SUCH;
-        /* 403: a permission is missing, or an admission webhook leaves the pod to us. */
-        bool is_refusal =
-                status == 403 || status == 429 || (status == 500 && has_several_budgets(err));
-        return is_refusal ? REFUSED : NO_ANSWER;
+        /* 403: a permission is missing. */
+        if (status == 403 || is_refusal(err))
+                return REFUSED;
+        return status == 404 || status == 405 ? NO_SUCH : NO_ANSWER;
 }
 
 /* Any failed eviction may succeed soon, so make the error retryable. */
@@ -92,8 +98,10 @@ static void on_evicted(void *userdata, int r, const MrError *err, unsigned statu
 
         mr_tree_free(take_answer);
         act->request = NULL;
-        if (verdict == EVICTED && pod)
+        if (verdict == EVICTED && pod) {
                 pod->is_deleting = true;
+                cache_touch(&act->batch->platform->cache, pod);
+        }
         if (verdict == NO_SUCH || (verdict == REFUSED && pod && is_always_refused(act, pod))) {
                 if (act_remove(act) == 0)
                         act_done(act, 0, NULL);
@@ -104,11 +112,20 @@ static void on_evicted(void *userdata, int r, const MrError *err, unsigned statu
         act_done(act, r, &own);
 }
 
+static bool follows_restart(const Act *act) {
+        for (size_t i = 0; i < act->at; i++)
+                if (act->batch->actions[i].verb == MR_VERB_RESTART)
+                        return true;
+        return false;
+}
+
+/* Of nodes that restart together, the first uses up the budget, which keeps drains away from all of
+ * them. */
 int act_evict(Act *act) {
         const Cache *cache = &act->batch->platform->cache;
         const Object *pod = pod_of(act);
 
-        if (pod->is_deleting ||
+        if (!pod || pod->is_deleting || follows_restart(act) ||
             budget_forbids_all(cache, pod->ns, object_cluster(cache, pod),
                                mr_tree_find(pod->state, "object.labels", false)))
                 return act_remove(act);

@@ -5,9 +5,11 @@ kubernetes_sources += files(
   'act-fixed.c',
   'act-transfer.c',
   'act.c',
+  'admission.c',
   'annotate.c',
   'apply.c',
   'evict.c',
   'olm.c',
   'orphans.c',
+  'quota.c',
 )

@@ -328,9 +328,36 @@ static void nothing_begins_when_it_is_over(void **state) {
         batches_done(&w->platform);
 }
 
+static void a_resize_that_a_quota_refuses_leads_to_no_restart(void **state) {
+        World *w = *state;
+        const Object *pod = put(w, "Pod", POD);
+
+        fake_api_answer(w->api, (FakeAnswer){.request = "/resize?",
+                                             .status = "403 Forbidden",
+                                             .body = "{\"message\": \"exceeded quota: q\"}"});
+        resize(w);
+        assert_true(w->r < 0);
+        assert_false(pod->is_refused);
+}
+
+/* Routers give a host to the oldest Route, even if another project had it first. */
+static void a_route_that_serves_nobody_asks_for_another_host_as_a_new_one(void **state) {
+        World *w = *state;
+
+        (void) put(w, "Route",
+                   "{\"metadata\": {\"namespace\": \"d\", \"name\": \"r\", \"uid\": \"u\", "
+                   "\"resourceVersion\": \"2\"}, \"spec\": {\"host\": \"a\"}}");
+        update(w, "Route", "r", "{\"spec\": {\"host\": \"a\"}}", NULL);
+        assert_int_equal(fake_api_heard(w->api, "DELETE "), 0);
+        update(w, "Route", "r", "{\"spec\": {\"host\": \"b\"}}", NULL);
+        assert_int_equal(fake_api_heard(w->api, "DELETE "), 1);
+}
+
 int main(void) {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
         const struct CMUnitTest tests[] = {
+                TEST(a_resize_that_a_quota_refuses_leads_to_no_restart),
+                TEST(a_route_that_serves_nobody_asks_for_another_host_as_a_new_one),
                 TEST(a_pod_gets_other_sizes_and_a_note_of_them),
                 TEST(a_pod_gets_back_what_it_has_lost),
                 TEST(one_that_may_not_is_left_as_it_is),

@@ -12,6 +12,9 @@
 
 #include "unit/platforms/kubernetes/apply/applied.h"
 
+#define NO_BUDGET                                                                                  \
+        "{\"message\": \"Cannot evict pod as it would violate the pod's disruption budget.\"}"
+
 /* How many evictions and deletions were asked for. */
 static void assert_restart(World *w, const char *status, size_t evictions, size_t deletions) {
         MrAction action = {.verb = MR_VERB_RESTART, .ns = "d", .node = "n"};
@@ -21,8 +24,7 @@ static void assert_restart(World *w, const char *status, size_t evictions, size_
         if (status)
                 fake_api_answer(w->api, (FakeAnswer){.request = EVICTION,
                                                      .status = status,
-                                                     .body = w->words ? w->words
-                                                                      : "{\"message\": \"no\"}"});
+                                                     .body = w->words ?: NO_BUDGET});
         w->is_done = false;
         assert_int_equal(kubernetes_apply(&w->platform, &action, 1, on_applied, w, NULL), 0);
         while (!w->is_done)
@@ -89,6 +91,7 @@ static void a_server_without_evictions_is_asked_for_a_deletion(void **state) {
         static const char *const answers[] = {"404 Not Found", "405 No"};
         World *w = *state;
 
+        w->words = "{\"message\": \"no\"}";
         for (size_t i = 0; i < MR_ELEMENTS(answers); i++) {
                 (void) put(w, "Pod", READY_POD);
                 assert_restart(w, answers[i], 1, 1);
@@ -226,9 +229,121 @@ static void a_pod_that_is_not_ready_is_deleted(void **state) {
         assert_restart(w, NULL, 0, 1);
 }
 
+/* Strimzi's Drain Cleaner answers 500. A webhook that names no code gives 400. */
+static void a_pod_whose_eviction_a_webhook_denies_is_deleted_after_a_minute(void **state) {
+        static const char *const answers[] = {"500 No", "400 No", "404 No"};
+        World *w = *state;
+
+        w->words = "{\"message\": \"admission webhook \\\"drain\\\" denied the request: no\"}";
+        for (size_t i = 0; i < MR_ELEMENTS(answers); i++) {
+                Object *pod = put(w, "Pod", READY_POD);
+                assert_restart(w, answers[i], 1, 0);
+                pod->refused_usec -= 61 * SEC;
+                assert_restart(w, answers[i], 1, 1);
+                assert_int_equal(w->r, 0);
+        }
+}
+
+static void a_throttled_eviction_never_becomes_a_deletion(void **state) {
+        World *w = *state;
+        Object *pod = put(w, "Pod", READY_POD);
+
+        w->words = "Too many requests, please try again later.\n";
+        assert_restart(w, "429 Too Many Requests", 1, 0);
+        pod->refused_usec -= 61 * SEC;
+        assert_restart(w, "429 Too Many Requests", 1, 0);
+        assert_int_equal(w->r, -EAGAIN);
+}
+
+/* The watch then reports nothing new, so the node would stay running and be restarted again. */
+static void an_evicted_pod_is_observed_again(void **state) {
+        World *w = *state;
+        Cache *cache = &w->platform.cache;
+
+        (void) put(w, "Pod", READY_POD);
+        cache->observed.changes = mr_tree_new_map();
+        assert_restart(w, "201 Created", 1, 0);
+        assert_string_equal(mr_tree_key(cache->observed.changes, 0) ?: "", "Pod/d/n-0");
+}
+
+#define SERVING_POD(status)                                                                        \
+        "{\"metadata\": {\"namespace\": \"d\", \"name\": \"n-0\", \"uid\": \"u\", "                \
+        "\"resourceVersion\": \"3\"}, \"spec\": {\"containers\": [{\"name\": \"fish\", "           \
+        "\"resources\": {\"limits\": {\"memory\": \"2Gi\"}}}, {\"name\": \"mesh\", "               \
+        "\"resources\": {\"limits\": {\"memory\": \"1Gi\"}}}]}, \"status\": {" status "}}"
+
+static void a_node_that_serves_beside_a_broken_sidecar_is_evicted(void **state) {
+        World *w = *state;
+
+        (void) put(w, "Pod",
+                   SERVING_POD("\"containerStatuses\": [{\"name\": \"fish\", \"ready\": true}, "
+                               "{\"name\": \"mesh\", \"ready\": false}]"));
+        assert_restart(w, "429 Too Many Requests", 1, 0);
+}
+
+#define TRIAL "POST /api/v1/namespaces/d/pods?dryRun=All"
+#define QUOTA(requested, used)                                                                     \
+        "pods \\\"n-0\\\" is forbidden: exceeded quota: q, requested: limits.memory=" requested    \
+        ",pods=1, used: limits.memory=" used ",pods=3, limited: limits.memory=10Gi,pods=3"
+
+static void put_set_and_pod(World *w, const char *pod) {
+        cache_drop(&w->platform.cache, api_kind_of_manifest("Pod"), "d", "n-0");
+        fake_api_answer(w->api,
+                        (FakeAnswer){.request = "GET /apis/apps/v1/namespaces/d/statefulsets/n",
+                                     .body = "{\"spec\": {\"template\": {\"spec\": "
+                                             "{\"containers\": [{\"image\": \"next\"}]}}}}"});
+        fake_api_answer(w->api,
+                        (FakeAnswer){.request = "GET /api/v1/namespaces/d/pods/n-0", .body = pod});
+        (void) put(w, "Pod", pod);
+}
+
+/* The old pod has 3Gi, and the quota still counts it. */
+static void a_node_stops_only_if_its_next_pod_is_admitted(void **state) {
+        static const struct {
+                const char *status, *message;
+                bool stops;
+        } cases[] = {
+                {"409 No", "pods \\\"n-0\\\" already exists", true},
+                {"403 No", QUOTA("3Gi", "9Gi"), true},
+                {"403 No", QUOTA("4Gi", "9Gi"), true},
+                {"403 No", QUOTA("4100Mi", "9Gi"), false},
+                {"403 No", QUOTA("3Gi", "11Gi"), false},
+                {"403 No", "violates PodSecurity", false},
+                {"500 No", "failed calling webhook", false},
+                {"403 No", "User \\\"m\\\" cannot create resource \\\"pods\\\"", true},
+        };
+        World *w = *state;
+
+        for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
+                _cleanup_free_ char *body = mr_strf("{\"message\": \"%s\"}", cases[i].message);
+                put_set_and_pod(w, SERVING_POD("\"conditions\": [{\"type\": \"Ready\", "
+                                               "\"status\": \"True\"}]"));
+                fake_api_answer(
+                        w->api,
+                        (FakeAnswer){.request = TRIAL, .status = cases[i].status, .body = body});
+                assert_restart(w, cases[i].stops ? "201 Created" : NULL, cases[i].stops, 0);
+                assert_int_equal(w->r, cases[i].stops ? 0 : -EAGAIN);
+        }
+        assert_non_null(strstr(fake_api_last(w->api, TRIAL), "\"image\":\"next\""));
+}
+
+static void a_node_that_is_down_restarts_without_a_trial_of_its_next_pod(void **state) {
+        World *w = *state;
+
+        put_set_and_pod(w, SERVING_POD(""));
+        assert_restart(w, NULL, 0, 1);
+        assert_int_equal(fake_api_heard(w->api, TRIAL), 0);
+}
+
 int main(void) {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
         const struct CMUnitTest tests[] = {
+                TEST(a_pod_whose_eviction_a_webhook_denies_is_deleted_after_a_minute),
+                TEST(a_throttled_eviction_never_becomes_a_deletion),
+                TEST(an_evicted_pod_is_observed_again),
+                TEST(a_node_that_serves_beside_a_broken_sidecar_is_evicted),
+                TEST(a_node_stops_only_if_its_next_pod_is_admitted),
+                TEST(a_node_that_is_down_restarts_without_a_trial_of_its_next_pod),
                 TEST(a_node_that_runs_restarts_when_its_budget_allows_it),
                 TEST(it_has_the_time_a_restart_may_take),
                 TEST(the_first_eviction_of_a_batch_decides_for_all_its_pods),

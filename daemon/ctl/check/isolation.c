@@ -20,9 +20,10 @@ static void check_shared_users(Check *check) {
                 if (jvms[i].unit && user &&
                     mr_matches(user->pw_name, "kafka|zookeeper|kafka-connect") &&
                     !host_service_instance(check->root, jvms[i].unit, arena))
-                        check_add(check, CHECK_WARN, "adopt that service, or give it another user",
-                                  "%s runs as %s, as millrace's nodes do, so they can read its files",
-                                  jvms[i].unit, user->pw_name);
+                        check_add(
+                                check, CHECK_WARN, "adopt that service, or give it another user",
+                                "%s runs as %s, as millrace's nodes do, so they can read its files",
+                                jvms[i].unit, user->pw_name);
         }
 }
 

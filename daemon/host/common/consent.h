@@ -9,7 +9,8 @@
 
 #define HOST_CONSENTS_DIRECTORY HOST_STATE_DIRECTORY "/consents"
 
-/* Whether there is one. If so, `ret_groups` has the groups that it names. Without it, `arena` may be NULL too. */
+/* Whether there is one. If so, `ret_groups` has the groups that it names. Without it, `arena` may
+ * be NULL too. */
 bool host_consent_read(const char *root, const char *service, MrArena *arena,
                        MrStrings *ret_groups);
 /* Adds the services to a map. */

@@ -82,13 +82,15 @@ static void render_user(const HostClass *class, const HostOrigin *origin, MrBuf 
         }
         if (!groups.is_exact)
                 return;
-        mr_buf_printf(out, "ExecStart=\nExecStart=!/usr/bin/setpriv --reuid=%s --regid=%s --groups=",
+        mr_buf_printf(out,
+                      "ExecStart=\nExecStart=!/usr/bin/setpriv --reuid=%s --regid=%s --groups=",
                       user, groups.primary);
         render_words(&groups.others, ",", out);
-        mr_buf_puts(out, " --inh-caps=-all --bounding-set=-all /usr/libexec/millrace/millrace-launch "
-                         HOST_NODES_DIRECTORY "/%i /run/%p/%i\n"
-                         "CapabilityBoundingSet=CAP_SETUID CAP_SETGID CAP_SETPCAP\n"
-                         "SystemCallFilter=@setuid capset\n");
+        mr_buf_puts(out,
+                    " --inh-caps=-all --bounding-set=-all "
+                    "/usr/libexec/millrace/millrace-launch " HOST_NODES_DIRECTORY "/%i /run/%p/%i\n"
+                    "CapabilityBoundingSet=CAP_SETUID CAP_SETGID CAP_SETPCAP\n"
+                    "SystemCallFilter=@setuid capset\n");
 }
 
 /* No path of the caller is bound, so the node reaches only what it could reach before. That user

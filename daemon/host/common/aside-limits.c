@@ -64,8 +64,11 @@ static bool has_claims(const char *root, const HostConfig *config, const HostDir
                     host_dir_list(&other, false, &names, NULL) < 0)
                         continue;
                 for (size_t k = 0; k < names.n; k++) {
+                        _cleanup_dir_ HostDir claim = HOST_DIR_INIT;
+                        (void) !host_dir_open_beneath(&other, names.items[k], &claim, NULL);
                         _cleanup_free_ char *path =
-                                mr_strf("%s/%s/data", classes[i].path, names.items[k]);
+                                claim.fd < 0 ? NULL : host_claim_adopted(&claim);
+                        path = path ?: mr_strf("%s/%s/data", classes[i].path, names.items[k]);
                         if (is_on(root, path, base))
                                 return true;
                 }
@@ -134,7 +137,19 @@ typedef struct Listing {
         HostClock clock;
         MrTree *list;
         int64_t bytes; /* on the file system of the class */
+        bool is_short; /* nodes need the space there */
 } Listing;
+
+static void set_until(const Listing *listing, const HostAside *aside, MrTree *entry) {
+        int64_t sec = listing->config->set_aside_hours * HOUR_SEC;
+
+        if (listing->is_short && !host_aside_is_on_disk(aside)) {
+                sec = least(sec, YOUNG_SEC);
+                mr_tree_set_bool(entry, "lacks_space", true);
+        }
+        mr_tree_set_int(entry, "until",
+                        listing->clock.now_sec + sec - host_aside_age(aside, &listing->clock));
+}
 
 static void list_one(HostAside *aside, void *userdata) {
         Listing *listing = userdata;
@@ -151,9 +166,7 @@ static void list_one(HostAside *aside, void *userdata) {
         mr_tree_set_string(entry, "device", mr_tree_get_string(aside->notes, "device"));
         mr_tree_set(entry, "identity", host_json_read(&aside->dir, "identity.json"));
         mr_tree_set_int(entry, "since", aside->since);
-        mr_tree_set_int(entry, "until",
-                        listing->clock.now_sec + listing->config->set_aside_hours * HOUR_SEC -
-                                host_aside_age(aside, &listing->clock));
+        set_until(listing, aside, entry);
         if (host_file_read(&aside->dir, HOST_ASIDE_USED, 32, &text, NULL) <= 0 ||
             mr_parse_int(mr_buf_text(&text), &used) < 0 || used < 0 || used > INT64_C(1) << 50)
                 return;
@@ -168,6 +181,11 @@ static void add_free(MrTree *space, int64_t bytes) {
                                       mr_tree_get_int(space, "size", 0)));
 }
 
+/* An adopted claim has its data elsewhere. */
+static const char *place_of(const MrTree *claim) {
+        return mr_tree_get_string(claim, "directory") ?: mr_tree_get_string(claim, "path");
+}
+
 void host_aside_observe(const char *root, const HostConfig *config, MrTree *host, MrTree *claims) {
         const HostStorageClass *classes = config->storage_classes.items;
         MrTree *list = mr_tree_need_list(host, "aside");
@@ -176,16 +194,20 @@ void host_aside_observe(const char *root, const HostConfig *config, MrTree *host
         for (size_t i = 0; i < config->storage_classes.n; i++) {
                 _cleanup_dir_ HostDir base = HOST_DIR_INIT;
                 Listing listing = {config, &classes[i], host_clock_read(), list};
+                HostSpace space = {};
 
                 if (host_dir_open(root, classes[i].path, false, &base, NULL) < 0)
                         continue;
+                listing.is_short = space_sample(&base, &space) &&
+                                   host_space_is_short(&space, YOUNG_SEC) &&
+                                   has_claims(root, config, &base);
                 host_aside_each(&base, list_one, &listing);
                 for (size_t k = 0; listing.bytes > 0 && k < config->storage_classes.n; k++)
                         if (is_on(root, classes[k].path, &base))
                                 add_free(mr_tree_get(mr_tree_get(host, "storage"), classes[k].name),
                                          listing.bytes);
                 for (size_t k = 0; listing.bytes > 0 && k < mr_tree_size(claims); k++)
-                        if (is_on(root, mr_tree_get_string(mr_tree_at(claims, k), "path"), &base))
+                        if (is_on(root, place_of(mr_tree_at(claims, k)), &base))
                                 add_free(mr_tree_get(mr_tree_at(claims, k), "space"),
                                          listing.bytes);
         }

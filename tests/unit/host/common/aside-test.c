@@ -202,6 +202,50 @@ static void a_full_disk_loses_the_oldest_data_only_if_a_claim_is_on_it(void **st
         shell(f, "test -s data/.aside-*-data-a-0/data/" RECORDS " && umount -l data");
 }
 
+static int64_t seconds_left(const HostFixture *f) {
+        _cleanup_(mr_tree_freep) MrTree *host = observe(f);
+
+        return mr_tree_int(mr_tree_find(host, "aside[0].until", false), 0) -
+               host_clock_read().now_sec;
+}
+
+static void the_list_promises_no_time_that_a_full_disk_will_not_give(void **state) {
+        HostFixture *f = *state;
+        HostIdentity identity;
+        HostStep step = claim_step(f, &identity);
+
+        mount_small(f, "data");
+        make(f, &step, RECORDS);
+        drop(f, &step);
+        shell(f, "mkdir -p data/data-b-0/data");
+        assert_true(seconds_left(f) > 23 * HOUR);
+        shell(f, "head -c 3250K /dev/zero >data/.filler");
+        assert_true(seconds_left(f) < HOUR);
+        shell(f, "umount -l data");
+}
+
+static void an_adopted_node_gets_the_room_of_its_own_disk_only(void **state) {
+        _cleanup_(mr_tree_freep)
+                MrTree *host = mr_tree_new_map(),
+                       *claims = mr_json_parse("{\"b\": {\"path\": \"/data/data-b-0\", "
+                                               "\"directory\": \"/etc\", \"space\": "
+                                               "{\"size\": 1000000000, \"free\": 1}}}");
+        HostFixture *f = *state;
+        HostIdentity identity;
+        HostStep step = claim_step(f, &identity);
+
+        mount_small(f, "data");
+        make(f, &step, RECORDS);
+        drop(f, &step);
+        shell(f, "mkdir -p data/data-b-0 data/.own && "
+                 "echo '{\"directory\": \"/data/.own\"}' >data/data-b-0/adopted.json");
+        host_aside_observe(f->root, f->config, host, claims);
+        assert_int_equal(mr_tree_int(mr_tree_find(claims, "b.space.free", false), 0), 1);
+        shell(f, "! cat /dev/zero >data/.filler 2>/dev/null");
+        assert_int_equal(tend(f, host_clock_read()), 1);
+        shell(f, "umount -l data");
+}
+
 static void space_is_short_before_it_is_used_up(void **state _unused_) {
         const int64_t size = 1000 * GIB;
 
@@ -250,6 +294,8 @@ int main(void) {
                 TEST(data_expires_only_when_both_clocks_say_so),
                 TEST(a_mistake_in_the_configuration_purges_nothing),
                 TEST(a_full_disk_loses_the_oldest_data_only_if_a_claim_is_on_it),
+                TEST(the_list_promises_no_time_that_a_full_disk_will_not_give),
+                TEST(an_adopted_node_gets_the_room_of_its_own_disk_only),
                 TEST(space_is_short_before_it_is_used_up),
                 TEST(a_disk_keeps_its_data_and_a_wiped_one_is_forgotten),
         };

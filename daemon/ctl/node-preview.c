@@ -65,16 +65,15 @@ bool node_preview_is_adopted(Ctl *ctl, const char *name) {
         return false;
 }
 
-static int print_listed(Ctl *ctl, const char *plural, const char *what, const char *name,
-                        MrError *err) {
+static int print_listed(Ctl *ctl, const char *plural, const char *key, const char *what,
+                        const char *name, MrError *err) {
         _cleanup_free_ char *target = api_own_target(api_namespace(ctl), plural, NULL, NULL);
         _cleanup_(mr_tree_freep) MrTree *list = NULL;
         int n = 0;
 
         int r = api_get(ctl, target, &list, err);
         TREE_EACH_IN (claim, list, "items") {
-                if (!mr_streq(mr_tree_get_string(claim, "node"), name) &&
-                    !mr_streq(mr_tree_get_string(claim, "id"), name))
+                if (!mr_streq(mr_tree_get_string(claim, key), name))
                         continue;
                 if (n++ == 0)
                         fprintf(ctl->out,
@@ -85,9 +84,8 @@ static int print_listed(Ctl *ctl, const char *plural, const char *what, const ch
         return r < 0 ? r : n > 0;
 }
 
-/* The daemon deletes set-aside data only if nothing is retained under that name. */
 int node_preview_removed(Ctl *ctl, const char *name, MrError *err) {
-        int r = print_listed(ctl, "leftovers", "retained storage", name, err);
+        int r = print_listed(ctl, "leftovers", "node", "retained storage", name, err);
 
-        return r != 0 ? r : print_listed(ctl, "undeletions", "set-aside data", name, err);
+        return r != 0 ? r : print_listed(ctl, "undeletions", "id", "set-aside data", name, err);
 }

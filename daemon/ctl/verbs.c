@@ -185,8 +185,8 @@ static const Verb recovery[] = {
          "delete a node's data and start it empty, or delete retained storage",
          "The node stops when all its data is in sync on other nodes. The data goes only if\n"
          "other brokers then lead all its partitions. Otherwise the node starts again.\n"
-         "For a removed node, it deletes the retained storage at once, or else what is set aside.\n"
-         "'millctl list set-aside' shows the IDs.\n",
+         "For a removed node, it deletes the retained storage at once. Data that is set aside\n"
+         "goes only by its ID, which 'millctl list set-aside' shows.\n",
          verb_delete_data},
         {"recover-quorum", "namespace user timeout dry-run yes", "CLUSTER",
          "restore a lost majority of controllers from the best survivor",

@@ -47,7 +47,7 @@ check "it was one restart" same 1 "$(restarts)"
 check "the partition has its messages" test "$(count logs -p "$(on_small)")" -gt 30000
 check "it takes new ones" write logs "$(on_small)" 10
 check "the cluster is deleted" eval 'cluster "{id: 0, $claim}" | ctl delete --timeout 300s -f -'
-check "its data is purged" ctl discard "$node"
+check "its data is purged" ctl discard "$(ctl list set-aside | awk '/my-cluster/ {print $1; exit}')"
 check "the disk is empty" wait_for 60 "the purge" prints_nothing on_small
 
 check "a broker with one volume starts" starts "{id: 0, class: small, $claim}" || exit

@@ -50,9 +50,10 @@ test_directories() {
         check "the new cluster's data is purged by its id" ctl discard "$(ids)"
         check "nothing is set aside then" wait_for 30 "the purge" lists 0
         check "it is deleted again" delete
-        check "a discard says that it deletes at once" eval 'ctl discard my-cluster-voter-1 | contains "deleted now"'
-        check "that node's data is gone" wait_for 30 "the purge" lacks voter -- h1 ls -A "$data"
-        check "the broker's is not" lists 1
+        check "the name of a node purges nothing" fails ctl discard my-cluster-voter-1
+        check "both claims are still listed" lists 2
+        check "a discard says that it deletes at once" eval 'ctl discard "$(ids)" | contains "deleted now"'
+        check "the data is gone" wait_for 30 "the purge" lacks voter -- h1 ls -A "$data"
 }
 
 test_disk() {

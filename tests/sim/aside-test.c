@@ -4,6 +4,7 @@
 
 #include "aside-host.h"
 #include "sim/world/undelete.h"
+#include "slips/slips.h"
 
 #define DELETED "storage: {type: persistent-claim, size: 1Gi, deleteClaim: true}"
 
@@ -139,6 +140,7 @@ static void discarding_the_wrong_restore_keeps_the_right_one(void **state _unuse
         for (size_t i = 0; i < MR_ELEMENTS(nodes); i++) {
                 assert_int_equal(sim_discard(sim, nodes[i]), 0);
                 run(sim, 1);
+                assert_true(sim_discard(sim, nodes[i]) < 0); /* the user repeats the command */
         }
         assert_int_equal(mr_tree_size(aside_host()->aside), 4);
         assert_int_equal(sim_undelete(sim, right, NULL), 0);
@@ -164,17 +166,112 @@ static void a_discard_by_id_purges_only_that_data(void **state _unused_) {
         assert_string_equal(after, before);
 }
 
+/* The caller frees the entry. */
+static MrTree *hide_aside(Sim *sim, const char *claim) {
+        MrTree *all = aside_host()->aside, *hidden = NULL;
+
+        for (size_t i = mr_tree_size(all); i-- > 0;)
+                if (mr_streq(mr_tree_get_string(mr_tree_at(all, i), "claim"), claim)) {
+                        hidden = mr_tree_copy(mr_tree_at(all, i));
+                        mr_tree_remove_at(all, i);
+                }
+        sim_host_changed(sim);
+        sim_crash(sim);
+        run(sim, 1);
+        return hidden;
+}
+
 static void a_node_whose_claim_was_purged_does_not_start_empty(void **state _unused_) {
         _cleanup_(sim_freep) Sim *sim = begin(HOST_SETS_ASIDE);
 
         delete (sim);
-        assert_int_equal(sim_discard(sim, "c-kafka-1"), 0);
-        run(sim, 1);
+        mr_tree_free(hide_aside(sim, "data-c-kafka-1"));
         assert_int_equal(mr_tree_size(aside_host()->aside), 3);
         assert_int_equal(sim_undelete(sim, "c", NULL), 0);
         create(sim);
         assert_true(sim_node_is_up(sim_node(sim, "c-kafka-0")));
         assert_false(sim_node(sim, "c-kafka-1") && sim_node_is_up(sim_node(sim, "c-kafka-1")));
+}
+
+static bool is_up(Sim *sim, const char *node) {
+        return sim_node(sim, node) && sim_node_is_up(sim_node(sim, node));
+}
+
+static void keep_warning(void *userdata, int r _unused_, const MrError *err _unused_,
+                         const MrTree *answer) {
+        mr_buf_puts(userdata, mr_tree_get_string(answer, "warning") ?: "");
+}
+
+static void an_undelete_names_the_claims_that_it_lacks_and_can_be_finished(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin(HOST_SETS_ASIDE);
+        _cleanup_free_ char *before = identity(sim);
+        _cleanup_buf_ MrBuf warning = {};
+
+        delete (sim);
+        MrTree *away = hide_aside(sim, "data-c-kafka-1");
+        assert_true(engine_undelete(sim->engine, "default", "c", keep_warning, &warning, NULL) >=
+                    0);
+        run(sim, 1);
+        create(sim);
+        assert_false(is_up(sim, "c-kafka-1"));
+        mr_tree_append(aside_host()->aside, away);
+        sim_host_changed(sim);
+        run(sim, 5);
+        assert_int_equal(sim_undelete(sim, "c", NULL), 0);
+        run(sim, 60);
+        assert_ready(sim, "Kafka", "c");
+        assert_has(mr_buf_text(&warning), "data-c-kafka-1");
+        _cleanup_free_ char *after = identity(sim);
+        assert_string_equal(after, before);
+}
+
+static void a_cluster_that_is_applied_over_its_old_data_starts_and_warns(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin(HOST_SETS_ASIDE);
+
+        delete (sim);
+        create(sim);
+        assert_ready(sim, "Kafka", "c");
+        assert_event(sim, "Kafka", "c",
+                     mr_tree_get_string(mr_tree_at(aside_host()->aside, 0), "id"));
+}
+
+/* Broker 2 had the only replica of the topic "single". It is removed, and wanted again. */
+static Slip remove_and_add_broker(void) {
+        const SlipCluster *one = slip_clusters;
+
+        while (!mr_streq(one->name, "hosts-static"))
+                one++;
+        Slip slip = slip_set_up(one, 1);
+        Sim *sim = slip.sim;
+        mr_tree_set_bool(aside_host_begin(sim, HOST_SETS_ASIDE)->full, "data-c-brokers-2", true);
+        sim_kafka_disk(sim, "c-brokers-2", 0)->is_given_up = true;
+        slip_play(&slip, "set Kafka/c metadata.annotations[\"strimzi.io/skip-broker-scaledown-check"
+                         "\"]=\"true\"; set KafkaNodePool/brokers spec.replicas=2");
+        run(sim, 30);
+        assert_int_equal(mr_tree_size(aside_host()->aside), 1);
+        slip_play(&slip, "set KafkaNodePool/brokers spec.replicas=3");
+        assert_false(is_up(sim, "c-brokers-2"));
+        assert_has(stored(sim, "Kafka", "c", "status.verdict.state"), "Offline");
+        assert_event(sim, "Kafka", "c", "millctl undelete c-brokers-2");
+        return slip;
+}
+
+static void a_broker_waits_for_the_only_replica_that_is_set_aside(void **state _unused_) {
+        _cleanup_(slip_done) Slip slip = remove_and_add_broker();
+
+        assert_int_equal(sim_undelete(slip.sim, "c-brokers-2", NULL), 0);
+        run(slip.sim, 60);
+        assert_ready(slip.sim, "Kafka", "c");
+        assert_int_equal(mr_tree_size(aside_host()->aside), 0);
+}
+
+static void a_broker_starts_without_its_set_aside_data_on_request(void **state _unused_) {
+        _cleanup_(slip_done) Slip slip = remove_and_add_broker();
+
+        assert_int_equal(sim_renew(slip.sim, "c-brokers-2"), 0);
+        run(slip.sim, 60);
+        assert_true(is_up(slip.sim, "c-brokers-2"));
+        assert_int_equal(mr_tree_size(aside_host()->aside), 1);
 }
 
 static void the_cas_go_when_their_data_is_gone_and_its_time_is_over(void **state _unused_) {
@@ -238,6 +335,10 @@ int main(void) {
                 cmocka_unit_test(discarding_the_wrong_restore_keeps_the_right_one),
                 cmocka_unit_test(a_discard_by_id_purges_only_that_data),
                 cmocka_unit_test(a_node_whose_claim_was_purged_does_not_start_empty),
+                cmocka_unit_test(an_undelete_names_the_claims_that_it_lacks_and_can_be_finished),
+                cmocka_unit_test(a_cluster_that_is_applied_over_its_old_data_starts_and_warns),
+                cmocka_unit_test(a_broker_waits_for_the_only_replica_that_is_set_aside),
+                cmocka_unit_test(a_broker_starts_without_its_set_aside_data_on_request),
                 cmocka_unit_test(the_cas_go_when_their_data_is_gone_and_its_time_is_over),
                 cmocka_unit_test(a_discard_of_kept_storage_sets_nothing_aside),
                 cmocka_unit_test(an_old_hostd_gets_no_removal_until_its_upgrade),

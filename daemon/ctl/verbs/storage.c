@@ -62,6 +62,12 @@ int list_set_aside(Ctl *ctl) {
         for (size_t i = 0; i < mr_tree_size(items); i++)
                 add_row(&table, mr_tree_at(items, i));
         table_print(&table, ctl->out);
+        for (size_t i = 0; i < mr_tree_size(items); i++)
+                if (mr_tree_get(mr_tree_at(items, i), "lacks_space"))
+                        fprintf(ctl->errors,
+                                "warning: %s goes early, because nodes need the space on its "
+                                "disk\n",
+                                mr_tree_get_string(mr_tree_at(items, i), "claim"));
         return CTL_OK;
 }
 
@@ -78,6 +84,8 @@ static int request(Ctl *ctl, const char *plural, void (*report)(const MrTree *cl
         if (mr_tree_get_string(reply.body, "error"))
                 return ctl_fail_text(ctl, "%s", mr_tree_get_string(reply.body, "error"));
         report(mr_tree_get(reply.body, "items"), ctl->out);
+        if (mr_tree_get_string(reply.body, "warning"))
+                fprintf(ctl->errors, "warning: %s\n", mr_tree_get_string(reply.body, "warning"));
         return CTL_OK;
 }
 
@@ -86,7 +94,7 @@ static void report_restored(const MrTree *claims, FILE *out) {
                 fprintf(out, "%s is restored\n",
                         mr_tree_get_string(mr_tree_at(claims, i), "claim"));
         fputs(mr_tree_get(mr_tree_at(claims, 0), "with_cluster")
-                      ? "Apply the cluster's resources again to start it.\n"
+                      ? "Apply the cluster's resources again to start it, unless they exist.\n"
                       : "It is kept until a node uses it, or 'millctl delete-data' deletes it.\n",
               out);
 }

@@ -45,7 +45,13 @@ static int awaits_empty_start(NodeRecords *records, const char *ns, const char *
 int records_may_renew(NodeRecords *records, const char *ns, const char *node, MrError *err) {
         int r = records_has_data(records, ns, node, true, err);
 
-        return r != 0 ? r : awaits_empty_start(records, ns, node, err);
+        if (r == 0)
+                r = awaits_empty_start(records, ns, node, err);
+        /* A node that was removed and is wanted again has no record of its data. */
+        return r != 0 ? r
+                      : records_may_have_aside(records, ns, node) &&
+                                records_is_gone(records, ns, node, NULL) == 0 &&
+                                !observer_has_node(records->observer, ns, node);
 }
 
 int records_add_storage(NodeRecords *records, const char *ns, const char *node, MrArena *arena,

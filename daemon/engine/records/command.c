@@ -40,6 +40,7 @@ static void on_applied(void *userdata, int r, const MrError *err, MrResults resu
                            running->command.outcome);
                 mr_tree_append(mr_tree_need_list(answer, "items"), mr_tree_copy(one->body));
         }
+        mr_tree_set_string(answer, "warning", running->command.warning);
         records_observe_again(running->records, "a command has changed the storage");
         done(running->command.userdata, r, err, r < 0 ? NULL : answer);
         running_free(&running->job);

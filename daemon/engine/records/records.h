@@ -57,7 +57,7 @@ int records_forget_certificate(NodeRecords *records, const char *ns, const char 
 const char *records_node_of(const char *claim, const char *cluster);
 /* Observes the storage after a command has changed it, even if no resource is left to ask. */
 void records_observe_again(NodeRecords *records, const char *why);
-/* Deletes what is kept or set aside of a node that is gone. It cannot be undone. */
+/* Deletes what is kept of a node that is gone, or set aside under an id. It cannot be undone. */
 int records_remove_leftover(NodeRecords *records, const char *ns, const char *node,
                             const char *reason, MrError *err);
 
@@ -67,6 +67,8 @@ typedef struct StorageCommand {
         const char *outcome; /* for the log: "The claim NAME is restored." */
         MrAnswered done;     /* called once after a successful call, with {items} */
         void *userdata;
+        const char
+                *warning; /* for the answer; it must live as long as the manifests. May be NULL */
 } StorageCommand;
 
 /* A command may run only while no other step does. */
@@ -82,10 +84,11 @@ int records_free_reserve(NodeRecords *records, const char *ns, const char *node,
 int records_list_aside(NodeRecords *records, const char *ns, MrTree **ret, MrError *err);
 int records_undelete(NodeRecords *records, const char *ns, const char *name, MrAnswered done,
                      void *userdata, MrError *err);
-/* Adds the manifests of the entries of that list with this node or id. Fails if a node's entries
- * come from several removals. */
-int records_take_aside(NodeRecords *records, const char *ns, const char *name, MrManifests *out,
+/* Adds the manifests of the entries of that list with this id. Fails for the name of their node. */
+int records_take_aside(NodeRecords *records, const char *ns, const char *id, MrManifests *out,
                        MrError *err);
+/* Whether that list has data of the node, or may lack it. */
+bool records_may_have_aside(NodeRecords *records, const char *ns, const char *node);
 
 /* Removes a deleted resource whose plan is empty, which frees `tracked`. Fails
  * while a problem of the host may hide some of its objects. */

@@ -6,6 +6,7 @@
 #include "claim-fact.h"
 #include "engine/secrets/aside.h"
 #include "records.h"
+#include "sdk/claim.h"
 #include "sdk/owner.h"
 
 static const char *text(const MrTree *entry, const char *key) {
@@ -68,31 +69,61 @@ static int add_unambiguous(const MrTree *entry, const char *name, MrManifests *o
         return 0;
 }
 
-int records_take_aside(NodeRecords *records, const char *ns, const char *name, MrManifests *out,
+/* The name of a node also stands for other data, so a repeated command would destroy both. */
+int records_take_aside(NodeRecords *records, const char *ns, const char *id, MrManifests *out,
                        MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *all = NULL;
 
         int r = records_list_aside(records, ns, &all, err);
         for (size_t i = 0; r >= 0 && i < mr_tree_size(all); i++) {
                 const MrTree *entry = mr_tree_at(all, i);
-                if (mr_streq(text(entry, "node"), name) || mr_streq(text(entry, "id"), name))
-                        r = add_unambiguous(entry, name, out, err);
+                if (mr_streq(text(entry, "id"), id))
+                        add_aside(entry, out);
+                else if (mr_streq(text(entry, "node"), id))
+                        r = mr_fail(err, MR_INVALID, NULL,
+                                    "%s has no storage left, only data that is set aside; to "
+                                    "delete that, name its ID from 'millctl list set-aside'",
+                                    id);
         }
         return r;
 }
 
-static int check_free(const NodeRecords *records, const MrTree *entry, MrError *err) {
+bool records_may_have_aside(NodeRecords *records, const char *ns, const char *node) {
+        _cleanup_(mr_tree_freep) MrTree *all = NULL;
+
+        return records_list_aside(records, ns, &all, NULL) >= 0 &&
+               (mr_tree_element(all, "node", node) ||
+                observer_environment(records->observer)->is_aside_partial);
+}
+
+/* Whether an earlier undelete has brought back the cluster that this data belongs to. */
+static bool is_missed(const NodeRecords *records, const MrTree *entry) {
+        _cleanup_free_ char *record = NULL;
+
+        return store_record_get(records->args->store, MR_RECORD_CLAIM, text(entry, "ns"),
+                                text(entry, "claim"), &record, NULL) >= 0 &&
+               mr_claim_held_data(record, mr_aside_read(entry).identity.cluster_id);
+}
+
+static const Tracked *cluster_of(const NodeRecords *records, const MrTree *entry) {
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
         const char *owner = mr_owner_read(arena, text(entry, "cluster"));
+
+        return owner ? cache_get_key(records->cache, owner) : NULL;
+}
+
+static int check_free(const NodeRecords *records, const MrTree *entry, MrError *err) {
         MrClaimFact claim =
                 observer_claim(records->observer, text(entry, "ns"), text(entry, "claim"));
-        const Tracked *tracked = owner ? cache_get_key(records->cache, owner) : NULL;
+        const Tracked *tracked = cluster_of(records, entry);
 
-        if (tracked && mr_tree_get(entry, "with_cluster"))
+        if (tracked && mr_tree_get(entry, "with_cluster") &&
+            (!tracked->document || tracked->document->resource.is_deleted ||
+             !is_missed(records, entry)))
                 return mr_fail(err, MR_INVALID, NULL,
                                "%s exists, and nothing is restored over it; delete it first, or "
                                "wait for its deletion to end",
-                               owner);
+                               tracked->key);
         /* On a disk, an interrupted restore leaves the claim without its data. */
         if (!claim.is_seen || (text(entry, "device") && claim.lost_data.yes))
                 return 0;
@@ -121,12 +152,41 @@ static int choose(NodeRecords *records, const char *ns, const char *name, MrMani
         if (r >= 0 && mr_manifests_size(out) == 0)
                 return mr_fail(err, MR_INVALID, NULL,
                                "nothing that is set aside in namespace %s is called %.100s; name "
-                               "an ID that 'millctl list set-aside' shows",
-                               ns, name);
+                               "an ID that 'millctl list set-aside' shows%s",
+                               ns, name,
+                               observer_environment(records->observer)->is_aside_partial
+                                       ? ", or bring back the hosts that are not ready"
+                                       : "");
         return r;
 }
 
 /* --- bringing it back */
+
+static bool is_chosen(const MrManifests *chosen, const char *claim) {
+        for (size_t i = 0; i < mr_manifests_size(chosen); i++)
+                if (mr_streq(text(mr_manifests_at(chosen, i)->body, "claim"), claim))
+                        return true;
+        return false;
+}
+
+/* Names the claims of a deleted cluster that no host shows, or returns NULL. */
+static char *warning_of(const NodeRecords *records, const MrManifests *chosen) {
+        const MrTree *first = mr_manifests_at(chosen, 0)->body;
+        _cleanup_(mr_tree_freep) MrTree *claims = aside_claims(records->secrets, text(first, "id"));
+        _cleanup_buf_ MrBuf names = {};
+
+        for (size_t i = 0; i < mr_tree_size(claims); i++) {
+                const char *claim = mr_tree_key(claims, i);
+                if (!is_chosen(chosen, claim) &&
+                    !observer_claim(records->observer, text(first, "ns"), claim).is_seen)
+                        mr_buf_printf(&names, "%s%s", names.size > 0 ? ", " : "", claim);
+        }
+        return names.size == 0 ? NULL
+                               : mr_strf("not restored, because no host shows it: %s; if a host is "
+                                         "offline, repeat this command when it is back. A node "
+                                         "without its claim waits for that, or for start-empty",
+                                         mr_buf_text(&names));
+}
 
 int records_undelete(NodeRecords *records, const char *ns, const char *name, MrAnswered done,
                      void *userdata, MrError *err) {
@@ -137,8 +197,12 @@ int records_undelete(NodeRecords *records, const char *ns, const char *name, MrA
         if (r >= 0)
                 r = choose(records, ns, name, chosen, err);
         /* The CAs come first. The claims stay listed until the end, so a failure can be retried. */
-        if (r >= 0)
+        if (r >= 0 && !cluster_of(records, mr_manifests_at(chosen, 0)->body))
                 r = aside_bring_back(records->secrets, text(mr_manifests_at(chosen, 0)->body, "id"),
                                      err);
-        return r < 0 ? r : records_run(records, command, TAKE(chosen), err);
+        if (r < 0)
+                return r;
+        _cleanup_free_ char *warning = warning_of(records, chosen);
+        command.warning = warning ? mr_arena_strdup(mr_manifests_arena(chosen), warning) : NULL;
+        return records_run(records, command, TAKE(chosen), err);
 }

@@ -82,6 +82,13 @@ int aside_keep_claim(SecretSync *secrets, const char *id, const char *owner,
                                   (MrPair){claim->name, value}, err);
 }
 
+MrTree *aside_claims(const SecretSync *secrets, const char *id) {
+        _cleanup_(mr_tree_freep) MrTree *record = NULL;
+
+        (void) record_read(secrets, id, &record, NULL);
+        return mr_tree_copy(mr_tree_need_map(record, "claims"));
+}
+
 /* --- CAs */
 
 /* The names of a CA's two secrets: in use, and set aside. */

@@ -28,3 +28,5 @@ int aside_bring_back(SecretSync *secrets, const char *id, MrError *err) _must_ch
 /* Drops what belongs to data that is gone. Data that has vanished before its time may be on a disk
  * that is not mounted, so it counts as gone only if its id is `purged`, which may be NULL. */
 void aside_tidy(SecretSync *secrets, const char *purged);
+/* A new map whose keys are the claims that went with a deleted cluster. */
+MrTree *aside_claims(const SecretSync *secrets, const char *id);

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "adoption.h"
+#include "aside.h"
 #include "claim.h"
 #include "homes-private.h"
 #include "records.h"
@@ -187,6 +188,36 @@ static void find(const Housing *housing, Home *home) {
                            !has_data_now(housing, home);
 }
 
+/* The operand's verdict on a claim that does not exist yet holds its node back. */
+static const char *held_back(const Housing *housing, const Home *home) {
+        const char *waits = NULL;
+        const MrVolume *volume;
+
+        for (size_t cursor = 0; !waits && (volume = next_volume(housing, home, &cursor));)
+                if (!mr_claim_fact(housing->facts, volume->claim).is_seen)
+                        waits = mr_parts_claim_verdict(housing->parts, volume->claim).waits;
+        return waits;
+}
+
+/* A node stays where it is placed. So one whose data may still come back somewhere gets no host. */
+static const char *awaited_data(const Housing *housing, const Home *home) {
+        const MrEnvironment *all = mr_environment(housing->facts);
+        const MrVolume *volume;
+
+        if (stored_home(housing, home).machine || stored(housing, MR_RECORD_MOVE, home))
+                return NULL;
+        for (size_t cursor = 0; (volume = next_volume(housing, home, &cursor));)
+                if (mr_claim_is_known(housing->facts, housing->ns, volume) &&
+                    !mr_claim_may_begin_anew(housing->facts, housing->ns, volume) &&
+                    (all->is_aside_partial || mr_tree_element(all->aside, "claim", volume->claim)))
+                        return mr_arena_strf(housing->arena,
+                                             "%s is set aside, or on a host that is not ready; "
+                                             "bring back that host and use 'millctl undelete', or "
+                                             "give the data up with 'millctl start-empty %s'",
+                                             volume->claim, volume->node);
+        return NULL;
+}
+
 /* --- placing and leaving */
 
 static bool is_any_new(const Homes *homes) {
@@ -235,6 +266,11 @@ static void place_new(const Housing *housing, PlaceInput *board, MrManifests *ou
                 PlaceNode *node = &board->nodes[i];
                 if (home->machine)
                         continue;
+                home->waits = awaited_data(housing, home);
+                if (home->waits) {
+                        node->machine = NULL;
+                        continue;
+                }
                 if (awaited) {
                         node->machine = NULL;
                         home->waits = mr_arena_strf(housing->arena,
@@ -337,6 +373,8 @@ static void describe(const Housing *housing, Home *home) {
                                       home->machine, home->machine);
         else if (home->facts->offline)
                 home->waits = mr_arena_strf(housing->arena, "host %s is offline", home->machine);
+        else if (!home->waits)
+                home->waits = held_back(housing, home);
         if (home->replaces_lost && home->machine)
                 home->placed = mr_arena_strf(housing->arena,
                                              "it starts empty on %s, which replaces its lost host",
@@ -431,6 +469,9 @@ Homes homes_make(const char *ns, const MrParts *parts, const MrFacts *facts, MrM
 
         *homes = homes_of_workloads(parts, &mr_environment(facts)->host, housing.arena);
         homes_check_rules(&housing, out);
+        for (size_t i = 0; !housing.machines && i < homes->n; i++)
+                homes->items[i].waits =
+                        homes->items[i].waits ?: held_back(&housing, &homes->items[i]);
         if (!housing.machines || homes->n == 0)
                 return *homes;
         housing.decoded = decode_machines(housing.arena, housing.machines);

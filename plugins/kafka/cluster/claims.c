@@ -11,8 +11,8 @@
 #include "environment.h"
 #include "sdk/approval.h"
 #include "sdk/aside.h"
-#include "sdk/owner.h"
 #include "sdk/stored.h"
+#include "set-aside.h"
 #include "volumes.h"
 
 #define STATUS_KEY "droppedClaims"
@@ -243,27 +243,6 @@ static void carry_unseen(const KafkaCluster *cluster, MrDesired *out, const MrTr
                                            mr_tree_key(stored, i), KEPT);
 }
 
-/* Nobody expects data on a claim that was emptied, and it is purged after a while. */
-static void warn_of_set_aside(const KafkaCluster *cluster, MrParts *parts) {
-        const MrTree *all = mr_environment(cluster->facts)->aside;
-        const char *own = mr_owner_short(mr_owner_key(cluster->arena, cluster->resource));
-
-        for (size_t i = 0; i < mr_tree_size(all); i++) {
-                MrSetAside entry = mr_aside_read(mr_tree_at(all, i));
-                const char *name = entry.claim;
-                bool is_wanted = false;
-                PART_EACH (part, parts, MR_PART_VOLUME)
-                        is_wanted |= mr_streq(part->volume.claim, name);
-                if (!is_wanted && !entry.with_cluster && mr_streq(entry.identity.cluster, own) &&
-                    mr_streq(entry.identity.cluster_id, cluster->id) &&
-                    mr_streq(entry.identity.role, "kafka"))
-                        mr_parts_warn(parts, "DataSetAside",
-                                      "claim %s was not empty, so its data is set aside for a "
-                                      "while; see 'millctl list set-aside'",
-                                      name);
-        }
-}
-
 void claims_judge(KafkaCluster *cluster, MrDesired *out) {
         if (cluster->resource->is_deleted)
                 return;
@@ -285,5 +264,5 @@ void claims_judge(KafkaCluster *cluster, MrDesired *out) {
                 mr_parts_judge_claim(out->parts, c.name, judge(&c));
         }
         carry_unseen(cluster, out, stored);
-        warn_of_set_aside(cluster, out->parts);
+        set_aside_guard(cluster, out->parts);
 }

@@ -21,6 +21,7 @@ kafka_sources += kafka_view_sources + files(
   'registrations.c',
   'release.c',
   'serving.c',
+  'set-aside.c',
   'status.c',
   'storage.c',
   'trust.c',

@@ -8,6 +8,7 @@
 
 #include "approval.h"
 #include "claim.h"
+#include "plugins/kafka/cluster/set-aside.h"
 #include "records.h"
 #include "sdk/empty.h"
 #include "stop.h"
@@ -210,7 +211,8 @@ typedef struct Disks {
 } Disks;
 
 static Disks disks_of(const KafkaCluster *cluster, const KafkaNode *node) {
-        Disks disks = {.is_any_lost = node->drops_lost_volume};
+        Disks disks = {.is_any_lost =
+                               node->drops_lost_volume || set_aside_is_missed(cluster, node)};
 
         for (size_t i = 0; i < storage_volumes(node->storage); i++) {
                 MrVolume volume = {.node = node->name, .claim = kafka_claim(cluster, node, i)};

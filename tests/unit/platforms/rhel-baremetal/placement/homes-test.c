@@ -275,6 +275,22 @@ static void a_lost_node_starts_empty_only_on_the_successor(void **state) {
         assert_has(wanted(w, "b")->pending, "the disk of a known node is empty");
 }
 
+/* As after an undelete, which brings back the records of claims, but not the homes. */
+static void a_node_whose_data_may_be_on_an_offline_host_is_not_placed_elsewhere(void **state) {
+        World *w = *state;
+
+        run_on_two_hosts(w);
+        _cleanup_free_ char *home = mr_record_key(MR_RECORD_HOME, "default", "b");
+        mr_tree_remove(w->stored, home);
+        answer(w, 1, NULL);
+        w->machines[1].offline = "no route";
+        for (int i = 0; i < 2; i++) {
+                pass(w);
+                assert_null(wanted(w, "b")->machine);
+                assert_has(wanted(w, "b")->pending, "millctl undelete");
+        }
+}
+
 static void a_replaced_host_that_returns_loses_only_its_units(void **state) {
         World *w = *state;
 
@@ -424,6 +440,7 @@ int main(void) {
                 TEST(a_drained_node_without_a_free_host_rests),
                 TEST(a_requested_move_ends_at_its_host),
                 TEST(a_lost_node_starts_empty_only_on_the_successor),
+                TEST(a_node_whose_data_may_be_on_an_offline_host_is_not_placed_elsewhere),
                 TEST(a_replaced_host_that_returns_loses_only_its_units),
                 TEST(a_replaced_host_gets_no_node_back_while_its_successor_is_offline),
                 TEST(an_old_answer_does_not_undo_a_move),

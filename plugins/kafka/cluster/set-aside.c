@@ -1,0 +1,126 @@
+/* Data that a platform has set aside is purged after a while, so users must hear of it. An empty
+ * broker under its id would take over its partitions, and show them as empty. */
+
+#include "set-aside.h"
+
+#include "claim.h"
+#include "environment.h"
+#include "sdk/aside.h"
+#include "sdk/owner.h"
+#include "sdk/records.h"
+
+static bool has_our_name(const KafkaCluster *cluster, MrSetAside entry) {
+        return mr_streq(entry.identity.role, "kafka") &&
+               mr_streq(entry.identity.cluster,
+                        mr_owner_short(mr_owner_key(cluster->arena, cluster->resource)));
+}
+
+static bool is_ours(const KafkaCluster *cluster, MrSetAside entry) {
+        return has_our_name(cluster, entry) &&
+               (mr_streq(entry.identity.cluster_id, cluster->id) ||
+                mr_streq(entry.identity.cluster_id, cluster->zookeeper_id));
+}
+
+static bool is_listed(const KafkaCluster *cluster, const KafkaNode *node) {
+        const MrTree *all = mr_environment(cluster->facts)->aside;
+
+        for (size_t i = 0; i < mr_tree_size(all); i++) {
+                MrSetAside entry = mr_aside_read(mr_tree_at(all, i));
+                for (size_t k = 0; k < storage_volumes(node->storage); k++)
+                        if (mr_streq(entry.claim, kafka_claim(cluster, node, k)) &&
+                            is_ours(cluster, entry) &&
+                            !mr_claim_fact(cluster->facts, entry.claim).is_seen)
+                                return true;
+        }
+        return false;
+}
+
+/* A node that is emptied or moved has passed the checks of that request. */
+static bool is_new(const KafkaCluster *cluster, const KafkaNode *node) {
+        const char *ns = cluster->resource->ns,
+                   *home = mr_record_get(cluster->facts, MR_RECORD_HOME, ns, node->name);
+
+        return !mr_facts_node(cluster->facts, node->name) &&
+               !mr_claim_node_had_data(cluster->facts, ns, node->name, cluster->id) &&
+               !mr_record_get(cluster->facts, MR_RECORD_DISCARD, ns, node->name) &&
+               mr_home_record_read(cluster->arena, home).state == MR_HOME_NORMAL;
+}
+
+static bool has_any_claim(const KafkaCluster *cluster, const KafkaNode *node) {
+        for (size_t i = 0; i < storage_volumes(node->storage); i++)
+                if (mr_claim_fact(cluster->facts, kafka_claim(cluster, node, i)).is_seen)
+                        return true;
+        return false;
+}
+
+/* -1: unknown. */
+static int64_t only_here(const KafkaCluster *cluster, const KafkaNode *node) {
+        return kafka_may_lack_topics(cluster)
+                       ? -1
+                       : mr_number_or(view_count(cluster->view->partitions.only_here, node->id),
+                                      -1);
+}
+
+bool set_aside_is_missed(const KafkaCluster *cluster, const KafkaNode *node) {
+        if (!node->is_broker || !is_new(cluster, node) || only_here(cluster, node) == 0)
+                return false;
+        return is_listed(cluster, node) ||
+               (mr_environment(cluster->facts)->is_aside_partial && only_here(cluster, node) > 0 &&
+                !has_any_claim(cluster, node));
+}
+
+static void hold_back(const KafkaCluster *cluster, const KafkaNode *node, MrParts *parts) {
+        const char *waits = mr_arena_strf(
+                cluster->arena,
+                "%s %s the only replica of some partitions, and its data %s; bring it back with "
+                "'millctl undelete %s', or give it up with 'millctl start-empty %s'",
+                node->name, only_here(cluster, node) > 0 ? "has" : "may have",
+                is_listed(cluster, node) ? "is set aside" : "may be on a host that is not ready",
+                node->name, node->name);
+
+        for (size_t i = 0; i < storage_volumes(node->storage); i++)
+                if (!mr_claim_fact(cluster->facts, kafka_claim(cluster, node, i)).is_seen)
+                        mr_parts_judge_claim(parts, kafka_claim(cluster, node, i), waits);
+        mr_parts_block(parts, "DataSetAside", "%s", waits);
+}
+
+static bool is_wanted(const MrParts *parts, const char *claim) {
+        PART_EACH (part, parts, MR_PART_VOLUME)
+                if (mr_streq(part->volume.claim, claim))
+                        return true;
+        return false;
+}
+
+static void warn(const KafkaCluster *cluster, MrParts *parts) {
+        const MrTree *all = mr_environment(cluster->facts)->aside;
+        MrSetAside predecessor = {};
+
+        for (size_t i = 0; i < mr_tree_size(all); i++) {
+                MrSetAside entry = mr_aside_read(mr_tree_at(all, i));
+                if (!entry.with_cluster && is_ours(cluster, entry) &&
+                    !is_wanted(parts, entry.claim))
+                        mr_parts_warn(parts, "DataSetAside",
+                                      "claim %s was not empty, so its data is set aside for a "
+                                      "while; see 'millctl list set-aside'",
+                                      entry.claim);
+                if (entry.with_cluster && has_our_name(cluster, entry) &&
+                    !is_ours(cluster, entry) &&
+                    mr_number_or(entry.since, 0) >= mr_number_or(predecessor.since, 0))
+                        predecessor = entry;
+        }
+        if (predecessor.id)
+                mr_parts_warn(parts, "DataSetAside",
+                              "this cluster does not have the data of a deleted one of its name, "
+                              "which is set aside for a while; to get that back, delete this "
+                              "cluster, run 'millctl undelete %s', and apply it again",
+                              predecessor.id);
+}
+
+void set_aside_guard(const KafkaCluster *cluster, MrParts *parts) {
+        for (size_t i = 0; i < cluster->n_nodes; i++)
+                if (set_aside_is_missed(cluster, &cluster->nodes[i]) &&
+                    !mr_record_get(cluster->facts, MR_RECORD_RENEW, cluster->resource->ns,
+                                   cluster->nodes[i].name))
+                        hold_back(cluster, &cluster->nodes[i], parts);
+        warn(cluster, parts);
+}

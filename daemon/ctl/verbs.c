@@ -25,7 +25,9 @@ static const Verb daily[] = {
          NULL, verb_apply},
         {"wait", "namespace for timeout", "KIND/NAME…",
          "wait until resources are ready, and show what they wait for",
-         "The exit code is 3 after a timeout.\n", verb_wait},
+         "A change that is held back only gives a warning; --for=complete waits for it too.\n"
+         "The exit code is 3 after a timeout.\n",
+         verb_wait},
         {"logs", "namespace follow lines since host", "NODE", "show what a node has logged", NULL,
          verb_logs},
         {"top", "namespace output watch", "[brokers|topics|groups] [CLUSTER]",

@@ -70,7 +70,7 @@ _millctl() {
                 return
                 ;;
         --for)
-                mapfile -t COMPREPLY < <(compgen -W "condition=Ready delete" -- "$cur")
+                mapfile -t COMPREPLY < <(compgen -W "condition=Ready complete delete" -- "$cur")
                 return
                 ;;
         -n | --namespace | -l | --selector | --reason | --replicas | --timeout | --lines | --since | --heap | --zones | --user | --sha512 | --name | --cluster-id)

@@ -118,6 +118,21 @@ def previews():
     assert "too old" in millctl("delete kafka c --dry-run").stdout
 
 
+def waits():
+    status = {"conditions": [{"type": "Ready", "status": "True"}, {"type": "Warning", "status": "True"}]}
+    ANSWERS["c"] = ANSWERS["fresh"] = {"status": status}
+    for verdict, plan, option, code, text in [
+            ("Healthy", {}, "--for=complete", 0, "is complete"),
+            ("WaitingForYou", {"waits": ["no room"]}, "", 0, "warning: c: no room"),
+            ("WaitingForYou", {"waits": ["no room"]}, "--for=complete", 3, "no room"),
+            ("Healthy", {"steps": [{"verb": "remove", "subject": "c-a-2", "waits": "it is read"}]}, "--for=complete", 3, "it is read"),
+            ("Offline", {}, "", 3, "single has no leader"), ("Offline", {}, "--for=condition=Warning", 0, "condition met")]:
+        ANSWERS["plan"] = plan
+        status["verdict"] = {"state": verdict, "message": "single has no leader"}
+        done = millctl(f"wait kafka/c --timeout 0 {option}")
+        assert done.returncode == code and text in done.stdout, done
+
+
 check, build = sys.argv[1:]
 _, terminal = os.openpty()
 with tempfile.TemporaryDirectory() as folder:

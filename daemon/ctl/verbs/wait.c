@@ -15,6 +15,7 @@
 #include "model/conditions.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
+#include "sdk/verdict.h"
 
 #define WAIT_TIMEOUT_SEC 300
 #define LOOK_AGAIN_MSEC 500
@@ -24,8 +25,9 @@
 /* What is waited for. */
 typedef struct Wanted {
         bool is_delete;
-        char *type;   /* "Ready" */
-        char *status; /* "True" */
+        bool is_complete; /* it is ready, and no change is held back */
+        char *type;       /* "Ready" */
+        char *status;     /* "True" */
 } Wanted;
 
 typedef struct Wait {
@@ -47,15 +49,18 @@ static void wanted_done(Wanted *wanted) {
 static int wanted_read(const char *text, Wanted *ret, MrError *err) {
         static const char prefix[] = "condition=";
 
-        if (!text)
+        ret->is_complete = mr_streq(text, "complete");
+        if (!text || ret->is_complete)
                 text = "condition=Ready";
         if (mr_streq(text, "delete")) {
                 ret->is_delete = true;
                 return 0;
         }
         if (!mr_starts_with(text, prefix) || !text[strlen(prefix)])
-                return mr_fail(err, MR_INVALID, NULL,
-                               "\"%s\" cannot be waited for; use condition=Ready or delete", text);
+                return mr_fail(
+                        err, MR_INVALID, NULL,
+                        "\"%s\" cannot be waited for; use condition=Ready, complete or delete",
+                        text);
         text += strlen(prefix);
         size_t n = strcspn(text, "=");
         ret->type = mr_strndup(text, n);
@@ -96,9 +101,10 @@ static char *node_text(const MrTree *node, const MrTree *steps) {
 }
 
 /* NULL: the request failed. */
-static MrTree *get_route(const Wait *wait, const char *route) {
-        _cleanup_free_ char *target = api_own_target(
-                api_namespace(wait->ctl), wait->name->kind->plural, wait->name->name, route);
+static MrTree *get_route(const Wait *wait, const MrKind *kind, const char *name,
+                         const char *route) {
+        _cleanup_free_ char *target =
+                api_own_target(api_namespace(wait->ctl), kind->plural, name, route);
         _cleanup_(mr_tree_freep) MrTree *answer = NULL;
 
         return api_get(wait->ctl, target, &answer, NULL) < 0 ? NULL : TAKE(answer);
@@ -108,7 +114,8 @@ static MrTree *get_route(const Wait *wait, const char *route) {
 static void warn_of_waits(const Wait *wait, const MrTree *object) {
         if (!mr_tree_find(object, "status.conditions[Warning]", false))
                 return;
-        _cleanup_(mr_tree_freep) MrTree *plan = get_route(wait, "plan");
+        _cleanup_(mr_tree_freep) MrTree *plan =
+                get_route(wait, wait->name->kind, wait->name->name, "plan");
         const MrTree *waits = mr_tree_get(plan, "waits");
 
         for (size_t i = 0; i < mr_tree_size(waits); i++)
@@ -118,7 +125,8 @@ static void warn_of_waits(const Wait *wait, const MrTree *object) {
 
 static void show_nodes(Wait *wait) {
         const Name *name = wait->name;
-        _cleanup_(mr_tree_freep) MrTree *answer = get_route(wait, "describe");
+        _cleanup_(mr_tree_freep) MrTree *answer =
+                get_route(wait, name->kind, name->name, "describe");
         const MrTree *nodes = mr_tree_get(answer, "nodes");
 
         for (size_t i = 0; i < mr_tree_size(nodes); i++) {
@@ -202,6 +210,55 @@ static bool is_met_now(Wait *wait, MrTree *object) {
         return false;
 }
 
+/* The first thing that is still to do, or NULL. */
+static char *what_is_left(const MrTree *plan) {
+        const MrTree *step = mr_tree_at(mr_tree_get(plan, "steps"), 0);
+
+        if (!plan)
+                return mr_strdup("its plan cannot be read");
+        if (!step)
+                return mr_strdup(mr_tree_string(mr_tree_at(mr_tree_get(plan, "waits"), 0)));
+        return mr_strf("%s %s: %s", mr_tree_get_string(step, "verb") ?: "",
+                       mr_tree_get_string(step, "subject") ?: "",
+                       mr_tree_get_string(step, "waits") ?: "it is under way");
+}
+
+/* All nodes can be ready although a removed broker has taken partitions with it. A pool has
+ * neither a verdict nor a plan, so those of its cluster count. */
+static char *why_unfinished(const Wait *wait, const MrTree *object) {
+        const MrKind *kind = wait->name->kind;
+        const char *name = wait->name->name;
+        _cleanup_(mr_tree_freep) MrTree *cluster = NULL, *plan = NULL;
+
+        if (kind->owner_kind && kind->owner_label && !kind->is_task) {
+                name = mr_tree_get_string(mr_tree_find(object, "metadata.labels", false),
+                                          kind->owner_label);
+                kind = registry_find(wait->ctl->registry, kind->owner_kind);
+                object = cluster = kind && name ? get_route(wait, kind, name, "describe") : NULL;
+                if (!cluster)
+                        return mr_strdup("its cluster cannot be read");
+        }
+        const MrTree *verdict = mr_tree_find(object, "status." MR_VERDICT_KEY, false);
+        if (mr_streq(mr_tree_get_string(verdict, "state"), mr_verdict_name(MR_VERDICT_OFFLINE)))
+                return mr_strdup(mr_tree_get_string(verdict, "message") ?: "it is offline");
+        if (!wait->wanted->is_complete || !mr_kind_is_planned(kind))
+                return NULL;
+        plan = get_route(wait, kind, name, "plan");
+        return what_is_left(plan);
+}
+
+static bool is_finished(Wait *wait, const MrTree *object) {
+        if (strcasecmp(wait->wanted->type, CONDITION_READY) != 0 ||
+            strcasecmp(wait->wanted->status, "True") != 0)
+                return true;
+        _cleanup_free_ char *why = why_unfinished(wait, object);
+        if (why) {
+                set_missing(wait, why);
+                show(wait, wait->name->name, why);
+        }
+        return !why;
+}
+
 /* CTL_OK met, CTL_TIMEOUT not yet, CTL_FAILED never. */
 static int look(Wait *wait) {
         _cleanup_free_ char *target =
@@ -220,7 +277,7 @@ static int look(Wait *wait) {
                 return ctl_fail(wait->ctl, &err);
         if (wait->wanted->is_delete)
                 set_missing(wait, "it is still there");
-        else if (is_met_now(wait, object)) {
+        else if (is_met_now(wait, object) && is_finished(wait, object)) {
                 warn_of_waits(wait, object);
                 return CTL_OK;
         }
@@ -268,7 +325,9 @@ static int wait_one(Ctl *ctl, const Wanted *wanted, const Name *name, uint64_t s
         }
         if (code == CTL_OK)
                 fprintf(ctl->out, "%s %s\n", wait.title,
-                        wanted->is_delete ? "deleted" : "condition met");
+                        wanted->is_delete     ? "deleted"
+                        : wanted->is_complete ? "is complete"
+                                              : "condition met");
         if (code == CTL_TIMEOUT)
                 fprintf(ctl->errors, "millctl: timed out: %s: %s; see 'millctl describe %s %s'\n",
                         wait.title, wait.missing ? wait.missing : "not there yet",

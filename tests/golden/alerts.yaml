@@ -51,6 +51,13 @@
   minutes: 2
   labels: '@,verdict="Offline"'
   summary: 'Kafka ns/c has the verdict Offline: logs, orders'
+- alert: MillraceOutage
+  series:
+  - millrace_verdict{@,verdict="Healthy"} 1 _
+  - millrace_verdict{@,verdict="Unknown"} _ 1
+  minutes: 5
+  labels: '@,verdict="Unknown"'
+  summary: Kafka ns/c has the verdict Unknown
 - alert: MillraceAtRisk
   series:
   - millrace_verdict{@,verdict="Healthy"} 1 _

@@ -56,7 +56,9 @@ spec:
         summary: "{{ $labels.kind }} {{ $labels.resource_namespace }}/{{ $labels.name }} is not ready"
         runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#a-cluster-is-not-ready
     - alert: MillraceOutage
-      expr: max without (instance, pod) (millrace_verdict{verdict=~"Offline|WritesRefused"}) == 1
+      expr: >-
+        max without (instance, pod) (millrace_verdict{verdict=~"Offline|WritesRefused"}
+        or (millrace_verdict{verdict="Unknown"} and millrace_verdict{verdict="Unknown"} offset 3m)) == 1
       for: 2m
       labels: {severity: critical}
       annotations:

@@ -7,6 +7,7 @@ core_sources += files(
   'link.c',
   'look.c',
   'nodes.c',
+  'ping.c',
   'table.c',
   'znodes.c',
 )

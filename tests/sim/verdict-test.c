@@ -89,6 +89,67 @@ static void a_lost_quorum_with_lost_brokers_is_an_outage(void **state _unused_) 
         assert_verdict(slip.sim, "Offline", "c-dual-1 and c-dual-2 are down");
 }
 
+/* Its process stops answering, and its host notices nothing. */
+static void freeze(Sim *sim, const char *node) {
+        sim_hosts_end(sim, sim_node(sim, node), false);
+}
+
+static void a_frozen_broker_shows_within_half_a_minute(void **state _unused_) {
+        for (uint64_t phase = 0; phase < 60; phase += 20) {
+                _cleanup_slip_ Slip slip = cluster("hosts-jbod");
+                sim_run(slip.sim, phase * SIM_SEC);
+                freeze(slip.sim, "c-brokers-2");
+                sim_run(slip.sim, 30 * SIM_SEC);
+                assert_verdict(slip.sim, "Offline", "1 partition of single has no leader");
+        }
+}
+
+static void a_frozen_majority_is_an_outage_within_half_a_minute(void **state _unused_) {
+        _cleanup_slip_ Slip slip = cluster("hosts-dual");
+
+        freeze(slip.sim, "c-dual-1");
+        freeze(slip.sim, "c-dual-2");
+        for (int i = 0; i < 3; i++) {
+                sim_run(slip.sim, 30 * SIM_SEC);
+                assert_verdict(slip.sim, "Offline", "c-dual-1 and c-dual-2 do not answer");
+        }
+        _cleanup_(mr_tree_freep) MrTree *description = sim_describe(slip.sim, "Kafka", "c");
+        assert_has(text_at(description, "nodes[0].waits"), "answers, but");
+        assert_has(text_at(description, "nodes[1].waits"), "does not answer");
+}
+
+static void a_quorum_that_has_grown_counts_all_its_voters(void **state _unused_) {
+        _cleanup_slip_ Slip slip = cluster("hosts-jbod");
+        Sim *sim = slip.sim;
+
+        slip_play(&slip, "set KafkaNodePool/voters spec.replicas=1");
+        assert_true(sim_settle(sim, 600));
+        sim_patch(sim, "KafkaNodePool", "voters", "spec: {replicas: 3}");
+        for (int i = 0; i < 600; i++) {
+                sim_run(sim, 100 * SIM_MSEC);
+                assert_string_not_equal(KAFKA(sim, "verdict.state"), "WaitingForYou");
+        }
+        assert_verdict(sim, "Healthy", "");
+        slip_play(&slip, "kill c-voters-4 & kill c-voters-5 & kill c-brokers-0");
+        assert_verdict(sim, "Offline", "no majority");
+        assert_null(strstr(KAFKA(sim, "conditions[Warning]"), "vote yet"));
+}
+
+/* `millctl wait` asks for a view, and the broker may go while that is being read. */
+static void a_removal_is_complete_only_with_a_view_from_after_it(void **state _unused_) {
+        _cleanup_slip_ Slip slip = cluster("hosts-zookeeper");
+        Sim *sim = slip.sim;
+
+        sim_patch(sim, "Kafka", "c", ANNOTATION("strimzi.io/skip-broker-scaledown-check", "true"));
+        sim_patch(sim, "Kafka", "c", "spec: {kafka: {replicas: 2}}");
+        for (int i = 0; i < 3000 && sim_node(sim, "c-kafka-2"); i++)
+                sim_run(sim, 20 * SIM_MSEC);
+        for (int i = 0; i < 3000 && mr_streq(KAFKA(sim, "conditions[Reconciling].status"), "True");
+             i++)
+                sim_run(sim, 20 * SIM_MSEC);
+        assert_verdict(sim, "Offline", "single");
+}
+
 static void an_outage_outranks_a_move(void **state _unused_) {
         _cleanup_slip_ Slip slip = cluster("hosts-jbod");
         Sim *sim = slip.sim;
@@ -197,6 +258,10 @@ int main(void) {
                 cmocka_unit_test(an_offline_topic_is_named_without_a_write_to_its_resource),
                 cmocka_unit_test(the_verdict_worsens_with_each_lost_broker),
                 cmocka_unit_test(a_lost_quorum_with_lost_brokers_is_an_outage),
+                cmocka_unit_test(a_frozen_broker_shows_within_half_a_minute),
+                cmocka_unit_test(a_frozen_majority_is_an_outage_within_half_a_minute),
+                cmocka_unit_test(a_quorum_that_has_grown_counts_all_its_voters),
+                cmocka_unit_test(a_removal_is_complete_only_with_a_view_from_after_it),
                 cmocka_unit_test(an_outage_outranks_a_move),
                 cmocka_unit_test(a_pause_and_an_approval_wait_for_the_user),
                 cmocka_unit_test(the_approval_of_a_topic_is_named_until_it_is_given),

@@ -144,10 +144,12 @@ static int name_step(const Step *step, int r, const MrError *err, MrError *ret) 
                        step ? ": " : "", path ? path : "", path ? ": " : "", err->message);
 }
 
-static bool is_starting_any(const Batch *batch) {
+/* A removed node may take partitions with it, which only a new view shows. */
+static bool starts_or_removes_node(const Batch *batch) {
         for (size_t i = 0; i < batch->n; i++)
                 if (batch->steps[i]->verb == MR_VERB_START ||
-                    batch->steps[i]->verb == MR_VERB_RESTART)
+                    batch->steps[i]->verb == MR_VERB_RESTART ||
+                    (batch->desire && removes_node(batch, batch->steps[i])))
                         return true;
         return false;
 }
@@ -164,7 +166,7 @@ void batch_applied(void *userdata, int r, const MrError *err, MrResults results)
                 r = name_step(failed, r, err, &within);
         Tracked *tracked = cache_get_key(batch->applier->cache, batch->key);
         if (tracked) {
-                monitor_acted(tracked, is_starting_any(batch));
+                monitor_acted(tracked, starts_or_removes_node(batch));
                 note_stuck(tracked, failed);
         }
         batch_end(batch, (Failure){r, &within, .node = failed ? failed->node : NULL});

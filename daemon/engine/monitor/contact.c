@@ -1,5 +1,6 @@
-/* Remembers how a cluster is reached, for `millctl kafka`, and keeps its exporter. */
+/* Remembers how a cluster is reached, for `millctl kafka`, and keeps its exporter and ping. */
 
+#include "base/clock.h"
 #include "private.h"
 #include "protocols/access.h"
 
@@ -21,6 +22,18 @@ static MrTree *contact_of(const MrProbe *probe, const MrManifests *wanted) {
         return contact;
 }
 
+static void ping_changed(void *userdata) {
+        Tracked *tracked = userdata;
+
+        tracked->probing->ping_usec = now_usec();
+        workqueue_add(tracked, 0, "other nodes answer than before");
+}
+
+void monitor_add_ping(const Tracked *tracked, MrFacts *facts) {
+        if (tracked->probing && tracked->probing->ping && ping_result(tracked->probing->ping))
+                facts_set_view(facts, PING_VIEW, ping_result(tracked->probing->ping));
+}
+
 void monitor_note_contact(Monitor *monitor, Tracked *tracked, const Desire *desire) {
         const MrResource *resource = &tracked->document->resource;
         const MrTenantOps *ops =
@@ -31,6 +44,9 @@ void monitor_note_contact(Monitor *monitor, Tracked *tracked, const Desire *desi
         mr_tree_free(state->contact);
         state->contact = probe && probe->secret ? contact_of(probe, desire->wanted) : NULL;
         exporter_update(&state->exporter, views_means(state->views), resource, probe);
+        if (!state->ping)
+                state->ping = ping_new(views_means(state->views), ping_changed, tracked);
+        ping_wake(state->ping);
 }
 
 void monitor_export(Monitor *monitor, MrBuf *out) {

@@ -43,6 +43,8 @@ void monitor_probe(Tracked *tracked, const Desire *desire, const Plan *plan, con
 void monitor_probe_beside_steps(Tracked *tracked, const Desire *desire, const MrFacts *facts);
 
 void monitor_note_contact(Monitor *monitor, Tracked *tracked, const Desire *desire);
+/* Adds the result of protocols/ping.h as a view. */
+void monitor_add_ping(const Tracked *tracked, MrFacts *facts);
 void monitor_export(Monitor *monitor, MrBuf *out);
 /* As exporter_traffic(). NULL if the resource has no exporter. */
 MrTree *monitor_traffic(const Tracked *tracked);

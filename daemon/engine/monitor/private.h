@@ -2,6 +2,7 @@
 
 #include "monitor.h"
 #include "protocols/exporter.h"
+#include "protocols/ping.h"
 
 /* Times are monotonic. */
 typedef struct Probing {
@@ -9,9 +10,11 @@ typedef struct Probing {
         MrTree *contact;  /* see kafka/client/contact.h */
         MrTree *blocking; /* map: the reasons of the blocking warnings of its last pass */
         Exporter *exporter;
+        Ping *ping;
+        uint64_t ping_usec;    /* when its result last changed */
         uint64_t changed_usec; /* when the observed state of its nodes last changed */
         uint64_t acted_usec;   /* when its last batch ended */
-        uint64_t started_usec; /* when a batch last ended that started or restarted a node */
+        uint64_t started_usec; /* when a batch last ended that started or removed a node */
         uint64_t asked_usec;   /* a user waits for observations that are at least this new */
         uint64_t fresh_usec;   /* when the oldest observation behind its status began */
 } Probing;

@@ -82,7 +82,7 @@ void monitor_probe(Tracked *tracked, const Desire *desire, const Plan *plan, con
                 return;
         }
         const bool is_asked = since < tracked->probing->asked_usec;
-        if (age >= interval || is_asked)
+        if (since < tracked->probing->ping_usec || age >= interval || is_asked)
                 views_look(tracked->probing->views, &desire->probes, desire->wanted, facts,
                            interval == LOOK_SETTLED_USEC);
         if (views_are_looking(tracked->probing->views))

@@ -288,6 +288,7 @@ MrFacts *planner_facts(Planner *planner, Tracked *tracked, MrError *err) {
         system_add_facts(planner->tenants, &tracked->document->resource, facts);
         if (monitor_views(tracked))
                 views_add_facts(monitor_views(tracked), facts);
+        monitor_add_ping(tracked, facts);
         facts_set_certificate_memo(facts, tracked->certificates);
         return TAKE(facts);
 }

@@ -2,6 +2,7 @@
 
 #include <inttypes.h>
 
+#include "plugins/common/nodes/members.h"
 #include "plugins/kafka/health/look.h"
 #include "sdk/verdict.h"
 
@@ -34,6 +35,73 @@ static bool may_run(const KafkaCluster *cluster, const KafkaNode *node) {
         return fact && (fact->state == MR_NODE_RUNNING || fact->state == MR_NODE_UNKNOWN);
 }
 
+/* --- who answers; see daemon/protocols/ping.h */
+
+static const MrTree *ping_of(const KafkaCluster *cluster, const char *key) {
+        return mr_tree_get(mr_facts_view(cluster->facts, "ping"), key);
+}
+
+static MrTruth answers(const KafkaCluster *cluster, const KafkaNode *node) {
+        return node->is_broker ? mr_tree_get_truth(ping_of(cluster, "answers"), ID_KEY(node->id))
+                               : (MrTruth){};
+}
+
+static bool does_any_answer(const KafkaCluster *cluster) {
+        KafkaNode node;
+
+        for (size_t i = 0; kafka_member_at(cluster, i, &node); i++)
+                if (answers(cluster, &node).yes && may_run(cluster, &node))
+                        return true;
+        return false;
+}
+
+const char *kafka_unread_text(const KafkaCluster *cluster, const KafkaNode *node) {
+        if (!does_any_answer(cluster))
+                return mr_arena_strf(cluster->arena, "no broker answers: %s", cluster->view->error);
+        return answers(cluster, node).no
+                       ? "does not answer"
+                       : mr_arena_strf(cluster->arena, "%sthe cluster cannot be read: %s",
+                                       answers(cluster, node).yes ? "answers, but " : "",
+                                       cluster->view->error);
+}
+
+/* A member of ZooKeeper says so itself. */
+static bool lacks_leader(const KafkaCluster *cluster) {
+        if (cluster->is_kraft)
+                return ping_of(cluster, "quorum_fails");
+        EnsembleView ensemble =
+                members_read(mr_facts_view(cluster->facts, MEMBERS_PROBE), cluster->arena);
+        bool is_looking = false;
+        MR_EACH (member, ensemble.members) {
+                if (member_serves(member->state))
+                        return false;
+                is_looking |= member->state == MEMBER_LOOKING;
+        }
+        return is_looking;
+}
+
+/* Silence alone may be a fault between the daemon and a broker. With a working quorum, Kafka drops
+ * a broker that is really gone, and the view shows what follows. Returns false without a finding.
+ */
+static bool add_silence(const KafkaCluster *cluster, MrParts *parts) {
+        _cleanup_(mr_tree_freep) MrTree *silent = mr_tree_new_map();
+        KafkaNode node;
+
+        for (size_t i = 0; kafka_member_at(cluster, i, &node); i++)
+                if (answers(cluster, &node).no && may_run(cluster, &node))
+                        mr_tree_set(silent, node.name, NULL);
+        if (mr_tree_size(silent) == 0 || !lacks_leader(cluster))
+                return false;
+        const char *message = mr_arena_strf(
+                cluster->arena, "%s %s not answer, and without %s no other broker can take over",
+                mr_names_text(cluster->arena, silent), mr_tree_size(silent) == 1 ? "does" : "do",
+                cluster->is_kraft ? "an active controller" : "a leader of ZooKeeper");
+        mr_parts_finding(parts, (MrFinding){MR_VERDICT_OFFLINE, message});
+        return true;
+}
+
+/* --- the findings */
+
 /* What follows from the processes alone, while Kafka does not answer. */
 static void add_without_view(const KafkaCluster *cluster, MrParts *parts) {
         size_t brokers = 0, running_brokers = 0, voters = 0, running_voters = 0;
@@ -42,8 +110,9 @@ static void add_without_view(const KafkaCluster *cluster, MrParts *parts) {
         for (size_t i = 0; kafka_member_at(cluster, i, &node); i++) {
                 brokers += node.is_broker;
                 running_brokers += node.is_broker && may_run(cluster, &node);
-                voters += node.is_controller && !node.joins;
-                running_voters += node.is_controller && !node.joins && may_run(cluster, &node);
+                bool votes = node.is_controller && !kafka_is_joining(cluster, &node);
+                voters += votes;
+                running_voters += votes && may_run(cluster, &node);
         }
         if (running_brokers == 0)
                 return mr_parts_finding(parts, (MrFinding){MR_VERDICT_OFFLINE, "no broker runs",
@@ -69,6 +138,8 @@ void kafka_findings(const KafkaCluster *cluster, MrParts *parts) {
                  "lack replicas"},
         };
 
+        if (add_silence(cluster, parts))
+                return;
         if (!cluster->view->partitions.are_known)
                 return add_without_view(cluster, parts);
         mr_parts_finding(parts, (MrFinding){MR_VERDICT_HEALTHY, .is_of_all = true});

@@ -4,3 +4,8 @@
 
 /* Adds what the verdict says about the partitions. Its entities are topics. */
 void kafka_findings(const KafkaCluster *cluster, MrParts *parts);
+/* Why a running node is not ready while the view has an error. */
+const char *kafka_unread_text(const KafkaCluster *cluster, const KafkaNode *node);
+/* quorum.c: whether a controller is known to have no vote yet. Without a view, `joins` only says
+ * that it is no founder. */
+bool kafka_is_joining(const KafkaCluster *cluster, const KafkaNode *node);

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "claim-fact.h"
+#include "findings.h"
 #include "ids.h"
 #include "plugins/kafka/adoption/inherited.h"
 #include "plugins/kafka/rebalance/moves.h"
@@ -286,6 +287,13 @@ static bool may_be_made(KafkaCluster *cluster, KafkaNode *node, const char *vote
                is_founder(cluster, node);
 }
 
+bool kafka_is_joining(const KafkaCluster *cluster, const KafkaNode *node) {
+        for (size_t i = 0; !voters_seen(cluster) && i < cluster->voters.n; i++)
+                if (cluster->voters.items[i].id == node->id)
+                        return node->joins && has_new_disk(cluster, node);
+        return node->joins;
+}
+
 static void leave_out(KafkaCluster *cluster, const KafkaNode *node) {
         kafka_block(cluster, "ControllerScaling",
                     cluster->is_dynamic ? "%s is not created: the voters are not known yet"
@@ -309,11 +317,10 @@ void kafka_roles_settle(KafkaCluster *cluster) {
                         leave_out(cluster, node);
                         continue;
                 }
-                if (node->joins && !metadata_claim(cluster, node).is_unread)
-                        kafka_block(
-                                cluster, "ControllerScaling",
-                                "%s does not vote yet: it becomes a voter once it has caught up",
-                                node->name);
+                if (kafka_is_joining(cluster, node) && !metadata_claim(cluster, node).is_unread)
+                        kafka_note(cluster, "ControllerScaling",
+                                   "%s does not vote yet: it becomes a voter once it has caught up",
+                                   node->name);
                 cluster->nodes[n++] = *node;
         }
         cluster->n_nodes = n;

@@ -4,6 +4,7 @@
 #include "former.h"
 #include "plugins/kafka/adoption/inherited.h"
 #include "plugins/kafka/cluster/certificates.h"
+#include "plugins/kafka/cluster/findings.h"
 #include "plugins/kafka/cluster/ids.h"
 #include "plugins/kafka/config/logging.h"
 #include "retained.h"
@@ -59,14 +60,13 @@ static const char *waits_of_controller(const KafkaCluster *cluster, const KafkaN
 }
 
 /* A connection error is news only if a broker runs and should answer. */
-static const char *waits_without_view(const KafkaCluster *cluster) {
+static const char *waits_without_view(const KafkaCluster *cluster, const KafkaNode *node) {
 
         for (size_t i = 0; i < cluster->n_nodes; i++) {
                 const MrNodeFact *fact = mr_facts_node(cluster->facts, cluster->nodes[i].name);
                 if (cluster->nodes[i].is_broker && fact && fact->state == MR_NODE_RUNNING &&
                     (fact->since == 0 || cluster_node_is_late(cluster->facts, fact->node)))
-                        return mr_arena_strf(cluster->arena, "no broker answers: %s",
-                                             cluster->view->error);
+                        return kafka_unread_text(cluster, node);
         }
         return "waits for the first broker";
 }
@@ -80,7 +80,7 @@ static void judge_readiness(const KafkaCluster *cluster, const KafkaNode *node,
                         mr_arena_strf(cluster->arena, "is %s",
                                       mr_node_state_name(fact ? fact->state : MR_NODE_ABSENT));
         else if (cluster->view->error)
-                health->waits = waits_without_view(cluster);
+                health->waits = waits_without_view(cluster, node);
         else if (node->is_broker)
                 health->waits = waits_of_broker(cluster, node);
         if (!health->waits && !cluster->view->error && node->is_controller)

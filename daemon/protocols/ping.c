@@ -1,0 +1,155 @@
+#include "ping.h"
+
+#include "base/clock.h"
+#include "kafka/client/job.h"
+#include "kafka/trees.h"
+#include "kafka/view/view.h"
+
+#define SEC UINT64_C(1000000)
+/* ZooKeeper needs 20 s to drop a broker, and the verdict must follow within 30. */
+#define INTERVAL_USEC (5 * SEC)
+#define BROKER_TIMEOUT_USEC (3 * SEC)
+#define QUORUM_TIMEOUT_USEC (5 * SEC)
+
+struct Ping {
+        KafkaJob job; /* its client is a reference, and NULL while nothing runs */
+        const LookMeans *means;
+        void (*changed)(void *userdata);
+        void *userdata;
+        MrTree *result, *next;
+        int32_t witness; /* the broker whose list is in `next` */
+        uint64_t began_usec;
+};
+
+static void on_brokers(KafkaJob *job, const KafkaAnswer *answer) {
+        Ping *ping = job->owner;
+
+        if (answer->target >= 0)
+                mr_tree_set_bool(mr_tree_get(ping->next, "answers"), NUMBER_KEY(answer->target),
+                                 !answer->err);
+        if (answer->err || (mr_tree_get(ping->next, "listed") && ping->witness < answer->target))
+                return;
+        MrTree *listed = mr_tree_set(ping->next, "listed", mr_tree_new_map());
+        ping->witness = answer->target;
+        TREE_EACH_IN (broker, answer->response, "brokers")
+                mr_tree_set(listed, NUMBER_KEY(mr_tree_get_int(broker, "broker_id", -1)), NULL);
+}
+
+static void ask_broker(KafkaJob *job, int32_t id) {
+        kafka_job_ask(
+                job,
+                (KafkaRequest){KAFKA_DESCRIBE_CLUSTER, id, .timeout_usec = BROKER_TIMEOUT_USEC},
+                on_brokers);
+}
+
+static void ask_listed(KafkaJob *job) {
+        const MrTree *listed = mr_tree_get(((Ping *) job->owner)->result, "listed");
+        int64_t id;
+
+        for (size_t i = 0; i < mr_tree_size(listed); i++)
+                if (mr_parse_int(mr_tree_key(listed, i), &id) == 0 && id >= 0)
+                        ask_broker(job, (int32_t) id);
+}
+
+static void ask_any(KafkaJob *job) {
+        if (!mr_tree_get(((Ping *) job->owner)->next, "listed"))
+                ask_broker(job, KAFKA_ANY);
+}
+
+static void on_quorum(KafkaJob *job, const KafkaAnswer *answer) {
+        if (answer->err && answer->err->kind != MR_DENIED)
+                mr_tree_set_bool(((Ping *) job->owner)->next, "quorum_fails", true);
+}
+
+static void ask_quorum(KafkaJob *job) {
+        const Ping *ping = job->owner;
+
+        if (!mr_tree_get(ping->next, "listed"))
+                return;
+        KafkaRequest request = kafka_quorum_request();
+        request.target = ping->witness;
+        request.timeout_usec = QUORUM_TIMEOUT_USEC;
+        kafka_job_ask(job, request, on_quorum);
+}
+
+static void end_round(Ping *ping) {
+        kafka_job_done(&ping->job);
+        ping->job.client = kafka_client_free(ping->job.client);
+        ping->next = mr_tree_free(ping->next);
+}
+
+/* A broker that was not asked yet is taken to answer, or each new one would count twice. */
+static void settle_answers(MrTree *next) {
+        const MrTree *listed = mr_tree_get(next, "listed");
+        MrTree *answers = mr_tree_new_map();
+
+        for (size_t i = 0; i < mr_tree_size(listed); i++)
+                mr_tree_set_bool(answers, mr_tree_key(listed, i),
+                                 mr_tree_get_bool(mr_tree_get(next, "answers"),
+                                                  mr_tree_key(listed, i), true));
+        mr_tree_set(next, "answers", answers);
+}
+
+static void conclude(KafkaJob *job) {
+        Ping *ping = job->owner;
+        _cleanup_(mr_tree_freep) MrTree *before = ping->result;
+
+        ping->result = TAKE(ping->next);
+        if (!mr_tree_get(ping->result, "listed") && mr_tree_get(before, "listed"))
+                tree_carry(ping->result, "listed", before, "listed");
+        settle_answers(ping->result);
+        if (before && !mr_tree_equal(before, ping->result))
+                ping->changed(ping->userdata);
+}
+
+static void rest(KafkaJob *job) {
+        uint64_t passed = now_usec() - ((Ping *) job->owner)->began_usec;
+
+        if (job->cursor++ == 0)
+                kafka_job_repeat(job, passed < INTERVAL_USEC ? INTERVAL_USEC - passed : 0);
+}
+
+/* Each round asks for the client again, so it follows new addresses and certificates. */
+static void next_round(KafkaJob *job) {
+        Ping *ping = job->owner;
+
+        end_round(ping);
+        ping_wake(ping);
+}
+
+void ping_wake(Ping *ping) {
+        static const KafkaStage stages[] = {{ask_listed}, {ask_any}, {ask_quorum},
+                                            {conclude},   {rest},    {}};
+
+        if (ping->job.client)
+                return;
+        ping->job = (KafkaJob){clients_find(ping->means->clients, "kafka", NULL), ping, next_round};
+        if (!ping->job.client) {
+                ping->result = mr_tree_free(ping->result);
+                return;
+        }
+        ping->began_usec = now_usec();
+        ping->next = mr_tree_new_map();
+        mr_tree_need_map(ping->next, "answers");
+        kafka_job_start(&ping->job, stages);
+}
+
+MrTree *ping_result(const Ping *ping) {
+        return ping->result;
+}
+
+Ping *ping_new(const LookMeans *means, void (*changed)(void *userdata), void *userdata) {
+        Ping *ping = mr_new(Ping, 1);
+
+        *ping = (Ping){.means = means, .changed = changed, .userdata = userdata};
+        return ping;
+}
+
+Ping *ping_free(Ping *ping) {
+        if (!ping)
+                return NULL;
+        end_round(ping);
+        mr_tree_free(ping->result);
+        free(ping);
+        return NULL;
+}

@@ -144,6 +144,8 @@ bool host_cause_look(HostCause *cause, const char *line, bool is_ours) {
 
         if (is_ours)
                 return say(cause, line);
+        if (cause->was_killed)
+                return false;
         if (!text)
                 return look_at_plain(cause, line);
         if (is_error)

@@ -17,6 +17,7 @@
 #define SECRETS_FILE_MAX (1024U * 1024)
 /* The launcher logs at error priority. java's output has the default priority. */
 #define PRIORITY_ERROR 3
+#define EXIT_ID "98e322203f7a4ed290d09fe03c09fe15" /* SD_MESSAGE_UNIT_PROCESS_EXIT */
 
 typedef struct Known {
         char *unit;
@@ -70,6 +71,26 @@ static int run_holds(Run *run, sd_journal *journal) {
                 return 1;
         }
         return mr_streq(invocation, run->invocation) && usec + NEAR_USEC >= run->last_usec ? 1 : -1;
+}
+
+/* The signal that ended the unit's last run, as systemd has logged it, or NULL. The unit's
+ * properties forget it at the next start. */
+static char *signal_read(const char *unit) {
+        _cleanup_(journal_close) sd_journal *journal = NULL;
+        _cleanup_free_ char *match = mr_strf("UNIT=%s", unit);
+        const char *const matches[] = {match, "_PID=1", "COMMAND=ExecStart", "MESSAGE_ID=" EXIT_ID};
+
+        if (sd_journal_open(&journal, SD_JOURNAL_LOCAL_ONLY) < 0)
+                return NULL;
+        for (size_t i = 0; i < MR_ELEMENTS(matches); i++)
+                if (sd_journal_add_match(journal, matches[i], 0) < 0)
+                        return NULL;
+        if (sd_journal_seek_tail(journal) < 0 || sd_journal_previous(journal) <= 0)
+                return NULL;
+        _cleanup_free_ char *code = field_of(journal, "EXIT_CODE");
+        return mr_streq(code, "killed") || mr_streq(code, "dumped")
+                       ? field_of(journal, "EXIT_STATUS")
+                       : NULL;
 }
 
 static bool line_look(HostCause *cause, sd_journal *journal) {
@@ -127,11 +148,21 @@ static bool secrets_of(const char *root, const char *instance, MrBuf *secrets) {
         return true;
 }
 
+/* Most releases of systemd log the number. */
+static char *signal_text(const char *signal) {
+        const char *name = sigabbrev_np(atoi(signal));
+
+        return mr_strf("it was killed by signal %.16s", name ?: signal);
+}
+
 static char *cause_read(const char *root, const char *instance, const char *unit, uint32_t pid) {
         _cleanup_(mr_buf_wipe) MrBuf secrets = {};
-        _cleanup_cause_ HostCause cause = {};
+        _cleanup_free_ char *signal = signal_read(unit);
+        _cleanup_cause_ HostCause cause = {.was_killed = signal};
 
         journal_look(unit, pid, &cause);
+        if (signal && !cause.said)
+                return signal_text(signal);
         if ((!cause.said && !cause.thrown) || !secrets_of(root, instance, &secrets))
                 return NULL;
         return host_cause_text(&cause, &secrets);

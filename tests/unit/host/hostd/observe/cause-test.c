@@ -128,9 +128,19 @@ static void text_stays_text(void **state _unused_) {
         assert_true(mr_ends_with(cut, "\xc3\xa9…"));
 }
 
+static void a_kill_is_not_blamed_on_the_log(void **state _unused_) {
+        _cleanup_cause_ HostCause cause = {.was_killed = true};
+
+        assert_false(host_cause_look(&cause, "java.io.IOException: Connection reset", false));
+        assert_false(host_cause_look(&cause, AT "ERROR a client has gone (a.B) [main]", false));
+        assert_null(host_cause_text(&cause, NULL));
+        assert_true(host_cause_look(&cause, "it ran out of memory", true));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(the_cause_of_an_error_is_told),
+                cmocka_unit_test(a_kill_is_not_blamed_on_the_log),
                 cmocka_unit_test(no_secret_is_told),
                 cmocka_unit_test(text_stays_text),
         };

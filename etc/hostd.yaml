@@ -5,7 +5,8 @@
 # The java program of a runtime of version 17 or newer.
 #java: /usr/bin/java
 
-# Name or address that nodes on this host advertise to clients and to each other. Without it, the full host name.
+# Name or address that nodes on this host advertise to clients and to each other. Without it, the full host name
+# from when the host got its first node.
 #address: h1.example.com
 
 # Software that nodes may run here. A directory is used in place; it holds libs/ with the jars. It must be readable by

@@ -1,8 +1,10 @@
-/* Host conditions that affect a node: a bad entry in hostd.yaml, a masked unit, a filling disk. */
+/* Host conditions that affect a node: a bad entry in hostd.yaml, a masked unit, a filling disk, a
+ * new name, a new Java. */
 
 #include "lower.h"
 #include "rhel-baremetal/names.h"
 #include "str.h"
+#include "verdict.h"
 
 static bool is_called(MrProblem problem, const char *entry, const char *name) {
         return mr_streq(problem.entry, entry) && mr_streq(problem.name, name);
@@ -95,4 +97,41 @@ void lower_warn_of_growth(Lowering *lowering) {
                         disk > 0 ? volume->claim : lower_class_text(lowering, volume),
                         time_text(disk > 0 ? disk : all));
         }
+}
+
+/* A fact of hostd that MrMachine does not have. */
+static const MrTree *host_fact(const Lowering *lowering, const char *node, const char *key) {
+        const MrTree *machines = mr_environment(lowering->facts)->machines;
+        const char *machine = lower_home(lowering, node).machine;
+
+        if (machines && !machine)
+                return NULL;
+        return mr_tree_get(
+                machines ? mr_tree_get(machines, machine) : mr_facts_host(lowering->facts), key);
+}
+
+void lower_warn_of_changes(Lowering *lowering) {
+        _cleanup_(mr_tree_freep) MrTree *outdated = mr_tree_new_map(), *renamed = mr_tree_new_map();
+
+        PART_EACH (part, lowering->parts, MR_PART_WORKLOAD) {
+                const char *node = part->workload.node,
+                           *former = mr_tree_string(host_fact(lowering, node, "former_name"));
+                const MrMachine *host = lower_host(lowering, node);
+                if (mr_tree_has_string(host_fact(lowering, node, "replaced_java"),
+                                       instance_name(lowering->arena, lowering->ns, node)))
+                        mr_tree_set(outdated, node, NULL);
+                if (former && mr_streq(former, host->address))
+                        mr_tree_set_string(renamed, former, host->fqdn);
+        }
+        if (mr_tree_size(outdated) > 0)
+                mr_manifests_warn(lowering->out, "JavaReplaced",
+                                  "%s run%s on a Java that was replaced since, and without its "
+                                  "fixes; use 'millctl restart'",
+                                  mr_names_text(lowering->arena, outdated),
+                                  mr_tree_size(outdated) == 1 ? "s" : "");
+        for (size_t i = 0; i < mr_tree_size(renamed); i++)
+                mr_manifests_warn(lowering->out, "HostRenamed",
+                                  "a host is now called %s, but its nodes still advertise %s; set "
+                                  "address in its hostd.yaml to the name that clients should use",
+                                  mr_tree_string(mr_tree_at(renamed, i)), mr_tree_key(renamed, i));
 }

@@ -80,6 +80,8 @@ const char *lower_mask(const Lowering *lowering, const char *node);
 void lower_supplied_agent(Lowering *lowering);
 /* Warns about file systems that will be full soon. */
 void lower_warn_of_growth(Lowering *lowering);
+/* Warns about nodes whose host has got another name or Java. */
+void lower_warn_of_changes(Lowering *lowering);
 int lower_file(Lowering *lowering, const MrFile *file, MrError *err) _must_check_;
 /* Lowers the node's set of artifacts, if it has one. */
 void lower_artifacts(Lowering *lowering, const MrWorkload *workload);

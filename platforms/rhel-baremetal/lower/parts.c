@@ -154,5 +154,6 @@ int rhel_lower(const MrPlatformOps *ops _unused_, const char *ns, const MrParts 
         lower_guard_warn(&lowering);
         lower_warn_of_sizes(&lowering);
         lower_warn_of_growth(&lowering);
+        lower_warn_of_changes(&lowering);
         return 0;
 }

@@ -23,6 +23,7 @@ struct HostKnown {
 
 static void state_copy(HostUnitState *to, const HostUnitState *from) {
         to->since_usec = from->since_usec;
+        to->started_usec = from->started_usec;
         to->pid = from->pid;
         to->restarts = from->restarts;
         to->exit_code = from->exit_code;

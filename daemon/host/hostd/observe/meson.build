@@ -1,6 +1,7 @@
 host_sources += files(
   'cause.c',
   'causes.c',
+  'changes.c',
   'facts.c',
   'growth.c',
   'known.c',

@@ -5,6 +5,7 @@
 
 #include "base/log.h"
 #include "causes.h"
+#include "changes.h"
 #include "facts.h"
 #include "host/common/artifacts.h"
 #include "host/common/aside.h"
@@ -124,6 +125,7 @@ static void set_unit(const HostObserver *observer, MrTree *tree, const Instance 
         mr_tree_set_string(tree, "class", node->class_name);
         mr_tree_set_string(tree, "state", name);
         mr_tree_set_int(tree, "since", (int64_t) (state->since_usec / 1000000));
+        mr_tree_set_int(tree, "started_usec", (int64_t) state->started_usec);
         mr_tree_set_string(tree, "message", node->message ? node->message : message);
         mr_tree_set_int(tree, "restarts", state->restarts);
         mr_tree_set_int(tree, "pid", state->pid);
@@ -190,6 +192,7 @@ static void observation_complete(Observation *o) {
         for (size_t i = 0; i < o->n; i++)
                 set_instance(o->observer, instances, o->instances[i]);
         MrTree *host = mr_tree_set(answer, "host", host_facts(root, o->config, is_fetching, o));
+        host_changes_observe(root, o->config, instances, host);
         mr_tree_set(host, "artifacts", host_artifacts_observe(root, o->fetching));
         host_aside_observe(root, o->config, host, mr_tree_get(answer, "claims"));
         mr_tree_set(host, "problems", problems);
@@ -243,6 +246,7 @@ static int read_text(sd_bus_message *m, char **ret) {
 
 PROPERTY_READER(outdated, sd_bus_message_read(m, "v", "b", &instance->state.is_outdated))
 PROPERTY_READER(since, sd_bus_message_read(m, "v", "t", &instance->state.since_usec))
+PROPERTY_READER(started, sd_bus_message_read(m, "v", "t", &instance->state.started_usec))
 PROPERTY_READER(pid, sd_bus_message_read(m, "v", "u", &instance->state.pid))
 PROPERTY_READER(restarts, sd_bus_message_read(m, "v", "u", &instance->state.restarts))
 PROPERTY_READER(status, read_text(m, &instance->state.status))
@@ -259,6 +263,7 @@ static const struct {
 } properties[] = {
         {SYSTEMD_UNIT, "NeedDaemonReload", outdated_answered, false},
         {SYSTEMD_UNIT, "StateChangeTimestamp", since_answered, false},
+        {SYSTEMD_SERVICE, "ExecMainStartTimestamp", started_answered, false},
         {SYSTEMD_SERVICE, "MainPID", pid_answered, false},
         {SYSTEMD_SERVICE, "NRestarts", restarts_answered, false},
         {SYSTEMD_SERVICE, "StatusText", status_answered, false},
@@ -330,12 +335,6 @@ static Instance *stray_add(Observation *o, const char *unit, const char *active)
         return instance;
 }
 
-/* Whether a start job waits for the units that this one is ordered after. */
-static bool is_queued(const char *active, const char *job_type) {
-        return (mr_streq(active, "inactive") || mr_streq(active, "failed")) &&
-               (mr_streq(job_type, "start") || mr_streq(job_type, "restart"));
-}
-
 static int unit_listed(Observation *o, const char *unit, const char *load, const char *active,
                        const char *sub, const char *job_type, const char *path) {
         if (mr_starts_with(unit, "millrace-fetch@")) {
@@ -353,7 +352,7 @@ static int unit_listed(Observation *o, const char *unit, const char *load, const
         instance->state.load = mr_strdup(load);
         instance->state.active = mr_strdup(active);
         instance->state.sub = mr_strdup(sub);
-        instance->state.is_queued = is_queued(active, job_type);
+        instance->state.is_queued = host_unit_is_queued(active, job_type);
         return unit_ask(instance, path);
 }
 

@@ -40,6 +40,11 @@ const char *host_unit_state_name(const HostUnitState *state, bool is_masked, boo
         return has_manifest ? "stopped" : "absent";
 }
 
+bool host_unit_is_queued(const char *active, const char *job_type) {
+        return (mr_streq(active, "inactive") || mr_streq(active, "failed")) &&
+               (mr_streq(job_type, "start") || mr_streq(job_type, "restart"));
+}
+
 static bool is_success(const HostUnitState *state) {
         return !state->result || mr_streq(state->result, "success");
 }

@@ -12,10 +12,12 @@
 #include <cmocka.h>
 
 #include "host/common/distribution.h"
+#include "host/hostd/observe/changes.h"
 #include "host/hostd/observe/facts.h"
 #include "host/hostd/observe/observe.h"
 #include "host/hostd/observe/unit-state.h"
 #include "sdk/str.h"
+#include "unit/skip.h"
 
 static int setup(void **state) {
         char template[] = "/tmp/millrace-facts-XXXXXX";
@@ -157,6 +159,26 @@ static void the_host_is_described(void **state) {
                     0);
 }
 
+static void expect_address(const char *root, const char *set, bool has_nodes, const char *name,
+                           const char *expected) {
+        _cleanup_(mr_tree_freep) MrTree *facts = mr_tree_new_map();
+
+        mr_tree_set_string(facts, "address", set ?: name);
+        host_keep_address(root, &(HostConfig){.address = set}, has_nodes, facts);
+        assert_string_equal(mr_tree_get_string(facts, "address"), expected);
+}
+
+static void a_host_with_nodes_keeps_its_address_under_a_new_name(void **state) {
+        if (geteuid() != 0)
+                skip_because("it needs root");
+        shell(*state, "mkdir -p var/lib");
+        expect_address(*state, NULL, false, "localhost", "localhost");
+        expect_address(*state, NULL, false, "h1", "h1");
+        expect_address(*state, NULL, true, "ip-10-0-0-1", "h1");
+        expect_address(*state, "h2", true, "ip-10-0-0-1", "h2");
+        expect_address(*state, NULL, true, "h3", "h3");
+}
+
 static void a_class_with_devices_counts_its_disks(void **state) {
         static const char text[] =
                 "storage_classes: [{name: fast, path: /srv/fast, devices: [/dev/a, /dev/b]}]\n";
@@ -271,6 +293,8 @@ int main(void) {
                 cmocka_unit_test_setup_teardown(a_fetched_distribution_follows_its_fetcher, setup,
                                                 teardown),
                 cmocka_unit_test_setup_teardown(the_host_is_described, setup, teardown),
+                cmocka_unit_test_setup_teardown(
+                        a_host_with_nodes_keeps_its_address_under_a_new_name, setup, teardown),
                 cmocka_unit_test_setup_teardown(a_class_with_devices_counts_its_disks, setup,
                                                 teardown),
                 cmocka_unit_test(words_of_systemd_become_states),

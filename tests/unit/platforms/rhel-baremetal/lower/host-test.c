@@ -135,12 +135,48 @@ static void disks_that_are_full_soon_are_told(void **state _unused_) {
         assert_warns(&w, "\"claim/x_data-b\": 86400", claim);
 }
 
+static size_t count_warnings(BareWorld *w, const char *host, const char *wanted,
+                             const char *words) {
+        size_t n = 0;
+
+        bare_see_host(w, host);
+        bare_lower_well(w);
+        for (size_t i = 0; i < mr_manifests_warnings(w->out); i++) {
+                const char *reason, *message;
+                mr_manifests_warning_at(w->out, i, &reason, &message);
+                n += mr_streq(reason, wanted) && strstr(message, words);
+        }
+        return n;
+}
+
+static void a_replaced_java_and_a_new_host_name_are_told_once(void **state _unused_) {
+        _cleanup_world_ w = bare_world("x");
+
+        bare_add_node(&w, "a");
+        bare_add_node(&w, "b");
+        assert_int_equal(count_warnings(&w, "{\"replaced_java\": [\"a\"]}", "JavaReplaced", ""), 0);
+        assert_int_equal(count_warnings(&w, "{\"replaced_java\": [\"x_a\", \"x_b\"]}",
+                                        "JavaReplaced", "a and b"),
+                         1);
+        assert_int_equal(
+                count_warnings(
+                        &w, "{\"address\": \"old\", \"former_name\": \"old\", \"fqdn\": \"new\"}",
+                        "HostRenamed", "new"),
+                1);
+        assert_int_equal(
+                count_warnings(
+                        &w, "{\"address\": \"set\", \"former_name\": \"old\", \"fqdn\": \"new\"}",
+                        "HostRenamed", ""),
+                0);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(a_wrong_entry_concerns_who_uses_it),
                 cmocka_unit_test(a_wrong_distribution_is_waited_for),
                 cmocka_unit_test(who_has_no_node_here_is_not_concerned),
                 cmocka_unit_test(a_masked_node_is_left_as_it_is),
+                cmocka_unit_test(a_replaced_java_and_a_new_host_name_are_told_once),
                 cmocka_unit_test(disks_that_are_full_soon_are_told),
         };
 

@@ -8,6 +8,7 @@
 
 #include <cmocka.h>
 
+#include "records.h"
 #include "retained.h"
 #include "rhel-baremetal/fleet/machines.c"
 #include "rhel-baremetal/fleet/observation.c"

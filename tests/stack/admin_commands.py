@@ -98,6 +98,15 @@ def test_millctl_resets_offsets(kafka):
     refused(kafka, "groups describe readers", "not found")
 
 
+def test_millctl_counts_partitions_without_a_commit(kafka):
+    fill(kafka, "half")
+    rows(kafka, "groups reset halves --to latest --topic half:1 --yes")
+    same(rows(kafka, "groups list halves", "lag"), [[10]])
+    same(rows(kafka, "groups reset halves --to -1 --dry-run", "partition"), [[1]])
+    rows(kafka, "groups reset halves --to latest --yes")
+    same(rows(kafka, "groups describe halves", "committed lag"), [[10, 0], [4, 0]])
+
+
 def consumed(kafka, line):
     done = millctl(kafka, f"consume {line}")
     assert done.returncode == 0, done.stderr

@@ -3,22 +3,31 @@
 #include <jansson.h>
 #include <string.h>
 
+#include "base/clock.h"
 #include "ctl/kafka/session.h"
+
+#define LOOK_AGAIN_USEC UINT64_C(1000000)
+#define ELECTION_USEC                                                                              \
+        UINT64_C(5000000) /* how long a partition may be without a leader by chance                \
+                           */
 
 DEFINE_CLEANUP(rd_kafka_message_t *, rd_kafka_message_destroy);
 
 typedef struct Partition {
         bool is_open;
-        int64_t end; /* when the command began */
+        bool is_late; /* it has no leader yet, and the others do not wait for it */
+        int64_t end;  /* when the command began */
 } Partition;
 
 typedef struct Reader {
         Session session;
         rd_kafka_queue_t *queue;
         Partition *partitions;
-        size_t n_open;
-        int64_t from; /* an offset; a negative one counts from the end */
-        int64_t left; /* messages that may still be printed */
+        int32_t n_partitions; /* when the command began */
+        size_t n_open, n_late;
+        uint64_t began_usec, looked_usec; /* for the late ones */
+        int64_t from;                     /* an offset; a negative one counts from the end */
+        int64_t left;                     /* messages that may still be printed */
         bool follows;
 } Reader;
 
@@ -164,10 +173,31 @@ static int take_message(Reader *reader, const rd_kafka_message_t *message, MrErr
         return 0;
 }
 
+static int open_late(Reader *reader, MrError *err) {
+        if (reader->n_late == 0 || now_usec() - reader->looked_usec < LOOK_AGAIN_USEC)
+                return 0;
+        int r = session_look_up(&reader->session, err);
+        reader->looked_usec = now_usec();
+        for (int32_t i = 0; r >= 0 && i < reader->n_partitions; i++) {
+                if (!reader->partitions[i].is_late || session_leader(&reader->session, i) < 0)
+                        continue;
+                reader->partitions[i].is_late = false;
+                reader->n_late--;
+                r = open_partition(reader, i, reader->from, err);
+        }
+        return r;
+}
+
+static bool expects_more(const Reader *reader) {
+        return reader->n_open > 0 ||
+               (reader->n_late > 0 &&
+                (reader->follows || now_usec() - reader->began_usec < ELECTION_USEC));
+}
+
 static int read_messages(Reader *reader, MrError *err) {
         int r = 0, silent_sec = 0;
 
-        while (r >= 0 && reader->n_open > 0 && reader->left > 0 &&
+        while (r >= 0 && expects_more(reader) && reader->left > 0 &&
                !ferror(reader->session.admin->ctl->out)) {
                 _cleanup_(rd_kafka_message_destroyp) rd_kafka_message_t *message =
                         rd_kafka_consume_queue(reader->queue, 1000);
@@ -180,6 +210,35 @@ static int read_messages(Reader *reader, MrError *err) {
                                     "%zu partitions do not answer; see 'millctl kafka topics "
                                     "describe --unhealthy'",
                                     reader->n_open);
+                if (r >= 0)
+                        r = open_late(reader, err);
+        }
+        if (r < 0 || reader->n_late == 0 || reader->left == 0)
+                return r;
+        return mr_fail(err, MR_TRANSIENT, NULL,
+                       "%zu %s no leader, so messages may be missing; see 'millctl kafka topics "
+                       "describe --unhealthy'",
+                       reader->n_late, reader->n_late == 1 ? "partition has" : "partitions have");
+}
+
+/* A new topic has no leader at all for a moment, and session_offsets() waits for that. */
+static int open_all(Reader *reader, MrError *err) {
+        const Session *session = &reader->session;
+        bool has_leader = false;
+        int r = 0;
+
+        if (session->partition != RD_KAFKA_PARTITION_UA)
+                return open_partition(reader, session->partition, reader->from, err);
+        for (int32_t i = 0; !has_leader && i < reader->n_partitions; i++)
+                has_leader = session_leader(session, i) >= 0;
+        for (int32_t i = 0; r >= 0 && i < reader->n_partitions; i++) {
+                reader->partitions[i].is_late = has_leader && session_leader(session, i) < 0;
+                reader->n_late += reader->partitions[i].is_late;
+                if (!reader->partitions[i].is_late)
+                        r = open_partition(reader, i, reader->from, err);
+                else if (reader->follows)
+                        fprintf(session->admin->ctl->errors,
+                                "millctl: waiting for the leader of partition %d\n", i);
         }
         return r;
 }
@@ -195,8 +254,8 @@ int admin_consume(Admin *admin, MrError *err) {
                 return r;
         reader.queue = rd_kafka_queue_new(session->client);
         reader.partitions = mr_new(Partition, (size_t) session->n_partitions + 1);
-        for (int32_t i = 0; r >= 0 && i < session->n_partitions; i++)
-                if (session->partition == RD_KAFKA_PARTITION_UA || session->partition == i)
-                        r = open_partition(&reader, i, reader.from, err);
+        reader.n_partitions = session->n_partitions;
+        reader.began_usec = reader.looked_usec = now_usec();
+        r = open_all(&reader, err);
         return r < 0 ? r : read_messages(&reader, err);
 }

@@ -11,7 +11,7 @@ static int read_groups(Admin *admin, MrTree **ret, MrError *err) {
         return r;
 }
 
-/* Adds a row for each partition that the group has committed or is assigned. */
+/* Adds a row for each partition that is assigned, or whose topic has a commit of the group. */
 static void add_topic(MrTree *rows, const MrTree *survey, const char *id, const MrTree *topic) {
         const MrTree *group = mr_tree_get(mr_tree_get(survey, "groups"), id);
         const char *name = mr_tree_get_string(topic, "name");
@@ -26,7 +26,7 @@ static void add_topic(MrTree *rows, const MrTree *survey, const char *id, const 
                 const MrTree *member =
                         mr_tree_at(mr_tree_get(group, "members"),
                                    (size_t) kafka_survey_number(group, "assigned", name, index));
-                if (committed < 0 && !member)
+                if (!member && !mr_tree_get(mr_tree_get(group, "committed"), name))
                         continue;
                 MrTree *row = mr_tree_append(rows, mr_tree_new_map());
                 mr_tree_set_string(row, "group", id);
@@ -34,7 +34,7 @@ static void add_topic(MrTree *rows, const MrTree *survey, const char *id, const 
                 mr_tree_set_int(row, "partition", index);
                 admin_set_known(row, "committed", committed);
                 admin_set_known(row, "end", kafka_survey_number(survey, "newest", name, index));
-                admin_set_known(row, "lag", kafka_survey_lag(survey, group, name, index));
+                admin_set_known(row, "lag", kafka_survey_unread(survey, group, name, index));
                 tree_carry(row, "member", member, "id");
                 tree_carry(row, "client", member, "client");
                 tree_carry(row, "host", member, "host");

@@ -12,7 +12,7 @@
 #define READ_COMMITTED 1
 #define PAUSE_USEC 250000U
 
-static int32_t leader_of(const Session *session, int32_t partition) {
+int32_t session_leader(const Session *session, int32_t partition) {
         TREE_EACH (entry, session_partitions(session))
                 if (mr_tree_get_int(entry, "partition_index", -1) == partition)
                         return (int32_t) mr_tree_get_int(entry, "leader_id", -1);
@@ -21,7 +21,7 @@ static int32_t leader_of(const Session *session, int32_t partition) {
 
 static int ask(Session *session, int32_t partition, int64_t time, int64_t *ret, MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *response = NULL;
-        int32_t leader = leader_of(session, partition);
+        int32_t leader = session_leader(session, partition);
 
         if (leader < 0)
                 return mr_fail(err, MR_TRANSIENT, NULL,

@@ -58,8 +58,11 @@ static bool select_partition(Reset *reset, const char *topic, int64_t index) {
         _cleanup_free_ char *full = mr_strf("%s:%" PRId64, topic, index);
         bool is_selected = false;
 
+        /* Otherwise a consumer would start a partition without a commit wherever it likes. */
         if (!admin_option(reset->admin, "topic"))
-                return kafka_survey_number(reset->group, "committed", topic, index) >= 0;
+                return reset->is_shift
+                               ? kafka_survey_number(reset->group, "committed", topic, index) >= 0
+                               : mr_tree_get(mr_tree_get(reset->group, "committed"), topic) != NULL;
         TREE_EACH_IN (value, reset->admin->options, "topic")
                 if (mr_streq(mr_tree_string(value), topic) ||
                     mr_streq(mr_tree_string(value), full)) {

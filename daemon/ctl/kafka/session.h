@@ -31,6 +31,8 @@ int session_look_up(Session *session, MrError *err) _must_check_;
 /* The partitions in `metadata`, in any order. */
 const MrTree *session_partitions(const Session *session);
 
-/* offsets.c: where the committed messages of a partition start and end. Waits for a leader. */
+/* offsets.c: as `metadata` has it; -1: none. */
+int32_t session_leader(const Session *session, int32_t partition);
+/* Where the committed messages of a partition start and end. Waits for a leader. */
 int session_offsets(Session *session, int32_t partition, int64_t *ret_start, int64_t *ret_end,
                     MrError *err) _must_check_;

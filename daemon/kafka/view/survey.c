@@ -36,6 +36,17 @@ int64_t kafka_survey_lag(const MrTree *result, const MrTree *group, const char *
         return newest > committed ? newest - committed : 0;
 }
 
+int64_t kafka_survey_unread(const MrTree *result, const MrTree *group, const char *topic,
+                            int64_t partition) {
+        int64_t oldest = kafka_survey_number(result, "oldest", topic, partition),
+                newest = kafka_survey_number(result, "newest", topic, partition);
+
+        if (kafka_survey_number(group, "committed", topic, partition) >= 0 ||
+            !mr_tree_get(mr_tree_get(group, "committed"), topic))
+                return kafka_survey_lag(result, group, topic, partition);
+        return oldest < 0 || newest < 0 ? -1 : newest > oldest ? newest - oldest : 0;
+}
+
 static void note_problem(KafkaSurvey *survey, const MrError *err) {
         _cleanup_free_ char *text = mr_error_text(err);
 

@@ -39,3 +39,7 @@ int64_t kafka_survey_number(const MrTree *holder, const char *map, const char *t
 /* -1 if an offset is unknown. */
 int64_t kafka_survey_lag(const MrTree *result, const MrTree *group, const char *topic,
                          int64_t partition);
+/* The same, but a partition without a commit counts in full if the group has commits in its topic.
+ * Kafka Exporter leaves those out. */
+int64_t kafka_survey_unread(const MrTree *result, const MrTree *group, const char *topic,
+                            int64_t partition);

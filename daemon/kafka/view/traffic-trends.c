@@ -8,6 +8,10 @@
 #define DISK_WINDOW_MS 600000
 #define DISK_SPAN_MIN_MS 30000
 #define FULL_MAX_SEC (30 * 86400)
+/* Other files on a disk grow in bursts, so their rate says nothing about the next days. Several
+ * brokers may share a disk, so a small share of its growth counts as a broker's own. */
+#define FOREIGN_MAX_SEC 3600
+#define OWN_SHARE 10
 
 typedef struct Slope {
         double per_second;
@@ -45,6 +49,9 @@ void traffic_add_disks(const KafkaTraffic *traffic, const MrTree *survey, MrTree
                        MrTree *broker) {
         const char *id = NUMBER_KEY(mr_tree_get_int(broker, "id", -1));
         const MrTree *paths = mr_tree_get(mr_tree_get(survey, "space"), id);
+        _cleanup_free_ char *logs = mr_strf("logs %s", id);
+        Slope own = follow(mr_tree_need_map(trends, logs), mr_tree_get(traffic->trends, logs),
+                           mr_tree_get_int(broker, "size", 0), traffic->read_ms, DISK_WINDOW_MS);
 
         TREE_EACH (space, paths) {
                 _cleanup_free_ char *key = mr_strf("disk %s %s", id, mr_tree_key(paths, space_at));
@@ -57,6 +64,8 @@ void traffic_add_disks(const KafkaTraffic *traffic, const MrTree *survey, MrTree
                 if (slope.span_ms < DISK_SPAN_MIN_MS || slope.per_second >= 0 || available < 0)
                         continue;
                 double left = (double) available / -slope.per_second;
+                if (left > FOREIGN_MAX_SEC && own.per_second * OWN_SHARE < -slope.per_second)
+                        continue;
                 if (left < (double) mr_tree_get_int(broker, "secondsUntilFull", FULL_MAX_SEC))
                         mr_tree_set_int(broker, "secondsUntilFull", (int64_t) left);
         }
@@ -67,17 +76,21 @@ static bool add_lag(const MrTree *survey, const MrTree *group, MrTree *row) {
         const MrTree *topics = mr_tree_get(group, "committed");
         bool is_complete = mr_tree_size(topics) > 0;
 
-        TREE_EACH (partitions, topics)
-                for (size_t i = 0; i < mr_tree_size(partitions); i++) {
+        TREE_EACH (commits, topics) {
+                const char *topic = mr_tree_key(topics, commits_at);
+                const MrTree *ends = mr_tree_get(mr_tree_get(survey, "newest"), topic);
+                for (size_t i = 0; i < mr_tree_size(commits); i++)
+                        is_complete = is_complete && mr_tree_get(ends, mr_tree_key(commits, i));
+                for (size_t i = 0; i < mr_tree_size(ends); i++) {
                         int64_t index = -1;
-                        (void) !mr_parse_int(mr_tree_key(partitions, i), &index);
-                        int64_t lag = kafka_survey_lag(survey, group,
-                                                       mr_tree_key(topics, partitions_at), index);
+                        (void) !mr_parse_int(mr_tree_key(ends, i), &index);
+                        int64_t lag = kafka_survey_unread(survey, group, topic, index);
                         if (lag >= 0)
                                 tree_increase(row, "lag", lag);
                         else
                                 is_complete = false;
                 }
+        }
         return is_complete;
 }
 

@@ -147,6 +147,31 @@ static void a_group_with_an_offline_partition_has_no_trend(void **state _unused_
         assert_null(mr_tree_find(report, "groups[0].lagPerSecond", false));
 }
 
+static void a_partition_without_a_commit_counts_as_unread(void **state _unused_) {
+        KafkaTraffic *traffic = kafka_traffic_new();
+        _cleanup_(mr_tree_freep) MrTree *survey = survey_at(10);
+
+        mr_tree_set_int(mr_tree_find(survey, "oldest.t", false), "1", 500);
+        mr_tree_set_int(mr_tree_find(survey, "newest.t", false), "1", 9500);
+        _cleanup_(mr_tree_freep) MrTree *report = kafka_traffic_add(traffic, survey, 10);
+        kafka_traffic_free(traffic);
+        assert_int_equal(number(report, "groups[0].lag"), 60 + 9000);
+}
+
+/* The journal and the metadata log write a little, also on the disk of an idle broker. */
+static void an_idle_broker_is_not_full_in_some_days(void **state _unused_) {
+        KafkaTraffic *traffic = kafka_traffic_new();
+
+        for (int sec = 10; sec <= 50; sec += 40) {
+                _cleanup_(mr_tree_freep) MrTree *survey = survey_at(sec);
+                mr_tree_set_int(mr_tree_get(mr_tree_get(mr_tree_get(survey, "space"), "2"), "/a"),
+                                "free", 1000000000 - sec * 1000);
+                _cleanup_(mr_tree_freep) MrTree *report = kafka_traffic_add(traffic, survey, sec);
+                assert_int_equal(number(report, "brokers[0].secondsUntilFull"), -1);
+        }
+        kafka_traffic_free(traffic);
+}
+
 static void reports_and_metrics_are_bounded(void **state _unused_) {
         KafkaTraffic *traffic = kafka_traffic_new();
         KafkaMetrics *metrics = kafka_metrics_new();
@@ -183,6 +208,8 @@ int main(void) {
                 cmocka_unit_test(a_topic_that_was_made_again_has_no_rate_at_first),
                 cmocka_unit_test(a_report_has_brokers_topics_and_groups),
                 cmocka_unit_test(a_group_with_an_offline_partition_has_no_trend),
+                cmocka_unit_test(a_partition_without_a_commit_counts_as_unread),
+                cmocka_unit_test(an_idle_broker_is_not_full_in_some_days),
                 cmocka_unit_test(reports_and_metrics_are_bounded),
         };
 

@@ -3,12 +3,12 @@
 import assert from "node:assert/strict";
 import test from "node:test";
 import { yaml } from "../../packaging/cockpit/lib/yaml.js";
-import { clientSettings } from "../../packaging/cockpit/model/client.js";
+import { clientSettings, fileCommands } from "../../packaging/cockpit/model/client.js";
 import { curves } from "../../packaging/cockpit/model/curves.js";
 import { diskUse } from "../../packaging/cockpit/model/disks.js";
 import { lossesOf } from "../../packaging/cockpit/model/losses.js";
 import { newCluster, newTopic, whatFits } from "../../packaging/cockpit/model/proposals.js";
-import { clusterVerdict, rolesOf, topicVerdict } from "../../packaging/cockpit/model/verdict.js";
+import { clusterVerdict, interruptions, rolesOf, topicVerdict } from "../../packaging/cockpit/model/verdict.js";
 
 const metadata = { name: "a", labels: { "strimzi.io/cluster": "k" } };
 const nodes = ["k-a-0", "k-a-1", "k-a-b-2", "a-kafka-0"].map(name => ({ name }));
@@ -109,4 +109,14 @@ test("client settings escape what Java's properties would change", () => {
 test("a chart's line ends where a value is unknown or readings are missing", () => {
   const points = [[0, 0], [5, 4], [10, undefined], [15, 2], [100, 1]].map(([time, value]) => ({ time, value }));
   assert.deepEqual(curves(points, 5), { lines: [[[0, 100], [5, 0]], [[15, 50]], [[100, 75]]], peak: 4, seconds: 100 });
+});
+
+test("other clients get the CA of the brokers, which the user's Secret lacks", () => {
+  const user = { metadata: { name: "u", namespace: "n" }, status: { secret: "s" } };
+  assert.equal(fileCommands({ metadata }, user),
+    "millctl secret get s -n n -o ./u\nmillctl secret get a-cluster-ca-cert -n n -o ./ca");
+});
+
+test("the question before a restart says what clients lose", () => {
+  assert.equal(interruptions([{ name: "a" }, { name: "b", interrupts: "t is offline" }]), " While b is down, t is offline.");
 });

@@ -70,11 +70,12 @@ export const working = {
   },
 
   async "messages that are too large for the page end with a notice"({ frame, card, tab }) {
-    produce(`${"x".repeat(900_000)}\n`.repeat(12), "0");
+    produce(`${"x".repeat(900_000)}\n`.repeat(12) + "the newest\n", "0");
     await tab("Topics");
     await follow(frame, TOPIC);
     await sees(card("Newest messages"), "too large for this page");
     await sees(card("Newest messages"), "898,000 more characters");
+    await sees(card("Newest messages"), "the newest");
   },
 
   async "Restart brings a failed connector back once its cause is gone"({ frame, dialog, tab, shot }) {

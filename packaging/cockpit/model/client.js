@@ -11,6 +11,11 @@ export const listenersOf = ({ spec, status }) => (spec?.kafka?.listeners ?? []).
   name: one.name, tls: one.tls, login: one.authentication?.type,
 }));
 
+/** @type {(cluster: Resource, user: Resource) => string} */
+export const fileCommands = (cluster, { metadata, status }) =>
+  [[status?.secret, metadata.name], [`${cluster.metadata.name}-cluster-ca-cert`, "ca"]]
+    .map(([secret, folder]) => `millctl secret get ${secret} -n ${metadata.namespace} -o ./${folder}`).join("\n");
+
 /** Java reads properties as Latin-1. @type {(value: string) => string} */
 const escaped = value => value.trim().replaceAll("\\", "\\\\")
   .replace(/[^\n -~]/g, letter => `\\u${letter.charCodeAt(0).toString(16).padStart(4, "0")}`)

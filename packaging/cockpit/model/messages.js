@@ -12,13 +12,8 @@ import { spawnKafka } from "../lib/api.js";
 const MESSAGES_MAX = 1000;
 const LETTERS_MAX = 8_000_000;
 
-/** @type {(cluster: Resource, topic: string, partitions: { leader?: number }[], end: AbortSignal) => Promise<Sample>} */
-export async function newestMessages(cluster, topic, partitions, end) {
-  // The last offset may be the marker of a transaction, so at least two are read.
-  const depth = Math.max(2, Math.min(20, Math.floor(MESSAGES_MAX / partitions.length)));
-  // millctl would wait for the leader, and then fail before it reads anything.
-  if (partitions.some(({ leader }) => leader === undefined))
-    return { rows: [], depth, problem: "A partition has no leader. Read the others with millctl kafka consume --partition." };
+/** @type {(cluster: Resource, topic: string, depth: number, end: AbortSignal) => Promise<Sample & { isCut: boolean }>} */
+async function read(cluster, topic, depth, end) {
   const process = spawnKafka(cluster, ["consume", "--from", `-${depth}`, "--max", `${MESSAGES_MAX + 1}`], [topic]);
   const stop = () => process.close("cancelled");
   let text = "";
@@ -33,7 +28,19 @@ export async function newestMessages(cluster, topic, partitions, end) {
     problem = error.message;
   }
   const rows = text.split("\n").slice(0, -1).map(line => JSON.parse(line)).reverse();
-  if (text.length > LETTERS_MAX || rows.length > MESSAGES_MAX)
-    problem = "The messages are too many or too large for this page. Use millctl kafka consume.";
-  return { rows, depth, problem };
+  return { rows, depth, problem, isCut: text.length > LETTERS_MAX || rows.length > MESSAGES_MAX };
+}
+
+/** @type {(cluster: Resource, topic: string, partitions: { leader?: number }[], end: AbortSignal) => Promise<Sample>} */
+export async function newestMessages(cluster, topic, partitions, end) {
+  // The last offset may be the marker of a transaction, so at least two are read.
+  const depth = Math.max(2, Math.min(20, Math.floor(MESSAGES_MAX / partitions.length)));
+  // millctl would wait for a leader.
+  if (partitions.every(({ leader }) => leader === undefined)) return { rows: [], depth, problem: "No partition has a leader." };
+  let sample = await read(cluster, topic, depth, end);
+  if (!sample.isCut) return sample;
+  // A partition comes oldest first, so a cut drops the newest. Fewer offsets may fit.
+  while (sample.isCut && sample.depth > 1 && !end.aborted) sample = await read(cluster, topic, Math.ceil(sample.depth / 4), end);
+  const which = sample.isCut ? "The messages" : "Older messages";
+  return { ...sample, problem: `${which} are too many or too large for this page. Use millctl kafka consume.` };
 }

@@ -59,3 +59,7 @@ export function rolesOf({ role, duties = [], leads, state }) {
   if (isLeader) return [...broker, { name: "Active controller", leads: true }];
   return duties.includes("quorum") ? [...broker, { name: "Controller" }] : broker;
 }
+
+/** What clients lose when these nodes restart, in sentences. @type {(nodes: ClusterNode[]) => string} */
+export const interruptions = nodes => nodes.filter(node => node.interrupts).slice(0, 3)
+  .map(node => ` While ${node.name} is down, ${node.interrupts}.`).join("");

@@ -1,9 +1,10 @@
 // Actions on nodes, connectors and hosts. Each says what will happen and asks first.
 
 import { call, operationPath, pathOf } from "../lib/api.js";
+import { interruptions } from "../model/verdict.js";
 import { ask } from "../widgets/dialog.js";
 
-/** @import { Resource } from "../model/types.js" */
+/** @import { ClusterNode, Resource } from "../model/types.js" */
 
 const DEFAULT_REASON = "by a user of Cockpit";
 
@@ -11,22 +12,23 @@ const DEFAULT_REASON = "by a user of Cockpit";
 const restart = (cluster, target) => reason =>
   call("POST", operationPath(cluster, "restarts"), { ...target, reason: reason || DEFAULT_REASON });
 
-/** @type {(cluster: Resource) => void} */
-export const restartCluster = cluster => ask({
+/** @type {(cluster: Resource, nodes: ClusterNode[]) => void} */
+export const restartCluster = (cluster, nodes) => ask({
   title: `Restart all nodes of ${cluster.metadata.name}?`,
-  text: "The nodes restart in turn, each when the safety rules allow it. The plan shows what they wait for.",
+  text: "The nodes restart in turn, each when the safety rules allow it. The plan shows what they wait for." +
+    interruptions(nodes),
   verb: "Restart",
   asksReason: true,
   act: restart(cluster, { cluster: `${cluster.kind}/${cluster.metadata.name}` }),
 });
 
-/** @type {(cluster: Resource, node: string) => void} */
+/** @type {(cluster: Resource, node: ClusterNode) => void} */
 export const restartNode = (cluster, node) => ask({
-  title: `Restart ${node}?`,
-  text: "The node restarts when the safety rules allow it. The plan shows what it waits for.",
+  title: `Restart ${node.name}?`,
+  text: `The node restarts when the safety rules allow it. The plan shows what it waits for.${interruptions([node])}`,
   verb: "Restart",
   asksReason: true,
-  act: restart(cluster, { node }),
+  act: restart(cluster, { node: node.name }),
 });
 
 /** A mirror's connectors have no resource. @type {(cluster: Resource, name: string, resource?: Resource) => void} */

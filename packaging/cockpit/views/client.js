@@ -2,7 +2,7 @@
 
 import { call } from "../lib/api.js";
 import { h } from "../lib/dom.js";
-import { clientSettings, listenersOf } from "../model/client.js";
+import { clientSettings, fileCommands, listenersOf } from "../model/client.js";
 import { tell } from "../widgets/dialog.js";
 import { action, note, notice } from "../widgets/parts.js";
 
@@ -34,7 +34,10 @@ export function offerSettings(cluster, user) {
         h("dt", {}, action("Download", `for the listener ${listener.name}`, () => download(user, listener))),
         h("dd", {}, h("strong", {}, listener.name), " ", h("code", {}, listener.bootstrapServers)),
       ])),
-      note("For other clients, this command saves each key of the Secret as a file:"),
-      h("pre", {}, `millctl secret get ${user.status?.secret} -n ${user.metadata.namespace} -o ./${name}`),
+      note("For other clients, these commands save the user's Secret and the CA of the brokers as files:"),
+      h("pre", {}, fileCommands(cluster, user)),
+      note(`Trust ./ca/ca.crt.${type === "tls" ? ` The ca.crt in ./${name} is another CA.` : ""}`),
+      type === "scram-sha-512" &&
+        note("With Kafka 4, SCRAM needs librdkafka 2.6.1 or newer. The kcat of RHEL 9 and Debian 12 is too old."),
     ]);
 }

@@ -60,7 +60,7 @@ export function clusterPage(cluster, route, hasOthers) {
       h("div", { class: "row spread" },
         headline(cluster, h("h1", {}, cluster.metadata.name)),
         !hasOthers && newClusterLink(),
-        button("Rolling restart", () => restartCluster(cluster))),
+        button("Rolling restart", () => restartCluster(cluster, description(cluster).data?.nodes ?? []))),
       h("nav", { "aria-label": "Views of the cluster" }, tabs.map(tab =>
         h("a", { href: linkTo(cluster, tab.id), "aria-current": tab === current && "page" }, tab.title)))),
     h("div", { key: `${keyOf(cluster)} ${current.id}`, class: "content" }, current.view(cluster, route.item)),

@@ -41,7 +41,7 @@ function nodeTile(cluster, node) {
     storage.map(claim => disk(claim, storage.length > 1)),
     h("div", { class: "row" },
       h("a", { href: linkTo(cluster, "logs", name), "aria-label": `Logs of ${name}` }, "Logs"),
-      action("Restart", name, () => restartNode(cluster, name)),
+      action("Restart", name, () => restartNode(cluster, node)),
       hold ? action("Release", name, () => releaseNode(cluster, name)) : action("Hold", name, () => holdNode(cluster, name))));
 }
 

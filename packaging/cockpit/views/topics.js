@@ -1,7 +1,7 @@
 // The topics in Kafka, joined with the KafkaTopic resources.
 
 import { h } from "../lib/dom.js";
-import { duration } from "../lib/format.js";
+import { bytes, duration } from "../lib/format.js";
 import { memo } from "../lib/live.js";
 import { linkTo } from "../lib/route.js";
 import { fromKafka, members, verdicts } from "../model/sources.js";
@@ -11,17 +11,20 @@ import { table } from "../widgets/table.js";
 import { editLink } from "./editor.js";
 import { topicCreation } from "./new-member.js";
 import { topicPage } from "./topic.js";
+import { trafficOf } from "./traffic.js";
 
 /** @import { Content } from "../lib/dom.js" */
 /** @import { Resource, Verdict, Verdicts } from "../model/types.js" */
 /**
  * @typedef {{ name: string, partitions?: number, replicas?: number, config?: Record<string, string>,
- *   resource?: Resource, verdict?: Verdict }} Topic
+ *   resource?: Resource, verdict?: Verdict, size?: number, bytesPerSecond?: number }} Topic
  */
 
-/** @type {(found: Topic[], resources: Resource[], states?: Verdicts) => Topic[]} */
-function join(found, resources, states) {
-  const byName = new Map(found.map(topic => [topic.name, { ...topic, verdict: states && topicVerdict(states, topic.name) }]));
+/** @type {(found: Topic[], resources: Resource[], states?: Verdicts, traffic?: Record<string, any>[]) => Topic[]} */
+function join(found, resources, states, traffic) {
+  const measured = new Map(traffic?.map(({ name, size, bytesPerSecond }) => [name, { size, bytesPerSecond }]));
+  const byName = new Map(found.map(topic =>
+    [topic.name, { ...topic, ...measured.get(topic.name), verdict: states && topicVerdict(states, topic.name) }]));
   const managed = resources.map(resource => {
     const name = resource.spec?.topicName ?? resource.metadata.name;
     // Kafka lists nothing during an outage. A resource with an id has a topic there.
@@ -57,8 +60,9 @@ export function topics(cluster, item) {
   const found = fromKafka(cluster, ["topics", "list"]);
   const resources = members(cluster, "kafkatopics");
   const states = verdicts(cluster);
-  const data = memo("topics", [found.data, resources.data, states.data],
-    () => found.data && join(found.data, resources.data ?? [], states.data));
+  const traffic = trafficOf(cluster).data?.topics;
+  const data = memo("topics", [found.data, resources.data, states.data, traffic],
+    () => found.data && join(found.data, resources.data ?? [], states.data, traffic));
   // Kafka's own list is much smaller, so it is shown without waiting for the resources.
   const none = resources.data ? "None" : "Loading…";
   /** @type {(topic: Topic) => string} */
@@ -69,6 +73,13 @@ export function topics(cluster, item) {
     { title: "Verdict", value: ({ verdict }) => verdict?.label, show: ({ verdict }) => verdict ? state(verdict) : "–" },
     { title: "Partitions", value: topic => topic.partitions, isNumber: true },
     { title: "Replicas", value: topic => topic.replicas, isNumber: true },
+    { title: "Size", value: topic => topic.size, show: ({ size }) => size === undefined ? "–" : bytes(size), isNumber: true },
+    {
+      title: "Written",
+      value: topic => topic.bytesPerSecond,
+      show: ({ bytesPerSecond }) => bytesPerSecond === undefined ? "–" : `${bytes(bytesPerSecond)}/s`,
+      isNumber: true,
+    },
     { title: "Retention", value: retention, show: showRetention, isNumber: true },
     {
       title: "Resource",

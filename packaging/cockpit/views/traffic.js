@@ -8,6 +8,7 @@ import { chart } from "../widgets/chart.js";
 import { card, loaded, note, state } from "../widgets/parts.js";
 
 /** @import { Content } from "../lib/dom.js" */
+/** @import { Live } from "../lib/live.js" */
 /** @import { Resource } from "../model/types.js" */
 /** @typedef {Record<string, any>} Row */
 /**
@@ -33,11 +34,14 @@ const charts = ({ intervalSeconds, problem }, history, fields) => [
     chart(CHARTS[field][0], history.map(row => ({ time: row.time, value: row[field] })), intervalSeconds, CHARTS[field][1]))),
 ];
 
-/** @type {(cluster: Resource, view: (traffic: Traffic) => Content) => Content} */
-function trafficCard(cluster, view) {
+/** @type {(cluster: Resource) => Live<Traffic>} */
+export function trafficOf(cluster) {
   const path = viewPath(cluster, "traffic");
-  return card("Traffic", loaded(poll(path, () => call("GET", path), POLL_MS), view));
+  return poll(path, () => call("GET", path), POLL_MS);
 }
+
+/** @type {(cluster: Resource, view: (traffic: Traffic) => Content) => Content} */
+const trafficCard = (cluster, view) => card("Traffic", loaded(trafficOf(cluster), view));
 
 /** @type {(cluster: Resource) => Content} */
 export const clusterTraffic = cluster => trafficCard(cluster, traffic => [

@@ -29,7 +29,8 @@ ANSWERS = {
     "leftovers": {"items": [{"node": "c-a-2", "claim": "data-c-a-2", "size": 1024}]},
     "undeletions": {"items": [{"id": "17", "node": "c-a-2", "claim": "older-c-a-2"}]},
     "describe": {"namespace": "default", "name": "c",
-                 "nodes": [{"name": "c-a-0", "role": "kafka", "host": "h1", "storage": [{"claim": "data-c-a-0"}]}]},
+                 "nodes": [{"name": "c-a-0", "role": "kafka", "host": "h1", "storage": [{"claim": "data-c-a-0", "deleteClaim": True}]}],
+                 "unspecified": [{"name": "c-gone-4", "group": "not in the spec", "state": "running"}]},
 }
 writes = []
 
@@ -108,7 +109,8 @@ def previews():
                              ("discard c-a-2 --dry-run", 0, "cannot be undone\n  claim data-c-a-2\nNothing was changed."),
                              ("delete-data 17 --dry-run", 0, "older-c-a-2"), ("delete-data typo --dry-run", 1, "no node typo"),
                              ("delete-data --yes", 2, "name one node"), ("move c-a-0 h2 --dry-run", 0, "empty on h2"),
-                             ("delete kafka c --dry-run", 0, "would be deleted\nNothing was changed."),
+                             ("delete kafka c --dry-run", 0, "c-a-0 would be removed\n    data-c-a-0 would be deleted"),
+                             ("describe kafka c", 0, "c-gone-4  running"),
                              ("host remove h2 --dry-run", 2, "no option"), ("kafka topics alter t --dry-run", 2, "no option"),
                              ("list retained c-a-2", 2, "one list"), ("list retained", 0, "data-c-a-2"),
                              ("list set-aside", 0, "older-c-a-2"), ("list approvals", 0, "Nothing waits")]:

@@ -265,7 +265,7 @@ static void pods_without_a_pool_are_probed_and_keep_their_services(void **state 
         sim_apply(sim, POOL_OF("typo", "b", "1", "broker", DELETED));
         sim_crash(sim);
         run(sim, 120);
-        assert_status_has(sim, "c-b-0 hosts 1 partitions");
+        assert_status_has(sim, "c-b-0 hosts 1 partition,");
         assert_true(is_ready(sim));
         assert_int_equal(mr_tree_size(objects_of(sim->kafka, "StatefulSet")), 2);
         assert_true(mr_tree_equal(services, objects_of(sim->kafka, "Service")));

@@ -150,6 +150,29 @@ static void a_removal_is_complete_only_with_a_view_from_after_it(void **state _u
         assert_verdict(sim, "Offline", "single");
 }
 
+static void a_description_says_what_a_restart_and_a_deletion_cost(void **state _unused_) {
+        _cleanup_slip_ Slip slip = cluster("hosts-dual");
+
+        sim_run(slip.sim, 70 * SIM_SEC); /* until a view has the topics */
+        _cleanup_(mr_tree_freep) MrTree *description = sim_describe(slip.sim, "Kafka", "c");
+        assert_string_equal(text_at(description, "nodes[0].interrupts"), "");
+        assert_has(text_at(description, "nodes[2].interrupts"), "single");
+        assert_string_equal(text_at(description, "nodes[2].storage[0].deleteClaim"), "true");
+}
+
+static void brokers_whose_pool_is_gone_are_described_in_plain_words(void **state _unused_) {
+        _cleanup_slip_ Slip slip = cluster("hosts-static");
+
+        slip_play(&slip, "delete KafkaNodePool/brokers; " SLIP_ADD_POOL("\"broker\""));
+        _cleanup_(mr_tree_freep) MrTree *description = sim_describe(slip.sim, "Kafka", "c");
+        _cleanup_buf_ MrBuf text = {};
+        mr_json_write(description, 0, &text);
+        assert_string_equal(text_at(description, "unspecified[2].name"), "c-brokers-2");
+        assert_string_equal(text_at(description, "unspecified[2].state"), "running");
+        assert_null(strstr(text.data, "kafka-reassign-partitions"));
+        assert_null(strstr(KAFKA(slip.sim, "conditions[Ready].message"), "the rest of the spec"));
+}
+
 static void an_outage_outranks_a_move(void **state _unused_) {
         _cleanup_slip_ Slip slip = cluster("hosts-jbod");
         Sim *sim = slip.sim;
@@ -262,6 +285,8 @@ int main(void) {
                 cmocka_unit_test(a_frozen_majority_is_an_outage_within_half_a_minute),
                 cmocka_unit_test(a_quorum_that_has_grown_counts_all_its_voters),
                 cmocka_unit_test(a_removal_is_complete_only_with_a_view_from_after_it),
+                cmocka_unit_test(a_description_says_what_a_restart_and_a_deletion_cost),
+                cmocka_unit_test(brokers_whose_pool_is_gone_are_described_in_plain_words),
                 cmocka_unit_test(an_outage_outranks_a_move),
                 cmocka_unit_test(a_pause_and_an_approval_wait_for_the_user),
                 cmocka_unit_test(the_approval_of_a_topic_is_named_until_it_is_given),

@@ -10,6 +10,7 @@
 #include "ctl/ctl-api.h"
 #include "ctl/names.h"
 #include "ctl/verbs/approvals.h"
+#include "kafka/trees.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 #include "sdk/tenant.h"
@@ -49,11 +50,38 @@ static Rank rank_of(const Ctl *ctl, const MrKind *kind) {
         return ops && ops->deletes_at_once ? RANK_EARLY : RANK_PART;
 }
 
+static void preview_node(Ctl *ctl, const MrTree *node) {
+        fprintf(ctl->out, "  %s would be removed\n", mr_tree_get_string(node, "name"));
+        TREE_EACH_IN (claim, node, "storage")
+                /* An older daemon does not tell. */
+                if (mr_tree_get(claim, "deleteClaim"))
+                        fprintf(ctl->out, "    %s would %s\n", mr_tree_get_string(claim, "claim"),
+                                mr_tree_get_bool(claim, "deleteClaim", false) ||
+                                                mr_tree_get_bool(claim, "ephemeral", false)
+                                        ? "be deleted"
+                                        : "stay");
+}
+
+static void preview_nodes(Ctl *ctl, const Target *target) {
+        _cleanup_free_ char *path =
+                api_own_target(target->ns, target->kind->plural, target->name, "describe");
+        _cleanup_(mr_tree_freep) MrTree *described = NULL;
+
+        if (api_get(ctl, path, &described, NULL) < 0)
+                return;
+        TREE_EACH_IN (node, described, "nodes")
+                preview_node(ctl, node);
+        TREE_EACH_IN (node, described, "unspecified")
+                preview_node(ctl, node);
+}
+
 static void say_deleted(Ctl *ctl, Target *target) {
         _cleanup_free_ char *title = kind_title(target->kind, target->name);
 
         target->is_pending = false;
         fprintf(ctl->out, "%s %s\n", title, ctl->options.dry_run ? "would be deleted" : "deleted");
+        if (ctl->options.dry_run && target->rank == RANK_CLUSTER)
+                preview_nodes(ctl, target);
         (void) fflush(ctl->out);
 }
 

@@ -156,6 +156,18 @@ static void print_nodes(Ctl *ctl, const MrTree *nodes, const MrTree *steps) {
         }
 }
 
+/* A new list with the nodes of the spec, and then the others that still exist. */
+static MrTree *nodes_of(const MrTree *answer) {
+        static const char *const keys[] = {"nodes", "unspecified"};
+        MrTree *all = mr_tree_new_list();
+
+        for (size_t k = 0; k < MR_ELEMENTS(keys); k++)
+                for (size_t i = 0; i < mr_tree_size(mr_tree_get(answer, keys[k])); i++)
+                        mr_tree_append(all,
+                                       mr_tree_copy(mr_tree_at(mr_tree_get(answer, keys[k]), i)));
+        return all;
+}
+
 static const MrTree *condition(const MrTree *status, const char *type) {
         return mr_tree_element(mr_tree_get(status, "conditions"), "type", type);
 }
@@ -324,7 +336,8 @@ static void print_all(Ctl *ctl, const MrKind *kind, const MrTree *answer) {
 
         print_head(ctl, kind, answer);
         print_listeners(ctl, status);
-        print_nodes(ctl, mr_tree_get(answer, "nodes"), mr_tree_get(answer, "steps"));
+        _cleanup_(mr_tree_freep) MrTree *nodes = nodes_of(answer);
+        print_nodes(ctl, nodes, mr_tree_get(answer, "steps"));
         print_kept(ctl, mr_tree_get(answer, "kept"));
         print_hints(ctl, mr_tree_get(answer, "hints"));
         print_warnings(ctl, status);

@@ -29,6 +29,7 @@ static void add_storage(MrTree *node, const Desire *desire, const char *name) {
                 mr_tree_set_string(entry, "claim", part->volume.claim);
                 mr_tree_set_int(entry, "size", (int64_t) part->volume.size);
                 mr_tree_set_bool(entry, "ephemeral", part->volume.is_ephemeral);
+                mr_tree_set_bool(entry, "deleteClaim", part->volume.delete_claim);
         }
 }
 
@@ -46,6 +47,7 @@ static void add_node(MrTree *list, const Desire *desire, const MrNodeWanted *wan
         mr_tree_set_string(node, "state", mr_node_state_name(fact ? fact->state : MR_NODE_ABSENT));
         mr_tree_set_bool(node, "ready", desire_node_is_ready(desire, facts, wanted->node));
         mr_tree_set_string(node, "waits", health && !health->is_ready ? health->waits : NULL);
+        mr_tree_set_string(node, "interrupts", health ? health->interrupts : NULL);
         if (health && health->leads)
                 mr_tree_set_bool(node, "leads", true);
         if (fact) {
@@ -63,6 +65,21 @@ static void add_node(MrTree *list, const Desire *desire, const MrNodeWanted *wan
                                                                            : "millrace");
         add_ports(node, desire, wanted->node);
         add_storage(node, desire, wanted->node);
+}
+
+/* Nodes that exist although the spec does not have them; see sdk/retained.h. */
+static void add_unspecified(MrTree *tree, const Desire *desire, const MrFacts *facts) {
+        for (size_t i = 0; i < desire->health.n; i++) {
+                const char *name = desire->health.items[i].node;
+                const MrNodeFact *fact = name ? mr_facts_node(facts, name) : NULL;
+                if (fact && !mr_manifests_find_node(desire->wanted, name))
+                        add_node(mr_tree_need_list(tree, "unspecified"), desire,
+                                 &(MrNodeWanted){.node = name,
+                                                 .group = "not in the spec",
+                                                 .role = fact->role,
+                                                 .machine = fact->host},
+                                 facts);
+        }
 }
 
 static void add_duties(MrTree *nodes, const Desire *desire) {
@@ -140,6 +157,7 @@ void monitor_snapshot(Monitor *monitor, Tracked *tracked, const Desire *desire,
                 add_node(nodes, desire, mr_manifests_node_at(desire->wanted, i), facts);
         note_blocking(tracked->probing, desire);
         add_duties(nodes, desire);
+        add_unspecified(tree, desire, facts);
         add_placement(tree, desire, facts);
         monitor_emit_revivals(monitor, tracked, nodes);
         if (!mr_tree_equal(tree, tracked->snapshot))

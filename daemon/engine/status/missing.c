@@ -55,9 +55,14 @@ static char *what_waits(const Plan *plan) {
 
         for (size_t i = 0; i < plan_size(plan); i++) {
                 const Step *step = plan_at(plan, i);
-                if (is_kept_waiting(step) && is_first_to_wait_so(plan, i) && n++ < REASONS_MAX)
-                        mr_buf_printf(&text, "%s%s %s waits: %s", n > 1 ? "; " : "",
-                                      mr_verb_name(step->verb), step->subject, step->waits);
+                if (!is_kept_waiting(step) || !is_first_to_wait_so(plan, i) || n++ >= REASONS_MAX)
+                        continue;
+                mr_buf_puts(&text, n > 1 ? "; " : "");
+                /* A step without an object only carries what the resource lacks. */
+                if (step->node || step->manifest)
+                        mr_buf_printf(&text, "%s %s waits: ", mr_verb_name(step->verb),
+                                      step->subject);
+                mr_buf_puts(&text, step->waits);
         }
         if (n > REASONS_MAX)
                 mr_buf_printf(&text, "; and %zu more", n - REASONS_MAX);

@@ -66,9 +66,9 @@ static void tell(KafkaCluster *cluster, const IdHolder *holder, const KafkaLefto
                             leftover->name);
         if (n > 0)
                 kafka_block(cluster, "ScaleDownPreventionCheck",
-                            "%s hosts %" PRId64 " partitions, but no node pool has a node with its "
-                            "id; put the pool back until they are moved%s",
-                            leftover->name, n, advice(cluster, holder));
+                            "%s hosts %" PRId64 " partition%s, but no node pool has a node with "
+                            "its id; put the pool back until they are moved%s",
+                            leftover->name, n, n == 1 ? "" : "s", advice(cluster, holder));
 }
 
 void kafka_leftovers_find(KafkaCluster *cluster) {

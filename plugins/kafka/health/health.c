@@ -121,8 +121,9 @@ static void judge_leftover(const KafkaCluster *cluster, const KafkaLeftover *lef
         else if (n < 0)
                 health->in_the_way = "it is not known yet whether it hosts partitions";
         else if (n > 0)
-                health->in_the_way = mr_arena_strf(cluster->arena, "%s, or put the node back",
-                                                   kafka_hosted_text(cluster, leftover->id));
+                health->in_the_way = mr_arena_strf(
+                        cluster->arena, "%s; put the node back, and lower replicas instead",
+                        kafka_hosted_topics(cluster, leftover->id));
         health->may_stop = !health->in_the_way;
         if (health->may_stop)
                 return;

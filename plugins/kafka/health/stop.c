@@ -2,6 +2,8 @@
 
 #include "stop.h"
 
+#include "plugins/kafka/rebalance/scale-down.h"
+
 #include "alias.h"
 #include "faults.h"
 #include "plugins/kafka/cluster/certificates.h"
@@ -229,6 +231,10 @@ const char *kafka_hosted_topics(const KafkaCluster *cluster, int64_t id) {
 }
 
 const char *kafka_hosted_text(const KafkaCluster *cluster, int64_t id) {
+        if (!mr_streq(mr_pairs_get(&cluster->resource->annotations, SCALE_DOWN_ANNOTATION),
+                      "manual"))
+                return mr_arena_strf(cluster->arena, "%s, which must move off broker %" PRId64,
+                                     kafka_hosted_topics(cluster, id), id);
         return mr_arena_strf(cluster->arena,
                              "%s; move %s off broker %" PRId64 " with kafka-reassign-partitions.sh",
                              kafka_hosted_topics(cluster, id),

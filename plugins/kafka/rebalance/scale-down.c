@@ -226,8 +226,8 @@ static void warn_of_node(const Job *job, const KafkaNode *node) {
         else if (can_leave(cluster, node) && kafka_kept_by(cluster, node->id) > 0 &&
                  !mode_of(cluster->resource) && !is_specified(job, node))
                 mr_parts_block(parts, REASON,
-                               "%s stays: %s, or annotate the Kafka with " SCALE_DOWN_ANNOTATION
-                               "=automatic",
+                               "%s stays: %s; to let millrace move them, annotate the Kafka "
+                               "with " SCALE_DOWN_ANNOTATION "=automatic",
                                node->name, node->kept_because);
         else
                 mr_parts_block(parts, REASON, "%s stays: %s", node->name, node->kept_because);

@@ -17,22 +17,29 @@ struct Ping {
         void (*changed)(void *userdata);
         void *userdata;
         MrTree *result, *next;
-        int32_t witness; /* the broker whose list is in `next` */
+        int32_t witness; /* a broker that has answered in this round */
         uint64_t began_usec;
 };
 
+/* A broker that is cut off still lists itself, so only what all of them list counts. */
 static void on_brokers(KafkaJob *job, const KafkaAnswer *answer) {
         Ping *ping = job->owner;
 
         if (answer->target >= 0)
                 mr_tree_set_bool(mr_tree_get(ping->next, "answers"), NUMBER_KEY(answer->target),
                                  !answer->err);
-        if (answer->err || (mr_tree_get(ping->next, "listed") && ping->witness < answer->target))
+        if (answer->err)
                 return;
-        MrTree *listed = mr_tree_set(ping->next, "listed", mr_tree_new_map());
-        ping->witness = answer->target;
-        TREE_EACH_IN (broker, answer->response, "brokers")
-                mr_tree_set(listed, NUMBER_KEY(mr_tree_get_int(broker, "broker_id", -1)), NULL);
+        const MrTree *by_others = mr_tree_get(ping->next, "listed");
+        MrTree *listed = mr_tree_new_map();
+        TREE_EACH_IN (broker, answer->response, "brokers") {
+                const char *id = NUMBER_KEY(mr_tree_get_int(broker, "broker_id", -1));
+                if (!by_others || mr_tree_get(by_others, id))
+                        mr_tree_set(listed, id, NULL);
+        }
+        if (!by_others || answer->target < ping->witness)
+                ping->witness = answer->target;
+        mr_tree_set(ping->next, "listed", listed);
 }
 
 static void ask_broker(KafkaJob *job, int32_t id) {

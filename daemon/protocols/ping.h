@@ -4,7 +4,7 @@
  * costly to repeat often. So every few seconds each broker is asked which brokers it lists, and one
  * of them for the quorum. The result is a tree:
  *
- *      listed: {ID: null}     by the first broker that answered, or else as before
+ *      listed: {ID: null}     by all brokers that answered, or else as before
  *      answers: {ID: BOOL}    for each listed broker
  *      quorum_fails: true     a broker answers, but gets no answer from the controllers */
 

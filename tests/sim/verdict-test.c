@@ -89,16 +89,22 @@ static void a_lost_quorum_with_lost_brokers_is_an_outage(void **state _unused_) 
         assert_verdict(slip.sim, "Offline", "c-dual-1 and c-dual-2 are down");
 }
 
-/* Its process stops answering, and its host notices nothing. */
-static void freeze(Sim *sim, const char *node) {
-        sim_hosts_end(sim, sim_node(sim, node), false);
+static void a_broker_that_only_the_daemon_cannot_reach_is_no_outage(void **state _unused_) {
+        _cleanup_slip_ Slip slip = cluster("hosts-dual");
+
+        SIM_EACH (process, slip.sim->kafka->processes)
+                process->is_out_of_reach = process->id > 0;
+        for (int i = 0; i < 90; i++) {
+                sim_run(slip.sim, SIM_SEC);
+                assert_string_equal(KAFKA(slip.sim, "verdict.state"), "Healthy");
+        }
 }
 
 static void a_frozen_broker_shows_within_half_a_minute(void **state _unused_) {
         for (uint64_t phase = 0; phase < 60; phase += 20) {
                 _cleanup_slip_ Slip slip = cluster("hosts-jbod");
                 sim_run(slip.sim, phase * SIM_SEC);
-                freeze(slip.sim, "c-brokers-2");
+                sim_kafka_freeze(slip.sim, "c-brokers-2");
                 sim_run(slip.sim, 30 * SIM_SEC);
                 assert_verdict(slip.sim, "Offline", "1 partition of single has no leader");
         }
@@ -107,8 +113,8 @@ static void a_frozen_broker_shows_within_half_a_minute(void **state _unused_) {
 static void a_frozen_majority_is_an_outage_within_half_a_minute(void **state _unused_) {
         _cleanup_slip_ Slip slip = cluster("hosts-dual");
 
-        freeze(slip.sim, "c-dual-1");
-        freeze(slip.sim, "c-dual-2");
+        sim_kafka_freeze(slip.sim, "c-dual-1");
+        sim_kafka_freeze(slip.sim, "c-dual-2");
         for (int i = 0; i < 3; i++) {
                 sim_run(slip.sim, 30 * SIM_SEC);
                 assert_verdict(slip.sim, "Offline", "c-dual-1 and c-dual-2 do not answer");
@@ -281,6 +287,7 @@ int main(void) {
                 cmocka_unit_test(an_offline_topic_is_named_without_a_write_to_its_resource),
                 cmocka_unit_test(the_verdict_worsens_with_each_lost_broker),
                 cmocka_unit_test(a_lost_quorum_with_lost_brokers_is_an_outage),
+                cmocka_unit_test(a_broker_that_only_the_daemon_cannot_reach_is_no_outage),
                 cmocka_unit_test(a_frozen_broker_shows_within_half_a_minute),
                 cmocka_unit_test(a_frozen_majority_is_an_outage_within_half_a_minute),
                 cmocka_unit_test(a_quorum_that_has_grown_counts_all_its_voters),

@@ -128,7 +128,7 @@ static uint64_t answer(Sim *sim, KafkaCall *call) {
         if (!read && !write)
                 sim_violated(sim, "the simulated Kafka does not know the request %s",
                              kafka_message(request->api)->name);
-        if (!process || process->is_frozen ||
+        if (!process || process->is_frozen || process->is_out_of_reach ||
             (!read && (!write || !process->cluster->leader || process->is_cut_off)) ||
             sim_chance(sim, sim->look_fails)) {
                 (void) mr_fail(&call->failure.err, MR_TRANSIENT, NULL, "no broker answers");

@@ -128,6 +128,7 @@ struct SimProcess {
         bool has_ended;
         const char *failure; /* why it exits by itself; its platform then ends it */
         /* See faults.c: */
+        bool is_out_of_reach; /* for the daemon only */
         bool is_frozen, is_cut_off;
         SimCluster *stale;        /* the metadata that it answers with; NULL: the current one */
         uint64_t lost_files_usec; /* 0: it has them */

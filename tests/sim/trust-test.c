@@ -179,6 +179,19 @@ static void an_upgrade_keeps_the_trust_until_an_approval(void **state) {
         assert_string_equal(warning(c, "TrustChange"), "");
 }
 
+static void an_upgrade_names_a_root_that_is_left_from_an_earlier_chain(void **state) {
+        Company *c = *state;
+
+        supply(c, c->partner.key, "ca.crt", c->partner.crt, "root.crt", c->root.crt);
+        start(c);
+        supply(c, c->partner.key, "ca.crt", c->partner.crt);
+        upgrade(c);
+        assert_trust(c, "partner", "partner root");
+        assert_has(warning(c, "TrustChange"), "c-clients-ca drops CN=root");
+        assert_true(sim_approve(c->sim, "Kafka", "c", "TrustChange"));
+        assert_trust(c, "partner", "partner");
+}
+
 static void a_key_is_replaced_while_the_approval_waits(void **state) {
         Company *c = *state;
         Pem next = pki_ca(&c->pki, "next", &c->root);
@@ -290,6 +303,7 @@ int main(void) {
                 TEST(nodes_move_from_a_root_to_a_ca_below_it),
                 TEST(a_node_presents_no_unrelated_ca),
                 TEST(an_upgrade_keeps_the_trust_until_an_approval),
+                TEST(an_upgrade_names_a_root_that_is_left_from_an_earlier_chain),
                 TEST(a_key_is_replaced_while_the_approval_waits),
                 TEST(a_cluster_without_a_bundle_trusts_the_first_of_each_key),
                 TEST(an_unusable_ca_reaches_no_node),

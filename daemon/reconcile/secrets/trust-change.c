@@ -123,15 +123,20 @@ static bool is_declared(const Loading *loading, const Authority *authority, cons
         return true;
 }
 
-/* What stayed although the Secret lacks it was a signer, or an issuer that came with one. */
+/* What stayed although the Secret lacks it was a signer, or an issuer that came with one. A user's
+ * root may have outlived the CA below it, so the approval lists it. */
 static void guess_signers(const Loading *loading, TrustKey *key) {
         CertificateList all = authority_list(loading, key->terms.stored);
+        bool is_users = facts_is_written(
+                loading->facts, certificate_public_secret(loading->arena, key->authority.name));
 
-        for (size_t i = 0; i < all.n; i++)
-                if (!is_declared(loading, &key->authority, all.items[i].brief->digest) &&
-                    !has_issued_another(loading, &all, &all.items[i]))
-                        mr_strings_add(loading->arena, &key->terms.signers,
-                                       all.items[i].brief->key_digest);
+        for (size_t i = 0; i < all.n; i++) {
+                const ListedCertificate *one = &all.items[i];
+                if (!is_declared(loading, &key->authority, one->brief->digest) &&
+                    !has_issued_another(loading, &all, one) &&
+                    !(is_users && is_signed_by(loading, one->text, one)))
+                        mr_strings_add(loading->arena, &key->terms.signers, one->brief->key_digest);
+        }
 }
 
 /* Nodes must go on trusting each other until they have new certificates. */

@@ -20,6 +20,10 @@ make_cluster() {
 }
 versions() { kubectl get strimzipodsets,kafkanodepools,kafkausers,pods,pvc,secrets,cm,svc,netpol -o 'jsonpath={.items[*].metadata.resourceVersion}'; }
 confirm_pause() { wait_for 30 "the pause" prints true annotation strimzi.io/pause-reconciliation && strimzi wake v1 "$scratch"; }
+confirmation() { kubectl get kafka my-cluster -o 'jsonpath={.status.conditions[?(@.type=="ReconciliationPaused")].type}'; }
+confirm_again() { wait_for 30 "the end of the old confirmation" prints_nothing confirmation && confirm_pause; }
+none_is_stopped() { prints_nothing kubectl get sts -o 'jsonpath={..deletionTimestamp}'; }
+wake_up() { strimzi wake v1 "$scratch" && fill_set && kubectl label --overwrite pods --all strimzi.io/controller=strimzipodset; }
 is_narrow() { wait_for 30 "the selector" prints strimzipodset kubectl get "$set" -o 'jsonpath={.spec.selector.matchLabels.strimzi\.io/controller}'; }
 identities() { kubectl get pvc -o json | jq -r '.items[].metadata.annotations["millrace.io/identity"] // empty | fromjson | "\(.cluster_id) \(.quorum) \(.user):\(.group)"' | uniq -c | xargs; }
 ephemeral_volume() { # add|remove
@@ -77,7 +81,7 @@ check "an adoption does not begin with ephemeral storage" eval 'bind_rights && k
         prints_nothing annotation strimzi.io/pause-reconciliation'
 check "the mended cluster passes the inspection" eval 'inspect && ephemeral_volume remove && set_delete_claim &&
         versions >"$scratch/versions" && gets_event my-cluster TakeOverPossible "nothing blocks its adoption"'
-check "no object changes until Strimzi has confirmed its pause" eval 'request kafka/my-cluster =start && reports "must confirm its pause" &&
+check "no object changes until Strimzi has confirmed its pause" eval 'request kafka/my-cluster =start && MILLRACE_TIMES=2 reports "must confirm its pause" &&
         versions | diff "$scratch/versions" -'
 check "the pod set is narrowed before nodes move" eval 'confirm_pause && reaches Moving && is_narrow' || bail "$(tail -n 20 "$scratch/log")"
 check "the claims get Strimzi's cluster id, quorum and file owner" wait_for 30 "the claims" prints "3 $cluster_id kraft-static 1001:0" identities
@@ -89,22 +93,32 @@ check "a running daemon writes a deleted record again" eval 'kubectl annotate ka
 check "no node is taken while the cluster is not ready" eval 'prints "$all" listed && prints_nothing kubectl get sts -o name && binds strimzi-kafka-broker'
 check "a stopped node starts with Strimzi's image and user" eval 'stop_node my-cluster-dual-2 && prints "localhost/millrace/kafka:4.3.1 1001" \
         kubectl get sts -o "jsonpath={..containers[0].image} {..spec.securityContext.runAsUser}"'
-check "millrace gives the node up when Strimzi wakes up" eval 'set_pause - && gets_event my-cluster TwoOperators "gives up" && strimzi wake v1 "$scratch" && fill_set &&
-        kubectl label --overwrite pods --all strimzi.io/controller=strimzipodset && is_withdrawn my-cluster-dual-2'
+check "millrace gives the node up when Strimzi wakes up" eval 'set_pause - && gets_event my-cluster TwoOperators "gives up" && wake_up &&
+        is_withdrawn my-cluster-dual-2'
 check "the adoption goes on after a new pause, also in a daemon that has lost its keys" eval 'reclaim_secrets && crash_without_state &&
         set_pause =true && confirm_pause && is_narrow && stop_node my-cluster-dual-5'
+check "Strimzi must confirm a pause that was gone for a moment" eval 'set_pause - && set_pause =true && confirm_again'
 check "the cluster has a user in another namespace" add_remote_user
-check "undo lists a node again only after its StatefulSet is gone" eval 'request kafka/my-cluster =undo && is_withdrawn my-cluster-dual-5 &&
+check "undo stops no node while Strimzi does not answer" eval 'request kafka/my-cluster =undo && reports "no node goes back: Strimzi" && none_is_stopped'
+check "undo lists a node again only after its StatefulSet is gone" eval 'confirm_again && is_withdrawn my-cluster-dual-5 &&
         lacks dual-5 -- cat "$scratch/listed" && wait_for 30 "its entry" prints "$all" listed'
 check "undo leaves nothing behind" eval 'reaches Returning && resume_in Releasing && ends && is_released &&
         wait_for 30 "the finalizer" prints_nothing kubectl -n apps get kafkauser remote -o "jsonpath={.metadata.finalizers[*]}" && kubectl -n apps delete kafkauser remote'
 check "the claims keep no owner that millrace gave them" prints_nothing kubectl get pvc -o 'jsonpath={..ownerReferences[*].kind}'
 
+check "millrace starts the other nodes when the pod set vanishes" eval 'request kafka/my-cluster =start && confirm_pause && reaches Moving &&
+        stop_node my-cluster-dual-0 && kubectl delete "$set" && kubectl delete pods --all && wait_for 30 "their StatefulSets" \
+        prints "localhost/millrace/kafka:4.3.1 1001" kubectl get sts my-cluster-dual-5 -o "jsonpath={..containers[0].image} {..spec.securityContext.runAsUser}"'
+check "undo then stops no node, and names the way back" eval 'request kafka/my-cluster =undo && confirm_again &&
+        reports "remove the annotation strimzi.io/pause-reconciliation" && none_is_stopped'
+check "that way leads back" eval 'set_pause - && wake_up && is_withdrawn my-cluster-dual-0 && is_withdrawn my-cluster-dual-2 && is_withdrawn my-cluster-dual-5 &&
+        reaches Returning && resume_in Releasing && ends && is_released'
+
 probe() { kubectl get "$set" -o json | jq -er '.spec.selector.matchLabels["millrace-probe"]'; }
 age_probe() { kubectl patch "$set" --type=merge -p '{"spec": {"selector": {"matchLabels": {"millrace-probe": "1"}}}}'; }
 answer() { kubectl patch "$set" --subresource=status --type=merge -p "$(kubectl get "$set" -o json | jq '{status: {observedGeneration: .metadata.generation}}')"; }
 
-check "a second adoption gets all nodes" eval 'request kafka/my-cluster =start && confirm_pause && reaches Moving &&
+check "another adoption gets all nodes" eval 'request kafka/my-cluster =start && confirm_pause && reaches Moving &&
         stop_node my-cluster-dual-0 && stop_node my-cluster-dual-2 && stop_node my-cluster-dual-5' || bail "$(tail -n 20 "$scratch/log")"
 check "users are managed only after all nodes have moved" eval '! millctl --socket "$scratch/api.sock" get kafkauser ann && resume_in Settling && reaches Adopted &&
         wait_for 30 "the user" millctl --socket "$scratch/api.sock" get kafkauser ann'
@@ -116,6 +130,9 @@ check "without the Role, the finish waits and keeps the pause" eval 'drop_rights
 check "finish removes the pod set and the pause, and replaces the binding" eval 'bind_rights && ends 90 && binds millrace-machine-reader &&
         prints_nothing kubectl get strimzipodsets -o name && prints_nothing annotation strimzi.io/pause-reconciliation &&
         wait_for 30 "the end of the request" prints_nothing annotation millrace.io/take-over'
+check "the cluster can still go back, and does not count as new" eval 'reversible kafka/my-cluster | grep . &&
+        wait_for 30 "its status" eval "kubectl get kafka my-cluster -o jsonpath={.status.conditions[*].type} | contains NodesReady" &&
+        lacks Creating -- kubectl get kafka my-cluster -o "jsonpath={.status.conditions[*].reason}"'
 check "the Role is dropped for good" eval 'drop_rights && daemon_down && forget_steps && daemon_up'
 check "a start that is left in Git does nothing, and new nodes get Strimzi's image" eval 'request kafka/my-cluster =start && kubectl delete sts my-cluster-dual-0 &&
         wait_for 30 "the repair" prints localhost/millrace/kafka:4.3.1 kubectl get sts my-cluster-dual-0 -o "jsonpath={..containers[0].image}" &&
@@ -123,6 +140,9 @@ check "a start that is left in Git does nothing, and new nodes get Strimzi's ima
 check "the port of a removed listener leaves the Service that Strimzi made" eval 'kubectl patch kafka my-cluster --type=json \
         -p "[{\"op\": \"remove\", \"path\": \"/spec/kafka/listeners/2\"}]" &&
         wait_for 30 "the Service" lacks 9095 -- kubectl get service my-cluster-kafka-bootstrap -o "jsonpath={..port}"'
+check "a hand-back leaves no alias" eval 'request kafka/my-cluster =undo && approve kafka my-cluster && is_withdrawn my-cluster-dual-0 &&
+        is_withdrawn my-cluster-dual-2 && is_withdrawn my-cluster-dual-5 && gets_event my-cluster HandedBack "start Strimzi" &&
+        lacks -e -alias -- kubectl get services,endpointslices -o name'
 check "CAs and credentials are unchanged" eval 'credentials | diff "$scratch/credentials" -'
 check "the daemon misses no right" eval '! is_logged forbidden && ! is_logged millrace-adoption'
 check "the log has no error" prints_nothing errors

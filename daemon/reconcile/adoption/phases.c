@@ -85,6 +85,29 @@ static const char *why_halted(const Adoption *adoption) {
         return text.size > 0 ? mr_arena_strdup(adoption->out->arena, mr_buf_text(&text) + 2) : NULL;
 }
 
+static const char *find_no_way_back(const Adoption *adoption) {
+        for (size_t i = 0; adoption->n_returned < adoption->nodes.n && i < adoption->work->n_steps;
+             i++) {
+                const MrAdoptionStep *step = &adoption->work->steps[i];
+                if (step->phase == MR_ADOPTION_RETURNING && !step->manifest.kind)
+                        return step->waits;
+        }
+        return NULL;
+}
+
+static bool is_undo_held(const Adoption *adoption) {
+        return adoption->no_way_back && is_asked(adoption, MR_TAKE_OVER_UNDO);
+}
+
+/* The other supervisor may forget them. */
+static void note_nodes(const Adoption *adoption, MrTree *data) {
+        if (adoption->unknown || adoption->nodes.n == 0)
+                return;
+        MrTree *list = mr_tree_set(data, DATA_NODES, mr_tree_new_list());
+        for (size_t i = 0; i < adoption->nodes.n; i++)
+                mr_tree_append(list, mr_tree_new_string(adoption->nodes.items[i]));
+}
+
 static void begin(Adoption *adoption) {
         if (adoption->n_returned < adoption->nodes.n)
                 enter(adoption, MR_ADOPTION_PREPARING);
@@ -176,7 +199,7 @@ static bool follow_node(Adoption *adoption) {
         }
         if (desire_node_is_ready(adoption->usual, adoption->facts, adoption->node))
                 return true;
-        const char *failure = find_failure(adoption);
+        const char *failure = adoption->no_way_back ? NULL : find_failure(adoption);
         if (failure) {
                 enter(adoption, MR_ADOPTION_FAILED);
                 mr_tree_set_string(data, DATA_NODE, adoption->node);
@@ -192,7 +215,7 @@ static const char *move(Adoption *adoption) {
         if (!adoption->halted && !is_asked(adoption, MR_TAKE_OVER_START "|" MR_TAKE_OVER_FINISH))
                 adoption->halted = mr_arena_strf(adoption->out->arena, "%s continues it",
                                                  command(adoption, MR_TAKE_OVER_START));
-        if (adoption->halted)
+        if (adoption->halted && !is_undo_held(adoption))
                 block(adoption, "AdoptionWaits", "the adoption takes no further node: %s",
                       adoption->halted);
         if (adoption->node && !follow_node(adoption))
@@ -214,6 +237,8 @@ static const char *await_finish(Adoption *adoption) {
         const char *waits = adoption->frozen ?: adoption->work->finish_waits,
                    *unready = who_is_not_ready(adoption, 0);
 
+        if (is_undo_held(adoption))
+                return NULL;
         if (!is_asked(adoption, MR_TAKE_OVER_FINISH))
                 block(adoption, "AdoptionOpen",
                       "millrace runs all nodes, and makes no irreversible change yet; %s ends the "
@@ -277,7 +302,11 @@ static MrAdoptionPhase interrupt(const Adoption *adoption) {
         /* The record comes from a backup, and the adoption has finished since. */
         if (!adoption->work->is_open && !adoption->unknown && adoption->nodes.n == 0)
                 return MR_ADOPTION_NONE;
-        if (is_asked(adoption, MR_TAKE_OVER_UNDO))
+        /* Nobody else would start a node that stops now, so millrace goes on running them. */
+        if (adoption->no_way_back &&
+            (phase == MR_ADOPTION_RETURNING || phase == MR_ADOPTION_FAILED))
+                return MR_ADOPTION_MOVING;
+        if (is_asked(adoption, MR_TAKE_OVER_UNDO) && !adoption->no_way_back)
                 return phase == MR_ADOPTION_PREPARING && are_all_back ? MR_ADOPTION_RELEASING
                                                                       : MR_ADOPTION_RETURNING;
         /* The same, and it was undone since. */
@@ -339,12 +368,16 @@ static const char *describe(const Adoption *adoption) {
 
 void adoption_advance(Adoption *adoption) {
         MrProcedure *next = &adoption->out->procedure;
-        MrAdoptionPhase phase = interrupt(adoption);
         const char *waits = NULL;
 
+        adoption->no_way_back = find_no_way_back(adoption);
+        MrAdoptionPhase phase = interrupt(adoption);
         next->data = next->data ?: mr_parts_own(adoption->out->parts, mr_tree_new_map());
         adoption->frozen = adoption_check_spec(adoption, next->data);
         adoption->halted = why_halted(adoption);
+        note_nodes(adoption, next->data);
+        if (is_undo_held(adoption))
+                block(adoption, "AdoptionWaits", "no node goes back: %s", adoption->no_way_back);
         if (phase != adoption->phase)
                 enter(adoption, phase);
         else

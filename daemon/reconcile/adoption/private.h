@@ -21,11 +21,15 @@ typedef struct Adoption {
         const char *frozen;  /* the change of the spec that must wait, or NULL */
         const char *halted;  /* why no further node is taken, or NULL */
         const char *waits;   /* what the phase waits for, beside its steps; or NULL */
-        bool has_failed;     /* the operands have, so only processes are known */
+        /* Why the other supervisor cannot take a node back, or NULL. The platform says so with a
+         * step of MR_ADOPTION_RETURNING that only waits. */
+        const char *no_way_back;
+        bool has_failed; /* the operands have, so only processes are known */
 } Adoption;
 
 /* Keys of the record's data. */
 #define DATA_NODE "node"
+#define DATA_NODES "nodes" /* all that take part; a platform reads it */
 #define DATA_FAILURE "failure"
 #define DATA_VERSIONS "versions"
 

@@ -113,8 +113,9 @@ static int change_object(const Move *move) {
 
         aim(move, manifest->kind, manifest->name);
         if (verb == MR_VERB_UPDATE) {
-                act_send(move->act, "PATCH", QUERY, MERGE_TYPE,
-                         mr_tree_get(manifest->body, ADOPTION_KEY), on_written);
+                const MrTree *patch = mr_tree_get(manifest->body, ADOPTION_KEY);
+                act_send(move->act, "PATCH", mr_tree_get(patch, "status") ? "/status" QUERY : QUERY,
+                         MERGE_TYPE, patch, on_written);
                 return 1;
         }
         if (!object)
@@ -177,7 +178,9 @@ static int take(const Move *move, ForeignNode node, MrError *err) {
                                              move->cluster->name,
                                              mr_tree_find(node.pod, "metadata.labels", false));
 
-        if (!watched_is_quiet(move->cluster) || (node.set && !foreign_is_narrow(node.set)))
+        if ((mr_tree_size(inventory_all(move->inventory, MR_FOREIGN_SET_KIND)) > 0 &&
+             !watched_is_quiet(move->cluster)) ||
+            (node.set && !foreign_is_narrow(node.set)))
                 return mr_fail(err, MR_CONFLICT, NULL, MR_FOREIGN_OPERATOR " is not paused");
         if (!node.entry)
                 act->stage = EVICT;
@@ -212,11 +215,8 @@ static int give_back(const Move *move, ForeignNode node, MrError *err) {
             cache_pod(cache, manifest->ns, manifest->name))
                 return mr_fail(err, MR_CONFLICT, NULL, "millrace's pod has not ended yet");
         if (!set || !mr_streq(foreign_name(entry), manifest->name))
-                return mr_fail(
-                        err, MR_TRANSIENT, NULL,
-                        "its " MR_FOREIGN_SET_KIND
-                        " or its saved pod is gone; to let " MR_FOREIGN_OPERATOR
-                        " restart all nodes at once, remove the annotation " MR_PAUSE_ANNOTATION);
+                return mr_fail(err, MR_CONFLICT, NULL,
+                               "its " MR_FOREIGN_SET_KIND " or its saved pod is gone");
         MrTree *pods =
                 mr_tree_type(listed) == MR_TREE_LIST ? mr_tree_copy(listed) : mr_tree_new_list();
         mr_tree_append(pods, TAKE(entry));

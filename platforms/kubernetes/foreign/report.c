@@ -126,6 +126,11 @@ static MrForeignFact foreign_of(const Report *report, const char *name, ForeignN
                                .is_withdrawn = has_own && (!set || set->is_deleting)};
 }
 
+static bool can_go_back(const Report *report, ForeignNode node) {
+        return node.entry || mr_tree_get(inventory_all(report->inventory, MR_FOREIGN_SET_KIND),
+                                         mr_tree_get_string(node.saved, SAVED_SET_KEY) ?: "");
+}
+
 static void report_node(const Report *report, const char *name) {
         ForeignNode node = inventory_node(report->inventory, name);
         _cleanup_(mr_tree_freep) MrTree *saved =
@@ -137,7 +142,8 @@ static void report_node(const Report *report, const char *name) {
                                                file_of(report, name, MR_FOREIGN_OPTIONS_KEY));
         MrTree *fact = mr_tree_need_map(mr_tree_need_map(report->fact, "nodes"), name);
 
-        object_copy(fact, mr_tree_find(entry, "spec.containers[0]", false), "image");
+        object_copy(fact, mr_tree_find(entry ?: pod, "spec.containers[0]", false), "image");
+        mr_tree_set_bool(fact, "stranded", !can_go_back(report, node));
         object_copy(fact, state, "claims");
         mr_tree_set(fact, "options", options ? mr_tree_share(options) : NULL);
         if (node.entry &&
@@ -190,6 +196,22 @@ static void report_tasks(const Report *report) {
         }
 }
 
+/* A set is named like its nodes without their ids. A node that only left its set was scaled down.
+ */
+static void add_nodes_of_lost_sets(const Report *report, MrTree *nodes) {
+        const MrTree *recorded =
+                mr_tree_find(report->cluster->held, "status.procedure.data.nodes", false);
+
+        for (size_t i = 0; i < mr_tree_size(recorded); i++) {
+                const char *node = mr_tree_string(mr_tree_at(recorded, i)) ?: "",
+                           *dash = strrchr(node, '-');
+                if (dash && mr_is_object_name(node) &&
+                    !mr_tree_get(inventory_all(report->inventory, MR_FOREIGN_SET_KIND),
+                                 mr_arena_strndup(report->arena, node, (size_t) (dash - node))))
+                        mr_tree_set(nodes, node, NULL);
+        }
+}
+
 MrTree *inventory_report(const Inventory *inventory, const Watched *cluster, Cache *cache,
                          MrObservation *observation) {
         static const char *const kinds[] = {MR_FOREIGN_SET_KIND, "Deployment", "NetworkPolicy",
@@ -205,8 +227,15 @@ MrTree *inventory_report(const Inventory *inventory, const Watched *cluster, Cac
         _cleanup_free_ char *forbidden = inventory_forbidden(inventory);
         if (watched_adoption_phase(cluster))
                 mr_tree_set_string(report.fact, "unknown", forbidden);
+        if (!mr_tree_get(report.fact, "unknown") &&
+            cluster->adoption.saved > MR_ADOPTION_PREPARING &&
+            cluster->adoption.saved != MR_ADOPTION_FINISHING &&
+            cluster->adoption.saved != MR_ADOPTION_RELEASING)
+                add_nodes_of_lost_sets(&report, nodes);
         mr_tree_set_bool(report.fact, "active", cluster->adoption.is_active);
         mr_tree_set_bool(report.fact, "paused", watched_is_quiet(cluster));
+        mr_tree_set_bool(report.fact, "outdated", cluster->adoption.is_outdated);
+        mr_tree_set_bool(report.fact, "undone", cluster->adoption.is_undone);
         mr_tree_set_string(report.fact, "companion", inventory_companion(inventory));
         for (size_t i = 0; i < mr_tree_size(nodes); i++)
                 report_node(&report, mr_tree_key(nodes, i));

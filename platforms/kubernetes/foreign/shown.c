@@ -17,7 +17,7 @@ typedef struct Shown {
         const char *kind;
         char *key, *ns, *name, *uid, *request;
         Inventory *inventory; /* NULL: no adoption is inspected or requested */
-        bool is_quiet, has_companion;
+        bool is_quiet, is_outdated, has_companion;
         MrTree *pods;
         MrTree *result; /* of the last survey; NULL: unknown */
         Survey *survey;
@@ -147,6 +147,18 @@ static bool is_being_read(const Shown *shown, const Watched *cluster) {
                 (!shown->result && !watched_adoption_phase(cluster)));
 }
 
+/* A resource that is new to the core gets the last observation. It lacks what has changed while the
+ * cluster was hidden, because no resource needed a new one. */
+static void show(Shown *shown, Watched *cluster) {
+        bool was_shown = cluster->is_shown;
+
+        if (!is_being_read(shown, cluster))
+                watched_show(cluster);
+        if (cluster->is_shown != was_shown || cluster->adoption.is_outdated != shown->is_outdated)
+                wake_core(shown);
+        shown->is_outdated = cluster->adoption.is_outdated;
+}
+
 void shown_keep(MrPlatform *platform, Watched *cluster, MrTree *take_pods, bool leads,
                 bool is_shared) {
         const char *request = watched_annotation(cluster, MR_TAKE_OVER_ANNOTATION);
@@ -160,8 +172,7 @@ void shown_keep(MrPlatform *platform, Watched *cluster, MrTree *take_pods, bool 
                 shown->repeat_usec = moment(shown) + OTHERS_REPEAT_USEC;
         }
         update(shown, request, watched_is_quiet(cluster), take_pods);
-        if (!is_being_read(shown, cluster))
-                watched_show(cluster);
+        show(shown, cluster);
         if (leads && !shown->survey && moment(shown) >= shown->survey_usec &&
             (shown->inventory || is_asked(cluster, MR_TAKE_OVER_STOPPED)))
                 shown->survey = survey_new(platform, cluster, shown->inventory, on_surveyed, shown);

@@ -62,6 +62,21 @@ static void annotate(const Adopting *adopting, const char *key, const char *valu
                                   value ? "gets" : "loses", key));
 }
 
+static void set_conditions(const Adopting *adopting, const char *json, const char *reason) {
+        add(adopting, MR_VERB_UPDATE,
+            target(adopting->resource->kind->name, adopting->resource->name,
+                   map_of("status", map_of("conditions", mr_json_parse(json)))),
+            reason);
+}
+
+static bool is_asked(const Adopting *adopting, const char *request) {
+        return mr_streq(annotation_of(adopting, MR_TAKE_OVER_ANNOTATION), request);
+}
+
+static bool is_true(const Adopting *adopting, const char *key) {
+        return mr_tree_get_bool(adopting->fact, key, false);
+}
+
 static void select_by(const Adopting *adopting, const char *set, MrPair label, const char *reason) {
         add(adopting, MR_VERB_UPDATE,
             target(MR_FOREIGN_SET_KIND, set,
@@ -104,7 +119,8 @@ static void prepare(const Adopting *adopting) {
 
         if (adopting->phase == MR_ADOPTION_PREPARING && !adoption_has_pause(adopting))
                 return annotate(adopting, MR_PAUSE_ANNOTATION, "true");
-        if (!mr_tree_get_bool(adopting->fact, "paused", false))
+        /* Without sets it runs no node, and may be gone. */
+        if (!is_true(adopting, "paused") && (sets || adopting->phase == MR_ADOPTION_PREPARING))
                 return add_wait(adopting,
                                 MR_FOREIGN_OPERATOR "'s operator must confirm its pause with the "
                                                     "condition " MR_FOREIGN_PAUSED_CONDITION);
@@ -178,9 +194,11 @@ static void await_finish(const Adopting *adopting) {
         const MrTree *problems = mr_tree_get(adopting->survey, "problems")
                                          ?: mr_tree_get(adopting->survey, "adoption_problems");
 
-        if (adoption_has_pause(adopting))
+        /* An operator that is gone confirms nothing, and the finish tests for its silence. */
+        if (adoption_has_pause(adopting) &&
+            (is_true(adopting, "paused") || !is_asked(adopting, MR_TAKE_OVER_FINISH)))
                 prepare(adopting);
-        if (mr_streq(annotation_of(adopting, MR_TAKE_OVER_ANNOTATION), MR_TAKE_OVER_FINISH))
+        if (is_asked(adopting, MR_TAKE_OVER_FINISH))
                 work_of(adopting)->finish_waits =
                         mr_tree_string(mr_tree_at(problems, 0)) ?: test_scope(adopting);
 }
@@ -201,8 +219,15 @@ static void finish(const Adopting *adopting) {
         take_objects(adopting, "cluster", MR_VERB_UPDATE);
         take_objects(adopting, "operator", MR_VERB_REMOVE);
         remove_all(adopting, mr_tree_get(adopting->fact, "copies"), NULL);
-        if (!has_steps(adopting))
-                annotate(adopting, MR_PAUSE_ANNOTATION, NULL);
+        annotate(adopting, MR_REVERSIBLE_ANNOTATION, adopting->resource->uid);
+        if (has_steps(adopting) || !adoption_has_pause(adopting))
+                return;
+        /* The core goes on from that status, and would take the cluster for a new one. */
+        set_conditions(
+                adopting,
+                "[{\"type\": \"Reconciling\", \"status\": \"True\", \"reason\": \"Updating\"}]",
+                "its status is millrace's from now on");
+        annotate(adopting, MR_PAUSE_ANNOTATION, NULL);
 }
 
 /* Without its pause, the other operator restores all the rest. */
@@ -226,7 +251,43 @@ static void release(const Adopting *adopting) {
                 remove_all(adopting, mr_tree_get(adopting->fact, "copies"), NULL);
 }
 
+static const char *why_no_way_back(const Adopting *adopting) {
+        const MrTree *nodes = mr_tree_get(adopting->fact, "nodes");
+        bool is_known = adopting->fact && !mr_tree_get(adopting->fact, "unknown");
+
+        for (size_t i = 0; is_known && i < mr_tree_size(nodes); i++)
+                if (mr_tree_get_bool(mr_tree_at(nodes, i), "stranded", false))
+                        return mr_arena_strf(adopting->lowering->arena,
+                                             "the " MR_FOREIGN_SET_KIND
+                                             " of %s is gone; go on with " MR_TAKE_OVER_ANNOTATION
+                                             "=" MR_TAKE_OVER_START ", or remove the "
+                                             "annotation " MR_PAUSE_ANNOTATION
+                                             " to let " MR_FOREIGN_OPERATOR
+                                             " restart all nodes at once",
+                                             mr_tree_key(nodes, i));
+        if (!is_asked(adopting, MR_TAKE_OVER_UNDO) || adopting->phase >= MR_ADOPTION_RETURNING)
+                return NULL;
+        if (!is_known || !is_true(adopting, "undone"))
+                return BEING_READ;
+        if (is_true(adopting, "paused") || !adoption_has_pause(adopting))
+                return NULL;
+        return MR_FOREIGN_OPERATOR "'s operator has not confirmed its pause since the request; it "
+                                   "must run, and have this cluster in its scope";
+}
+
+void adoption_check_way_back(const Adopting *adopting) {
+        const char *why = why_no_way_back(adopting);
+
+        if (why && adopting->phase != MR_ADOPTION_FINISHING)
+                mr_adoption_add_step(
+                        adopting->lowering->parts,
+                        (MrAdoptionStep){MR_ADOPTION_RETURNING, MR_VERB_UPDATE, .waits = why});
+}
+
 void adoption_add_steps(const Adopting *adopting) {
+        if (is_true(adopting, "outdated") && adopting->phase != MR_ADOPTION_NONE &&
+            adopting->phase != MR_ADOPTION_FINISHING && adopting->phase < MR_ADOPTION_RETURNING)
+                set_conditions(adopting, "[]", MR_FOREIGN_OPERATOR " must confirm its pause again");
         switch (adopting->phase) {
         case MR_ADOPTION_PREPARING:
         case MR_ADOPTION_MOVING:

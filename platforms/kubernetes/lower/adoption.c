@@ -66,7 +66,7 @@ const char *adoption_image(const Lowering *lowering, const MrWorkload *workload)
         /* The base of a build has no node. */
         if (!workload->node)
                 return NULL;
-        if (adopting.fact && node_of(&adopting, workload->node))
+        if (mr_tree_get(node_of(&adopting, workload->node), "image"))
                 return mr_tree_get_string(node_of(&adopting, workload->node), "image");
         _cleanup_(mr_tree_freep) MrTree *images =
                 resource ? mr_json_parse(mr_pairs_get(&resource->annotations,
@@ -82,7 +82,8 @@ const char *adoption_built_image(const Lowering *lowering, const char *group) {
         Adopting adopting = adopting_of(lowering);
 
         PART_EACH (part, lowering->parts, MR_PART_WORKLOAD)
-                if (mr_streq(part->workload.group, group))
+                if (mr_streq(part->workload.group, group) &&
+                    mr_tree_get(node_of(&adopting, part->workload.node), "image"))
                         return mr_tree_get_string(node_of(&adopting, part->workload.node), "image");
         return NULL;
 }
@@ -98,10 +99,16 @@ static void refuse_all(const MrParts *parts, const MrTree *problems, const MrTre
 static void check_nodes(const Adopting *adopting) {
         const MrParts *parts = adopting->lowering->parts;
 
-        if (!mr_tree_get(adopting->fact, MR_FOREIGN_SET_KIND))
-                return mr_adoption_refuse(parts, "it has no " MR_FOREIGN_SET_KIND
-                                                 "; take it over with " MR_TAKE_OVER_ANNOTATION
-                                                 "=" MR_TAKE_OVER_STOPPED);
+        if (!mr_tree_get(adopting->fact, MR_FOREIGN_SET_KIND) &&
+            !mr_tree_get(adopting->fact, "nodes"))
+                return mr_adoption_refuse(parts,
+                                          "it has no " MR_FOREIGN_SET_KIND
+                                          "; %stake it over with " MR_TAKE_OVER_ANNOTATION
+                                          "=" MR_TAKE_OVER_STOPPED,
+                                          adopting->phase == MR_ADOPTION_NONE
+                                                  ? ""
+                                                  : "end the adoption with " MR_TAKE_OVER_ANNOTATION
+                                                    "=" MR_TAKE_OVER_UNDO ", and then ");
         PART_EACH (part, parts, MR_PART_WORKLOAD)
                 if (!node_of(adopting, part->workload.node))
                         return mr_adoption_refuse(parts,
@@ -118,6 +125,7 @@ static void check_nodes(const Adopting *adopting) {
                                 "data to persistent storage first",
                                 volume->node);
                 if (!volume->is_ephemeral &&
+                    !mr_tree_get_bool(node_of(adopting, volume->node), "stranded", false) &&
                     !mr_tree_get(mr_tree_get(node_of(adopting, volume->node), "claims"),
                                  volume->claim))
                         return mr_adoption_refuse(
@@ -258,6 +266,8 @@ void lower_adoption(const Lowering *lowering) {
         adoption->unknown = why_unknown(&adopting) ?: adopting.survey ? NULL : BEING_READ;
         if (is_awake(&adopting))
                 warn_of_waking(&adopting);
+        if (adoption->is_open)
+                adoption_check_way_back(&adopting);
         if (adoption->unknown)
                 return;
         adopting.n_other_steps = adoption->n_steps;

@@ -9,9 +9,12 @@
  * - unknown: why the rest may be incomplete
  * - active: its nodes are reported. An observation from before the request lacks them
  * - paused: the other operator has confirmed its pause
+ * - outdated: its status has an older confirmation
+ * - undone: the request was undo when these were observed
  * - work: what it must finish first
  * - companion: one of its pods that is no node
- * - nodes: name → {image, claims, options}
+ * - nodes: name → {image, claims, options, stranded}. A stranded node has no set to go back to.
+ *   If it had not moved, it has no claims here, and no image once its pod is gone
  * - copies: name of a copy that we saved → its kind
  * - for sets, Deployments and NetworkPolicies: kind → name → {replicas, saved, narrow, answered,
  *   PROBE_LABEL} */
@@ -51,3 +54,5 @@ const char *adoption_images(const Adopting *adopting);
 
 /* adoption-steps.c: those of the current phase. */
 void adoption_add_steps(const Adopting *adopting);
+/* Tells the core if the other operator cannot take a node back. It needs no survey. */
+void adoption_check_way_back(const Adopting *adopting);

@@ -13,6 +13,24 @@ MrAdoptionPhase status_adoption_phase(const MrTree *status) {
         return mr_adoption_phase_of(mr_tree_get(status, MR_PROCEDURE_KEY));
 }
 
+/* The other operator keeps its condition while it works again, and never writes the same one twice.
+ * So an old one must be removed, and only the next is an answer. That answer also shows an undo
+ * that the operator still runs the cluster. */
+static void read_confirmation(Watched *watched, const MrTree *resource, const MrTree *annotations) {
+        bool has_condition = mr_tree_find(
+                     resource, "status.conditions[" MR_FOREIGN_PAUSED_CONDITION "]", false),
+             has_pause = mr_is_word(mr_tree_get_string(annotations, MR_PAUSE_ANNOTATION), "true"),
+             is_undone = mr_streq(mr_tree_get_string(annotations, MR_TAKE_OVER_ANNOTATION),
+                                  MR_TAKE_OVER_UNDO),
+             begins_undo = is_undone && !watched->adoption.is_undone &&
+                           watched->adoption.saved < MR_ADOPTION_RETURNING;
+
+        watched->adoption.is_undone = is_undone;
+        watched->adoption.is_outdated =
+                has_condition && (watched->adoption.is_outdated || !has_pause || begins_undo);
+        watched->adoption.is_confirmed = has_condition && !watched->adoption.is_outdated;
+}
+
 void watched_read_adoption(Watched *watched, MrTree *resource) {
         MrTree *metadata = mr_tree_get(resource, "metadata"),
                *annotations = mr_tree_get(metadata, "annotations");
@@ -25,10 +43,9 @@ void watched_read_adoption(Watched *watched, MrTree *resource) {
         bool is_own =
                 mr_streq(mr_tree_get_string(saved, "uid"), mr_tree_get_string(metadata, "uid"));
 
-        watched->adoption.is_confirmed =
-                mr_tree_find(resource, "status.conditions[" MR_FOREIGN_PAUSED_CONDITION "]", false);
         watched->adoption.saved =
                 is_own ? status_adoption_phase(mr_tree_get(saved, "status")) : MR_ADOPTION_NONE;
+        read_confirmation(watched, resource, annotations);
         if (watched->adoption.saved)
                 mr_tree_set(resource, "status", mr_tree_copy(mr_tree_get(saved, "status")));
         if (saved)

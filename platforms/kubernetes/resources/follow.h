@@ -34,6 +34,8 @@ typedef struct Watched {
                 MrAdoptionPhase saved, wanted; /* on the server, and in the core's last status */
                 bool is_active;                /* the core sees it as being adopted */
                 bool is_confirmed; /* the other operator's status says that it is paused */
+                bool is_outdated;  /* it says so, but from before the pause or the undo was set */
+                bool is_undone;    /* the request is undo */
         } adoption;
         bool is_deleting;
         bool orphans_objects; /* deleted with --cascade=orphan: its objects stay */

@@ -1,4 +1,4 @@
-/* When the undo of an adoption may end. */
+/* When the undo of an adoption may begin and end. */
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -13,7 +13,7 @@
 
 /* The phase began at the time 100. `json` describes the only node. */
 static MrAdoptionPhase phase_after(MrAdoptionPhase phase, const char *json, bool is_back,
-                                   const char *unknown) {
+                                   const char *unknown, const char *no_way_back) {
         _cleanup_(mr_tree_freep) MrTree *node = mr_json_parse(json);
         _cleanup_(facts_freep) MrFacts *facts = facts_new(200, "kubernetes");
         _cleanup_(desire_freep) Desire *desire = desire_new();
@@ -21,9 +21,14 @@ static MrAdoptionPhase phase_after(MrAdoptionPhase phase, const char *json, bool
                              facts,
                              desire,
                              desire,
-                             &(MrAdoption){.is_open = true, .unknown = unknown},
+                             &(MrAdoption){.is_open = true,
+                                           .unknown = unknown,
+                                           .steps = &(MrAdoptionStep){MR_ADOPTION_RETURNING,
+                                                                      .waits = no_way_back},
+                                           .n_steps = no_way_back != NULL},
                              MR_TAKE_OVER_UNDO,
                              phase,
+                             .n_taken = !is_back,
                              .n_returned = is_back,
                              .unknown = unknown};
 
@@ -36,7 +41,7 @@ static MrAdoptionPhase phase_after(MrAdoptionPhase phase, const char *json, bool
 }
 
 static MrAdoptionPhase next_phase(const char *json) {
-        return phase_after(MR_ADOPTION_RETURNING, json, true, NULL);
+        return phase_after(MR_ADOPTION_RETURNING, json, true, NULL, NULL);
 }
 
 static void an_undo_waits_until_a_returned_node_exists_and_is_ready(void **state _unused_) {
@@ -53,10 +58,19 @@ static void an_undo_does_not_wait_for_a_node_that_was_down_before(void **state _
 }
 
 static void an_undo_repeats_a_phase_only_on_complete_facts(void **state _unused_) {
-        assert_int_equal(phase_after(MR_ADOPTION_RELEASING, "{}", false, "being read"),
+        assert_int_equal(phase_after(MR_ADOPTION_RELEASING, "{}", false, "being read", NULL),
                          MR_ADOPTION_RELEASING);
-        assert_int_equal(phase_after(MR_ADOPTION_RELEASING, "{}", false, NULL),
+        assert_int_equal(phase_after(MR_ADOPTION_RELEASING, "{}", false, NULL, NULL),
                          MR_ADOPTION_RETURNING);
+}
+
+static void an_undo_takes_no_node_that_the_other_supervisor_could_not_start(void **state _unused_) {
+        assert_int_equal(phase_after(MR_ADOPTION_ADOPTED, "{}", false, NULL, NULL),
+                         MR_ADOPTION_RETURNING);
+        assert_int_equal(phase_after(MR_ADOPTION_ADOPTED, "{}", false, NULL, "gone"),
+                         MR_ADOPTION_ADOPTED);
+        assert_int_equal(phase_after(MR_ADOPTION_RETURNING, "{}", false, NULL, "gone"),
+                         MR_ADOPTION_MOVING);
 }
 
 int main(void) {
@@ -64,6 +78,7 @@ int main(void) {
                 cmocka_unit_test(an_undo_waits_until_a_returned_node_exists_and_is_ready),
                 cmocka_unit_test(an_undo_does_not_wait_for_a_node_that_was_down_before),
                 cmocka_unit_test(an_undo_repeats_a_phase_only_on_complete_facts),
+                cmocka_unit_test(an_undo_takes_no_node_that_the_other_supervisor_could_not_start),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,11 +1,13 @@
 #!/bin/bash
 # A user makes slips in a seeded order, while nodes crash and a client writes with acks=all to topics of one, two and three replicas.
 # The user takes each slip back and never approves a loss. The cluster must then recover, with every acknowledged message.
+# Unless a step crashes a node, or stops a voter or two brokers, it counts the failed writes to the topic with three replicas.
 # The second step of every twelve adds a broker and rebalances, and the sixth scales down again.
 #
 #   MILLRACE_SLIPS=N            the number of steps
 #   MILLRACE_SLIPS_SEED=N       their order, and the nodes and faults that they meet
 #   MILLRACE_SLIPS_ONLY=STEPS   these steps instead, separated by semicolons: "discard holder stopped; resize"
+#   MILLRACE_SLIPS_STRICT=yes   a gap in those writes fails the step
 #   KAFKA_VERSION               the release. One before Kafka 4 runs with ZooKeeper
 #
 # For a run of more than an hour, start this script directly.
@@ -73,6 +75,7 @@ slip_lose_disk_and_renew() { slip_lose_disk other "$1" && try ctl renew "$victim
 edited() { "spec_$1" | sed -E "$2"; } # RESOURCE EXPRESSION
 slip_change() { # RESOURCE EXPRESSION...
         [ "$(edited "$1" "${*:2}")" != "$("spec_$1")" ] || { echo "the expression changes nothing"; return 1; }
+        [[ $* != "three "*replicas* ]] || allow_gap
         try apply edited "$1" "${*:2}"
 }
 
@@ -89,7 +92,7 @@ slip_rename_pools() { # POOL...
         lose_a_broker
 }
 
-slip_power_cut() { host crash h1 && host boot h1 && client_start; }
+slip_power_cut() { allow_gap && host crash h1 && host boot h1 && client_start; }
 
 # It is no slip, so it is not taken back. A fault meets it while it runs.
 slip_resize() {
@@ -168,11 +171,16 @@ step() { # NUMBER WORDS
         local words status=0 start=$SECONDS
         read -ra words <<<"$2"
         mark
+        begin_service
         check "step $1 is played: $2" play "${words[@]}" || status=1
         grep -aE '^(fault|refused): |disk( back)?$' "$scratch/check" | cut -c1-200 | sed 's/^/# /'
         check "step $1: the cluster recovers" recovers || status=1
         check "step $1: every acknowledged message is read" wait_for 30 "the messages" reads_all || status=1
         note "$((SECONDS - start)) s. $(tail -n 1 "$scratch/wait")"
+        if [ ! -e "$scratch/gap" ]; then
+                note "$(had_no_gap)"
+                [ -z "${MILLRACE_SLIPS_STRICT:-}" ] || check "step $1: a topic that can spare a broker took writes all the time" had_no_gap || status=1
+        fi
         [ "$status" = 0 ] || journal_says . | uniq | tail -n 60 | cut -c1-300 | sed 's/^/# /'
         return "$status"
 }

@@ -68,6 +68,25 @@ reads_all() {
         return "$status"
 }
 
+# --- gaps in service. The topic three can spare one broker, so only a crash or a second stop may keep it from taking writes.
+
+allow_gap() { touch "$scratch/gap"; }
+begin_service() { rm -f "$scratch/gap" "$scratch/stopped" && acked_in three | wc -l >"$scratch/acked-before"; }
+
+# The client numbers five messages a second, and gives each up after ten seconds. So 25 failures are a gap of at least 15 seconds,
+# which no change of leaders explains. A client that gets no CPU sends nothing, and so misses nothing. The last 100 may be under way.
+had_no_gap() {
+        acked_in three | sed '$d' | awk -F- -v before="$(cat "$scratch/acked-before")" '
+                { seen[$0] }
+                NR == before + 1 { run = $1; first = $2 }
+                $1 == run && $2 > last { last = $2 }
+                END {
+                        for (n = first; n < last - 100; n++) failed += !((run "-" n) in seen)
+                        print failed + 0 " of " last - first " messages to three failed"
+                        exit NR <= before || failed >= 25
+                }'
+}
+
 # --- faults. None of them destroys a disk that has the only copy of a message.
 
 unit_of() { if [[ $1 == *-zookeeper-* ]]; then echo "zookeeper@$1"; else echo "kafka@$1"; fi; } # NODE
@@ -83,10 +102,14 @@ faults_prepare() {
         h1 systemctl daemon-reload
 }
 forbid() { h1 install -D /dev/null "/run/down/$1"; } # NODE
-crash() { h1 systemctl kill -s KILL "$(unit_of "$1")" || :; } # NODE
+crash() { allow_gap; h1 systemctl kill -s KILL "$(unit_of "$1")" || :; } # NODE
 # The daemon's own start of the node can cancel the job.
 has_ended() { same 0 "$(property "$(unit_of "$1")" MainPID)"; } # NODE
-stop() { forbid "$1" && { h1 systemctl stop "$(unit_of "$1")" || :; } && wait_for 120 "the end of $1" has_ended "$1"; } # NODE
+stop() { # NODE
+        [[ $1 == *-brokers-* && ! -e $scratch/stopped ]] || allow_gap
+        touch "$scratch/stopped"
+        forbid "$1" && { h1 systemctl stop "$(unit_of "$1")" || :; } && wait_for 120 "the end of $1" has_ended "$1"
+}
 
 # The disk is kept, so that it can return if millrace does not let the node start without it.
 unplug() { stop "$1" && h1 mkdir -p /var/lib/unplugged && h1 mv "$data/data-$1" "/var/lib/unplugged/$1" && h1 rm "/run/down/$1"; } # NODE

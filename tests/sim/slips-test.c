@@ -1,11 +1,11 @@
-/* Generated slips lose no message. See slips/slips.h.
+/* Generated slips lose no message, and keep clients served. See slips/slips.h.
  *
  *      MILLRACE_SLIP='hosts-dual; …'  plays one slip, and prints its events
  *      MILLRACE_SLIPS=all             plays the whole space; a number plays so many
  *      MILLRACE_SLIPS=core            plays the common ones
  *      MILLRACE_SLIPS=list            prints it
  *      MILLRACE_SLIPS_ONLY=REGEX      narrows it
- *      MILLRACE_SLIPS_STRICT=yes      adds stories.c, and Service, Truth and Progress
+ *      MILLRACE_SLIPS_STRICT=yes      adds the slips of stories.c, and the invariant Progress
  *      MILLRACE_SIM_SEED=17           picks other slips, and other timings */
 
 #include <regex.h>
@@ -79,7 +79,7 @@ static MrTree *choose(const char *amount) {
         return slips;
 }
 
-static void test_no_generated_slip_loses_a_message(void **state _unused_) {
+static void test_no_generated_slip_breaks_an_invariant(void **state _unused_) {
         const char *one = getenv("MILLRACE_SLIP"), *amount = getenv("MILLRACE_SLIPS") ?: N_SLIPS;
         _cleanup_(mr_tree_freep) MrTree *slips = one ? mr_tree_new_list() : choose(amount);
 
@@ -87,14 +87,14 @@ static void test_no_generated_slip_loses_a_message(void **state _unused_) {
                 mr_tree_append(slips, mr_tree_new_string(one));
         if (!mr_streq(amount, "list"))
                 return assert_int_equal(
-                        slips_run_with(slips, (SlipOptions){seed(), one, is_strict()}), 0);
+                        slips_run_with(slips, (SlipOptions){seed(), one, true, is_strict()}), 0);
         TREE_EACH (slip, slips)
                 printf("%s\n", mr_tree_string(slip));
 }
 
 int main(void) {
         const struct CMUnitTest tests[] = {
-                cmocka_unit_test(test_no_generated_slip_loses_a_message),
+                cmocka_unit_test(test_no_generated_slip_breaks_an_invariant),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -16,10 +16,12 @@
         "---\napiVersion: kafka.strimzi.io/v1beta2\nkind: KafkaNodePool\n"                         \
         "metadata: {name: " name ", labels: {strimzi.io/cluster: c}}\n"                            \
         "spec: {replicas: " #n ", roles: [" roles "], storage: " storage "}\n"
-#define KAFKA(api, version, more, zookeeper)                                                       \
+#define KAFKA_WITH(api, version, more, listener, zookeeper)                                        \
         "---\napiVersion: kafka.strimzi.io/" api "\nkind: Kafka\nmetadata: {name: c}\n"            \
         "spec:\n  kafka: {version: " version more ", config: {log.retention.ms: 2592000000}, "     \
-        "listeners: [{name: plain, port: 9092, type: internal, tls: false}]}\n" zookeeper
+        "listeners: [{name: plain, port: 9092, " listener "}]}\n" zookeeper
+#define KAFKA(api, version, more, zookeeper)                                                       \
+        KAFKA_WITH(api, version, more, "type: internal, tls: false", zookeeper)
 #define KRAFT(version) KAFKA("v1", version, "", "")
 #define ZOOKEEPER(storage)                                                                         \
         KAFKA("v1beta2", "3.9.1", ", replicas: 3, storage: " storage,                              \
@@ -36,6 +38,9 @@
 #define SPLIT(version, storage)                                                                    \
         POOL("brokers", 3, "broker", storage)                                                      \
         POOL("voters", 3, "controller", DELETED) KRAFT(version)
+#define ROUTES                                                                                     \
+        POOL("dual", 3, "controller, broker", DELETED)                                             \
+        KAFKA_WITH("v1", "4.3.1", "", "type: route, tls: true", "")
 #define NODES(pool)                                                                                \
         { "c-" pool "-2", "c-" pool "-1", "c-" pool "-0" }
 #define VOTERS                                                                                     \
@@ -72,9 +77,12 @@ const SlipCluster slip_clusters[] = {
         {"machines-dual", SIM_HOSTS, 4, DUAL("4.3.1", KEPT), NODES("dual")},
         {"machines-split", SIM_HOSTS, 6, SPLIT("4.3.1", KEPT), NODES("brokers"), VOTERS,
          .is_special = true},
+        {"machines-adopted", SIM_HOSTS, 4, ADOPTED, NODES("dual"), .n_adopted = 3,
+         .is_special = true},
         {"pods-dual", SIM_KUBERNETES, 0, DUAL("4.3.1", DELETED), NODES("dual")},
         {"pods-jbod", SIM_KUBERNETES, 0, SPLIT("3.9.1", JBOD), NODES("brokers"), VOTERS},
         {"pods-zookeeper", SIM_KUBERNETES, 0, ZOOKEEPER(KEPT), NODES("kafka"), NODES("zookeeper")},
+        {"routes-dual", SIM_OPENSHIFT, 0, ROUTES, NODES("dual"), .is_special = true},
         {},
 };
 
@@ -130,16 +138,29 @@ static void fill(Sim *sim) {
         sim->kafka->has_producer = true;
 }
 
-Slip slip_set_up_foreign(uint64_t seed) {
+static void start(Sim *sim, SimPlatform platform, size_t n_machines) {
+        sim_kafka_init(sim, platform);
+        sim->kafka->has_producer = false;
+        for (size_t i = 0; i < n_machines; i++)
+                sim_machine_add(sim);
+        sim_start(sim);
+        for (size_t i = 0; i < n_machines; i++)
+                sim_machine_enrol(sim, sim->machines[i]);
+}
+
+static Slip set_up_foreign(uint64_t seed, size_t n_machines) {
         Slip slip = {sim_new(seed), slip_documents(&(SlipCluster){"foreign", .yaml = ADOPTED}),
                      mr_tree_new_map()};
         Sim *sim = slip.sim;
 
         slip_put(mr_tree_get(slip.original, "Kafka/c"),
                  "metadata.annotations[\"millrace.io/take-over\"]", mr_tree_new_string("start"));
-        sim_kafka_init(sim, SIM_HOSTS);
-        sim->kafka->has_producer = false;
-        sim_start(sim);
+        for (size_t i = 0; n_machines > 0 && i < 3; i++)
+                mr_tree_set_string(mr_tree_at(mr_tree_find(mr_tree_get(slip.original, "Kafka/c"),
+                                                           "spec.inherited.nodes", false),
+                                              i),
+                                   "host", "h1");
+        start(sim, SIM_HOSTS, n_machines);
         sim_origin_add(sim, "c-dual-0", "3.9.1", OWN_FILE("0"));
         sim_origin_add(sim, "c-dual-1", "3.9.1", OWN_FILE("1"));
         sim_origin_add(sim, "c-dual-2", "3.9.1", OWN_FILE("2"));
@@ -153,6 +174,10 @@ Slip slip_set_up_foreign(uint64_t seed) {
         settle(sim);
         fill(sim);
         return slip;
+}
+
+Slip slip_set_up_foreign(uint64_t seed) {
+        return set_up_foreign(seed, 0);
 }
 
 void slip_adopt(Slip *slip, size_t n_nodes) {
@@ -171,20 +196,16 @@ void slip_adopt(Slip *slip, size_t n_nodes) {
 
 Slip slip_set_up(const SlipCluster *cluster, uint64_t seed) {
         if (cluster->n_adopted > 0) {
-                Slip foreign = slip_set_up_foreign(seed);
+                Slip foreign = set_up_foreign(seed, cluster->n_machines);
                 slip_adopt(&foreign, cluster->n_adopted);
+                if (cluster->n_machines > 0)
+                        slip_play(&foreign, "finish");
                 return foreign;
         }
         Slip slip = {sim_new(seed), slip_documents(cluster), mr_tree_new_map()};
         Sim *sim = slip.sim;
 
-        sim_kafka_init(sim, cluster->platform);
-        sim->kafka->has_producer = false;
-        for (size_t i = 0; i < cluster->n_machines; i++)
-                sim_machine_add(sim);
-        sim_start(sim);
-        for (size_t i = 0; i < cluster->n_machines; i++)
-                sim_machine_enrol(sim, sim->machines[i]);
+        start(sim, cluster->platform, cluster->n_machines);
         create(&slip);
         fill(sim);
         return slip;

@@ -1,5 +1,6 @@
 /* What happens to a cluster without its user. The table at the end lists the steps. */
 
+#include "sim/world/messages/origins.h"
 #include "slips.h"
 
 static void down(Slip *slip, const char *node, char *rest _unused_) {
@@ -102,6 +103,18 @@ static void throttle(Slip *slip, const char *node, char *rest _unused_) {
         sim_kubernetes_add_neighbour(slip->sim, "throttle", node);
 }
 
+static void router(Slip *slip, const char *node, char *rest _unused_) {
+        sim_kubernetes_add_neighbour(slip->sim, "router", node);
+}
+
+static void vanish(Slip *slip, const char *node, char *rest _unused_) {
+        sim_origin_vanish(slip->sim, node);
+}
+
+static void elect(Slip *slip, const char *first _unused_, char *rest _unused_) {
+        sim_kafka_prefer_leaders(slip->sim);
+}
+
 /* The producer writes to it at once. */
 static void create_topic(Slip *slip, const char *name, char *factor) {
         SimKafka *kafka = slip->sim->kafka;
@@ -126,11 +139,14 @@ const SlipStep slip_faults[] = {
         {"terminate", terminate},   /* NODE: another client of Kubernetes deletes a claim */
         {"prune", prune},           /* Argo CD prunes */
         {"daemon", restart_daemon},
+        {"elect", elect},               /* Kafka elects the preferred leaders */
+        {"vanish", vanish},             /* NODE: the unit that it was adopted from is removed */
         {"create-topic", create_topic}, /* NAME REPLICAS: by a client, first on the highest id */
         {"sidecar", sidecar}, /* [NODE], as the rest: see sim_kubernetes_add_neighbour() */
         {"gate", gate},
         {"quota", quota},
         {"webhook", webhook},
         {"throttle", throttle},
+        {"router", router},
         {},
 };

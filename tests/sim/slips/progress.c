@@ -22,11 +22,6 @@ static void add_line(MrBuf *out, const char *text) {
                 mr_buf_printf(out, "%s\n", text);
 }
 
-/* These clusters have such warnings even when all is well. */
-static bool is_general(const char *warning) {
-        return strstr(warning, "default.replication.factor") || strstr(warning, "on one host");
-}
-
 /* What the user reads, a line each. NULL: nothing is left to do, and clients are served. */
 static char *read_state(Sim *sim) {
         _cleanup_(mr_tree_freep) MrTree *status = sim_status(sim, "Kafka", "c"),
@@ -44,12 +39,20 @@ static char *read_state(Sim *sim) {
                 add_line(&text, mr_tree_string(wait));
         TREE_EACH_IN (step, plan, "steps")
                 add_line(&text, text_at(step, "waits"));
-        TREE_EACH_IN (condition, status, "conditions")
-                if (mr_streq(text_at(condition, "type"), "Warning") &&
-                    !is_general(text_at(condition, "message")))
-                        add_line(&text, text_at(condition, "message"));
         TREE_EACH_IN (approval, status, "approvals")
                 add_line(&text, text_at(approval, "command"));
+        return mr_buf_take(&text);
+}
+
+/* Even a cluster that is well has warnings, so only their commands count as advice. */
+static char *with_warnings(Sim *sim, const char *state) {
+        _cleanup_(mr_tree_freep) MrTree *status = sim_status(sim, "Kafka", "c");
+        MrBuf text = {};
+
+        mr_buf_puts(&text, state);
+        TREE_EACH_IN (condition, status, "conditions")
+                if (mr_streq(text_at(condition, "type"), "Warning"))
+                        add_line(&text, text_at(condition, "message"));
         return mr_buf_take(&text);
 }
 
@@ -68,14 +71,25 @@ static const struct {
         {"millctl delete-data ", "discard"},
 };
 
+/* The word after a command, or else the first node of its line. */
+static char *subject_of(const char *text, const char *end) {
+        const char *start = end;
+
+        if (end[-1] != ' ') {
+                while (start > text && start[-1] != '\n')
+                        start--;
+                start = strstr(start, "c-") ?: end;
+        }
+        return mr_strndup(start, strcspn(start, " ',;:\n"));
+}
+
 /* The first step that the text advises and the user has not taken yet, or NULL. */
 static char *advice_of(const char *text, const MrTree *taken) {
         for (size_t i = 0; i < MR_ELEMENTS(commands); i++)
                 for (const char *at = text; (at = strstr(at, commands[i].command));) {
                         at += strlen(commands[i].command);
-                        const int n = at[-1] == ' ' ? (int) strcspn(at, " ',;\n") : 0;
-                        _cleanup_free_ char *step =
-                                mr_strf("%s%s%.*s", commands[i].step, n > 0 ? " " : "", n, at);
+                        _cleanup_free_ char *subject = subject_of(text, at),
+                                            *step = mr_strf("%s %s", commands[i].step, subject);
                         if (!mr_tree_get(taken, step))
                                 return TAKE(step);
                 }
@@ -85,8 +99,10 @@ static char *advice_of(const char *text, const MrTree *taken) {
 /* Advice that this user cannot follow: a change of the spec, or a tool that is not simulated.
  */
 static bool names_other_work(const char *text) {
-        static const char *const words[] = {"spec.", "millctl recover-quorum", "or move them",
-                                            "delete the pod"};
+        static const char *const words[] = {
+                "spec.",          "millctl recover-quorum", "or move them",
+                "delete the pod", "systemctl status",       "put the pool back",
+                "apply each pool"};
 
         for (size_t i = 0; i < MR_ELEMENTS(words); i++)
                 if (strstr(text, words[i]))
@@ -100,7 +116,8 @@ void slip_check_progress(Slip *slip) {
 
         for (int waited = 0; !sim->violation && sim_is_stored(sim, "Kafka", "c");) {
                 _cleanup_free_ char *text = read_state(sim),
-                                    *step = text ? advice_of(text, taken) : NULL;
+                                    *all = text ? with_warnings(sim, text) : NULL,
+                                    *step = all ? advice_of(all, taken) : NULL;
                 if (!text || (!step && names_other_work(text)))
                         return;
                 if (step && mr_tree_size(taken) < ADVICE_MAX) {

@@ -22,8 +22,8 @@ static int play(Slip *slip, const char *text, SlipOptions options) {
         sim_start(sim);
         sim_run(sim, 3 * SIM_SEC);
         sim->kafka->served_usec = sim->now;
-        sim->kafka->checks_service = sim->kafka->checks_truth = slip->checks_progress =
-                options.checks_all;
+        sim->kafka->checks_service = sim->kafka->checks_truth = options.checks_clients;
+        slip->checks_progress = options.checks_progress;
         slip_play(slip, strchr(text, ';') + 1);
         if (slip->checks_progress && mr_ends_with(text, "; revert"))
                 slip_check_progress(slip);

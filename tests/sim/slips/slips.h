@@ -5,8 +5,8 @@
  *      hosts-dual; down c-dual-2; discard c-dual-2; revert
  *
  * clusters.c has the clusters. The steps are in steps.c, faults.c and commands.c. After each step
- * the world runs until it is calm. A slip fails if a message is lost, or if the cluster in the end
- * neither is ready nor says what it waits for. */
+ * the world runs until it is calm. A slip fails if it breaks an invariant of tests/README.md, or
+ * if the cluster in the end neither is ready nor says what it waits for. */
 
 #include "sim/world/messages/kafka.h"
 
@@ -24,7 +24,8 @@ typedef struct SlipCluster {
         /* Three brokers, and the three voters unless those are the brokers. The first broker has
          * the topic with one replica. */
         const char *brokers[3], *voters[3];
-        /* If above 0, it is being adopted, and millrace has started so many nodes. */
+        /* If above 0, it is being adopted, and millrace has started so many nodes. With machines,
+         * the adoption has finished. */
         size_t n_adopted;
         bool is_special; /* it gets only the slips that need it */
 } SlipCluster;
@@ -91,7 +92,8 @@ void slips_of_fields(const Registry *registry, const MrTree *documents, MrTree *
 typedef struct SlipOptions {
         uint64_t seed;
         bool is_verbose;
-        bool checks_all; /* also Service, Truth and Progress */
+        bool checks_clients; /* the invariants Service and Truth */
+        bool checks_progress;
 } SlipOptions;
 
 /* run.c. Runs each slip in a process of its own, and prints the failures. Returns their number. */

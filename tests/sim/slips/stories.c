@@ -13,6 +13,7 @@ enum {
         OWN = 1 << 4,     /* the cluster is not being adopted */
         BROKERS = 1 << 5, /* A, B and C are brokers */
         ONCE = 1 << 6,    /* A has the topic with one replica */
+        ROUTES = 1 << 7,
 };
 
 #define CONFIG(key, value) "set Kafka/c spec.kafka.config[\"" key "\"]=" value
@@ -49,6 +50,8 @@ static const struct {
         {ONCE, "$S=4; await & create-topic fresh 1 & wait 0.9 & $S=3 & await"},
         {ONCE, "$S=4; $S=3 & wait 0.5 & $S=4"},
         {ONCE, "$S=4 & wait 0.5 & $S=3"},
+        {BROKERS, "$S=4; $S=3; $R"},
+        {BROKERS, "$R; elect"},
         /* Approvals and holds */
         {0, "discard $A; " APPROVE},
         {0, "down $A; discard $A; " APPROVE},
@@ -78,6 +81,8 @@ static const struct {
         {ONCE | PODS, "quota; restart; wait 200"},
         {PODS, "webhook $A; $R; kill $B"},
         {PODS, "throttle; $R; wait 30"},
+        {ROUTES, "router $A"},
+        {ROUTES, "router $B; $R"},
         /* One node is stuck, and the rest goes on. */
         {OWN, "down $A; " LONGER " & " NEW_TOPIC "; expect-applied"},
         {OWN, "down $A; " ROLL "; " LONGER " & " NEW_TOPIC "; expect-applied"},
@@ -87,6 +92,7 @@ static const struct {
         {ADOPTING, "$R & wait 0.5 & undo"},
         {ADOPTING, "down $A; finish"},
         {ADOPTING, "down $A; undo"},
+        {ADOPTING, "vanish $A; undo"},
         {ADOPTING | ONCE, "finish & wait 0.5 & undo"},
         {ADOPTING | ONCE, "finish; $S=4; $S=3; discard $B"},
 };
@@ -135,8 +141,9 @@ static unsigned traits_of(const Cast *cast) {
 
         return (is_on_hosts ? HOSTS : PODS) |
                (is_on_hosts && cluster->n_machines == 0 ? ONE_HOST : 0) |
-               (cluster->n_adopted > 0 ? ADOPTING : OWN) | (are_brokers ? BROKERS : 0) |
-               (are_brokers && cast->node == 0 ? ONCE : 0);
+               (cluster->n_adopted > 0 && cluster->n_machines == 0 ? ADOPTING : OWN) |
+               (are_brokers ? BROKERS : 0) | (are_brokers && cast->node == 0 ? ONCE : 0) |
+               (cluster->platform == SIM_OPENSHIFT ? ROUTES : 0);
 }
 
 static void add_story(Cast cast, const char *steps, SlipLists lists) {

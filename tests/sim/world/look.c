@@ -46,6 +46,14 @@ static void look_end(Sim *sim _unused_, void *data) {
         free(look);
 }
 
+static int look_at_znodes(Sim *sim, const MrProbe *probe, Look look, Look **ret) {
+        look.tree = sim_kafka_see_znodes(sim->kafka, probe);
+        *ret = mr_new(Look, 1);
+        **ret = look;
+        sim_at(sim, 5 * SIM_MSEC, look_end, *ret);
+        return 0;
+}
+
 static int look_at_model(const LookMeans *means, const MrProbe *probe, const MrManifests *wanted,
                          const MrFacts *facts, Look look, Look **ret, MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *access = access_of_probe(probe, wanted, facts, err);
@@ -66,6 +74,8 @@ int look_new(const LookMeans *means, const MrProbe *probe, const MrManifests *wa
 
         if (sim->kafka && mr_streq(probe->protocol, "kafka"))
                 return look_at_model(means, probe, wanted, facts, (Look){seen, userdata}, ret, err);
+        if (sim->kafka && mr_streq(probe->protocol, "znodes"))
+                return look_at_znodes(sim, probe, (Look){seen, userdata}, ret);
         if (!has_credentials(probe, facts))
                 return mr_fail(err, MR_TRANSIENT, NULL, "there are no credentials yet");
         Look *look = *ret = mr_new(Look, 1);

@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "base/clock.h"
+#include "messages/origins.h"
 #include "sdk/str.h"
 
 SimMachine *sim_machine_add(Sim *sim) {
@@ -166,5 +167,7 @@ MrTree *sim_machine_observe(Sim *sim, SimMachine *machine) {
                 else
                         sim_host_observe_instance(sim, name, mr_tree_get(answer, "instances"));
         }
+        if (sim->kafka && machine->index == 0)
+                sim_origins_observe(sim, answer);
         return answer;
 }

@@ -166,13 +166,15 @@ static void change_node(Sim *sim, SimNode *node, const MrTree *step) {
 }
 
 void sim_step(Sim *sim, SimMachine *machine, const MrTree *step) {
-        const char *name = text(step, "instance") ? text(step, "instance") : text(step, "claim");
+        const char *name = text(step, "claim") ?: text(step, "instance");
 
         sim_note(sim, "%s: %s %s %s", machine->name, text(step, "op"), name ? name : "",
                  text(step, "name") ? text(step, "name") : "");
         sim->n_muted += !!sim->kafka;
         if (!name)
                 fetch(sim, machine, step);
+        else if (mr_starts_with(text(step, "op"), "origin."))
+                sim_host_carry_out(sim, step);
         else if (mr_tree_get(mr_tree_get(machine->relics, "instances"), name) ||
                  mr_tree_get(mr_tree_get(machine->relics, "claims"), name))
                 change_relic(sim, machine, step, name);

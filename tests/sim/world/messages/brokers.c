@@ -182,3 +182,13 @@ void brokers_review(SimKafka *kafka, SimCluster *cluster) {
         PARTITION_EACH (partition, cluster)
                 elect(kafka, partition);
 }
+
+void sim_kafka_prefer_leaders(Sim *sim) {
+        SIM_EACH (cluster, sim->kafka->clusters)
+                PARTITION_EACH (partition, cluster) {
+                        SimChange change = partition_unchanged(partition);
+                        change.election = SIM_ELECT_PREFERRED;
+                        if (cluster->leader)
+                                partition_change(sim->kafka, partition, change);
+                }
+}

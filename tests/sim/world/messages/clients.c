@@ -1,6 +1,8 @@
 /* A new client knows the bootstrap addresses of the status, and then those that brokers advertise.
  * A name that the simulated network lacks is the user's own, and leads to whoever advertises it. */
 
+#include <ctype.h>
+
 #include "objects.h"
 #include "sim/world/machines.h"
 
@@ -14,7 +16,7 @@ static bool is_host_of(Sim *sim, const char *host, const SimProcess *process) {
 
         if (mr_streq(host, "localhost"))
                 return sim->n_machines <= 1;
-        return !mr_matches(host, "^h[0-9]+(\\.example\\.com)?$") ||
+        return name[0] != 'h' || !isdigit((unsigned char) name[1]) ||
                mr_streq(name, node && node->machine ? node->machine->name : "h1");
 }
 
@@ -32,10 +34,14 @@ static bool is_endpoint(const MrTree *service, const MrTree *pod) {
                                      "True"));
 }
 
-/* SERVICE.default.svc, or POD.SERVICE.default.svc */
+/* The host of a Route, SERVICE.default.svc, or POD.SERVICE.default.svc */
 static bool is_name_of_pod(const SimKafka *kafka, const char *host, const SimProcess *process) {
         const MrTree *pod = pod_of(kafka, process->name);
 
+        if (mr_ends_with(host, ROUTER_DOMAIN))
+                return is_endpoint(mr_tree_get(objects_of(kafka, "Service"),
+                                               routers_service(kafka, host) ?: ""),
+                                   pod);
         if (!strstr(host, DOMAIN))
                 return true;
         _cleanup_free_ char *names = mr_strndup(host, (size_t) (strstr(host, DOMAIN) - host));

@@ -110,7 +110,9 @@ bool sim_hosts_run(Sim *sim, SimNode *node) {
         const MrTree *origin = sim_origin_running(sim, node->instance);
 
         if (!process && !node->is_broken && origin)
-                process = launch_foreign(sim->kafka, node->instance, origin);
+                process = sim_origin_has_vanished(sim, node->instance)
+                                  ? NULL
+                                  : launch_foreign(sim->kafka, node->instance, origin);
         else if (!process && !node->is_broken && !sim->kafka->fails_own_units)
                 process = launch(sim, node);
         if (!process || process->failure) {

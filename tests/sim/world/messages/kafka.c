@@ -70,8 +70,8 @@ void sim_kafka_init(Sim *sim, SimPlatform platform) {
                             .origins = mr_tree_new_map(),
                             .has_producer = true};
         kafka->subscription = store_subscribe(sim->store, wishes_follow, kafka);
-        if (platform == SIM_KUBERNETES)
-                kubernetes_init(kafka);
+        if (platform != SIM_HOSTS)
+                kubernetes_init(kafka, platform == SIM_OPENSHIFT ? "openshift" : "kubernetes");
         sim_at(sim, TICK_USEC, tick, NULL);
 }
 

@@ -126,6 +126,7 @@ struct SimProcess {
         SimCluster *cluster; /* that it has joined */
         bool is_ready;       /* its ports are open */
         bool has_ended;
+        int64_t fetched_ms;  /* when it last fetched the metadata */
         const char *failure; /* why it exits by itself; its platform then ends it */
         /* See faults.c: */
         bool is_out_of_reach; /* for the daemon only */
@@ -187,7 +188,7 @@ struct SimKafka {
 
 /* --- For tests. */
 
-typedef enum SimPlatform { SIM_HOSTS, SIM_KUBERNETES } SimPlatform;
+typedef enum SimPlatform { SIM_HOSTS, SIM_KUBERNETES, SIM_OPENSHIFT } SimPlatform;
 
 /* kafka.c. Call it before sim_start(). */
 void sim_kafka_init(Sim *sim, SimPlatform platform);
@@ -201,6 +202,9 @@ SimDisk *sim_kafka_disk(Sim *sim, const char *node, size_t i);
 void sim_kafka_wipe(Sim *sim, SimDisk *disk);
 /* Of the newest cluster that has the topic, or NULL. */
 SimPartition *sim_kafka_partition(Sim *sim, const char *topic, int index);
+
+/* brokers.c: what auto.leader.rebalance.enable does every five minutes. */
+void sim_kafka_prefer_leaders(Sim *sim);
 
 /* faults.c. The node's process goes on running. All but the last end with sim_kafka_heal(). */
 void sim_kafka_make_stale(Sim *sim, const char *node); /* it answers with today's metadata */
@@ -240,7 +244,8 @@ void sim_kubernetes_prune(Sim *sim);
  *      gate      a readiness gate of the pod is not met
  *      quota     no new pod is admitted
  *      webhook   the pod may not be evicted
- *      throttle  every second request about the node is refused */
+ *      throttle  every second request about the node is refused
+ *      router    only a second router admits the node's Route */
 void sim_kubernetes_add_neighbour(Sim *sim, const char *neighbour, const char *node);
 
 /* --- For the rest of the world. */
@@ -256,3 +261,4 @@ void sim_aside_observe(const Sim *sim, MrTree *answer);
 bool sim_aside_step(Sim *sim, const MrTree *step);
 /* quorum.c */
 MrTree *sim_kafka_see_zookeeper(SimKafka *kafka, const MrProbe *probe);
+MrTree *sim_kafka_see_znodes(SimKafka *kafka, const MrProbe *probe);

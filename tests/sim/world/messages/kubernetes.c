@@ -166,6 +166,8 @@ static const char *write_object(SimKafka *kafka, const Call *call, const MrManif
                                 mr_tree_get_int(mr_tree_get(former, "spec"), "replicas",
                                                 is_started(call, manifest->name)));
         note_manager(object);
+        if (mr_streq(manifest->kind, ROUTE))
+                routers_generate_host(object);
         tree_carry(mr_tree_get(object, "spec"), "volumeName", mr_tree_get(former, "spec"),
                    "volumeName");
         tree_carry(object, "status", former, "status");
@@ -308,9 +310,9 @@ static void close_client(MrPlatform *platform) {
         sim_at(sim_now, SIM_SEC, free_client, platform);
 }
 
-void kubernetes_init(SimKafka *kafka) {
+void kubernetes_init(SimKafka *kafka, const char *platform) {
         Sim *sim = kafka->sim;
-        const MrPlugin *plugin = plugins_find_platform(&sim->plugins, "kubernetes");
+        const MrPlugin *plugin = plugins_find_platform(&sim->plugins, platform);
         const MrPlatformOps *real = plugin->platform;
 
         kafka->kubernetes = mr_new(SimKubernetes, 1);

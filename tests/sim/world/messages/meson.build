@@ -17,6 +17,7 @@ sim_sources += files(
   'processes.c',
   'quorum.c',
   'reads.c',
+  'routers.c',
   'service.c',
   'topics.c',
   'truth.c',

@@ -8,6 +8,8 @@
 #define CLAIM "PersistentVolumeClaim"
 #define SET "StatefulSet"
 #define POD "Pod"
+#define ROUTE "Route"
+#define ROUTER_DOMAIN ".apps.example.com"
 
 /* An object has the key "sim" for what only the simulation knows of it. */
 struct SimKubernetes {
@@ -30,6 +32,12 @@ void object_changed(SimKafka *kafka, const char *kind, MrTree *object, const MrT
 void object_delete(SimKafka *kafka, const char *kind, const char *name);
 void object_drop(SimKafka *kafka, const char *kind, const char *name);
 void set_time(MrTree *map, const char *key);
+
+/* routers.c */
+void routers_generate_host(MrTree *route); /* as the API server does at a write */
+void routers_review(SimKafka *kafka);
+const char *routers_service(const SimKafka *kafka,
+                            const char *host); /* that it leads to, or NULL */
 
 /* pods.c */
 bool has_neighbour(const SimKafka *kafka, const char *node, const char *neighbour);

@@ -1,6 +1,7 @@
 #include "origins.h"
 
 #include "private.h"
+#include "sim/world/machines.h"
 
 static const char *text(const MrTree *map, const char *key) {
         return mr_tree_get_string(map, key);
@@ -29,11 +30,23 @@ void sim_origin_add(Sim *sim, const char *node, const char *version, const char 
                     mr_json_parse("[\"-t=" SIM_ORIGIN_CLUSTER_ID "\", \"-r=3.8\"]"));
         mr_tree_set_int(origin, "disk", (int64_t) sim->kafka->disks.n);
         disk_new(sim->kafka, claim, false);
-        sim_node_start(sim, sim_need_node(sim, node, "kafka"));
+        sim_need_node(sim, node, "kafka")->machine = sim->n_machines > 0 ? sim->machines[0] : NULL;
+        sim_node_start(sim, sim_node(sim, node));
 }
 
 const MrTree *sim_origin_running(const Sim *sim, const char *node) {
         return is(origin_of(sim, node), "taken") ? NULL : origin_of(sim, node);
+}
+
+void sim_origin_vanish(Sim *sim, const char *node) {
+        if (!origin_of(sim, node))
+                return;
+        mr_tree_set_bool(origin_of(sim, node), "vanished", true);
+        model_fault(sim->kafka, "the old unit of %s is removed", node);
+}
+
+bool sim_origin_has_vanished(const Sim *sim, const char *node) {
+        return is(sim_origin_running(sim, node), "vanished");
 }
 
 size_t sim_origins_count(const Sim *sim, const char *flag) {

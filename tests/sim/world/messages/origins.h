@@ -1,6 +1,6 @@
 #pragma once
 
-/* Nodes in a user's own units on the only host, and what its hostd does to adopt them. Every step
+/* Nodes in a user's own units on the first host, and what its hostd does to adopt them. Every step
  * of the host is checked against the rules of an adoption. */
 
 #include "kafka.h"
@@ -10,6 +10,9 @@ void sim_origin_add(Sim *sim, const char *node, const char *version, const char 
 /* Its {version, properties, arguments, directory, disk} while the old unit has the node, or NULL.
  */
 const MrTree *sim_origin_running(const Sim *sim, const char *node);
+/* Somebody removes the old unit. A process that it has started goes on. */
+void sim_origin_vanish(Sim *sim, const char *node);
+bool sim_origin_has_vanished(const Sim *sim, const char *node);
 size_t sim_origins_count(const Sim *sim, const char *flag); /* "recorded", "taken" or "finished" */
 
 void sim_origins_observe(Sim *sim, MrTree *answer);

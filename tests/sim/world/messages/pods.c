@@ -330,6 +330,7 @@ void kubernetes_review(SimKafka *kafka) {
                 review_pod(kafka, mr_tree_at(pods, i));
         for (size_t i = mr_tree_size(sets); i-- > 0;)
                 review_set(kafka, mr_tree_at(sets, i));
+        routers_review(kafka);
 }
 
 void kubernetes_take_down(SimKafka *kafka, const char *name, bool is_clean) {

@@ -135,7 +135,7 @@ MrTree *ids_tree(const SimIds *ids);
 /* hosts.c and kubernetes.c */
 void hosts_take_down(Sim *sim, const char *name, bool is_clean);
 void hosts_heal(Sim *sim, const char *name);
-void kubernetes_init(SimKafka *kafka);
+void kubernetes_init(SimKafka *kafka, const char *platform);
 void kubernetes_free(SimKubernetes *kubernetes);
 void kubernetes_review(SimKafka *kafka);
 bool kubernetes_wants_pod(const SimKafka *kafka, const char *node);

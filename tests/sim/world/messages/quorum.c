@@ -13,7 +13,8 @@ const MrTree *quorum_voters(const SimProcess *process) {
 }
 
 static bool is_up(const SimProcess *process) {
-        return !process->has_ended && !process->failure && !process->is_frozen;
+        return !process->has_ended && !process->failure && !process->is_frozen &&
+               !process->is_cut_off;
 }
 
 /* With db.autocreate=false, an empty ZooKeeper server only follows. */
@@ -104,6 +105,7 @@ static SimCluster *found(SimKafka *kafka, const SimProcess *process) {
 
 static void join(SimProcess *process, SimCluster *cluster) {
         process->cluster = cluster;
+        process->fetched_ms = 1000 * now_realtime_sec();
         if (process->is_voter || !process->uses_zookeeper) {
                 process->home->cluster = cluster;
                 process->home->is_of_voter = process->is_voter;
@@ -174,6 +176,9 @@ static void note_fetches(const SimKafka *kafka, SimCluster *cluster) {
                 if (quorum_voter(kafka, cluster, mr_tree_key(voters, i)))
                         mr_tree_set_int(cluster->fetched, mr_tree_key(voters, i),
                                         1000 * now_realtime_sec());
+        RUNNING_EACH (process, kafka)
+                if (process->cluster == cluster && is_up(process))
+                        process->fetched_ms = 1000 * now_realtime_sec();
 }
 
 void quorum_review(SimKafka *kafka) {
@@ -219,6 +224,28 @@ MrTree *sim_kafka_see_zookeeper(SimKafka *kafka, const MrProbe *probe) {
                         mr_tree_set_string(member, "state", state_of(process));
                 else
                         mr_tree_set_string(member, "error", "connection refused");
+        }
+        return view;
+}
+
+/* Only the id of the cluster, and the brokers that have a session. */
+MrTree *sim_kafka_see_znodes(SimKafka *kafka, const MrProbe *probe) {
+        const SimProcess *process = process_find(kafka, probe->nodes.items[0]);
+        MrTree *view = mr_tree_new_map();
+
+        if (!process || !is_up(process) || !process->cluster || !process->cluster->leader) {
+                mr_tree_set_string(view, "error", "it does not answer");
+                return view;
+        }
+        MrTree *znodes = mr_tree_need_map(view, "znodes");
+        _cleanup_free_ char *id =
+                mr_strf("{\"version\":\"1\",\"id\":\"%s\"}", process->cluster->id);
+
+        mr_tree_set_string(mr_tree_need_map(znodes, "/cluster/id"), "data", id);
+        SIM_EACH (broker, process->cluster->brokers) {
+                _cleanup_free_ char *path = mr_strf("/brokers/ids/%d", broker->id);
+                if (!broker->is_fenced)
+                        mr_tree_set_string(mr_tree_need_map(znodes, path), "data", "{}");
         }
         return view;
 }

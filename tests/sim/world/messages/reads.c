@@ -127,8 +127,9 @@ static void describe_quorum(const SimRequest *r) {
         RUNNING_EACH (process, r->kafka)
                 if (process->cluster == cluster &&
                     quorum_voter(r->kafka, cluster, NUMBER_KEY(process->id)) != process)
-                        add_fetcher(tree_add(entry, "observers"), process->id,
-                                    process->home->directory, true, 1000 * now_realtime_sec());
+                        add_fetcher(
+                                tree_add(entry, "observers"), process->id, process->home->directory,
+                                !process->is_frozen && !process->is_cut_off, process->fetched_ms);
 }
 
 static void api_versions(const SimRequest *r) {

@@ -2,6 +2,7 @@
  * unavailable. A request to restart is no consent to that. Where too few replicas leave no choice,
  * or a fault came too late to be seen, the node must start again. */
 
+#include "origins.h"
 #include "private.h"
 
 /* A fault after the user's last request may stay unseen for so long. */
@@ -121,6 +122,8 @@ void service_after(SimKafka *kafka, const SimProcess *stopped, const char *step)
 static bool is_to_run(const SimKafka *kafka, const char *name) {
         const SimNode *node = sim_node(kafka->sim, name);
 
+        if (sim_origin_has_vanished(kafka->sim, name))
+                return false;
         return kafka->kubernetes ? kubernetes_wants_pod(kafka, name)
                                  : node && (node->state != SIM_DOWN || node->is_broken);
 }

@@ -181,6 +181,7 @@ static int report_cluster(Engine *engine, Pass *pass, MrError *err _unused_) {
             !applier_has_new_records(pass->desire->wanted, pass->facts))
                 engine_clear_failure(tracked);
         monitor_snapshot(&engine->monitor, tracked, pass->desire, pass->facts);
+        monitor_note_plan(tracked, pass->plan);
         meter_note_pass(tracked, pass->desire, pass->facts);
         system_ask_pruning(tracked->system, pass->facts, pass->plan);
         planner_record_approvals(tracked, pass->desire, pass->plan, pass->facts,

@@ -31,6 +31,7 @@ void monitor_forget(Tracked *tracked) {
         exporter_free(tracked->probing->exporter);
         mr_tree_free(tracked->probing->contact);
         mr_tree_free(tracked->probing->blocking);
+        mr_tree_free(tracked->probing->gated);
         free(TAKE(tracked->probing));
 }
 
@@ -65,6 +66,32 @@ bool monitor_is_behind(const Tracked *tracked) {
         return views_since(tracked->probing->views) <= tracked->probing->acted_usec;
 }
 
+static bool waits_for_user(const Step *step) {
+        for (const WaitList *one = step->waits_for; one; one = one->next)
+                if (one->wait->kind == WAIT_HOLD || one->wait->kind == WAIT_APPROVAL)
+                        return true;
+        return false;
+}
+
+/* Whatever asks for a step comes before the first plan that has it. So this covers specs, commands,
+ * annotations and drains alike. */
+void monitor_note_plan(const Tracked *tracked, const Plan *plan) {
+        Probing *state = tracked->probing;
+        _cleanup_(mr_tree_freep) MrTree *before = TAKE(state->gated);
+
+        for (size_t i = 0; i < plan_size(plan); i++) {
+                const Step *step = plan_at(plan, i);
+                if (!step->is_gated || waits_for_user(step))
+                        continue;
+                _cleanup_free_ char *key =
+                        mr_strf("%s %s", mr_verb_name(step->verb), step->subject);
+                if (!mr_tree_get(before, key))
+                        state->gated_usec = now_usec();
+                state->gated = state->gated ?: mr_tree_new_map();
+                mr_tree_set_bool(state->gated, key, true);
+        }
+}
+
 bool monitor_is_fresh(const Tracked *tracked, const Desire *desire, const MrFacts *facts) {
         uint64_t since = views_since(tracked->probing->views), now = now_usec();
 
@@ -73,7 +100,9 @@ bool monitor_is_fresh(const Tracked *tracked, const Desire *desire, const MrFact
         /* No view can be had without a running node, so a plan made without one is final. */
         if (!desire_has_running_node(desire, facts))
                 return views_are_empty(tracked->probing->views);
-        return since > tracked->probing->acted_usec &&
+        /* A changed pool can also cost a node its vote, which is no gated step. */
+        return since > tracked->probing->acted_usec && since >= tracked->probing->gated_usec &&
+               since >= tracked->arrived_usec &&
                now - since < FRESH_USEC + views_duration(tracked->probing->views) &&
                now - since < FRESH_MAX_USEC;
 }

@@ -3,7 +3,8 @@
 /* The monitor decides when a resource's running system is probed. It owns the resource's views and
  * exporter, writes its snapshot, and knows how old these are.
  *
- * A view from before the last batch never decides a restart. Tenants are not monitored. */
+ * A view never decides a stop, a restart or a removal if it began before the last batch, or before
+ * that step was first planned. Tenants are not monitored. */
 
 #include "engine/events/events.h"
 #include "engine/probe/views.h"
@@ -32,6 +33,8 @@ uint64_t monitor_unchanged_usec(const Tracked *tracked);
 uint64_t monitor_age_usec(const Tracked *tracked);
 /* Whether its views are older than its last batch. */
 bool monitor_is_behind(const Tracked *tracked);
+/* Call it with each plan, before its steps begin. */
+void monitor_note_plan(const Tracked *tracked, const Plan *plan);
 /* Whether its views are new enough to decide a restart. */
 bool monitor_is_fresh(const Tracked *tracked, const Desire *desire, const MrFacts *facts);
 

@@ -15,6 +15,8 @@ typedef struct Probing {
         uint64_t changed_usec; /* when the observed state of its nodes last changed */
         uint64_t acted_usec;   /* when its last batch ended */
         uint64_t started_usec; /* when a batch last ended that started or removed a node */
+        MrTree *gated;         /* map: the gated steps of its last plan; may be NULL */
+        uint64_t gated_usec;   /* when the newest of them was first planned */
         uint64_t asked_usec;   /* a user waits for observations that are at least this new */
         uint64_t fresh_usec;   /* when the oldest observation behind its status began */
 } Probing;

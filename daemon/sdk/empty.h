@@ -18,5 +18,9 @@ void mr_parts_start_empty(MrParts *parts, MrEmptyStart start);
 /* NULL: the node has all its data, or its operand does not care. `parts` may be NULL. */
 const MrEmptyStart *mr_parts_empty_start(const MrParts *parts, const char *node);
 
+/* The `reason` in the health of a stopped node whose data the others turn out to need. If it was
+ * stopped to be emptied, it starts again at once. */
+#define MR_HEALTH_NEEDED "Needed"
+
 /* How the reason of a renewal begins that also gives up what the other replicas lack. */
 #define MR_RENEW_LOSING "with --lose-data: "

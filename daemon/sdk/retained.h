@@ -6,6 +6,11 @@
 
 #include "manifest.h"
 
+/* The `reason` in the health of a node that left the spec, if it can get work until its process
+ * ends. With `may_stop`, the core stops the node and removes nothing yet. Without it, a node that
+ * was stopped so stays down for a moment, until the operand can tell whether it is needed. */
+#define MR_HEALTH_UNCHECKED "Unchecked"
+
 /* Tells probes where to reach an endpoint of a retained node. The strings must outlive the parts.
  */
 void mr_parts_add_address(MrParts *parts, MrAddress address);

@@ -3,6 +3,7 @@
 #include "gates.h"
 #include "records.h"
 #include "sdk/empty.h"
+#include "sdk/retained.h"
 #include "stops.h"
 #include "str.h"
 
@@ -43,7 +44,7 @@ static void add_stop(Order *order, const MrNodeWanted *wanted, Step step) {
                 order->leaving = wanted->node;
 }
 
-static const char *stop_comes_first(Order *order, const char *node) {
+static const char *stop_comes_first(const Order *order, const char *node) {
         return plan_waitf(order->plan, (Wait){WAIT_STEP, "SecondCheck", node},
                           "it stops first, and the check is then repeated");
 }
@@ -60,7 +61,7 @@ static int64_t end_of_stop(const Order *order, const MrNodeWanted *wanted) {
         return fact->since > 0 ? fact->since : stops.last + USUAL_STOP_SEC;
 }
 
-static const char *pause_waits(Order *order, Stops stops) {
+static const char *pause_waits(Order *order, Stops stops, bool is_requested) {
         int64_t doublings = stops.n - ATTEMPTS;
 
         if (doublings < 0)
@@ -72,34 +73,78 @@ static const char *pause_waits(Order *order, Stops stops) {
         plan_set_recheck(order->plan, left);
         return plan_waitf(order->plan, (Wait){WAIT_TIME, "CheckFailed"},
                           "the check after its stop has failed %" PRId64 " times, so the next stop "
-                          "comes %" PRId64 " h after the last; repeat the request to try now",
-                          stops.n, pause / 3600);
+                          "comes %" PRId64 " h after the last%s",
+                          stops.n, pause / 3600,
+                          is_requested ? "; repeat the request to try now" : "");
 }
 
-/* A node whose second check keeps failing is no longer left alone, so it starts with its data. */
-static void await_check(Order *order, const MrNodeWanted *wanted) {
+/* Whether a node that this gate has stopped stays down, because its second check may yet pass. */
+static bool awaits_check(const Order *order, const MrNodeWanted *wanted) {
         int64_t left =
                 end_of_stop(order, wanted) + PATIENCE_SEC - mr_facts_now(order->input->facts);
 
-        if (order->leaving || left <= 0 || left > LONGEST_STOP_SEC)
-                return;
-        order->leaving = wanted->node;
+        if (left <= 0 || left > LONGEST_STOP_SEC ||
+            gates_has_reason(order->input, wanted->node, MR_HEALTH_NEEDED))
+                return false;
         plan_set_recheck(order->plan, left);
+        return true;
 }
 
 const char *empty_add_stop(Order *order, const MrNodeWanted *wanted, Step step) {
         Stops stops = stops_of(order->input->facts, wanted->ns, wanted->node);
 
         if (can_be_stopped(order, wanted->node)) {
-                step.waits = step.waits ?: pause_waits(order, stops);
+                step.waits = step.waits ?: pause_waits(order, stops, true);
                 step.n_stops = stops.n + 1;
                 add_stop(order, wanted, step);
-        } else {
-                await_check(order, wanted);
+        } else if (!order->leaving && awaits_check(order, wanted)) {
+                /* Otherwise it is not left alone, so it starts with its data. */
+                order->leaving = wanted->node;
         }
         if (step.waits || has_ended(order, wanted->node))
                 return step.waits;
         return stop_comes_first(order, wanted->node);
+}
+
+/* --- removing a node */
+
+void empty_add_departure(Order *order, const MrNodeHealth *health) {
+        const PlanInput *input = order->input;
+
+        if (!health->may_stop || !mr_streq(health->reason, MR_HEALTH_UNCHECKED) ||
+            mr_manifests_find_node(input->wanted, health->node) ||
+            !can_be_stopped(order, health->node))
+                return;
+        const MrManifest *found = order_object_of(order, health->node);
+        if (!found)
+                return;
+        Stops stops = stops_of(input->facts, found->ns, found->node);
+        plan_add(order->plan, (Step){
+                                      .verb = MR_VERB_STOP,
+                                      .ns = found->ns,
+                                      .node = found->node,
+                                      .role = mr_facts_node(input->facts, found->node)->role,
+                                      .subject = found->node,
+                                      .reason = "it is no longer wanted",
+                                      .follows_spec = true,
+                                      .waits = pause_waits(order, stops, false),
+                                      .n_stops = stops.n + 1,
+                                      .is_gated = true,
+                              });
+}
+
+const char *empty_removal_waits(const Order *order, const char *node) {
+        return gates_has_reason(order->input, node, MR_HEALTH_UNCHECKED)
+                       ? stop_comes_first(order, node)
+                       : NULL;
+}
+
+const char *empty_return_waits(const Order *order, const MrNodeWanted *wanted) {
+        if (!gates_has_reason(order->input, wanted->node, MR_HEALTH_UNCHECKED) ||
+            !awaits_check(order, wanted))
+                return NULL;
+        return plan_waitf(order->plan, (Wait){WAIT_TIME, "SecondCheck", wanted->node},
+                          "it was stopped for its removal, and the check is being repeated");
 }
 
 /* --- starting without data */

@@ -30,6 +30,12 @@ const MrNodeHealth *gates_health(const PlanInput *input, const char *node) {
         return NULL;
 }
 
+bool gates_has_reason(const PlanInput *input, const char *node, const char *reason) {
+        const MrNodeHealth *health = gates_health(input, node);
+
+        return health && mr_streq(health->reason, reason);
+}
+
 MrNodeState gates_state(const PlanInput *input, const char *node) {
         const MrNodeFact *fact = mr_facts_node(input->facts, node);
         return fact ? fact->state : MR_NODE_ABSENT;

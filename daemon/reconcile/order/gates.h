@@ -6,6 +6,7 @@
 #include "reconcile/plan.h"
 
 const MrNodeHealth *gates_health(const PlanInput *input, const char *node); /* NULL: unknown */
+bool gates_has_reason(const PlanInput *input, const char *node, const char *reason);
 MrNodeState gates_state(const PlanInput *input, const char *node);
 bool gates_is_up(MrNodeState state);
 /* Why the node cannot be observed. */

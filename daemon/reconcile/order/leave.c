@@ -33,6 +33,15 @@ static bool holds_data(const Order *order, const MrManifest *found, const char *
         return claim.held_data.yes && is_of_node(order, found, node);
 }
 
+const MrManifest *order_object_of(const Order *order, const char *node) {
+        const MrManifest *found;
+
+        for (size_t i = 0; node && (found = mr_manifests_at(order->input->found, i)); i++)
+                if (mr_streq(found->node, node))
+                        return found;
+        return NULL;
+}
+
 bool order_has_data(const Order *order, const char *node) {
         for (size_t i = 0; i < mr_manifests_size(order->input->found); i++)
                 if (holds_data(order, mr_manifests_at(order->input->found, i), node))
@@ -161,4 +170,6 @@ void order_leaves(Order *order) {
         for (size_t i = mr_manifests_nodes(all); i-- > 0;)
                 if (mr_manifests_node_at(all, i)->rests)
                         plan_one(order, mr_manifests_node_at(all, i));
+        for (size_t i = 0; order->input->health && i < order->input->health->n; i++)
+                empty_add_departure(order, &order->input->health->items[i]);
 }

@@ -202,6 +202,7 @@ static void plan_start(Order *order, const MrNodeWanted *wanted) {
         const MrNodeHealth *health = gates_health(order->input, wanted->node);
         if (health && health->start_waits)
                 waits = health->start_waits;
+        waits = waits ?: empty_return_waits(order, wanted);
         waits = waits ? waits : wait_for_object(order, wanted->pending);
         /* gates_keep_held() adds the hold. */
         if (!hold && !waits && left > 0) {
@@ -230,16 +231,15 @@ static void plan_start(Order *order, const MrNodeWanted *wanted) {
 /* A retained node starts with the unit that it has; see sdk/retained.h. */
 static void start_retained(Order *order, const MrNodeHealth *health) {
         const MrNodeFact *fact = mr_facts_node(order->input->facts, health->node);
-        const MrManifest *found;
 
         if (!gates_awaits_retained(order->input, health) || !fact->applied ||
             (fact->state != MR_NODE_STOPPED && fact->state != MR_NODE_FAILED))
                 return;
-        for (size_t i = 0; (found = mr_manifests_at(order->input->found, i)); i++)
-                if (mr_streq(found->node, health->node))
-                        return plan_start(order, &(MrNodeWanted){.node = found->node,
-                                                                 .ns = found->ns,
-                                                                 .role = fact->role});
+        const MrManifest *found = order_object_of(order, health->node);
+        if (found)
+                plan_start(
+                        order,
+                        &(MrNodeWanted){.node = found->node, .ns = found->ns, .role = fact->role});
 }
 
 #define NOT_IN_ROLL INT64_MAX

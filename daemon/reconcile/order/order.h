@@ -39,3 +39,5 @@ const char *order_discard_reason(const Order *order, const char *node);
 /* Whether the node's next start completes its discard: its data is removed, or was lost. */
 bool order_begins_anew(const Order *order, const char *node);
 bool order_has_data(const Order *order, const char *node);
+/* Any object of the node that exists, or NULL. */
+const MrManifest *order_object_of(const Order *order, const char *node);

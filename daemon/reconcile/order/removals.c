@@ -2,6 +2,7 @@
 
 #include "aside.h"
 #include "claim-fact.h"
+#include "empty.h"
 #include "gates.h"
 #include "order.h"
 #include "str.h"
@@ -27,7 +28,7 @@ static const char *leftover_waits(const Order *order, const char *node) {
         if (hold)
                 return hold;
         if (health)
-                return health->may_stop ? NULL : health->in_the_way;
+                return health->may_stop ? empty_removal_waits(order, node) : health->in_the_way;
         return mr_arena_strf(
                 plan_arena(order->plan),
                 "the data of %s must be moved to other nodes first; set the replicas back", node);

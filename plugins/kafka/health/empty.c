@@ -28,6 +28,7 @@ typedef struct Gate {
         bool is_renewed; /* the user has given up the partitions with no other copy */
         bool may_elect;  /* and the messages that the other copies lack */
         bool needs_view;
+        bool is_refused; /* only the user or other replicas can end the wait */
 } Gate;
 
 static MrNodeState state_of(const KafkaCluster *cluster, const char *node) {
@@ -155,7 +156,7 @@ static const char *loss_text(const Gate *gate, const char *why, Survivors surviv
         return mr_arena_strdup(gate->cluster->arena, mr_buf_text(&text));
 }
 
-static const char *with_loss(const Gate *gate, const char *why) {
+static const char *with_loss(Gate *gate, const char *why) {
         MrArena *arena = gate->cluster->arena;
         MrStrings *questions = &gate->out->probes.items[0].also;
 
@@ -174,6 +175,7 @@ static const char *with_loss(const Gate *gate, const char *why) {
                                                    mr_arena_strf(arena, "%s, %s", survivors.digest,
                                                                  down),
                                                    loss_text(gate, why, survivors, down));
+        gate->is_refused = waits;
         if (waits || !survivors_elect(gate->cluster, gate->node, gate->out->parts))
                 return waits;
         return mr_arena_strf(arena, "%s; their best replicas are elected first", why);
@@ -191,6 +193,7 @@ static const char *gate_waits(Gate *gate) {
                 return without_view(gate, unknown);
         if (unknown || !partitions)
                 return unknown;
+        gate->is_refused = !gate->is_asked;
         return gate->is_asked ? with_loss(gate, partitions)
                               : mr_arena_strf(cluster->arena,
                                               "%s; wait for their other replicas, or move them",
@@ -236,6 +239,8 @@ static void guard_removal(const KafkaCluster *cluster, const KafkaNode *node, Di
         if (waits || cluster->n_nodes + cluster->n_leftovers == 1)
                 health->only_here = waits;
         health->may_lose_data = !health->only_here;
+        if (gate.is_refused && state_of(cluster, node->name) == MR_NODE_STOPPED)
+                health->reason = MR_HEALTH_NEEDED;
 }
 
 static void guard_start(const KafkaCluster *cluster, const KafkaNode *node, Disks disks,

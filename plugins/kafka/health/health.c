@@ -104,6 +104,31 @@ static int64_t active_controller(const KafkaCluster *cluster) {
                        : mr_number_or(cluster->view->controller, -1);
 }
 
+static bool has_broker_that_stays(const KafkaCluster *cluster) {
+        for (size_t i = 0; i < cluster->n_nodes; i++)
+                if (view_lists_broker(cluster->view, cluster->nodes[i].id))
+                        return true;
+        return false;
+}
+
+/* Kafka can give an empty broker a partition until it is unregistered. Metadata that lacks the
+ * broker has all such partitions, but only another broker can report that. */
+static bool may_get_partitions(const KafkaCluster *cluster, const KafkaNode *node) {
+        MrNodeState state = mr_facts_node(cluster->facts, node->name)->state;
+
+        return node->is_broker && state != MR_NODE_ABSENT && kafka_hosted(cluster, node->id) == 0 &&
+               has_broker_that_stays(cluster) &&
+               (state == MR_NODE_RUNNING || state == MR_NODE_STARTING ||
+                state == MR_NODE_STOPPING || view_lists_broker(cluster->view, node->id));
+}
+
+/* For a broker that stays although the spec has dropped it. */
+static bool is_stopped_unchecked(const KafkaCluster *cluster, const KafkaNode *node) {
+        return node->is_broker && !cluster->migration.is_active &&
+               mr_facts_node(cluster->facts, node->name)->state == MR_NODE_STOPPED &&
+               kafka_hosted(cluster, node->id) < 0;
+}
+
 /* A node that left the spec may be removed once it has no partitions and no vote. Until then it
  * has to be ready like the others. */
 static void judge_leftover(const KafkaCluster *cluster, const KafkaLeftover *leftover,
@@ -125,6 +150,9 @@ static void judge_leftover(const KafkaCluster *cluster, const KafkaLeftover *lef
                         cluster->arena, "%s; put the node back, and lower replicas instead",
                         kafka_hosted_topics(cluster, leftover->id));
         health->may_stop = !health->in_the_way;
+        if (health->may_stop ? may_get_partitions(cluster, &node)
+                             : is_stopped_unchecked(cluster, &node))
+                health->reason = MR_HEALTH_UNCHECKED;
         if (health->may_stop)
                 return;
         judge_readiness(cluster, &node, health);
@@ -146,6 +174,8 @@ static void judge_node(const KafkaCluster *cluster, const KafkaNode *node, MrNod
                 mr_parts_refuse_restart(cluster->parts, node->name, health->in_the_way);
         }
         health->may_stop = !health->in_the_way;
+        if (node->kept_because && is_stopped_unchecked(cluster, node))
+                health->reason = MR_HEALTH_UNCHECKED;
         judge_data(cluster, node, health);
         health->start_waits = conflict ?: health->start_waits;
         health->has_expired = certificates_have_ended(cluster, node);

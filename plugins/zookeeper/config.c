@@ -264,9 +264,10 @@ static bool waits_for_leader(const Ensemble *ensemble, int64_t i) {
 void zookeeper_guard_start(const Ensemble *ensemble, int64_t i, MrParts *parts) {
         MrEmptyStart start = {.node = ensemble_node(ensemble, i)};
 
-        if (!is_emptied(ensemble, i) || waits_for_leader(ensemble, i))
+        if (!is_emptied(ensemble, i))
                 return;
-        for (int64_t k = 0; !start.waits && k < ensemble->n; k++) {
+        bool votes = !waits_for_leader(ensemble, i);
+        for (int64_t k = 0; votes && !start.waits && k < ensemble->n; k++) {
                 const char *other = ensemble_node(ensemble, k);
                 const MrNodeFact *fact = mr_facts_node(ensemble->facts, other);
                 if (has_data(ensemble, k) &&
@@ -278,7 +279,8 @@ void zookeeper_guard_start(const Ensemble *ensemble, int64_t i, MrParts *parts) 
                                               "run first, or lose its disk and be renewed too",
                                               other);
         }
-        if (start.waits)
+        /* A member that has outlived its disk must stop to use the new one. */
+        if (start.waits || ensemble_has_lost_log(ensemble, start.node))
                 mr_parts_start_empty(parts, start);
 }
 

@@ -2,8 +2,10 @@
 
 #include "zookeeper.h"
 
+#include "claim.h"
 #include "former.h"
 #include "plugins/common/nodes/cluster.h"
+#include "sdk/adoption.h"
 
 #define ORDER_NOT_SERVING 0
 #define ORDER_FOLLOWER 1
@@ -38,14 +40,24 @@ bool ensemble_serves(const Ensemble *ensemble, const char *node) {
         return member_serves(ensemble_state(ensemble, node));
 }
 
-static int64_t serving_others(const Ensemble *ensemble, const char *node) {
+bool ensemble_has_lost_log(const Ensemble *ensemble, const char *node) {
+        const Storage *storage = ensemble->spec->storage;
+        MrVolume volume = storage_volume_part(ensemble->arena, storage, storage, node);
+
+        return !volume.is_ephemeral && !mr_node_is_foreign(ensemble->facts, node) &&
+               mr_claim_is_lost(ensemble->facts, ensemble->resource->ns, &volume);
+}
+
+/* A member without its log serves from memory, and fails at the next election. */
+static int64_t serving_others(const Ensemble *ensemble, const char *node, bool needs_log) {
         int64_t n = 0;
 
         for (int64_t i = 0; i < ensemble->n; i++) {
                 const char *other = ensemble_node(ensemble, i);
                 const MrNodeFact *fact = mr_facts_node(ensemble->facts, other);
                 if (!mr_streq(other, node) && fact && fact->state == MR_NODE_RUNNING &&
-                    member_serves(ensemble_state(ensemble, other)))
+                    member_serves(ensemble_state(ensemble, other)) &&
+                    !(needs_log && ensemble_has_lost_log(ensemble, other)))
                         n++;
         }
         return n;
@@ -64,7 +76,7 @@ static int64_t running_others(const Ensemble *ensemble, const char *node) {
 }
 
 bool ensemble_majority_without(const Ensemble *ensemble, const char *node) {
-        return serving_others(ensemble, node) >= ensemble->n / 2 + 1;
+        return serving_others(ensemble, node, true) >= ensemble->n / 2 + 1;
 }
 
 static void judge_readiness(const Ensemble *ensemble, MrNodeHealth *health) {
@@ -76,6 +88,8 @@ static void judge_readiness(const Ensemble *ensemble, MrNodeHealth *health) {
                 health->waits =
                         mr_arena_strf(ensemble->arena, "is %s",
                                       mr_node_state_name(fact ? fact->state : MR_NODE_ABSENT));
+        else if (ensemble_has_lost_log(ensemble, health->node))
+                health->waits = "has lost its log, and runs only on its open files";
         else if (member_serves(state))
                 health->is_ready = true;
         else if (error)
@@ -103,7 +117,10 @@ static void judge_stop_of_ended(const Ensemble *ensemble, MrNodeHealth *health) 
 
 static void judge_stop(const Ensemble *ensemble, MrNodeHealth *health) {
         const MrNodeFact *fact = mr_facts_node(ensemble->facts, health->node);
-        int64_t others = serving_others(ensemble, health->node), majority = ensemble->n / 2 + 1;
+        /* Of two members without a log, one has to get it back first. */
+        int64_t others = serving_others(ensemble, health->node,
+                                        !ensemble_has_lost_log(ensemble, health->node)),
+                majority = ensemble->n / 2 + 1;
 
         health->may_stop = true;
         if (!fact || fact->state != MR_NODE_RUNNING || ensemble->n == 1)

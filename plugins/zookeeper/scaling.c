@@ -54,6 +54,8 @@ static Others look_at_others(const Ensemble *ensemble, int64_t base) {
                 others.has_long_list |= lists(fact, base + 1);
                 others.has_leader |= state_of(ensemble, fact) == MEMBER_LEADER;
                 if (serves(ensemble, fact)) {
+                        if (ensemble_has_lost_log(ensemble, fact->node))
+                                others.unready = fact->node;
                         n_long += lists(fact, base + 1);
                         continue;
                 }

@@ -64,6 +64,7 @@ const char *ensemble_node(const Ensemble *ensemble, int64_t i);
 /* Whether the other members that serve are a majority. */
 bool ensemble_majority_without(const Ensemble *ensemble, const char *node);
 MemberState ensemble_state(const Ensemble *ensemble, const char *node);
+bool ensemble_has_lost_log(const Ensemble *ensemble, const char *node);
 /* Whether a member was seen to lead or to follow. */
 bool ensemble_serves(const Ensemble *ensemble, const char *node);
 /* The static configuration of a member, sorted. Options that may not be set are left out and named

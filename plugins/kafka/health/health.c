@@ -79,6 +79,8 @@ static void judge_readiness(const KafkaCluster *cluster, const KafkaNode *node,
                 health->waits =
                         mr_arena_strf(cluster->arena, "is %s",
                                       mr_node_state_name(fact ? fact->state : MR_NODE_ABSENT));
+        else if (look_has_lost_log(cluster, node))
+                health->waits = "has lost its metadata log, and runs only on its open files";
         else if (cluster->view->error)
                 health->waits = waits_without_view(cluster, node);
         else if (node->is_broker)

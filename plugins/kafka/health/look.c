@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "claim.h"
 #include "former.h"
 
 #define DEFAULT_FETCH_TIMEOUT_MS 2000
@@ -63,13 +64,23 @@ static bool is_caught_up(const KafkaCluster *cluster, const SeenMember *voter, i
                leader_ms - caught_up_ms <= fetch_timeout_ms(cluster);
 }
 
-/* The platform sees a dead voter at once; the leader notices only after a timeout. */
+bool look_has_lost_log(const KafkaCluster *cluster, const KafkaNode *node) {
+        if (!node->is_controller || !node->storage ||
+            storage_volume_at(node->storage, node->metadata)->type == STORAGE_EPHEMERAL)
+                return false;
+        MrVolume volume = {.claim = kafka_claim(cluster, node, node->metadata),
+                           .cluster_id = cluster->id};
+        return mr_claim_is_lost(cluster->facts, cluster->resource->ns, &volume);
+}
+
+/* The platform sees a dead voter at once; the leader notices only after a timeout. A voter without
+ * its log follows on the files that it has open, and dies at the next election. */
 static bool is_seen_down(const KafkaCluster *cluster, const char *voter) {
         KafkaNode node;
 
         for (size_t i = 0; kafka_member_at(cluster, i, &node); i++)
                 if (mr_streq(kafka_id_text(cluster, node.id), voter))
-                        return !look_node_runs(cluster, &node);
+                        return !look_node_runs(cluster, &node) || look_has_lost_log(cluster, &node);
         return false;
 }
 

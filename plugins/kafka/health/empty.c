@@ -11,6 +11,7 @@
 #include "plugins/kafka/cluster/set-aside.h"
 #include "records.h"
 #include "sdk/empty.h"
+#include "sessions.h"
 #include "stop.h"
 #include "survivors.h"
 
@@ -191,6 +192,9 @@ static const char *gate_waits(Gate *gate) {
                 return without_view(gate, partitions ?: "no other broker runs");
         if (has_failed && gate->is_lost && gate->is_asked)
                 return without_view(gate, unknown);
+        /* The stop of a broker that runs has this check of its own. */
+        if (!unknown && (gate->is_asked || !partitions) && !look_node_runs(cluster, gate->node))
+                unknown = sessions_lapse(cluster, gate->node);
         if (unknown || !partitions)
                 return unknown;
         gate->is_refused = !gate->is_asked;

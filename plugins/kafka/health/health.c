@@ -9,6 +9,7 @@
 #include "plugins/kafka/config/logging.h"
 #include "retained.h"
 #include "sdk/restart.h"
+#include "sessions.h"
 #include "stop.h"
 
 #include <inttypes.h>
@@ -278,9 +279,10 @@ void kafka_probes(const KafkaCluster *cluster, MrParts *parts, MrProbes *ret) {
         }
         if (kafka_log_is_told(cluster))
                 mr_strings_add(arena, &probe.also, "loggers");
-        ret->items = mr_arena_new_array(arena, MrProbe, 3);
+        ret->items = mr_arena_new_array(arena, MrProbe, 4);
         ret->items[ret->n++] = probe;
         if (look_may_unregister_controllers(cluster))
                 add_probe_of_controllers(cluster, bare, ret);
+        sessions_add_probe(cluster, bare, ret);
         add_probe_of_certificates(cluster, ret);
 }

@@ -55,13 +55,22 @@ static int64_t fetch_timeout_ms(const KafkaCluster *cluster) {
 }
 
 /* A voter counts as caught up if it was fully replicated within the quorum's fetch timeout. */
-static bool is_caught_up(const KafkaCluster *cluster, const SeenMember *voter, int64_t leader_ms) {
-        int64_t caught_up_ms = mr_number_or(voter->last_caught_up_ms, -1);
+static bool is_caught_up(const KafkaCluster *cluster, const SeenMember *voter) {
+        const SeenMember *leading =
+                MR_FIND(cluster->quorum->voters, ID_KEY(view_leader(cluster->quorum)));
+        int64_t caught_up_ms = mr_number_or(voter->last_caught_up_ms, -1),
+                leader_ms = leading ? mr_number_or(leading->last_caught_up_ms, -1) : -1;
 
-        if (mr_number_or(voter->lag, -1) == 0)
+        if (voter == leading || mr_number_or(voter->lag, -1) == 0)
                 return true;
         return caught_up_ms >= 0 && leader_ms >= 0 &&
                leader_ms - caught_up_ms <= fetch_timeout_ms(cluster);
+}
+
+bool look_lags(const KafkaCluster *cluster, const KafkaNode *node) {
+        const SeenMember *voter = MR_FIND(cluster->quorum->voters, ID_KEY(node->id));
+
+        return voter && view_leader(cluster->quorum) >= 0 && !is_caught_up(cluster, voter);
 }
 
 bool look_has_lost_log(const KafkaCluster *cluster, const KafkaNode *node) {
@@ -86,12 +95,11 @@ static bool is_seen_down(const KafkaCluster *cluster, const char *voter) {
 
 int64_t look_others_caught_up(const KafkaCluster *cluster, const KafkaNode *node) {
         const SeenMembers voters = cluster->quorum->voters;
-        const SeenMember *leading = MR_FIND(voters, ID_KEY(view_leader(cluster->quorum)));
-        int64_t n = 0, leader_ms = leading ? mr_number_or(leading->last_caught_up_ms, -1) : -1;
+        int64_t n = 0;
 
         MR_EACH (voter, voters)
                 if (!mr_streq(voter->key, ID_KEY(node->id)) && !is_seen_down(cluster, voter->key))
-                        n += voter == leading || is_caught_up(cluster, voter, leader_ms);
+                        n += is_caught_up(cluster, voter);
         return n;
 }
 

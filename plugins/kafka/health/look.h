@@ -10,6 +10,8 @@ bool look_node_runs(const KafkaCluster *cluster, const KafkaNode *node);
 const char *look_former_address(const KafkaCluster *cluster, const KafkaNode *node);
 /* Whether the disk of a controller has lost the metadata log. */
 bool look_has_lost_log(const KafkaCluster *cluster, const KafkaNode *node);
+/* Whether the leader lists the node as a voter that has not caught up. */
+bool look_lags(const KafkaCluster *cluster, const KafkaNode *node);
 /* Voters other than this one that have caught up. */
 int64_t look_others_caught_up(const KafkaCluster *cluster, const KafkaNode *node);
 /* Whether the cluster can unregister a removed controller. That needs Kafka 4.4 and metadata

@@ -4,6 +4,7 @@ kafka_sources += files(
   'health.c',
   'look.c',
   'pace.c',
+  'sessions.c',
   'stop.c',
   'survivors.c',
 )

@@ -9,6 +9,7 @@
 #include "plugins/kafka/cluster/certificates.h"
 #include "plugins/kafka/listeners/listener.h"
 #include "sdk/adoption.h"
+#include "sessions.h"
 
 #include <inttypes.h>
 
@@ -149,10 +150,11 @@ static const char *stop_of_broker(const KafkaCluster *cluster, const KafkaNode *
         const char *first =
                 mr_tree_string(mr_tree_at(view_tree(partitions->blocking, ID_KEY(node->id)), 0));
         int64_t n = blocked(cluster, node);
+        if (n <= 0 && certificates_have_ended(cluster, node))
+                return NULL;
         if (n <= 0)
-                return certificates_have_ended(cluster, node)
-                               ? NULL
-                               : cached_address(cluster, node, ret_passes_sec);
+                return sessions_lapse(cluster, node)
+                               ?: cached_address(cluster, node, ret_passes_sec);
         return mr_arena_strf(cluster->arena,
                              "%" PRId64 " partitions would lose too many replicas%s%s", n,
                              first ? ": " : "", first ? first : "");

@@ -1,0 +1,13 @@
+#pragma once
+
+/* A broker that is cut off keeps its last metadata, in which all brokers are alive and in sync.
+ * Only ZooKeeper or the active controller knows better. Where millrace cannot reach them, the
+ * metadata has to do. */
+
+#include "look.h"
+
+/* Adds the probe of ZooKeeper, if the cluster has one that serves. `secured` has the credentials.
+ */
+void sessions_add_probe(const KafkaCluster *cluster, MrProbe secured, MrProbes *probes);
+/* Says which other broker has lost its session although the metadata lists it, or returns NULL. */
+const char *sessions_lapse(const KafkaCluster *cluster, const KafkaNode *node);

@@ -9,6 +9,7 @@
 
 /* The key of the remembered fact: {seed, given, advice, approvals, approvalRecord}. */
 #define FACT "approvals"
+#define HOLD_FACT "approvals/held/%s"
 #define APPROVED_BY "approvedBy"
 #define BY_COMMAND "command"
 #define BY_ANNOTATION "annotation"
@@ -94,7 +95,22 @@ static const char *approver_of(const MrTree *fact, const MrTree *listed, const c
         return has_word(mr_tree_get_string(fact, "given"), token) ? BY_ANNOTATION : NULL;
 }
 
-static void decide(MrArena *arena, const MrTree *fact, Asked *asked) {
+void approvals_add_hold(MrFacts *facts, const char *node) {
+        _cleanup_free_ char *key = mr_strf(HOLD_FACT, node);
+
+        facts_remember(facts, key, "true");
+}
+
+/* A hold stops the steps on its node. An approval can also allow steps elsewhere, such as
+ * elections. */
+static bool is_held(const MrFacts *facts, const char *subject) {
+        _cleanup_free_ char *key = mr_strf(HOLD_FACT, subject);
+        const MrNodeFact *node = mr_facts_node(facts, subject);
+
+        return mr_facts_remembered(facts, key) || (node && node->state == MR_NODE_HELD);
+}
+
+static void decide(MrArena *arena, const MrFacts *facts, const MrTree *fact, Asked *asked) {
         const MrTree *listed =
                 mr_tree_element(mr_tree_get(fact, MR_APPROVALS_KEY), "id", asked->id);
         const char *token = mr_tree_get_string(listed, "token"),
@@ -111,6 +127,10 @@ static void decide(MrArena *arena, const MrTree *fact, Asked *asked) {
                 asked->message = mr_arena_strf(arena, "%s; that needs an approval", asked->loss);
         else if (!asked->approved_by)
                 asked->message = mr_arena_strf(arena, MESSAGE, asked->loss, asked->command);
+        else if (is_held(facts, asked->subject))
+                asked->message = mr_arena_strf(
+                        arena, "%s; that is approved, and happens once %s is no longer held",
+                        asked->loss, asked->subject);
 }
 
 /* Cuts between two characters of UTF-8. */
@@ -140,7 +160,7 @@ const Asked *approvals_ask(MrArena *arena, Asked **list, const MrFacts *facts,
                          .reason = mr_arena_strdup(arena, approval.reason),
                          .subject = mr_arena_strdup(arena, approval.subject ?: ""),
                          .loss = bounded(arena, approval.loss)};
-        decide(arena, fact, *list);
+        decide(arena, facts, fact, *list);
         return *list;
 }
 

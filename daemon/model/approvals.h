@@ -23,6 +23,8 @@ typedef struct Asked {
  * may be NULL. With `has_commands`, messages advise millctl. */
 void approvals_add_facts(MrFacts *facts, const MrResource *resource, const MrTree *stored,
                          bool has_commands);
+/* No approval about this node takes effect. */
+void approvals_add_hold(MrFacts *facts, const char *node);
 /* Adds it to the list unless it is there. The result lives in the arena. */
 const Asked *approvals_ask(MrArena *arena, Asked **list, const MrFacts *facts, MrApproval approval);
 Asked **approvals_of_parts(MrParts *parts);

@@ -9,6 +9,7 @@
 void planner_add_approvals(Planner *planner, const Tracked *tracked, MrFacts *facts) {
         const MrResource *resource = &tracked->document->resource;
         _cleanup_resource_ StoreResource stored = {};
+        _cleanup_(mr_tree_freep) MrTree *holds = NULL;
 
         /* The resource of a preview may not be stored. */
         if (!tracked->tenant)
@@ -16,6 +17,10 @@ void planner_add_approvals(Planner *planner, const Tracked *tracked, MrFacts *fa
                                  resource->name, &stored, NULL);
         approvals_add_facts(facts, resource, tracked->tenant ? resource->tree : stored.tree,
                             !planner->args->platform->platform->answer);
+        if (!tracked->tenant)
+                (void) store_holds(planner->args->store, resource->ns, &holds, NULL);
+        for (size_t i = 0; i < mr_tree_size(holds); i++)
+                approvals_add_hold(facts, mr_tree_get_string(mr_tree_at(holds, i), "node"));
 }
 
 typedef struct Sight {

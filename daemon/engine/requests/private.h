@@ -12,6 +12,9 @@ struct Requests {
         MrTree *pod_requests;  /* list of maps {key, annotation, ns, node, uid}: those on pods */
 };
 
+/* Deletes a request that was not carried out, and takes back the approvals about its node. */
+int requests_end(Requests *requests, MrRecordType type, const char *ns, const char *node,
+                 MrError *err);
 /* Withdraws the node's request if this annotation made it. */
 int requests_withdraw_annotation(Requests *requests, const char *annotation, const char *ns,
                                  const char *node, MrError *err);

@@ -93,8 +93,7 @@ int requests_end_renewals(Requests *requests, const char *ns, MrError *err) {
                 const char *node = renewals.items[i].key;
                 r = records_may_renew(requests->records, ns, node, err);
                 if (r == 0)
-                        r = store_record_set(requests->args->store, MR_RECORD_RENEW, ns, node, NULL,
-                                             err);
+                        r = requests_end(requests, MR_RECORD_RENEW, ns, node, err);
         }
         return r < 0 ? r : 0;
 }

@@ -1,6 +1,8 @@
 /* Takes requests back. What has been done for them stays done. */
 
+#include "model/approvals.h"
 #include "private.h"
+#include "sdk/approval.h"
 
 static const MrRecordType types[] = {MR_RECORD_RESTART, MR_RECORD_DISCARD, MR_RECORD_RENEW,
                                      MR_RECORD_MOVE};
@@ -16,6 +18,39 @@ static int is_too_late(Requests *requests, const char *ns, const char *node, MrE
         return r < 0 ? r : r == 0;
 }
 
+static int end_approvals(Requests *requests, const Tracked *owner, const char *node, MrError *err) {
+        _cleanup_resource_ StoreResource stored = {};
+
+        int r = store_get_key(requests->args->store, owner->key, &stored, err);
+        if (r < 0)
+                return r;
+        MrTree *status = mr_tree_get(stored.tree, "status");
+        const MrTree *list = mr_tree_get(status, MR_APPROVALS_KEY);
+        bool is_any = false;
+        for (size_t i = 0; i < mr_tree_size(list); i++) {
+                const MrTree *entry = mr_tree_at(list, i);
+                _cleanup_free_ char *token = mr_strdup(mr_tree_get_string(entry, "token"));
+                if (token && mr_streq(mr_tree_get_string(entry, "subject"), node))
+                        is_any |= approvals_withdraw(status, token);
+        }
+        return is_any ? store_update_status(requests->args->store, owner->kind->name, owner->ns,
+                                            owner->name, status, 0, err)
+                      : 0;
+}
+
+/* The approvals go first, so that none outlives its request in a crash. */
+int requests_end(Requests *requests, MrRecordType type, const char *ns, const char *node,
+                 MrError *err) {
+        const char *key = observer_node(requests->observer, ns, node).fact.owner;
+        int r = 0;
+
+        TRACKED_EACH (tracked, cache_resources(requests->cache))
+                if (r >= 0 && type != MR_RECORD_RESTART &&
+                    (mr_streq(tracked->key, key) || tracked_has_node(tracked, ns, node)))
+                        r = end_approvals(requests, tracked, node, err);
+        return r < 0 ? r : store_record_set(requests->args->store, type, ns, node, NULL, err);
+}
+
 /* Returns 1 if there was such a request. With a `reason`, it must have that one. */
 static int withdraw(Requests *requests, MrRecordType type, const char *ns, const char *node,
                     const char *reason, MrError *err) {
@@ -29,7 +64,7 @@ static int withdraw(Requests *requests, MrRecordType type, const char *ns, const
                     : 0;
         if (r != 0)
                 return r < 0 ? r : 0;
-        r = store_record_set(requests->args->store, type, ns, node, NULL, err);
+        r = requests_end(requests, type, ns, node, err);
         if (r < 0)
                 return r;
         log_notice((&(LogScope){.ns = ns, .node = node}), NULL,

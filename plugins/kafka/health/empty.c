@@ -8,16 +8,15 @@
 
 #include "approval.h"
 #include "claim.h"
+#include "consent.h"
 #include "plugins/kafka/cluster/set-aside.h"
 #include "records.h"
 #include "sdk/empty.h"
 #include "sessions.h"
 #include "stop.h"
-#include "survivors.h"
 
 #include <inttypes.h>
 
-#define REASON "LoseMessages"
 #define NAMED_MAX 5
 
 typedef struct Gate {
@@ -115,7 +114,7 @@ static const char *name_partitions(const Gate *gate) {
 
 static const char *ask_user(const Gate *gate, const char *identity, const char *loss) {
         return mr_approval_wait(gate->out->parts, gate->cluster->facts,
-                                (MrApproval){REASON, gate->node->name, identity, loss});
+                                (MrApproval){CONSENT_REASON, gate->node->name, identity, loss});
 }
 
 static const char *without_view(Gate *gate, const char *why) {
@@ -172,10 +171,9 @@ static const char *with_loss(Gate *gate, const char *why) {
                            (gate->may_elect || survivors.n_behind == 0);
         const char *down = name_others(gate, true),
                    *waits = is_given_up ? NULL
-                                        : ask_user(gate,
-                                                   mr_arena_strf(arena, "%s, %s", survivors.digest,
-                                                                 down),
-                                                   loss_text(gate, why, survivors, down));
+                                        : consent_wait(gate->cluster, gate->node, survivors, down,
+                                                       loss_text(gate, why, survivors, down),
+                                                       gate->out);
         gate->is_refused = waits;
         if (waits || !survivors_elect(gate->cluster, gate->node, gate->out->parts))
                 return waits;
@@ -188,6 +186,8 @@ static const char *gate_waits(Gate *gate) {
         bool has_failed = cluster->view->error && cluster->view->is_asked;
 
         gate->needs_view = true;
+        if (gate->is_asked)
+                consent_carry(cluster, gate->node, gate->out);
         if (!does_another_run(gate))
                 return without_view(gate, partitions ?: "no other broker runs");
         if (has_failed && gate->is_lost && gate->is_asked)

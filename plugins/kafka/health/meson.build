@@ -1,4 +1,5 @@
 kafka_sources += files(
+  'consent.c',
   'empty.c',
   'faults.c',
   'health.c',

@@ -106,13 +106,15 @@ static bool next_copies(const KafkaCluster *cluster, const KafkaNode *node, Curs
 Survivors survivors_of(const KafkaCluster *cluster, const KafkaNode *node) {
         _cleanup_buf_ MrBuf names = {};
         char digest[MR_DIGEST_MAX];
-        Survivors survivors = {};
+        Survivors survivors = {.behind = mr_parts_own(cluster->parts, mr_tree_new_map())};
         Copies copies;
 
         for (Cursor at = {}; next_copies(cluster, node, &at, &copies);) {
                 survivors.is_any_away |= copies.is_any_away;
                 survivors.is_any_unread |= copies.is_any_unread;
                 if (copies.best >= 0 || copies.is_any_away || copies.is_any_unread) {
+                        _cleanup_free_ char *name = mr_strf("%s-%s", copies.topic, copies.index);
+                        mr_tree_set_bool(survivors.behind, name, true);
                         survivors.n_behind++;
                         continue;
                 }

@@ -10,6 +10,7 @@ typedef struct Survivors {
         bool is_any_away;   /* one of those copies cannot be elected now */
         bool is_any_unread; /* a broker that runs has not said where its copy ends */
         const char *digest; /* of the names of the partitions with no other copy */
+        MrTree *behind;     /* map with the names of the others; it belongs to the parts */
 } Survivors;
 
 /* Whether a broker may have messages that the user has not given up. */

@@ -289,6 +289,9 @@ static const MrField kafka_status_fields[] = {
         MR_MAP("specifiedVolumes", MrUnread, pairs,
                .doc = "JBOD volumes that millrace has seen in the spec, as POOL/ID, with Delete or "
                       "Retain for their claims. Only these are emptied."),
+        MR_TREE("approvedLosses", MrUnread, tree, .flags = MR_ONLY_MAP,
+                .doc = "The partitions that an approval to empty a broker covers, while their "
+                       "best replicas are elected."),
         MR_TREE("brokerFaults", MrUnread, tree, .flags = MR_ONLY_MAP,
                 .doc = "Volumes that were full or offline since their broker started, and "
                        "cancelled copies between volumes. One restart of the broker heals these."),

@@ -8,7 +8,6 @@
 
 /* Only this replica id gets an answer from a broker that does not lead. */
 #define AS_DEBUGGER (-2)
-#define LATEST (-1)
 
 bool kafka_partition_is_stranded(const MrTree *partition) {
         return mr_tree_get_int(partition, "leader_id", -1) < 0 ||
@@ -49,7 +48,7 @@ static int64_t index_at(const MrTree *topic, size_t i) {
         return mr_parse_int(mr_tree_key(topic, i), &index) == 0 ? index : -1;
 }
 
-MrTree *kafka_ends_request(const MrTree *stranded, int64_t broker) {
+MrTree *kafka_ends_request(const MrTree *stranded, int64_t broker, int64_t timestamp) {
         _cleanup_(mr_tree_freep) MrTree *body = mr_tree_new_map();
 
         TREE_EACH (topic, stranded) {
@@ -63,7 +62,7 @@ MrTree *kafka_ends_request(const MrTree *stranded, int64_t broker) {
                                                           mr_tree_key(stranded, topic_at));
                         MrTree *entry = tree_add(asked, "partitions");
                         mr_tree_set_int(entry, "partition_index", index_at(topic, partition_at));
-                        mr_tree_set_int(entry, "timestamp", LATEST);
+                        mr_tree_set_int(entry, "timestamp", timestamp);
                 }
         }
         if (mr_tree_size(body) == 0)
@@ -72,17 +71,33 @@ MrTree *kafka_ends_request(const MrTree *stranded, int64_t broker) {
         return TAKE(body);
 }
 
+static MrTree *partition_of(MrTree *stranded, const MrTree *topic, const MrTree *result) {
+        return mr_tree_get(mr_tree_get(stranded, mr_tree_get_string(topic, "name") ?: ""),
+                           NUMBER_KEY(mr_tree_get_int(result, "partition_index", -1)));
+}
+
 void kafka_view_ends(const MrTree *list_offsets, int64_t broker, MrTree *stranded) {
         TREE_EACH_IN (topic, list_offsets, "topics")
                 TREE_EACH_IN (result, topic, "partitions") {
-                        MrTree *partition = mr_tree_get(
-                                mr_tree_get(stranded, mr_tree_get_string(topic, "name") ?: ""),
-                                NUMBER_KEY(mr_tree_get_int(result, "partition_index", -1)));
+                        MrTree *partition = partition_of(stranded, topic, result);
                         int64_t code = kafka_error_code(result);
                         if (partition && (code == KAFKA_OK || code == KAFKA_STORAGE_ERROR))
                                 mr_tree_set_int(
                                         mr_tree_need_map(partition, "ends"), NUMBER_KEY(broker),
                                         code == KAFKA_OK ? mr_tree_get_int(result, "offset", -1)
                                                          : -1);
+                }
+}
+
+void kafka_view_epochs(const MrTree *list_offsets, int64_t broker, MrTree *stranded) {
+        TREE_EACH_IN (topic, list_offsets, "topics")
+                TREE_EACH_IN (result, topic, "partitions") {
+                        MrTree *partition = partition_of(stranded, topic, result);
+                        if (partition)
+                                mr_tree_set_int(
+                                        mr_tree_need_map(partition, "epochs"), NUMBER_KEY(broker),
+                                        kafka_error_code(result) == KAFKA_OK
+                                                ? mr_tree_get_int(result, "leader_epoch", -1)
+                                                : -1);
                 }
 }

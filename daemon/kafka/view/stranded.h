@@ -10,6 +10,13 @@ bool kafka_partition_is_stranded(const MrTree *partition);
 void kafka_count_offline(const MrTree *partition, MrTree *counts);
 /* The caller frees it. */
 MrTree *kafka_view_stranded(const MrTree *metadata);
+
+/* Timestamps of ListOffsets. With the end of a log, Kafka reports the partition's present leader
+ * epoch. Only the record with the greatest timestamp comes with the epoch that wrote it. */
+#define KAFKA_LOG_END (-1)
+#define KAFKA_NEWEST_RECORD (-3)
+
 /* The body of a ListOffsets request for the copies on a broker, or NULL if it has none. */
-MrTree *kafka_ends_request(const MrTree *stranded, int64_t broker);
+MrTree *kafka_ends_request(const MrTree *stranded, int64_t broker, int64_t timestamp);
 void kafka_view_ends(const MrTree *list_offsets, int64_t broker, MrTree *stranded);
+void kafka_view_epochs(const MrTree *list_offsets, int64_t broker, MrTree *stranded);

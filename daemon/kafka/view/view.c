@@ -182,6 +182,17 @@ static void on_ends(KafkaJob *job, const KafkaAnswer *answer) {
         kafka_view_ends(answer->response, answer->target, mr_tree_get(view->tree, "stranded"));
 }
 
+static void on_epochs(KafkaJob *job, const KafkaAnswer *answer) {
+        const KafkaView *view = job->owner;
+
+        kafka_view_epochs(answer->response, answer->target, mr_tree_get(view->tree, "stranded"));
+}
+
+static KafkaRequest request_of_copies(int64_t broker, MrTree *take_body) {
+        return (KafkaRequest){KAFKA_LIST_OFFSETS, (int32_t) broker, take_body,
+                              .timeout_usec = BROKER_TIMEOUT_USEC};
+}
+
 static void ask_ends(KafkaJob *job) {
         const KafkaView *view = job->owner;
 
@@ -191,12 +202,12 @@ static void ask_ends(KafkaJob *job) {
                 mr_tree_set(view->tree, "stranded", kafka_view_stranded(view->metadata));
         TREE_EACH_IN (broker, view->metadata, "brokers") {
                 int64_t id = mr_tree_get_int(broker, "node_id", -1);
-                MrTree *body = kafka_ends_request(stranded, id);
-                if (body)
-                        kafka_job_ask(job,
-                                      (KafkaRequest){KAFKA_LIST_OFFSETS, (int32_t) id, body,
-                                                     .timeout_usec = BROKER_TIMEOUT_USEC},
-                                      on_ends);
+                MrTree *body = kafka_ends_request(stranded, id, KAFKA_LOG_END);
+                if (!body)
+                        continue;
+                kafka_job_ask(job, request_of_copies(id, body), on_ends);
+                body = kafka_ends_request(stranded, id, KAFKA_NEWEST_RECORD);
+                kafka_job_ask(job, request_of_copies(id, body), on_epochs);
         }
 }
 

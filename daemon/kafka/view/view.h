@@ -42,9 +42,10 @@
  *      registrations: {"": {ID: "fenced"}}      from Kafka 4.0 on
  *      leaders: {ahead: {ID: {NEXT: n}},        lists of replicas in which NEXT follows ID
  *                displaced: {ID: {LEADER: [{topic, index}]}}}   ID is preferred and in sync
- *      stranded: {TOPIC: {INDEX: {leader, replicas, ends: {ID: OFFSET}}}}
+ *      stranded: {TOPIC: {INDEX: {leader, replicas, ends: {ID: OFFSET}, epochs: {ID: EPOCH}}}}
  *                                     all partitions of only_here, and where the logs of followers
  *                                     end, as far as they answer; -1: the directory is offline
+ *                                     The epoch is that of the newest record; -1: there is none
  *
  * With KAFKA_ASK_REPLICAS, `partitions` accounts for reassignments, and there are:
  *

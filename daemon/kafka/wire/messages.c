@@ -9,7 +9,7 @@
 #define TABLES(name) .request = name##_request, .response = name##_response
 
 static const KafkaMessage messages[] = {
-        {KAFKA_LIST_OFFSETS, "ListOffsets", 6, 6, 6, TABLES(list_offsets)},
+        {KAFKA_LIST_OFFSETS, "ListOffsets", 6, 7, 6, TABLES(list_offsets)},
         {KAFKA_METADATA, "Metadata", 4, 13, 9, TABLES(metadata)},
         {KAFKA_OFFSET_COMMIT, "OffsetCommit", 8, 9, 8, TABLES(offset_commit)},
         {KAFKA_OFFSET_FETCH, "OffsetFetch", 8, 8, 6, TABLES(offset_fetch)},

@@ -99,6 +99,7 @@ static const MrFactField partition_fields[] = {
         MR_FACT_ITEMS("replicas", SeenPartition, replicas, id_fields),
         MR_FACT_ITEMS("removing_replicas", SeenPartition, removing, id_fields),
         MR_FACT_INDEX("ends", SeenPartition, ends, number_fields),
+        MR_FACT_INDEX("epochs", SeenPartition, epochs, number_fields),
         {},
 };
 

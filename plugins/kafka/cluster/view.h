@@ -108,7 +108,7 @@ typedef struct SeenPartition {
         const char *key; /* its index */
         MrNumber leader;
         Ids replicas, removing;
-        SeenNumbers ends;
+        SeenNumbers ends, epochs;
 } SeenPartition;
 
 typedef struct SeenTopic {

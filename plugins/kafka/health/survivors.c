@@ -39,15 +39,29 @@ static bool id_may_have_data(const KafkaCluster *cluster, int64_t id) {
 typedef struct Copies {
         const char *topic, *index;
         Ids replicas;
-        SeenNumbers ends;
+        SeenNumbers ends, epochs;
         int64_t leader;
-        int64_t first, best; /* the broker that Kafka would elect, and the longest log; or -1 */
+        int64_t first, best; /* the broker that Kafka would elect, and the best log; or -1 */
         bool is_any_away, is_any_unread;
 } Copies;
 
-static void copies_compare(const KafkaCluster *cluster, const KafkaNode *node, Copies *copies) {
-        int64_t longest = 0;
+static int64_t number_of(SeenNumbers numbers, int64_t id) {
+        return mr_number_or(MR_GET(numbers, ID_KEY(id)).n, -1);
+}
 
+/* A former leader can have a long tail that nobody copied. So a later epoch counts first. */
+static bool is_better(const Copies *copies, int64_t id) {
+        int64_t epoch = number_of(copies->epochs, id),
+                best_epoch = number_of(copies->epochs, copies->best);
+
+        if (number_of(copies->ends, id) <= 0)
+                return false;
+        if (epoch >= 0 && best_epoch >= 0 && epoch != best_epoch)
+                return epoch > best_epoch;
+        return number_of(copies->ends, id) > number_of(copies->ends, copies->best);
+}
+
+static void copies_compare(const KafkaCluster *cluster, const KafkaNode *node, Copies *copies) {
         MR_EACH (replica, copies->replicas) {
                 int64_t id = mr_number_or(*replica, -1);
                 MrNumber end = MR_GET(copies->ends, ID_KEY(id)).n;
@@ -55,16 +69,14 @@ static void copies_compare(const KafkaCluster *cluster, const KafkaNode *node, C
                         continue;
                 if (!view_lists_broker(cluster->view, id))
                         copies->is_any_away |= id_may_have_data(cluster, id);
-                else if (!end.is_known)
+                else if (!end.is_known || !MR_FIND(copies->epochs, ID_KEY(id)))
                         copies->is_any_unread = true;
                 else if (end.value < 0)
                         copies->is_any_away = true;
                 else if (copies->first < 0)
                         copies->first = id;
-                if (mr_number_or(end, -1) > longest) {
-                        longest = end.value;
+                if (is_better(copies, id))
                         copies->best = id;
-                }
         }
 }
 
@@ -90,6 +102,7 @@ static bool next_copies(const KafkaCluster *cluster, const KafkaNode *node, Curs
                                         .index = partition->key,
                                         .replicas = partition->replicas,
                                         .ends = partition->ends,
+                                        .epochs = partition->epochs,
                                         .leader = mr_number_or(partition->leader, -1),
                                         .first = -1,
                                         .best = -1};
@@ -154,7 +167,7 @@ static void add_election(const KafkaCluster *cluster, const KafkaNode *node, con
                 setting, is_first ? "-1" : order_text(arena, copies->replicas, -1), parts);
 
         entity.reason = mr_arena_strf(
-                arena, "broker %" PRId64 " has the longest log of %s-%s beside that of %s",
+                arena, "broker %" PRId64 " has the most recent log of %s-%s beside that of %s",
                 copies->best, copies->topic, copies->index, node->name);
         mr_parts_add(parts, (MrPart){.kind = MR_PART_ENTITY, .entity = entity});
 }

@@ -17,7 +17,7 @@ typedef struct Survivors {
 bool survivor_may_have_data(const KafkaCluster *cluster, const KafkaNode *node);
 /* Both need a view with the part `stranded`. */
 Survivors survivors_of(const KafkaCluster *cluster, const KafkaNode *node);
-/* Adds the steps that make the longest copies lead. Returns false if none is left to elect. */
+/* Adds the steps that make the best copies lead. Returns false if none is left to elect. */
 bool survivors_elect(const KafkaCluster *cluster, const KafkaNode *node, MrParts *parts);
 /* Elects the only replica of a partition that stays offline although its broker is back; see
  * config/minimum.h. That loses nothing. `out` must have the probes. */

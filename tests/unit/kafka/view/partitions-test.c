@@ -83,11 +83,11 @@ static void the_ends_of_stranded_copies_are_read(void **state _unused_) {
                                               "\"error_code\":6,\"offset\":-1"};
         _cleanup_(mr_tree_freep) MrTree *metadata = one_partition(-1, "[0,1,2]", "[]"),
                                         *stranded = kafka_view_stranded(metadata),
-                                        *request = kafka_ends_request(stranded, 1);
+                                        *request = kafka_ends_request(stranded, 1, KAFKA_LOG_END);
 
         expect_text(request, "{\"replica_id\":-2,\"topics\":[{\"name\":\"t\",\"partitions\":"
                              "[{\"partition_index\":0,\"timestamp\":-1}]}]}");
-        assert_null(kafka_ends_request(stranded, 3));
+        assert_null(kafka_ends_request(stranded, 3, KAFKA_LOG_END));
         for (size_t i = 0; i < MR_ELEMENTS(results); i++) {
                 _cleanup_free_ char *text = mr_strf("{\"topics\":[{\"name\":\"t\",\"partitions\":"
                                                     "[{\"partition_index\":0,%s}]}]}",

@@ -14,3 +14,8 @@ const char *mr_parts_restart_reason(const MrParts *parts, const char *node);
  * have the same wrong configuration. This prevents that, for one that the others already need. */
 void mr_parts_refuse_restart(MrParts *parts, const char *node, const char *why);
 const char *mr_parts_restart_refusal(const MrParts *parts, const char *node);
+
+/* Two values of `reason` in the health of a node that serves in part, and does not become ready by
+ * itself. Data may move before a restart that waits, because that can be the cure. */
+#define MR_HEALTH_DAMAGED "Damaged"   /* its last start may be the cause, so a roll stops */
+#define MR_HEALTH_IMPAIRED "Impaired" /* it is not, so other nodes go by `may_stop` alone */

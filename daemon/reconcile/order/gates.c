@@ -207,6 +207,8 @@ static const char *who_is_not_ready(const PlanInput *input, Plan *plan, const ch
                 MrNodeState state = gates_state(input, node);
                 if (mr_streq(node, except) || gates_hold(input, node) || is_postponed(input, node))
                         continue;
+                if (gates_has_reason(input, node, MR_HEALTH_IMPAIRED))
+                        continue;
                 if (state == MR_NODE_RUNNING && (!health || health->is_ready))
                         continue;
                 /* Both may have the same broken sidecar, which only a restart replaces. */
@@ -245,11 +247,19 @@ static const char *lock_waits(const PlanInput *input, Plan *plan, const MrNodeHe
                           "data is being moved, and the current batch ends first");
 }
 
+static bool is_any_impaired(const PlanInput *input) {
+        for (size_t i = 0; input->health && i < input->health->n; i++)
+                if (mr_streq(input->health->items[i].reason, MR_HEALTH_IMPAIRED) ||
+                    mr_streq(input->health->items[i].reason, MR_HEALTH_DAMAGED))
+                        return true;
+        return false;
+}
+
 const char *gates_who_stops(const PlanInput *input, const Plan *plan) {
         for (size_t i = 0; i < plan_size(plan); i++) {
                 const Step *step = plan_at(plan, i);
                 if ((step->verb == MR_VERB_RESTART && !gates_hold(input, step->node) &&
-                     !pace_is_distant(step)) ||
+                     !pace_is_distant(step) && !(step->waits && is_any_impaired(input))) ||
                     (step->verb == MR_VERB_STOP && !step->waits))
                         return step->node;
         }

@@ -335,8 +335,9 @@ static void plan_restart(Order *order, Roll *roll, const MrNodeWanted *wanted, i
                                       .is_gated = true,
                               });
         /* A node that is held or outside its window does not block the roll. Neither does a waiting
-         * node that is first only because its certificate expired. */
+         * node that is first only because its certificate expired, or because it is impaired. */
         if (!roll->first && !window.waits && !gates_hold(order->input, wanted->node) &&
+            !(turn.waits && gates_has_reason(order->input, wanted->node, MR_HEALTH_IMPAIRED)) &&
             !(waits && gates_has_expired(order->input, wanted->node)))
                 *roll = (Roll){wanted->node, weight, turn.sec};
         /* A node whose turn it is may lose its ways already, so it counts even if it is pending. */

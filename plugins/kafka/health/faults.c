@@ -13,6 +13,9 @@
 
 /* Before the nodes that are only unready: they may be waiting for this one's replicas. */
 #define ORDER_HEALS 8
+/* A volume that fails sooner after a start may do so because of the new configuration. */
+#define PROVEN_SEC 120
+#define UNPROVOKED "unprovoked"
 
 /* With the volume -1, any path of the broker counts. */
 static bool is_in_use(const KafkaCluster *cluster, const KafkaNode *node, const char *path,
@@ -85,9 +88,12 @@ static void carry_record(const KafkaCluster *cluster, const KafkaNode *node, con
         const MrTree *record = mr_tree_get(mr_tree_get(stored, FAULTS_KEY), node->name);
         int64_t process = process_of(cluster, node);
 
-        if (mr_tree_type(record) == MR_TREE_MAP && !is_moot(cluster, node, record) &&
-            (process == 0 || process == mr_tree_get_int(record, "process", 0)))
+        if (mr_tree_type(record) != MR_TREE_MAP || is_moot(cluster, node, record))
+                return;
+        if (process == 0 || process == mr_tree_get_int(record, "process", 0))
                 mr_tree_set(mr_tree_need_map(status, FAULTS_KEY), node->name, mr_tree_copy(record));
+        else if (mr_tree_get(record, UNPROVOKED))
+                mr_tree_set_bool(need_record(cluster, node, status), UNPROVOKED, true);
 }
 
 /* KAFKA-19458 */
@@ -136,9 +142,12 @@ static Volume volume_at(const KafkaCluster *cluster, const KafkaNode *node, size
 static const MrTree *note_volume(const KafkaCluster *cluster, const KafkaNode *node, Volume volume,
                                  MrTree *status) {
         if (process_of(cluster, node) > 0 && (volume.is_offline || volume.fill == MR_FILL_FULL)) {
-                MrTree *entry = mr_tree_need_map(
-                        mr_tree_need_map(need_record(cluster, node, status), "claims"),
-                        volume.claim);
+                MrTree *record = need_record(cluster, node, status);
+                int64_t since = mr_facts_node(cluster->facts, node->name)->since;
+                if (!mr_tree_get(record, "claims") && since > 0 &&
+                    mr_facts_now(cluster->facts) - since > PROVEN_SEC)
+                        mr_tree_set_bool(record, UNPROVOKED, true);
+                MrTree *entry = mr_tree_need_map(mr_tree_need_map(record, "claims"), volume.claim);
                 if (volume.fill == MR_FILL_FULL)
                         mr_tree_set_bool(entry, "full", true);
                 if (!mr_tree_get(entry, "capacity") || !volume.is_offline)
@@ -238,11 +247,13 @@ static void judge_node(const KafkaCluster *cluster, const KafkaNode *node, MrDes
                 /* Kafka takes it offline at the next write. */
                 out->probes.items[0].is_waited_for |= volume.fill == MR_FILL_FULL;
         }
+        const MrTree *record = mr_tree_get(mr_tree_get(out->status, FAULTS_KEY), node->name);
+        if (faults_is_offline(cluster, node, -1))
+                health->reason =
+                        mr_tree_get(record, UNPROVOKED) ? MR_HEALTH_IMPAIRED : MR_HEALTH_DAMAGED;
         if (restart && health->may_stop)
                 health->order = ORDER_HEALS;
-        if (!restart && process_of(cluster, node) > 0 &&
-            mr_tree_get(mr_tree_get(mr_tree_get(out->status, FAULTS_KEY), node->name),
-                        "cancelledCopy"))
+        if (!restart && process_of(cluster, node) > 0 && mr_tree_get(record, "cancelledCopy"))
                 restart = "a copy between its volumes was cancelled, which stops retention and "
                           "compaction of that replica before Kafka 4.2";
         if (restart)

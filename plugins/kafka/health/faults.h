@@ -7,7 +7,8 @@
  *
  *      brokerFaults: {NODE: {process, cancelledCopy: true, claims: {CLAIM: {full, capacity}}}}
  *
- * So each fault causes at most one restart. */
+ * So each fault causes at most one restart. The record also has `unprovoked` if the first volume
+ * failed long after a start. Only that outlasts the process, until all volumes are online. */
 
 #include "plugins/kafka/cluster/cluster.h"
 

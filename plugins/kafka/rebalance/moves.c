@@ -129,8 +129,9 @@ static const char *find_unready(const Mover *mover, const MrHealth *health) {
                 /* A controller that leaves is unready once it has lost its vote. */
                 if (node->leaves || batch_is_lost(mover, node))
                         continue;
-                /* A broker with a failed disk does not become ready. */
-                if (batch_empties(mover, node) && faults_is_offline(cluster, node, -1))
+                /* A broker with a failed disk does not become ready. It gets no replicas, and no
+                 * partition moves that would wait for it. */
+                if (faults_is_offline(cluster, node, -1))
                         continue;
                 if (!health->items[i].is_ready)
                         return mr_arena_strf(cluster->arena, "%s is not ready", node->name);

@@ -9,3 +9,7 @@
 #define MR_TENANT_REQUESTS "tenant-requests"
 /* For a tenant, mr_facts_remembered() has this key while its cluster is paused or keeps failing. */
 #define MR_PROCEDURE_UNSAVED "procedure-unsaved"
+
+/* For mr_facts_stored(), while a cluster has a procedure: the entities that millrace has changed or
+ * removed in the last minutes, as {KIND: {NAME: seconds since the epoch}}. */
+#define MR_WRITTEN_ENTITIES "writtenEntities"

@@ -133,6 +133,8 @@ void batch_step_done(Batch *batch, const Step *step) {
                 forget_removed(batch, step);
         if (tracked)
                 limiter_note(tracked, step);
+        if (tracked && step_probe(step))
+                system_note_written(tracked->system, step->manifest->kind, step->manifest->name);
         emitter_step(applier->emitter, tracked, step);
 }
 

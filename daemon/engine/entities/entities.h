@@ -93,3 +93,5 @@ void standalone_connect(Tenants *tenants);
 void system_ask_pruning(System *system, const MrFacts *facts, Plan *plan);
 /* The warning about entities without a resource, or NULL. Takes NULL. */
 const char *system_strays(const System *system);
+/* See MR_WRITTEN_ENTITIES. `system` may be NULL. */
+void system_note_written(System *system, const char *kind, const char *name);

@@ -11,4 +11,5 @@ core_sources += files(
   'system.c',
   'tenant.c',
   'tenants.c',
+  'written.c',
 )

@@ -80,11 +80,13 @@ void system_add_facts(Tenants *tenants, const MrResource *resource, MrFacts *fac
         if (resource->kind->about_kind)
                 return;
         tenants_add_facts(tenants, resource, facts);
-        if (!operand || !is_owner(operand->tenants, resource))
-                return;
         const Tracked *known =
                 cache_get(tenants->cache, resource->kind->name, resource->ns, resource->name);
-        const System *system = known ? known->system : NULL;
+        System *system = known ? known->system : NULL;
+        if (system)
+                system_add_written(system, facts);
+        if (!operand || !is_owner(operand->tenants, resource))
+                return;
         MrTree *view = mr_tree_new_map();
         if (system && system_trouble(system))
                 mr_tree_set_string(view, "unknown", system_trouble(system));

@@ -78,6 +78,7 @@ struct System {
         bool has_new_strays;
         char *strays;    /* the warning about them; NULL: none */
         MrTree *pruning; /* {identity, loss, approved} while their removal waits; else NULL */
+        MrTree *written; /* see MR_WRITTEN_ENTITIES; may be NULL */
         MrTree *own;     /* a list: changes of the cluster itself that wait to be sent */
 };
 
@@ -143,6 +144,8 @@ void system_run(System *system);
 System *system_of_tenant(Tenants *tenants, const MrResource *resource);
 /* Why no cluster with the name in its label may have it, or NULL. The caller frees it. */
 char *tenant_why_homeless(const Tenants *tenants, const MrResource *resource);
+
+void system_add_written(System *system, MrFacts *facts);
 
 /* Queues the cluster, if it owns the entities. */
 void system_wake_owner(const System *system);

@@ -201,6 +201,8 @@ static void note_change(System *system, const MrTree *change, const MrTree *resu
         Entry *entry = system_entry(system, change);
         _cleanup_buf_ MrBuf error = {};
 
+        if (mr_tree_get(change, "found") && !mr_tree_get(result, "error"))
+                system_note_written(system, entry->kind, entry->name);
         if (mr_tree_get_bool(result, "invalid", false))
                 entry->written_usec = 0;
         else if (mr_tree_get(result, "error"))

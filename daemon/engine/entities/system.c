@@ -49,6 +49,7 @@ void system_free(System *system) {
         mr_tree_free(system->query);
         mr_tree_free(system->request);
         mr_tree_free(system->bursts);
+        mr_tree_free(system->written);
         mr_tree_free(system->pruning);
         mr_tree_free(system->own);
         free(system->down);

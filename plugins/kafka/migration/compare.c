@@ -6,6 +6,8 @@
 #include <string.h>
 
 #include "sdk/approval.h"
+#include "sdk/request.h"
+#include "sdk/stored.h"
 
 #define ACCEPT_ANNOTATION "millrace.io/accept-metadata"
 #define PROBE "kafka-metadata"
@@ -14,6 +16,8 @@
 #define GROUP "in group #"
 #define NAMED_MAX 5
 #define SHORT_DIGEST 8
+/* The list that a phase begins with can be so much older than the phase. */
+#define LISTING_SEC 15
 
 static const MrFactField list_fields[] = {
         MR_FACT("error", MetadataList, error),
@@ -37,14 +41,20 @@ MetadataList metadata_list(const KafkaCluster *cluster, MrDesired *out) {
         return list;
 }
 
+static char *group_of(const char *name) {
+        char digest[MR_DIGEST_MAX];
+
+        mr_digest(name, strlen(name), digest);
+        return mr_strf(GROUP "%.2s", digest);
+}
+
 static MrTree *grouped(const MrTree *entries) {
         MrTree *groups = mr_tree_new_map();
         char digest[MR_DIGEST_MAX];
 
         for (size_t i = 0; i < mr_tree_size(entries); i++) {
                 const char *name = mr_tree_key(entries, i);
-                mr_digest(name, strlen(name), digest);
-                _cleanup_free_ char *key = mr_strf(GROUP "%.2s", digest);
+                _cleanup_free_ char *key = group_of(name);
                 _cleanup_free_ char *text =
                         mr_strf("%s %s %s", mr_tree_get_string(groups, key) ?: "", name,
                                 mr_tree_string(mr_tree_at(entries, i)) ?: "");
@@ -65,6 +75,46 @@ MrTree *metadata_summary(const MrTree *digests) {
                                                               : mr_tree_copy(entries));
         }
         return summary;
+}
+
+/* How a list names an entity: the part `from` of its name becomes `to`. */
+static const struct {
+        const char *entity, *kind, *from, *to;
+} listed_as[] = {
+        {"Topic", "topic", "", ""},
+        {"Topic", "the configuration of topic", "", ""},
+        {"ACL", "the ACL of", "", ""},
+        {"Password", "the SCRAM credential of", "", ""},
+        {"Quota", "the quota of", "", "user "},
+        {"Setting", "the cluster-wide option", "broker//", ""},
+        {"Setting", "the quota of", "quota//", NULL},
+};
+
+static void forget(MrTree *entries, const char *to, const char *rest) {
+        _cleanup_free_ char *name = to ? mr_strf("%s%s", to, rest) : mr_strdup("user (default)"),
+                            *group = group_of(name);
+
+        mr_tree_remove(entries, name);
+        mr_tree_remove(entries, group);
+}
+
+const MrTree *metadata_without_own_changes(const KafkaCluster *cluster, const MrTree *summary,
+                                           int64_t since) {
+        const MrTree *written = mr_facts_stored(cluster->facts, MR_WRITTEN_ENTITIES);
+
+        if (!summary || !written)
+                return summary;
+        MrTree *rest = mr_parts_own(cluster->parts, mr_tree_copy(summary));
+        for (size_t i = 0; i < MR_ELEMENTS(listed_as); i++) {
+                const MrTree *times = mr_tree_get(written, listed_as[i].entity);
+                MrTree *entries = mr_tree_get(rest, listed_as[i].kind);
+                for (size_t k = 0; entries && k < mr_tree_size(times); k++)
+                        if (mr_tree_int(mr_tree_at(times, k), 0) >= since - LISTING_SEC &&
+                            mr_starts_with(mr_tree_key(times, k), listed_as[i].from))
+                                forget(entries, listed_as[i].to,
+                                       mr_tree_key(times, k) + strlen(listed_as[i].from));
+        }
+        return rest;
 }
 
 static void compare_kind(const char *kind, const MrTree *before, const MrTree *entries,

@@ -59,6 +59,9 @@ typedef struct MetadataList {
 MetadataList metadata_list(const KafkaCluster *cluster, MrDesired *out);
 /* A copy of bounded size for the record. The caller frees it. */
 MrTree *metadata_summary(const MrTree *digests);
+/* The summary without what millrace itself has written since that time. */
+const MrTree *metadata_without_own_changes(const KafkaCluster *cluster, const MrTree *summary,
+                                           int64_t since);
 /* What is missing or has changed since the summary, and how to accept that. NULL: nothing, or the
  * user has accepted it. */
 const char *metadata_compare(const KafkaCluster *cluster, const MrTree *summary,

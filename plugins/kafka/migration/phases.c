@@ -451,6 +451,7 @@ void migration_desire(const KafkaCluster *cluster, MrDesired *out) {
         if (!procedure->kind || m->phase != m->recorded)
                 return record_phase(&run);
         mr_fact_read(migration_record_fields, procedure->data, &record);
+        record.metadata = metadata_without_own_changes(cluster, record.metadata, procedure->since);
         const char *waits = advance(&run), *activity = steps[procedure->phase].activity;
         set_data(&run, record);
         procedure->activity =

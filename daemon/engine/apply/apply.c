@@ -66,15 +66,22 @@ static bool needs_view(const Step *step) {
         return step->is_gated || step_probe(step);
 }
 
-/* A batch ends at its first failure. A node that waits for a disk or does not start comes last, so
- * that it does not block other starts. */
+/* A refused change still stops a roll, and the removals that come after it. */
+static bool is_stuck(const Step *step, const MrTree *stuck) {
+        return (step->node && mr_tree_get(stuck, step->node)) ||
+               (mr_tree_get(stuck, STUCK_CHANGE) &&
+                (step->is_gated || step->verb == MR_VERB_REMOVE));
+}
+
+/* A batch ends at its first failure. A node whose step has failed comes last, so that it does not
+ * block the starts and repairs of others. */
 static void put_stuck_last(Batch *batch, const MrTree *stuck) {
         _cleanup_free_ const Step **last = mr_new(const Step *, batch->n);
         size_t n = 0, n_last = 0;
 
         for (size_t i = 0; i < batch->n; i++) {
                 const Step *step = batch->steps[i];
-                if (step->node && mr_tree_get(stuck, step->node))
+                if (is_stuck(step, stuck))
                         last[n_last++] = step;
                 else
                         batch->steps[n++] = step;
@@ -94,14 +101,23 @@ void applier_add_stuck(Tracked *tracked, const char *what) {
         mr_tree_set_bool(state->stuck, what, true);
 }
 
-static void note_stuck(Tracked *tracked, const Step *failed) {
+/* `failed` is NULL if no single step is to blame. */
+static void note_stuck(Tracked *tracked, bool has_failed, const Step *failed) {
         ApplyState *state = TRACKED_STATE(tracked->applying);
 
         if (!failed)
                 state->stuck = mr_tree_free(state->stuck);
-        else if (failed->node && (failed->verb == MR_VERB_START ||
-                                  (failed->manifest && failed->manifest->needs_disk)))
+        if (has_failed && !tracked->tenant)
+                applier_add_stuck(tracked, STUCK_PLATFORM);
+        if (!failed || !failed->node)
+                return;
+        bool waits = failed->verb == MR_VERB_START ||
+                     (failed->manifest && failed->manifest->needs_disk),
+             is_change = failed->verb == MR_VERB_CREATE || failed->verb == MR_VERB_UPDATE;
+        if (waits || is_change)
                 applier_add_stuck(tracked, failed->node);
+        if (!waits && is_change)
+                applier_add_stuck(tracked, STUCK_CHANGE);
 }
 
 static void forget(Applier *applier, MrRecordType type, const char *ns, const char *name) {
@@ -169,7 +185,7 @@ void batch_applied(void *userdata, int r, const MrError *err, MrResults results)
         Tracked *tracked = cache_get_key(batch->applier->cache, batch->key);
         if (tracked) {
                 monitor_acted(tracked, starts_or_removes_node(batch));
-                note_stuck(tracked, failed);
+                note_stuck(tracked, r < 0, failed);
         }
         batch_end(batch, (Failure){r, &within, .node = failed ? failed->node : NULL});
 }
@@ -321,9 +337,19 @@ static bool comes_last(const Stage *stage, const Tracked *tracked) {
         return stage->is_of_view && mr_tree_get(applier_stuck(tracked), STUCK_ENTITIES);
 }
 
+/* While the platform fails, a cluster's options and other entities get every second retry. */
+static bool jumps_ahead(const Stage *stage, const Tracked *tracked) {
+        return stage->carrier == MR_CARRIER_SYSTEM &&
+               mr_tree_get(applier_stuck(tracked), STUCK_PLATFORM) &&
+               workqueue_failures(tracked) % 2 == 1;
+}
+
 static const Stage *choose_stage(Batch *batch, const Tracked *tracked, bool is_fresh) {
         const Stage *last = NULL;
 
+        for (size_t i = 0; i < MR_ELEMENTS(stages); i++)
+                if (jumps_ahead(&stages[i], tracked) && choose_steps(batch, &stages[i], is_fresh))
+                        return &stages[i];
         for (size_t i = 0; i < MR_ELEMENTS(stages); i++) {
                 if (comes_last(&stages[i], tracked))
                         last = &stages[i];
@@ -346,7 +372,7 @@ static bool depends_on_view(const Plan *plan) {
 /* Each batch makes the views old. So a step that keeps failing would starve those that need one. */
 static bool looks_before_retry(Tracked *tracked, const Desire *desire, const Plan *plan,
                                const MrFacts *facts) {
-        bool is_needed = false;
+        bool is_needed = depends_on_view(plan);
 
         for (size_t i = 0; i < plan_size(plan); i++)
                 is_needed |= plan_at(plan, i)->is_gated;

@@ -4,9 +4,11 @@
 #include "protocols/link.h"
 
 #define STUCK_ENTITIES "/entities"
+#define STUCK_PLATFORM "/platform"
+#define STUCK_CHANGE "/change" /* an object of a node was refused */
 
 typedef struct ApplyState {
-        MrTree *stuck;  /* map: the nodes, or the entities, that failed in the last batches */
+        MrTree *stuck;  /* map: the nodes, or the STUCK_ names, that failed in the last batches */
         char *reloaded; /* files that the last batch had the system reload */
 } ApplyState;
 

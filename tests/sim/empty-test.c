@@ -1,97 +1,7 @@
 /* A broker loses its data, or starts without it, only when other brokers lead its partitions. The
  * model's invariant counts the messages. MILLRACE_SIM_TEST=NAME runs one of the tests. */
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stddef.h>
-#include <stdint.h>
-#include <string.h>
-
-#include <cmocka.h>
-
-#include "approvals.h"
-#include "sim/world/machines.h"
-#include "sim/world/messages/private.h"
-#include "slips/slips.h"
-
-#define _cleanup_slip_ _cleanup_(slip_done) Slip
-#define CLUSTER_EACH(name, ...)                                                                    \
-        for (const char *const *name = (const char *const[]){__VA_ARGS__, NULL}; *name; name++)
-
-static const SlipCluster *cluster_named(const char *name) {
-        const SlipCluster *cluster = slip_clusters;
-
-        while (!mr_streq(cluster->name, name))
-                cluster++;
-        return cluster;
-}
-
-static void check(Sim *sim, bool holds, const char *what) {
-        if (holds && !sim->violation)
-                return;
-        _cleanup_(mr_tree_freep) MrTree *plan = sim_plan(sim, "Kafka", "c");
-        _cleanup_buf_ MrBuf text = {};
-        mr_json_write(plan, 0, &text);
-        printf("%s%s\n", mr_buf_text(&sim->trace), mr_buf_text(&text));
-        (void) fflush(stdout);
-        fail_msg("%s", sim->violation ?: what);
-}
-#define CHECK(sim, holds) check((sim), (holds), #holds)
-
-/* In the steps, A, B and C stand for the brokers, and X, Y and Z for the voters. A has the only
- * replica of the topic "single". */
-static void play(Slip *slip, const char *name, const char *steps) {
-        const SlipCluster *cluster = cluster_named(name);
-        _cleanup_buf_ MrBuf text = {};
-
-        for (const char *c = steps; *c; c++)
-                if (c > steps && c[-1] == ' ' && strchr("ABCXYZ", *c) && strchr("; ", c[1]))
-                        mr_buf_puts(&text, *c <= 'C' ? cluster->brokers[*c - 'A']
-                                                     : cluster->voters[*c - 'X']);
-                else
-                        mr_buf_append(&text, c, 1);
-        /* A pod shows that its disk is empty only at its next start. */
-        for (char *rest = text.data, *step; (step = strsep(&rest, ";"));) {
-                slip_play(slip, step);
-                sim_run(slip->sim, 30 * SIM_SEC);
-        }
-        CHECK(slip->sim, true);
-}
-
-static bool plan_says(Sim *sim, const char *words) {
-        _cleanup_(mr_tree_freep) MrTree *plan = sim_plan(sim, "Kafka", "c");
-        _cleanup_buf_ MrBuf text = {};
-
-        mr_json_write(plan, 0, &text);
-        return strstr(mr_buf_text(&text), words);
-}
-
-static SimProcess *process_of(Sim *sim, const char *node) {
-        SIM_EACH (process, sim->kafka->processes)
-                if (mr_streq(process->name, node) && !process->has_ended)
-                        return process;
-        return NULL;
-}
-
-static size_t count_starts(Sim *sim, const char *node) {
-        size_t n = 0;
-
-        SIM_EACH (process, sim->kafka->processes)
-                n += mr_streq(process->name, node);
-        return n;
-}
-
-/* Every replica is in sync, and nothing is left to do. */
-static void check_whole(Sim *sim) {
-        CHECK(sim, sim_kafka_calm(sim, 40, 900));
-        SIM_EACH (cluster, sim->kafka->clusters)
-                SIM_EACH (topic, cluster->topics)
-                        SIM_EACH (partition, topic->partitions)
-                                CHECK(sim, topic->is_deleted ||
-                                                   partition->assignment.isr.n ==
-                                                           partition->assignment.replicas.n);
-        CHECK(sim, plan_says(sim, "\"steps\":[]"));
-}
+#include "played.h"
 
 /* --- removing data */
 
@@ -147,6 +57,11 @@ static void a_partition_made_just_before_the_stop_brings_the_broker_back(void **
                 sim_topic_add_partition(topic, (SimIds){{1}, 1});
                 partition_review(sim->kafka, topic->partitions.items[0]);
                 CHECK(sim, sim_partition_produce(sim->kafka, topic->partitions.items[0], 0));
+                for (int i = 0; i < 600 && !plan_says(sim, "to approve"); i++)
+                        sim_run(sim, 100 * SIM_MSEC);
+                /* It does not sit out the 30 seconds of a check that may yet pass. */
+                sim_run(sim, 15 * SIM_SEC);
+                CHECK(sim, process->has_ended && process_of(sim, "c-dual-1"));
                 sim_run(sim, 600 * SIM_SEC);
                 CHECK(sim, !process->home->is_gone && plan_says(sim, "late-0"));
                 CHECK(sim, process_of(sim, "c-dual-1"));
@@ -208,7 +123,61 @@ static void an_approved_discard_gives_up_the_only_copy(void **state _unused_) {
         }
 }
 
+static void approve_loss_of_single(Sim *sim) {
+        sim_kafka_partition(sim, "single", 0)->owed = (SimMessages){};
+        CHECK(sim, sim_approve(sim, "Kafka", "c", "LoseMessages"));
+}
+
+static bool is_loss_open(Sim *sim) {
+        return *sim_approval(sim, "Kafka", "c", "LoseMessages", "token") &&
+               !*sim_approval(sim, "Kafka", "c", "LoseMessages", "approvedBy");
+}
+
+static void an_approval_does_not_cover_a_partition_that_is_stranded_later(void **state _unused_) {
+        _cleanup_slip_ slip = slip_set_up(cluster_named("hosts-jbod"), 1);
+        Sim *sim = slip.sim;
+        const SimDisk *disk = sim_kafka_disk(sim, "c-brokers-2", 0);
+
+        play(&slip, "hosts-jbod", "discard A");
+        CHECK(sim, !strstr(sim_approval(sim, "Kafka", "c", "LoseMessages", "loss"), "pairs-0"));
+        approve_loss_of_single(sim);
+        play(&slip, "hosts-jbod", "kill B; down A; heal B");
+        CHECK(sim, !disk->is_gone && is_loss_open(sim));
+        CHECK(sim, strstr(sim_approval(sim, "Kafka", "c", "LoseMessages", "loss"), "pairs-0"));
+}
+
+static void an_approval_ends_when_its_request_is_withdrawn(void **state _unused_) {
+        _cleanup_slip_ slip = slip_set_up(cluster_named("hosts-jbod"), 1);
+        _cleanup_(mr_tree_freep) MrTree *what = mr_json_parse("{\"node\": \"c-brokers-2\"}"),
+                                        *withdrawn = NULL;
+        Sim *sim = slip.sim;
+        const SimDisk *disk = sim_kafka_disk(sim, "c-brokers-2", 0);
+
+        sim_hold(sim, "c-brokers-2", "a test");
+        play(&slip, "hosts-jbod", "down A; discard A");
+        approve_loss_of_single(sim);
+        sim_run(sim, 30 * SIM_SEC);
+        assert_int_equal(sim_withdraw(sim, what, &withdrawn), 0);
+        sim_run(sim, 30 * SIM_SEC);
+        sim_release(sim, "c-brokers-2");
+        play(&slip, "hosts-jbod", "discard A");
+        CHECK(sim, !disk->is_gone && is_loss_open(sim));
+}
+
 /* --- starting without data */
+
+static void an_approval_elects_no_survivor_while_its_node_is_held(void **state _unused_) {
+        _cleanup_slip_ slip = slip_set_up(cluster_named("hosts-jbod"), 1);
+        Sim *sim = slip.sim;
+
+        play(&slip, "hosts-jbod", "down B; down C; wipe A; heal B & heal C; renew A");
+        sim_hold(sim, "c-brokers-2", "its disk may come back");
+        CHECK(sim, sim_approve(sim, "Kafka", "c", "LoseMessages"));
+        sim_run(sim, 60 * SIM_SEC);
+        CHECK(sim, sim_kafka_partition(sim, "pairs", 0)->assignment.leader == SIM_NOBODY);
+        sim_release(sim, "c-brokers-2");
+        check_whole(sim);
+}
 
 static void a_waiting_discard_does_not_let_a_broker_start_empty(void **state _unused_) {
         CLUSTER_EACH(name, "hosts-dual", "pods-dual") {
@@ -248,6 +217,22 @@ static void renew_of_the_last_broker_in_sync_elects_the_best_survivor_first(void
                         play(&slip, *name, "lose-data A");
                 check_whole(sim);
         }
+}
+
+/* The first leader had taken messages that nobody copied, and that were never acknowledged. */
+static void lose_data_prefers_a_later_epoch_to_a_longer_log(void **state _unused_) {
+        _cleanup_slip_ slip = slip_set_up(cluster_named("hosts-static"), 1);
+        Sim *sim = slip.sim;
+        SimKafkaTopic *topic =
+                sim_topic_create(sim->kafka, process_of(sim, "c-brokers-0")->cluster, "t", 1, 0);
+
+        sim_topic_add_partition(topic, (SimIds){{1, 0, 2}, 3});
+        sim_run(sim, 10 * SIM_SEC);
+        SimLog *first = log_of_leader(topic->partitions.items[0]);
+        play(&slip, "hosts-static", "down B; down C; wipe A");
+        first->end += 100;
+        play(&slip, "hosts-static", "heal B & heal C; lose-data A");
+        check_whole(sim);
 }
 
 static void lose_data_waits_for_a_survivor_that_is_down(void **state _unused_) {
@@ -324,9 +309,13 @@ int main(void) {
                 cmocka_unit_test(a_second_check_that_keeps_failing_causes_no_loop_of_stops),
                 cmocka_unit_test(a_discard_happens_once_whenever_the_daemon_crashes),
                 cmocka_unit_test(an_approved_discard_gives_up_the_only_copy),
+                cmocka_unit_test(an_approval_does_not_cover_a_partition_that_is_stranded_later),
+                cmocka_unit_test(an_approval_ends_when_its_request_is_withdrawn),
+                cmocka_unit_test(an_approval_elects_no_survivor_while_its_node_is_held),
                 cmocka_unit_test(a_waiting_discard_does_not_let_a_broker_start_empty),
                 cmocka_unit_test(renew_gives_up_partitions_without_another_replica),
                 cmocka_unit_test(renew_of_the_last_broker_in_sync_elects_the_best_survivor_first),
+                cmocka_unit_test(lose_data_prefers_a_later_epoch_to_a_longer_log),
                 cmocka_unit_test(lose_data_waits_for_a_survivor_that_is_down),
                 cmocka_unit_test(a_replaced_host_does_not_erase_the_survivors),
                 cmocka_unit_test(brokers_that_are_all_lost_start_when_all_are_renewed),

@@ -277,6 +277,21 @@ static void an_approval_lets_a_migration_go_on_without_a_topic(void **state) {
         reach(sim, ASK("enabled"), "KRaft");
 }
 
+static void a_topic_that_millrace_deletes_does_not_stop_a_migration(void **state) {
+        Sim *sim = *state;
+
+        sim_apply(sim, "apiVersion: kafka.strimzi.io/v1beta2\nkind: KafkaTopic\nmetadata: {name: "
+                       "orders, labels: {strimzi.io/cluster: c}}\nspec: {replicas: 1}\n");
+        reach(sim, ASK("migration"), "CopyingMetadata");
+        assert_non_null(sim_entity(sim, "Topic", "orders"));
+        sim_delete(sim, "KafkaTopic", "orders");
+        for (int i = 0; i < 1000 && sim_entity(sim, "Topic", "orders"); i++)
+                sim_run(sim, TICK);
+        assert_null(sim_entity(sim, "Topic", "orders"));
+        mr_tree_remove(mr_tree_get(sim->migration, "topics"), "orders");
+        reach_despite(sim, "KRaftPostMigration", NULL);
+}
+
 static void many_topics_are_compared_in_groups(void **state) {
         Sim *sim = *state;
 
@@ -543,6 +558,7 @@ int main(void) {
                 WITH_POOLS(a_migrated_broker_does_not_start_on_a_vanished_disk),
                 WITH_POOLS(a_missing_topic_stops_the_migration_until_the_user_accepts_that),
                 WITH_POOLS(an_approval_lets_a_migration_go_on_without_a_topic),
+                WITH_POOLS(a_topic_that_millrace_deletes_does_not_stop_a_migration),
                 WITH_POOLS(many_topics_are_compared_in_groups),
                 WITH_POOLS(the_controllers_stay_while_zookeeper_lags),
                 WITH_POOLS(failed_probes_do_not_end_the_wait_for_zookeeper),

@@ -68,6 +68,35 @@ static int look_at_model(const LookMeans *means, const MrProbe *probe, const MrM
         return 0;
 }
 
+/* Kafka 3.9 writes these znodes, among others. */
+static MrTree *see_sessions(Sim *sim) {
+        _cleanup_(mr_tree_freep) MrTree *kafka = sim_see_kafka(sim);
+        MrTree *view = mr_tree_new_map(), *znodes = mr_tree_need_map(view, "znodes");
+        _cleanup_free_ char *id = mr_strf("{\"version\":\"1\",\"id\":\"%s\"}",
+                                          mr_tree_get_string(kafka, "cluster_id") ?: "");
+
+        mr_tree_set_string(mr_tree_need_map(znodes, "/cluster/id"), "data", id);
+        for (size_t i = 0; i < sim->n_nodes; i++) {
+                const SimNode *node = sim->nodes[i];
+                _cleanup_free_ char *path = mr_strf("/brokers/ids/%d", node->id);
+                if (sim_node_has_role(sim, node, "broker") && sim_node_answers(node) &&
+                    !mr_streq(node->instance, sim->lapsed))
+                        mr_tree_set_string(mr_tree_need_map(znodes, path), "data", "{}");
+        }
+        return view;
+}
+
+/* With KRaft, the leader of the quorum sees that the broker has stopped fetching. */
+static void see_lapsed(Sim *sim, MrTree *view) {
+        if (!sim->lapsed || !sim->voters)
+                return;
+        const char *id = NUMBER_KEY(sim_node(sim, sim->lapsed)->id);
+        MrTree *observer = mr_tree_need_map(mr_tree_need_map(view, "observers"), id);
+
+        mr_tree_set_string(observer, "directory", "of-a-broker");
+        mr_tree_set_int(observer, "lag", -1);
+}
+
 int look_new(const LookMeans *means, const MrProbe *probe, const MrManifests *wanted,
              const MrFacts *facts, MrProtocolDone seen, void *userdata, Look **ret, MrError *err) {
         Sim *sim = sim_now;
@@ -83,12 +112,18 @@ int look_new(const LookMeans *means, const MrProbe *probe, const MrManifests *wa
         look->tree = sim->kafka && mr_streq(probe->protocol, "zookeeper")
                              ? sim_kafka_see_zookeeper(sim->kafka, probe)
                              : sim_migration_see(sim, probe);
+        if (!sim->kafka && mr_strings_has(&probe->also, "/cluster/id")) {
+                mr_tree_free(look->tree);
+                look->tree = see_sessions(sim);
+        }
         if (!look->tree)
                 look->tree = mr_streq(probe->protocol, "kafka") ? sim_see_kafka(sim)
                              : mr_streq(probe->protocol, "tls") ? sim_see_tls(sim, probe)
                                                                 : sim_see_zookeeper(sim);
-        if (mr_streq(probe->protocol, "kafka"))
+        if (mr_streq(probe->protocol, "kafka")) {
                 sim_see_replicas(sim, probe, look->tree);
+                see_lapsed(sim, look->tree);
+        }
         if (sim_chance(sim, sim->look_fails)) {
                 mr_tree_free(look->tree);
                 look->tree = mr_tree_new_map();

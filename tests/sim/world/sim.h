@@ -152,6 +152,7 @@ struct Sim {
         MrErrorKind refusal;
         size_t n_refusals;  /* so often */
         const char *unseen; /* a namespace that observations do not show; NULL: none */
+        const char *lapsed; /* a broker that has lost its session, but is still in the metadata */
         const char *asked;  /* a node whose set has the annotation that asks for a restart */
         /* JSON with more facts of the host, such as its problems; NULL: none. */
         const char *host_facts;

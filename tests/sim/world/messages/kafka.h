@@ -73,6 +73,7 @@ typedef struct SimLog {
         SimDisk *future; /* where its broker copies it; may be NULL */
         SimMessages messages;
         int64_t end;
+        int epoch;                    /* of the leader that wrote its last message */
         unsigned n_fetches, n_copies; /* progress towards the leader, and towards `future` */
         uint64_t used_usec;
 } SimLog;

@@ -225,6 +225,11 @@ static void list_offsets(const SimRequest *r) {
                                 mr_tree_set_int(entry, "error_code", NOT_LEADER);
                         else
                                 mr_tree_set_int(entry, "offset", log->end);
+                        /* Only the record with the newest timestamp comes with its own epoch. */
+                        mr_tree_set_int(entry, "leader_epoch",
+                                        log && mr_tree_get_int(asked, "timestamp", -1) == -3
+                                                ? log->epoch
+                                                : partition->assignment.epoch);
                 }
         }
 }

@@ -188,6 +188,7 @@ static void fetch(SimKafka *kafka, SimPartition *partition, const SimLog *leadin
                 return;
         log->messages = leading->messages;
         log->end = leading->end;
+        log->epoch = leading->epoch;
         log->n_fetches = 0;
         if (is_in_sync || !partition->topic->cluster->leader)
                 return;
@@ -234,6 +235,7 @@ bool sim_partition_produce(SimKafka *kafka, SimPartition *partition, int64_t age
                 SimLog *log = online_log(partition, a->isr.items[i]);
                 messages_add(&log->messages, serial);
                 log->end++;
+                log->epoch = a->epoch;
         }
         partition->times[serial] = now_realtime_sec() - age_sec;
         messages_add(&partition->owed, serial);

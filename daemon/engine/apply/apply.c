@@ -66,60 +66,6 @@ static bool needs_view(const Step *step) {
         return step->is_gated || step_probe(step);
 }
 
-/* A refused change still stops a roll, and the removals that come after it. */
-static bool is_stuck(const Step *step, const MrTree *stuck) {
-        return (step->node && mr_tree_get(stuck, step->node)) ||
-               (mr_tree_get(stuck, STUCK_CHANGE) &&
-                (step->is_gated || step->verb == MR_VERB_REMOVE));
-}
-
-/* A batch ends at its first failure. A node whose step has failed comes last, so that it does not
- * block the starts and repairs of others. */
-static void put_stuck_last(Batch *batch, const MrTree *stuck) {
-        _cleanup_free_ const Step **last = mr_new(const Step *, batch->n);
-        size_t n = 0, n_last = 0;
-
-        for (size_t i = 0; i < batch->n; i++) {
-                const Step *step = batch->steps[i];
-                if (is_stuck(step, stuck))
-                        last[n_last++] = step;
-                else
-                        batch->steps[n++] = step;
-        }
-        for (size_t i = 0; i < n_last; i++)
-                batch->steps[n + i] = last[i];
-}
-
-const MrTree *applier_stuck(const Tracked *tracked) {
-        return tracked->applying ? tracked->applying->stuck : NULL;
-}
-
-void applier_add_stuck(Tracked *tracked, const char *what) {
-        ApplyState *state = TRACKED_STATE(tracked->applying);
-
-        state->stuck = state->stuck ? state->stuck : mr_tree_new_map();
-        mr_tree_set_bool(state->stuck, what, true);
-}
-
-/* `failed` is NULL if no single step is to blame. */
-static void note_stuck(Tracked *tracked, bool has_failed, const Step *failed) {
-        ApplyState *state = TRACKED_STATE(tracked->applying);
-
-        if (!failed)
-                state->stuck = mr_tree_free(state->stuck);
-        if (has_failed && !tracked->tenant)
-                applier_add_stuck(tracked, STUCK_PLATFORM);
-        if (!failed || !failed->node)
-                return;
-        bool waits = failed->verb == MR_VERB_START ||
-                     (failed->manifest && failed->manifest->needs_disk),
-             is_change = failed->verb == MR_VERB_CREATE || failed->verb == MR_VERB_UPDATE;
-        if (waits || is_change)
-                applier_add_stuck(tracked, failed->node);
-        if (!waits && is_change)
-                applier_add_stuck(tracked, STUCK_CHANGE);
-}
-
 static void forget(Applier *applier, MrRecordType type, const char *ns, const char *name) {
         (void) store_record_set(applier->args->store, type, ns, name, NULL, NULL);
 }
@@ -185,7 +131,7 @@ void batch_applied(void *userdata, int r, const MrError *err, MrResults results)
         Tracked *tracked = cache_get_key(batch->applier->cache, batch->key);
         if (tracked) {
                 monitor_acted(tracked, starts_or_removes_node(batch));
-                note_stuck(tracked, r < 0, failed);
+                applier_note_result(tracked, r < 0, failed);
         }
         batch_end(batch, (Failure){r, &within, .node = failed ? failed->node : NULL});
 }
@@ -245,7 +191,7 @@ static int begin_platform(Batch *batch, MrError *err) {
         Applier *applier = batch->applier;
 
         batch->job.is_of_platform = true;
-        put_stuck_last(batch, applier_stuck(cache_get_key(applier->cache, batch->key)));
+        batch_put_stuck_last(batch, applier_stuck(cache_get_key(applier->cache, batch->key)));
         int r = record_discards(batch, err);
         if (r < 0)
                 return r;

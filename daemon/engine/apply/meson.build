@@ -4,4 +4,5 @@ core_sources += files(
   'entities.c',
   'issue.c',
   'remove.c',
+  'stuck.c',
 )

@@ -32,9 +32,6 @@ typedef struct Batch {
 void batch_cancel(WorkJob *job);
 /* Frees the batch and reports its end. `failure.r` is not negative after success. */
 void batch_end(Batch *take_batch, Failure failure);
-const MrTree *applier_stuck(const Tracked *tracked);
-/* Marks a node, or the entities, as failed: the next batch takes them last. */
-void applier_add_stuck(Tracked *tracked, const char *what);
 void batch_step_done(Batch *batch, const Step *step);
 /* Ends a batch; an MrApplied. */
 void batch_applied(void *userdata, int r, const MrError *err, MrResults results);
@@ -49,6 +46,14 @@ int batch_write_entities(Batch *batch, MrError *err);
 void applier_note_reloads(Tracked *tracked, const Plan *plan, const MrFacts *facts);
 
 int batch_begin_edit(Batch *batch, MrError *err);
+
+/* stuck.c */
+const MrTree *applier_stuck(const Tracked *tracked);
+/* Marks a node, or the entities, as failed: the next batch takes them last. */
+void applier_add_stuck(Tracked *tracked, const char *what);
+/* `failed` is NULL if no single step is to blame. */
+void applier_note_result(Tracked *tracked, bool has_failed, const Step *failed);
+void batch_put_stuck_last(Batch *batch, const MrTree *stuck);
 
 /* remove.c */
 /* Gives the removal of a claim the id of its deleted cluster. Any other action stays as it is. */

@@ -1,0 +1,56 @@
+/* Remembers what failed in the last batches, so that it does not hold back other steps. */
+
+#include "private.h"
+
+/* A refused change still stops a roll, and the removals that come after it. */
+static bool is_stuck(const Step *step, const MrTree *stuck) {
+        return (step->node && mr_tree_get(stuck, step->node)) ||
+               (mr_tree_get(stuck, STUCK_CHANGE) &&
+                (step->is_gated || step->verb == MR_VERB_REMOVE));
+}
+
+/* A batch ends at its first failure. A node whose step has failed comes last, so that it does not
+ * block the starts and repairs of others. */
+void batch_put_stuck_last(Batch *batch, const MrTree *stuck) {
+        _cleanup_free_ const Step **last = mr_new(const Step *, batch->n);
+        size_t n = 0, n_last = 0;
+
+        for (size_t i = 0; i < batch->n; i++) {
+                const Step *step = batch->steps[i];
+                if (is_stuck(step, stuck))
+                        last[n_last++] = step;
+                else
+                        batch->steps[n++] = step;
+        }
+        for (size_t i = 0; i < n_last; i++)
+                batch->steps[n + i] = last[i];
+}
+
+const MrTree *applier_stuck(const Tracked *tracked) {
+        return tracked->applying ? tracked->applying->stuck : NULL;
+}
+
+void applier_add_stuck(Tracked *tracked, const char *what) {
+        ApplyState *state = TRACKED_STATE(tracked->applying);
+
+        state->stuck = state->stuck ? state->stuck : mr_tree_new_map();
+        mr_tree_set_bool(state->stuck, what, true);
+}
+
+void applier_note_result(Tracked *tracked, bool has_failed, const Step *failed) {
+        ApplyState *state = TRACKED_STATE(tracked->applying);
+
+        if (!failed)
+                state->stuck = mr_tree_free(state->stuck);
+        if (has_failed && !tracked->tenant)
+                applier_add_stuck(tracked, STUCK_PLATFORM);
+        if (!failed || !failed->node)
+                return;
+        bool waits = failed->verb == MR_VERB_START ||
+                     (failed->manifest && failed->manifest->needs_disk),
+             is_change = failed->verb == MR_VERB_CREATE || failed->verb == MR_VERB_UPDATE;
+        if (waits || is_change)
+                applier_add_stuck(tracked, failed->node);
+        if (!waits && is_change)
+                applier_add_stuck(tracked, STUCK_CHANGE);
+}

@@ -6204,6 +6204,10 @@ spec:
                       type: string
                   type: object
                 type: array
+              approvedLosses:
+                description: The partitions that an approval to empty a broker covers, while their best replicas are elected.
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
               autoRebalance:
                 description: How partitions move when brokers come or go.
                 properties:
@@ -12623,6 +12627,10 @@ spec:
                       type: string
                   type: object
                 type: array
+              approvedLosses:
+                description: The partitions that an approval to empty a broker covers, while their best replicas are elected.
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
               autoRebalance:
                 description: How partitions move when brokers come or go.
                 properties:

@@ -331,10 +331,11 @@ static void stop_node(Sim *sim, const MrTree *step) {
         check_hold(sim, step);
         if (!node)
                 return;
-        why = sim_node_spared(sim, node);
+        /* Nobody waits for a broker that could as well be removed. */
+        node->by_us = !(node->is_drained && may_go(sim, node));
+        why = node->by_us ? sim_node_spared(sim, node) : NULL;
         if (why)
                 sim_violated(sim, "%s was stopped: %s", node->instance, why);
-        node->by_us = true;
         sim_node_down(sim, node, SIM_DOWN);
         sim_happened(sim, "stop", NULL);
 }

@@ -167,7 +167,7 @@ static void what_a_broker_has_got_since_the_last_look_counts(void **state) {
         assert_null(warning_of(goes, "ScaleDownPreventionCheck"));
         assert_string_equal(
                 mr_tree_get_string(mr_tree_at(steps_of(goes, "Kafka/default/c"), 0), "verb"),
-                "remove");
+                "stop");
 }
 
 /* Its Secret is made here, so no file of the user's is what the cluster refers to. */

@@ -3,6 +3,7 @@
 #include "engine/monitor/monitor.h"
 #include "model/conditions.h"
 #include "private.h"
+#include "reconcile/order/empty.h"
 #include "reconcile/readiness.h"
 
 #define CREATING "Creating"
@@ -38,11 +39,16 @@ static bool are_nodes_serving(const Desire *desire, const MrFacts *facts) {
         return true;
 }
 
+/* The node has been told to stop, and its removal follows by itself. */
+static bool is_under_way(const Step *step) {
+        return !step->waits || (step_wait(step, WAIT_SECOND_CHECK) && !step->waits_for->next);
+}
+
 /* A removal may wait for as long as the user likes, and the rest of the spec is in force. */
 bool status_is_changing(const Plan *plan) {
         for (size_t i = 0; i < plan_size(plan); i++) {
                 const Step *step = plan_at(plan, i);
-                if (!step->is_repair && !(step->verb == MR_VERB_REMOVE && step->waits))
+                if (!step->is_repair && (step->verb != MR_VERB_REMOVE || is_under_way(step)))
                         return true;
         }
         return false;
@@ -51,7 +57,7 @@ bool status_is_changing(const Plan *plan) {
 /* Whether steps wait for something that no other step or node will provide. */
 static bool is_stuck(const Desire *desire, const Plan *plan, const MrFacts *facts) {
         for (size_t i = 0; i < plan_size(plan); i++)
-                if (!plan_at(plan, i)->waits || plan_at(plan, i)->verb == MR_VERB_RESTART)
+                if (is_under_way(plan_at(plan, i)) || plan_at(plan, i)->verb == MR_VERB_RESTART)
                         return false;
         for (size_t i = 0; i < mr_manifests_nodes(desire->wanted); i++)
                 if (!desire_node_is_ready(desire, facts,

@@ -45,7 +45,7 @@ static void add_stop(Order *order, const MrNodeWanted *wanted, Step step) {
 }
 
 static const char *stop_comes_first(const Order *order, const char *node) {
-        return plan_waitf(order->plan, (Wait){WAIT_STEP, "SecondCheck", node},
+        return plan_waitf(order->plan, (Wait){WAIT_STEP, WAIT_SECOND_CHECK, node},
                           "it stops first, and the check is then repeated");
 }
 
@@ -113,7 +113,7 @@ void empty_add_departure(Order *order, const MrNodeHealth *health) {
 
         if (!health->may_stop || !mr_streq(health->reason, MR_HEALTH_UNCHECKED) ||
             mr_manifests_find_node(input->wanted, health->node) ||
-            !can_be_stopped(order, health->node))
+            !can_be_stopped(order, health->node) || gates_hold(input, health->node))
                 return;
         const MrManifest *found = order_object_of(order, health->node);
         if (!found)
@@ -143,7 +143,7 @@ const char *empty_return_waits(const Order *order, const MrNodeWanted *wanted) {
         if (!gates_has_reason(order->input, wanted->node, MR_HEALTH_UNCHECKED) ||
             !awaits_check(order, wanted))
                 return NULL;
-        return plan_waitf(order->plan, (Wait){WAIT_TIME, "SecondCheck", wanted->node},
+        return plan_waitf(order->plan, (Wait){WAIT_TIME, WAIT_SECOND_CHECK, wanted->node},
                           "it was stopped for its removal, and the check is being repeated");
 }
 

@@ -5,6 +5,8 @@
 
 #include "order.h"
 
+#define WAIT_SECOND_CHECK "SecondCheck"
+
 /* Adds the stop before the removal of a node's data, if that is still to come. `step` has the
  * reason and the result of the present check. Returns what the removal waits for, or NULL. */
 const char *empty_add_stop(Order *order, const MrNodeWanted *wanted, Step step);

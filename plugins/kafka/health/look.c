@@ -113,8 +113,7 @@ static bool votes_while_starting(const KafkaCluster *cluster, const KafkaNode *n
 
         return fact && fact->state == MR_NODE_STARTING && fact->since > 0 &&
                mr_facts_now(cluster->facts) - fact->since >= STARTED_SEC && own && leading &&
-               (own == leading ||
-                is_caught_up(cluster, own, mr_number_or(leading->last_caught_up_ms, -1)));
+               is_caught_up(cluster, own) && !look_has_lost_log(cluster, node);
 }
 
 bool look_needs_starting_voter(const KafkaCluster *cluster, const KafkaNode *node) {

@@ -172,7 +172,7 @@ static void the_debug_log_says_why_a_resource_is_queued_and_what_it_waits_for(vo
         static const char *const lines[] = {
                 "Kafka/default/c is queued because it was stored.",
                 "Kafka/default/c waits for its steps to end.",
-                "Kafka/default/c is queued because its steps have ended.",
+                "Kafka/default/c is queued because the platform reported a change.",
                 "Kafka/default/c waits for a new observation.",
                 "Kafka/default/c is queued because a probe has ended.",
                 "Kafka/default/c: update unit c-kafka-0 waits: ",

@@ -68,4 +68,4 @@ subdir('slips')
 subdir('world')
 
 # These simulate hours or weeks. Under sanitizers they take as long as all other test programs.
-simulates_weeks = ['authorities', 'empty', 'ensemble', 'factors', 'fleet', 'full_disks', 'ids', 'machines', 'majority', 'migration', 'moves', 'outages', 'rebalance', 'reboots', 'renewals', 'rolls', 'rotation', 'scale_down', 'shapes', 'slips', 'volumes', 'votes']
+simulates_weeks = ['authorities', 'empty', 'ensemble', 'factors', 'fleet', 'full_disks', 'going_on', 'ids', 'machines', 'majority', 'migration', 'moves', 'outages', 'rebalance', 'reboots', 'renewals', 'rolls', 'rotation', 'scale_down', 'second_checks', 'shapes', 'slips', 'volumes', 'votes']

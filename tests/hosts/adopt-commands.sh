@@ -59,7 +59,7 @@ check "it still has its topic" client topics describe orders
 
 on h1 install -m 0644 /root/kafka.yaml /etc/millrace/resources.d/
 check "the resources come from a file" wait_for 60 "the Kafka" slowly ctl get kafka my-cluster
-check "the annotation alone takes no service" eval 'ctl annotate kafka my-cluster millrace.io/take-over=start --overwrite &&
+check "the annotation alone takes no service" eval 'ctl annotate kafka my-cluster millrace.io/take-over=start &&
         wait_for 60 "the refusal" eval "ctl get kafka my-cluster -o yaml | contains \"has not consented\""'
 check "start moves the node of a file's cluster" ctl adopt start my-cluster --timeout 8m
 check "finish ends that adoption" ctl adopt finish my-cluster --timeout 3m

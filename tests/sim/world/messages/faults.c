@@ -4,6 +4,8 @@
 
 /* replica.high.watermark.checkpoint.interval.ms */
 #define CHECKPOINT_USEC (5 * SIM_SEC)
+/* broker.session.timeout.ms */
+#define SESSION_MS 9000
 
 /* --- stale metadata */
 
@@ -63,6 +65,7 @@ void sim_kafka_expire(Sim *sim, const char *node) {
                 return;
         sim_kafka_make_stale(sim, node);
         process->is_cut_off = true;
+        process->fetched_ms -= SESSION_MS; /* it has been silent for as long */
         model_fault(sim->kafka, "the session of %s expires", node);
         broker_fence(sim->kafka, process->cluster, registration_of(process));
 }

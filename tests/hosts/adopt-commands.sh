@@ -41,8 +41,10 @@ check "neither has left a consent" prints_nothing on h1 ls /var/lib/millrace-hos
 check "a user who is not root is given the command for the consent" refuses "millctl adopt consent kafka.service" \
         on h1 setpriv --reuid=nobody --regid=millrace --clear-groups millctl adopt inspect
 
-on h1 sh -c 'sed s/TieredStopAtLevel/NoSuchFlag/ /root/kafka.yaml >/root/wrong.yaml'
-check "start fails if the node does" refuses "was handed back" ctl adopt start -f /root/wrong.yaml --timeout 8m
+on h1 sh -c 'sed -e s/TieredStopAtLevel/NoSuchFlag/ -e s/999999999/88888888/ /root/kafka.yaml >/root/wrong.yaml'
+check "start refuses a shorter retention" refuses "differ in log.retention.ms" ctl adopt start -f /root/wrong.yaml
+check "start --yes accepts that retention, and fails if the node does" refuses "was handed back" \
+        ctl adopt start -f /root/wrong.yaml --yes --timeout 8m
 check "start moves the node with a corrected file" ctl adopt start -f /root/kafka.yaml --timeout 8m || bail "the node has not moved"
 check "describe shows who runs it" eval 'ctl describe kafka my-cluster | contains "run by       millrace"'
 check "the request survives an apply" eval 'ctl apply -f /root/kafka.yaml && ctl get kafka my-cluster -o yaml | contains "take-over: start"'

@@ -48,6 +48,28 @@ static int send_json(Ctl *ctl, const char *method, char *take_target, MrTree *ta
                         body, &reply, err);
 }
 
+static int approve(const Follower *follower, const MrTree *approval, MrError *err) {
+        MrTree *body = mr_tree_new_map();
+
+        mr_tree_set_string(body, "kind", "Kafka");
+        mr_tree_set_string(body, "name", follower->name);
+        tree_carry(body, "token", approval, "token");
+        return send_json(follower->ctl, "POST",
+                         api_own_target(api_namespace(follower->ctl), "approvals", NULL, NULL),
+                         body, err);
+}
+
+/* --yes accepts the spec's options, and retention is one of them. */
+static const MrTree *accepted_retention(const Follower *follower, const MrTree *kafka) {
+        if (!follower->ctl->options.yes || !mr_streq(follower->step, MR_TAKE_OVER_START))
+                return NULL;
+        TREE_EACH (approval, mr_tree_find(kafka, "status." MR_APPROVALS_KEY, false))
+                if (mr_streq(mr_tree_get_string(approval, "reason"), "ShortenRetention") &&
+                    approval_is_open(approval))
+                        return approval;
+        return NULL;
+}
+
 static int handle_failure(Follower *follower, const MrTree *kafka, MrError *err) {
         const MrTree *approval = mr_tree_element(
                 mr_tree_find(kafka, "status." MR_APPROVALS_KEY, false), "reason", "RetryAdoption");
@@ -61,13 +83,7 @@ static int handle_failure(Follower *follower, const MrTree *kafka, MrError *err)
                         "run this command again, or go back with 'millctl adopt undo'.",
                         mr_tree_get_string(approval, "subject"),
                         adopt_text(kafka, "status.procedure.data.failure") ?: "see its log");
-        MrTree *body = mr_tree_new_map();
-        mr_tree_set_string(body, "kind", "Kafka");
-        mr_tree_set_string(body, "name", follower->name);
-        tree_carry(body, "token", approval, "token");
-        return send_json(follower->ctl, "POST",
-                         api_own_target(api_namespace(follower->ctl), "approvals", NULL, NULL),
-                         body, err);
+        return approve(follower, approval, err);
 }
 
 /* Returns 1 once the step has ended. */
@@ -87,6 +103,9 @@ static int judge(Follower *follower, const MrTree *kafka, MrError *err) {
                 return mr_fail(err, MR_INVALID, NULL, "the request has changed to '%s'", asked);
         if (phase == (starts ? MR_ADOPTION_ADOPTED : MR_ADOPTION_NONE))
                 return 1;
+        const MrTree *retention = accepted_retention(follower, kafka);
+        if (retention)
+                return approve(follower, retention, err);
         follower->n_obstructed = obstacle ? follower->n_obstructed + 1 : 0;
         if (obstacle && follower->n_obstructed >= OBSTACLE_POLLS)
                 return mr_fail(

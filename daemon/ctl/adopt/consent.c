@@ -40,8 +40,12 @@ int adopt_consent(Ctl *ctl, char **services, size_t n, MrError *err) {
         for (size_t i = 0; r >= 0 && i < n; i++) {
                 r = host_consent_write("", services[i], ctl->options.keep_groups ?: "", err);
                 if (r >= 0)
-                        fprintf(ctl->out, "%s: millrace may read its files and adopt it\n",
-                                services[i]);
+                        fprintf(ctl->out,
+                                "%s: millrace may read its files and adopt it. From its next "
+                                "start, "
+                                "its node keeps %s\n",
+                                services[i],
+                                ctl->options.keep_groups ?: "no group that amounts to root");
         }
         return r;
 }
@@ -56,6 +60,10 @@ int adopt_revoke(Ctl *ctl, char **services, size_t n, MrError *err) {
                                 r > 0 ? "the consent is revoked. An adoption that has begun goes on"
                                       : "it has no consent");
         }
+        if (r >= 0)
+                fprintf(ctl->out,
+                        "An adopted node keeps the groups of --keep-groups. To drop them, "
+                        "run 'millctl adopt consent SERVICE' and restart the node.\n");
         return r;
 }
 

@@ -201,7 +201,7 @@ static const char *ask(const Loading *loading, TrustKey *keys, size_t n) {
                 return NULL;
         const char *loss = mr_arena_strf(
                 loading->arena,
-                "nodes keep their earlier trust, which differs from the Secrets of their CAs%s; "
+                "the earlier trust stays, and differs from the Secrets of the CAs%s; "
                 "clients of a dropped CA are refused, unless you put it under a key of its own, "
                 "such as root.crt",
                 mr_buf_text(&difference.words));

@@ -229,11 +229,14 @@ static void a_spec_without_a_version_does_not_upgrade_a_migrated_cluster(void **
 
         migrate(sim);
         patch(sim, "spec: {zookeeper: null, kafka: {version: null}}");
-        assert_waits(sim, "set 3.9.1 to stay");
-        for (size_t i = 0; i < sim->n_nodes; i++)
-                mr_tree_set_string(sim->nodes[i]->running, "version", "3.9.2");
+        assert_true(sim_settle(sim, 300));
         sim_crash(sim);
-        assert_waits(sim, "set 3.9.2 to stay");
+        assert_true(sim_settle(sim, 300));
+        assert_string_equal(condition(sim, "kafkaVersion"), "3.9.1");
+        for (size_t i = 0; i < sim->n_nodes; i++)
+                if (sim_node_is_up(sim->nodes[i]))
+                        assert_string_equal(mr_tree_get_string(sim->nodes[i]->running, "version"),
+                                            "3.9.1");
 }
 
 static void a_migration_without_its_pools_asks_for_them(void **state) {

@@ -4,6 +4,7 @@
 MILLRACE_VERSIONS=4.3.1
 . "$(dirname "$0")/../stack/lib.sh"
 . "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/../stack/majority.sh"
 
 signal() { h1 systemctl kill -s "$1" "${@:2}"; } # SIGNAL UNIT...
 says() { ctl describe kafka my-cluster | contains "$1"; }

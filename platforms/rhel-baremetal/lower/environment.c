@@ -4,6 +4,8 @@
 
 static const MrFactField fields[] = {
         MR_FACT("consents", HostExtras, consents),
+        MR_FACT("replaced_java", HostExtras, replaced_java),
+        MR_FACT("former_name", HostExtras, former_name),
         {},
 };
 

@@ -99,25 +99,15 @@ void lower_warn_of_growth(Lowering *lowering) {
         }
 }
 
-/* A fact of hostd that MrMachine does not have. */
-static const MrTree *host_fact(const Lowering *lowering, const char *node, const char *key) {
-        const MrTree *machines = mr_environment(lowering->facts)->machines;
-        const char *machine = lower_home(lowering, node).machine;
-
-        if (machines && !machine)
-                return NULL;
-        return mr_tree_get(
-                machines ? mr_tree_get(machines, machine) : mr_facts_host(lowering->facts), key);
-}
-
 void lower_warn_of_changes(Lowering *lowering) {
         _cleanup_(mr_tree_freep) MrTree *outdated = mr_tree_new_map(), *renamed = mr_tree_new_map();
 
         PART_EACH (part, lowering->parts, MR_PART_WORKLOAD) {
-                const char *node = part->workload.node,
-                           *former = mr_tree_string(host_fact(lowering, node, "former_name"));
+                const char *node = part->workload.node;
+                HostExtras extras = lower_host_extras(lowering, lower_home(lowering, node).machine);
+                const char *former = extras.former_name;
                 const MrMachine *host = lower_host(lowering, node);
-                if (mr_tree_has_string(host_fact(lowering, node, "replaced_java"),
+                if (mr_tree_has_string(extras.replaced_java,
                                        instance_name(lowering->arena, lowering->ns, node)))
                         mr_tree_set(outdated, node, NULL);
                 if (former && mr_streq(former, host->address))

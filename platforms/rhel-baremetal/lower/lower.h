@@ -117,7 +117,9 @@ void lower_adoption(const Lowering *lowering);
 
 /* environment.c */
 typedef struct HostExtras {
-        const MrTree *consents; /* map by service; NULL from a hostd of 0.3 */
+        const MrTree *consents;      /* map by service; NULL from a hostd of 0.3 */
+        const MrTree *replaced_java; /* list of instances that started before their Java */
+        const char *former_name;     /* the address that a renamed host keeps */
 } HostExtras;
 
 HostExtras lower_host_extras(const Lowering *lowering, const char *machine);

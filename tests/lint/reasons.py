@@ -13,6 +13,8 @@ WORD = r'"([A-Z][a-z][A-Za-z]*)"'
 UNSHOWN = {"Wait", "step_wait", "make_wait"}
 # The daemon drops this warning, or gives it another reason.
 INTERNAL = {"Concerns"}
+# Only the order of steps reads these reasons of a node's health.
+INTERNAL |= {"Damaged", "Impaired", "Needed", "Unchecked"}
 
 
 def arguments(text, start):

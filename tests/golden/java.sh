@@ -4,7 +4,7 @@
 . "$(dirname "$0")/../lint/tap.sh"
 
 plan() { # PLATFORM NAME
-        MILLRACE_PLUGINS=$build "$build/millctl" plan --platform "$1" -n "${namespace:-default}" -f "tests/golden/java/$2.yaml" -o manifests 2>&1
+        MILLRACE_PLUGINS=$build "$build/millctl" plan --platform "$1" -n "${namespace:-default}" -f "${folder:-tests/golden/java}/$2.yaml" -o manifests 2>&1
 }
 shows() { # WHAT PLATFORM NAME PATTERN...: one that begins with ! must be absent
         local text pattern
@@ -47,6 +47,10 @@ shows "in default, a user's image runs as Strimzi's user" openshift own-image 'r
 shows "an image without a version gets settings for both log libraries" kubernetes own-image \
         '-Dlog4j.configuration=' 'log4j.rootLogger=WARN' '-Dlog4j2.configurationFile=' 'rootLogger.level=WARN'
 
+# These plans see no nodes. A resource without a version keeps the release of its nodes, which was 4.3.1.
+folder=$scratch
 while read -r platform name fingerprint; do
+        file=tests/golden/java/$name.yaml
+        if grep -q '^  version:' "$file"; then cat "$file"; else sed 's/^spec:$/&\n  version: 4.3.1/' "$file"; fi >"$folder/$name.yaml"
         shows "an upgrade restarts no node of $name.yaml" "$platform" "$name" "fingerprint: \"?$fingerprint"
 done <tests/golden/java/fingerprints.tsv

@@ -37,10 +37,10 @@ static bool is_waited_for(const Desire *desire) {
 
 static uint64_t look_interval(const Tracked *tracked, const Desire *desire, const Plan *plan,
                               const MrFacts *facts) {
-        if ((plan_size(plan) == 0 && desire_all_ready(desire) && !is_waited_for(desire) &&
-             !monitor_is_unseen(tracked, desire) &&
-             !views_lack_any(tracked->probing->views, &desire->probes)) ||
-            resource_is_paused(&tracked->document->resource))
+        if (!views_lack_any(tracked->probing->views, &desire->probes) &&
+            ((plan_size(plan) == 0 && desire_all_ready(desire) && !is_waited_for(desire) &&
+              !monitor_is_unseen(tracked, desire)) ||
+             resource_is_paused(&tracked->document->resource)))
                 return LOOK_SETTLED_USEC;
         const uint64_t unchanged = now_usec() - tracked->probing->changed_usec;
         if (unchanged / LOOK_SHARE > LOOK_STUCK_USEC)

@@ -52,8 +52,8 @@ static bool is_asked_to_move(const KafkaCluster *cluster, const KafkaNode *node)
 }
 
 void inherited_guard_hosts(const KafkaCluster *cluster, MrDesired *out) {
-        for (const KafkaNode *node = cluster->nodes; node < cluster->nodes + cluster->n_nodes;
-             node++) {
+        for (size_t i = 0; i < cluster->n_nodes; i++) {
+                const KafkaNode *node = &cluster->nodes[i];
                 if (!node->entry || !node->entry->service)
                         continue;
                 state_hosts(cluster, node, OPTION_BOUND);

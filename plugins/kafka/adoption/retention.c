@@ -49,8 +49,8 @@ static void ask(const KafkaCluster *cluster, const Retention *option, MrParts *p
         const char *identity = NULL, *loss = NULL, *unseen_loss = NULL;
         MrArena *arena = cluster->arena;
 
-        for (const KafkaNode *node = cluster->nodes; node < cluster->nodes + cluster->n_nodes;
-             node++) {
+        for (size_t i = 0; i < cluster->n_nodes; i++) {
+                const KafkaNode *node = &cluster->nodes[i];
                 const char *to = node->is_broker ? value_wanted(cluster, node, option) : NULL;
                 identity = list_append(arena, identity, to ?: "");
                 if (!to || loss || !is_still_to_move(cluster, node))

@@ -233,10 +233,12 @@ static void a_spec_without_a_version_does_not_upgrade_a_migrated_cluster(void **
         sim_crash(sim);
         assert_true(sim_settle(sim, 300));
         assert_string_equal(condition(sim, "kafkaVersion"), "3.9.1");
-        for (size_t i = 0; i < sim->n_nodes; i++)
-                if (sim_node_is_up(sim->nodes[i]))
-                        assert_string_equal(mr_tree_get_string(sim->nodes[i]->running, "version"),
-                                            "3.9.1");
+        assert_int_equal(mr_tree_size(sim->instances), 3);
+        for (size_t i = 0; i < mr_tree_size(sim->instances); i++)
+                assert_string_equal(
+                        mr_tree_get_string(mr_tree_get(mr_tree_at(sim->instances, i), "unit"),
+                                           "version"),
+                        "3.9.1");
 }
 
 static void a_migration_without_its_pools_asks_for_them(void **state) {

@@ -98,7 +98,7 @@ static const struct {
 };
 
 /* The last three need several machines. */
-static const char *const requests[] = {"restart $A", "discard $A", ROLL,
+static const char *const requests[] = {"restart $A", "discard $A", (ROLL),
                                        "move $A",    "drain $A",   "ok-to-stop $A"};
 
 typedef struct Cast {

@@ -53,7 +53,7 @@ test_directories() {
         check "the name of a node purges nothing" fails ctl discard my-cluster-voter-1
         check "both claims are still listed" lists 2
         check "a discard says that it deletes at once" eval 'ctl discard "$(ids)" | contains "deleted now"'
-        check "the data is gone" wait_for 30 "the purge" lacks voter -- h1 ls -A "$data"
+        check "the data is gone" wait_for 30 "the purge" prints_nothing h1 ls -A "$data"
 }
 
 test_disk() {

@@ -41,13 +41,15 @@ check "the majority comes back" comes_to Healthy
 
 check "a node on the installed Java has no warning" fails says "Java that"
 h1 sh -c 'java=$(readlink -f "$(command -v java)") && cp -p "$java" "$java.new" && mv "$java.new" "$java" && hostname renamed'
+# A running hostd keeps the name that it started with.
+h1 systemctl restart millrace-hostd
 check "the cluster stays ready under a new host name" observed
 check "a replaced Java is named" says "my-cluster-dual-0, my-cluster-dual-1 and my-cluster-dual-2 run on a Java that"
-check "the nodes keep their address" says "still advertise h1"
+check "the nodes keep their address" wait_for 60 "the warning" says "still advertise h1"
 h1 hostname h1
 
 signal KILL "${nodes[0]}"
 check "a killed node says so" wait_for 60 "its message" says "killed by signal KILL"
 check "it comes back" observed
-check "with the installed Java" fails says "my-cluster-dual-0, my-cluster-dual-1 and my-cluster-dual-2 run on"
+check "the restarted node runs on the installed Java" wait_for 60 "the warning" says "JavaReplaced: my-cluster-dual-1 and my-cluster-dual-2 run"
 cat "$scratch/times"

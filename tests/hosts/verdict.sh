@@ -21,6 +21,8 @@ reads_the_rest() { ! ctl kafka consume spread >"$scratch/read" 2>&1 && same 2 "$
 observed() { ctl wait kafka/my-cluster --timeout 3m; }
 
 host_with_package h1
+# Only an address that comes from the host's name can change with it.
+h1 sh -c 'sed -i /^address:/d /etc/millrace/hostd.yaml && systemctl restart millrace-hostd'
 { pool_spec dual 3 "controller, broker" && kafka_spec 4.3.1; } | ctl apply -f - >/dev/null
 check "three combined nodes become ready" ctl wait kafka/my-cluster --for=complete --timeout 8m || bail "there is no cluster"
 check "each broker gets a partition with one replica" fill

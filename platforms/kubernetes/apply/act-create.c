@@ -11,10 +11,6 @@
 /* No object has this version. An apply that names it can create an object, but not change one. */
 #define NO_VERSION "1"
 
-static const MrAction *action_of(const Act *act) {
-        return &act->batch->actions[act->at];
-}
-
 static const char *tag_of(const MrTree *object, const char *map, const char *key) {
         return mr_tree_get_string(mr_tree_get(mr_tree_get(object, "metadata"), map), key);
 }

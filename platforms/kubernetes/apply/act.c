@@ -14,10 +14,6 @@
 #define APPLY_QUERY "?fieldManager=" FIELD_MANAGER "&force=true&fieldValidation=Ignore"
 #define CONTAINERS_TYPE "application/strategic-merge-patch+json"
 
-static const MrAction *action_of(const Act *act) {
-        return &act->batch->actions[act->at];
-}
-
 static Cache *cache_of(const Act *act) {
         return &act->batch->platform->cache;
 }

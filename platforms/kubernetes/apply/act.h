@@ -36,6 +36,10 @@ struct Batch {
         sd_event_source *timeout; /* timeout for the StatefulSet controller */
 };
 
+static inline const MrAction *action_of(const Act *act) {
+        return &act->batch->actions[act->at];
+}
+
 /* Starts the step. Returns 1 if act_done() will be called later, 0 if there is nothing to do, or a
  * negative errno. */
 int act_begin(Act *act, MrError *err) _must_check_;

@@ -9,10 +9,6 @@
 
 #define TIMEOUT_SEC 30
 
-static const MrAction *action_of(const Act *act) {
-        return &act->batch->actions[act->at];
-}
-
 static bool says(const MrError *err, const char *words) {
         return err->message && strstr(err->message, words);
 }

@@ -26,15 +26,53 @@ verdict "that check finds a missing file, page, anchor and title" "$(diff <(test
         <(printf '%s\n' '#nowhere' gone.png gone.md hosts.md#nowhere hosts.md#no-such))"
 verdict "the index links to every page" "$(cd "$doc" && for page in [a-z]*.md; do grep -qF "($page)" README.md || echo "$page"; done)"
 
-# A YAML example must be part of a tested spec, the overlay that tests/cluster/packaging.sh applies, a valid resource or valid
-# settings.
+# Runs the commands of listeners.md that store a certificate, and keeps the Secret that they apply.
+mkdir "$scratch/own"
+certificate=$(sed -n '/checked: certificate/,/^```$/p' "$doc/listeners.md" | sed '1,2d; $d')
+verdict "the manual's commands make a certificate" \
+        "$(errors_of env -C "$scratch/own" sh -ec "millctl() { cat >secret.yaml; }; $certificate")"
+sed '1,/^```yaml$/d; /^```$/,$d' "$doc/listeners.md" >"$scratch/own/kafka.yaml"
+
+# The file of listeners.md ends within spec.kafka, with its listeners. Only the machines and the lack of routes may cause a warning.
+plans_everywhere() { # FRAGMENT of spec.kafka
+        local platform fragment end=''
+        fragment=$(cat "$1")
+        [[ $fragment != "    listeners:"* ]] || end="/^    listeners:/,\$d"
+        sed "$end" "$scratch/own/kafka.yaml" | cat - <(echo "$fragment") >"$scratch/own/whole.yaml"
+        for platform in rhel-baremetal kubernetes openshift; do
+                MILLRACE_PLUGINS=$build "$build/millctl" plan --platform "$platform" -o manifests \
+                        -f "$scratch/own/whole.yaml" -f "$scratch/own/secret.yaml" 2>&1 >"$scratch/own/$platform" |
+                        grep -vE 'run on one host|Kubernetes has no routes'
+                [ "${PIPESTATUS[0]}" = 0 ] || echo "$platform has no plan"
+        done
+}
+advertises() { # PLATFORM ADDRESS...: in the last plan
+        local addresses
+        addresses=$(grep -oP 'advertised.listeners=.*EXTERNAL-9094://\K[^,]+' "$scratch/own/$1" | xargs)
+        [ "$addresses" = "${*:2}" ] || echo "$1: $addresses"
+}
+verdict "the exposed cluster has the names and ports that the manual gives" "$(
+        plans_everywhere /dev/null
+        advertises rhel-baremetal broker-0.kafka.example.com:9094 broker-1.kafka.example.com:9104 broker-2.kafka.example.com:9114
+        advertises kubernetes broker-{0,1,2}.kafka.example.com:9094
+        for service in my-cluster-kafka-{0,external-bootstrap}; do
+                grep -qx "# Service default/$service" "$scratch/own/kubernetes" || echo "there is no Service $service"
+        done
+        plans_everywhere <(sed -n '/^On OpenShift, end/,/^```$/p' "$doc/listeners.md" | grep '^    ')
+        advertises openshift broker-{0,1,2}.kafka.example.com:443
+)"
+
+# A YAML example must be part of a tested spec or of spec.kafka, the overlay that tests/cluster/packaging.sh applies, a valid resource
+# or valid settings.
 stands_somewhere() { # FRAGMENT
         local spec
         [[ $(<"$1") != "# kustomization.yaml"* ]] || return 0
         for spec in "$repository"/etc/examples/*.yaml "$repository"/tests/golden/specs/*.yaml; do
                 [[ $(<"$spec") != *"$(<"$1")"* ]] || return 0
         done
-        if [[ $(<"$1") == apiVersion:* ]]; then
+        if [[ $(<"$1") == "    "* ]]; then
+                ! plans_everywhere "$1" | grep .
+        elif [[ $(<"$1") == apiVersion:* ]]; then
                 MILLRACE_PLUGINS=$build "$build/millctl" plan --platform kubernetes -f "$1"
         else
                 MILLRACE_PLUGINS=$build "$build/millraced" --check -c "$1"

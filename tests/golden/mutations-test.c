@@ -205,6 +205,7 @@ static bool shows_elsewhere(const MrError *err, const char *path) {
                 {"spec.kafka.rack.type", "spec.kafka.rack.topologyKey"},
                 {"metadata.labels[\"strimzi.io/cluster\"]", "metadata.labels"},
                 {"metadata.labels[\"strimzi.io/cluster\"]", "spec.kafka"}, /* without pools */
+                {"metadata.labels[\"strimzi.io/cluster\"]", "spec"},       /* without brokers */
         };
 
         for (size_t i = 0; i < MR_ELEMENTS(pairs); i++)

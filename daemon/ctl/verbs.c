@@ -129,7 +129,7 @@ static const Verb setup[] = {
          "upgrade [NAME…]         install this host's package on the others, one by one\n",
          verb_host},
         {"adopt", "filename namespace name cluster-id keep-groups user no-wait timeout dry-run yes",
-         "COMMAND", "take over a cluster that runs in your own units",
+         "COMMAND", "move a running cluster from your own units to millrace",
          "inspect [HOST…]        print its resources, what will differ and what blocks; reads "
          "only\n"
          "start -f FILE | NAME   move its nodes to millrace one by one, or retry a failed one\n"

@@ -33,11 +33,16 @@ const MrAnnotation core_annotations[] = {
          .doc = "confirms or declines a deletion that waits, when many resources are deleted at "
                 "once"},
         {MR_TAKE_OVER_ANNOTATION, .on = MR_ON_CLUSTERS,
-         .doc = "`inspect` checks whether it can be [taken over from "
-                "Strimzi](strimzi.md#taking-over-a-stopped-cluster). "
-                "`stopped` does that once its pods are gone, and `undo` hands it back"},
+         .doc = "moves a cluster from Strimzi. `inspect` only checks it. `start` and `finish` "
+                "[adopt it while it runs](strimzi.md#adopting-a-running-cluster). `stopped` [takes "
+                "it over](strimzi.md#taking-over-a-stopped-cluster) once its pods are gone. `undo` "
+                "gives it back. On hosts, `millctl adopt` sets `start`, `finish` and `undo`"},
         {MR_REVERSIBLE_ANNOTATION, .use = MR_ANNOTATION_OWN,
-         .doc = "says that a cluster can still [go back to Strimzi](strimzi.md#going-back)"},
+         .doc = "says that a cluster can still [go back to Strimzi](strimzi.md#going-back). "
+                "millrace removes it before another Kafka version, metadata version, feature level "
+                "or kind of quorum. It also does so before a new CA key, a new or deleted claim, "
+                "or a removed node. Features rise to the levels of the metadata version by "
+                "themselves, so a cluster that Strimzi has upgraded may lose it soon"},
         {MR_ADOPTION_STATUS_ANNOTATION, .use = MR_ANNOTATION_OWN,
          .doc = "the status of a cluster during its [adoption from "
                 "Strimzi](strimzi.md#adopting-a-running-cluster)"},
@@ -101,7 +106,12 @@ const MrAnnotation core_annotations[] = {
         {"millrace.io/status-of", .use = MR_ANNOTATION_OWN,
          .doc = "the uid of the resource whose [status "
                 "fields](strimzi.md#fields-that-strimzis-crds-lack) a "
-                "ConfigMap keeps"},
+                "ConfigMap keeps. The condition `StatusSaved` names its key, or says why it cannot "
+                "be written, as above 1 MiB; procedures then wait. A running daemon repairs the "
+                "ConfigMap. One that starts without it goes on as after a lost status, and so "
+                "does a restored resource. A topic, user or connector has one only once it has "
+                "needed an approval. For the others, a daemon without a state file forgets at a "
+                "restart what it last applied"},
         {"millrace.io/installed-by", .use = MR_ANNOTATION_OWN,
          .doc = "marks a Deployment of the daemon that `packaging/deploy` installed"},
         {},

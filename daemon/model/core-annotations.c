@@ -22,7 +22,8 @@ const MrAnnotation core_annotations[] = {
                 "nodes. It has no effect on a resource that is created with it"},
         {ANNOTATION_RENEW, .kinds = "Secret", .use = MR_ANNOTATION_ACTION,
          .doc = "[renews the certificate](certificates.md#renewal) of a CA or a user, or makes a "
-                "[new password](users.md#after-a-leak)"},
+                "[new password](users.md#after-a-leak). On a host you apply a Secret with it. To "
+                "renew again, apply another value; do not delete that Secret"},
         {ANNOTATION_REPLACE, .kinds = "Secret", .use = MR_ANNOTATION_ACTION,
          .doc = "[replaces the key](certificates.md#replacing-a-ca-key) of a CA. Clients need the "
                 "new `ca.crt`"},

@@ -24,6 +24,7 @@ printf '%s\n' '[a](#nowhere) [b](gone.png)' >"$scratch/page.md"
 printf '%s\n' 'f("gone.md, hosts.md#ports, hosts.md#no"' '  "where, \"Ports\" in hosts.md, \"No such\" in hosts.md");' >"$scratch/code.c"
 verdict "that check finds a missing file, page, anchor and title" "$(diff <(tests/golden/links.py "$scratch"/{page.md,code.c} | cut -d' ' -f2) \
         <(printf '%s\n' '#nowhere' gone.png gone.md hosts.md#nowhere hosts.md#no-such))"
+verdict "no link leaves the installed manual" "$(grep -n '](\.\./' "$doc"/*.md)"
 verdict "the index links to every page" "$(cd "$doc" && for page in [a-z]*.md; do grep -qF "($page)" README.md || echo "$page"; done)"
 
 # Runs the commands of listeners.md that store a certificate, and keeps the Secret that they apply.

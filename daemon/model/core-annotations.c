@@ -40,7 +40,7 @@ const MrAnnotation core_annotations[] = {
                 "gives it back. On hosts, `millctl adopt` sets `start`, `finish` and `undo`"},
         {MR_REVERSIBLE_ANNOTATION, .use = MR_ANNOTATION_OWN,
          .doc = "says that a cluster can still [go back to Strimzi](strimzi.md#going-back). "
-                "millrace removes it before another Kafka version, metadata version, feature level "
+                "millrace removes it before another release, metadata version, feature level "
                 "or kind of quorum. It also does so before a new CA key, a new or deleted claim, "
                 "or a removed node. Features rise to the levels of the metadata version by "
                 "themselves, so a cluster that Strimzi has upgraded may lose it soon"},
@@ -110,7 +110,7 @@ const MrAnnotation core_annotations[] = {
                 "ConfigMap keeps. The condition `StatusSaved` names its key, or says why it cannot "
                 "be written, as above 1 MiB; procedures then wait. A running daemon repairs the "
                 "ConfigMap. One that starts without it goes on as after a lost status, and so "
-                "does a restored resource. A topic, user or connector has one only once it has "
+                "does a restored resource. A user, connector or the like has one only once it has "
                 "needed an approval. For the others, a daemon without a state file forgets at a "
                 "restart what it last applied"},
         {"millrace.io/installed-by", .use = MR_ANNOTATION_OWN,

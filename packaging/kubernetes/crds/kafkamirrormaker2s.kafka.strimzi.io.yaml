@@ -463,7 +463,7 @@ spec:
                 description: Options of the Java virtual machine.
                 properties:
                   -XX:
-                    description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. A collector given here replaces the default one. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms.'
+                    description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms. Any other flag replaces the default flags, which select and tune G1.'
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   -Xms:
@@ -2766,7 +2766,7 @@ spec:
                 description: Options of the Java virtual machine.
                 properties:
                   -XX:
-                    description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. A collector given here replaces the default one. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms.'
+                    description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms. Any other flag replaces the default flags, which select and tune G1.'
                     type: object
                     x-kubernetes-preserve-unknown-fields: true
                   -Xms:

@@ -245,7 +245,7 @@ spec:
                     description: Options of the Java virtual machine.
                     properties:
                       -XX:
-                        description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. A collector given here replaces the default one. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms.'
+                        description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms. Any other flag replaces the default flags, which select and tune G1.'
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       -Xms:
@@ -1772,7 +1772,7 @@ spec:
                         description: Options of the Java virtual machine.
                         properties:
                           -XX:
-                            description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. A collector given here replaces the default one. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms.'
+                            description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms. Any other flag replaces the default flags, which select and tune G1.'
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           -Xms:
@@ -2013,7 +2013,7 @@ spec:
                         description: Options of the Java virtual machine.
                         properties:
                           -XX:
-                            description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. A collector given here replaces the default one. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms.'
+                            description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms. Any other flag replaces the default flags, which select and tune G1.'
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           -Xms:
@@ -2987,7 +2987,7 @@ spec:
                     description: Options of the Java virtual machine; a pool can have its own.
                     properties:
                       -XX:
-                        description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. A collector given here replaces the default one. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms.'
+                        description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms. Any other flag replaces the default flags, which select and tune G1.'
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       -Xms:
@@ -5400,7 +5400,7 @@ spec:
                     description: Options of the Java virtual machine.
                     properties:
                       -XX:
-                        description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. A collector given here replaces the default one. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms.'
+                        description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms. Any other flag replaces the default flags, which select and tune G1.'
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       -Xms:
@@ -6668,7 +6668,7 @@ spec:
                     description: Options of the Java virtual machine.
                     properties:
                       -XX:
-                        description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. A collector given here replaces the default one. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms.'
+                        description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms. Any other flag replaces the default flags, which select and tune G1.'
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       -Xms:
@@ -8195,7 +8195,7 @@ spec:
                         description: Options of the Java virtual machine.
                         properties:
                           -XX:
-                            description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. A collector given here replaces the default one. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms.'
+                            description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms. Any other flag replaces the default flags, which select and tune G1.'
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           -Xms:
@@ -8436,7 +8436,7 @@ spec:
                         description: Options of the Java virtual machine.
                         properties:
                           -XX:
-                            description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. A collector given here replaces the default one. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms.'
+                            description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms. Any other flag replaces the default flags, which select and tune G1.'
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
                           -Xms:
@@ -9410,7 +9410,7 @@ spec:
                     description: Options of the Java virtual machine; a pool can have its own.
                     properties:
                       -XX:
-                        description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. A collector given here replaces the default one. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms.'
+                        description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms. Any other flag replaces the default flags, which select and tune G1.'
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       -Xms:
@@ -11823,7 +11823,7 @@ spec:
                     description: Options of the Java virtual machine.
                     properties:
                       -XX:
-                        description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. A collector given here replaces the default one. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms.'
+                        description: 'Flags of the virtual machine by name: true and false turn a flag on and off, and other values are assigned. MaxRAMPercentage and InitialRAMPercentage replace the defaults of -Xmx and -Xms. Any other flag replaces the default flags, which select and tune G1.'
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
                       -Xms:

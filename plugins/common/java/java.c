@@ -108,9 +108,9 @@ const MrField java_options_fields[] = {
                          "a container."),
         MR_MAP("-XX", JavaOptions, xx,
                .doc = "Flags of the virtual machine by name: true and false turn a flag on and "
-                      "off, and other values are assigned. A collector given here replaces the "
-                      "default one. MaxRAMPercentage and InitialRAMPercentage replace the defaults "
-                      "of -Xmx and -Xms."),
+                      "off, and other values are assigned. MaxRAMPercentage and "
+                      "InitialRAMPercentage replace the defaults of -Xmx and -Xms. Any other flag "
+                      "replaces the default flags, which select and tune G1."),
         MR_BOOL("gcLoggingEnabled", JavaOptions, gc_logging, .fallback = "false",
                 .doc = "Writes the garbage collector's log to the log of the node."),
         MR_LIST("javaSystemProperties", JavaOptions, properties, JavaProperty, property_fields,

@@ -1,10 +1,14 @@
-/* counter BOOTSTRAP TOPIC...: sends unique messages with acks=all to each topic until SIGTERM, and
- * prints "TOPIC MESSAGE" for each one that Kafka acknowledged. A send may fail: only what was
- * acknowledged counts. */
+/* counter [-r RATE] [-X NAME=VALUE]... BOOTSTRAP TOPIC...: sends RATE unique messages a second with
+ * acks=all to each topic until SIGTERM, and prints "TOPIC MESSAGE" for each one that Kafka
+ * acknowledged. Standard error gets "failed WHY" for each other one, and "slow SECONDS" for each
+ * one that took over a second. -X sets an option of librdkafka. */
 
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 #include <time.h>
+#include <unistd.h>
 
 #include <librdkafka/rdkafka.h>
 
@@ -19,51 +23,84 @@ static const char *const settings[][2] = {
         {"log_level", "2"},
 };
 
-static void print_if_acknowledged(rd_kafka_t *producer, const rd_kafka_message_t *message,
-                                  void *data) {
+static void print_outcome(rd_kafka_t *producer, const rd_kafka_message_t *message, void *data) {
+        double seconds = (double) rd_kafka_message_latency(message) / 1e6;
+
         (void) producer;
         (void) data;
-        if (!message->err)
-                printf("%s %.*s\n", rd_kafka_topic_name(message->rkt), (int) message->len,
-                       (const char *) message->payload);
+        if (message->err) {
+                fprintf(stderr, "failed %s\n", rd_kafka_err2str(message->err));
+                return;
+        }
+        printf("%s %.*s\n", rd_kafka_topic_name(message->rkt), (int) message->len,
+               (const char *) message->payload);
+        if (seconds > 1)
+                fprintf(stderr, "slow %.1f\n", seconds);
 }
 
-static rd_kafka_t *producer_new(const char *bootstrap) {
+static void set(rd_kafka_conf_t *conf, const char *name, const char *value) {
+        char error[256];
+
+        if (rd_kafka_conf_set(conf, name, value, error, sizeof(error)) != RD_KAFKA_CONF_OK) {
+                fprintf(stderr, "counter: %s\n", error);
+                exit(2);
+        }
+}
+
+/* Leaves optind at the first topic. */
+static rd_kafka_t *producer_new(int argc, char **argv, long *rate) {
         rd_kafka_conf_t *conf = rd_kafka_conf_new();
         char error[256];
 
-        rd_kafka_conf_set_dr_msg_cb(conf, print_if_acknowledged);
-        int r = rd_kafka_conf_set(conf, "bootstrap.servers", bootstrap, error, sizeof(error));
-        for (size_t i = 0; r == 0 && i < sizeof(settings) / sizeof(*settings); i++)
-                r = rd_kafka_conf_set(conf, settings[i][0], settings[i][1], error, sizeof(error));
-        rd_kafka_t *producer =
-                r == 0 ? rd_kafka_new(RD_KAFKA_PRODUCER, conf, error, sizeof(error)) : NULL;
+        rd_kafka_conf_set_dr_msg_cb(conf, print_outcome);
+        for (size_t i = 0; i < sizeof(settings) / sizeof(*settings); i++)
+                set(conf, settings[i][0], settings[i][1]);
+        for (int option; (option = getopt(argc, argv, "r:X:")) >= 0;) {
+                char *value = optarg;
+                if (option == '?')
+                        exit(2);
+                if (option == 'r') {
+                        *rate = strtol(value, NULL, 10);
+                        continue;
+                }
+                const char *name = strsep(&value, "=");
+                set(conf, name, value);
+        }
+        if (argc - optind < 2 || *rate < 2) {
+                fprintf(stderr, "counter: it needs brokers, a topic and a rate of at least 2\n");
+                exit(2);
+        }
+        set(conf, "bootstrap.servers", argv[optind++]);
+        rd_kafka_t *producer = rd_kafka_new(RD_KAFKA_PRODUCER, conf, error, sizeof(error));
         if (!producer)
                 fprintf(stderr, "counter: %s\n", error);
         return producer;
 }
 
 int main(int argc, char **argv) {
-        const struct timespec pause = {.tv_nsec = 200000000};
         long long start = time(NULL);
+        long rate = 5;
         sigset_t end;
 
         sigemptyset(&end);
         sigaddset(&end, SIGTERM);
         sigprocmask(SIG_BLOCK, &end, NULL);
         (void) setvbuf(stdout, NULL, _IOLBF, 0);
-        rd_kafka_t *producer = argc > 2 ? producer_new(argv[1]) : NULL;
+        rd_kafka_t *producer = producer_new(argc, argv, &rate);
         if (!producer)
                 return 1;
+        const struct timespec pause = {.tv_nsec = 1000000000 / rate};
         for (unsigned long n = 0; sigtimedwait(&end, NULL, &pause) < 0; n++) {
                 char text[64];
                 int size = snprintf(text, sizeof(text), "%lld-%lu", start, n);
-                for (int i = 2; i < argc; i++)
-                        (void) rd_kafka_producev(producer, RD_KAFKA_V_TOPIC(argv[i]),
-                                                 RD_KAFKA_V_MSGFLAGS(RD_KAFKA_MSG_F_COPY),
-                                                 RD_KAFKA_V_VALUE(text, size), RD_KAFKA_V_END);
+                for (int i = optind; i < argc; i++)
+                        if (rd_kafka_producev(producer, RD_KAFKA_V_TOPIC(argv[i]),
+                                              RD_KAFKA_V_MSGFLAGS(RD_KAFKA_MSG_F_COPY),
+                                              RD_KAFKA_V_VALUE(text, size), RD_KAFKA_V_END))
+                                fprintf(stderr, "failed before it was sent\n");
                 rd_kafka_poll(producer, 0);
         }
-        (void) rd_kafka_flush(producer, 15000);
+        if (rd_kafka_flush(producer, 60000))
+                fprintf(stderr, "failed to arrive before the end\n");
         return 0;
 }

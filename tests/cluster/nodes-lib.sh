@@ -22,7 +22,7 @@ nodes_prepare() { # VERSION...
                 "$MILLRACE_REPOSITORY/packaging/dependencies" nodes >&2 || exit 1
                 MILLRACE_NODES_IMAGES=$("$kube/images" "$@" | xargs) || { echo "not ok 1 - images are made"; exit 1; }
                 export MILLRACE_NODES_IMAGES
-                exec unshare --net "$0"
+                exec unshare --net "$0" "${script_arguments[@]}"
         fi
         at_exit 'daemon_down; node down'
         eval "$("$kube/kube" env "$MILLRACE_STACK")"

@@ -19,6 +19,8 @@ scratch=$(mktemp -d)
 tests_run=0
 tests_failed=0
 checking=
+check_prefix=
+poll_seconds=.2
 cleanups=()
 
 host() { "$MILLRACE_REPOSITORY/tests/stack/host" "$@"; }
@@ -51,7 +53,7 @@ scram_passes() { # RUN BOOTSTRAP TOPIC AUTHORITY USER PASSWORD
 
 ok() { # NAME
         tests_run=$((tests_run + 1))
-        echo "ok $tests_run - $*"
+        echo "ok $tests_run - $check_prefix$*"
 }
 
 # The calls that led here, innermost first.
@@ -66,7 +68,7 @@ location() {
 not_ok() { # NAME WHY...
         tests_run=$((tests_run + 1))
         tests_failed=$((tests_failed + 1))
-        echo "not ok $tests_run - $1${2:+: ${*:2}} ($(location))"
+        echo "not ok $tests_run - $check_prefix$1${2:+: ${*:2}} ($(location))"
 }
 
 note() { echo "# $*"; }
@@ -172,7 +174,7 @@ wait_for() { # SECONDS WHAT CMD...
                         note "waiting for $what ($((SECONDS - start)) s): $(tail -n 1 "$scratch/wait")" >&2
                         shown=$SECONDS
                 fi
-                sleep .2
+                sleep "$poll_seconds"
         done
 }
 

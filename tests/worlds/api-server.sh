@@ -1,0 +1,15 @@
+# An API server with its controllers, but no node. Pods never run, so there are no clients and no cluster settles.
+. "$worlds/../cluster/lib.sh"
+. "$worlds/kubernetes.sh"
+
+processes() { :; }
+
+world_up() {
+        daemon_down
+        "$kube/kube" down "$MILLRACE_STACK"
+        server_up
+        set_up "the controllers" "$kube/kube" manage "$MILLRACE_STACK"
+        must "the CRDs are installed" crds_install
+        daemon_config "$KUBECONFIG"
+        must "the daemon starts" daemon_up
+}

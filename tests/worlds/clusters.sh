@@ -1,0 +1,54 @@
+# The clusters that a scenario can name in "# needs:". Each function cluster_NAME prints the resources of my-cluster.
+
+jvm='jvmOptions: {-Xms: 64m, -Xmx: 256m, -XX: {TieredStopAtLevel: 1}}'
+claim='type: persistent-claim, size: 1Gi, deleteClaim: true'
+plain_listener='{name: plain, port: 9092, type: internal, tls: false}'
+# Kafka's defaults cost memory and seconds that no scenario needs.
+small_options='offsets.topic.num.partitions: 3, group.initial.rebalance.delay.ms: 0, log.cleaner.dedupe.buffer.size: 4194304'
+
+pool() { resource KafkaNodePool "$1" "replicas: $2, roles: [$3], $jvm, storage: {${4:-$claim}}"; } # NAME REPLICAS ROLES [STORAGE]
+
+kafka_resource() { # OPTIONS [FIELDS-OF-KAFKA [FIELDS-OF-SPEC]]
+        local zookeeper=
+        ! has_zookeeper || zookeeper=", zookeeper: {replicas: ${zookeepers:-1}, $jvm, storage: {$claim}}"
+        resource Kafka my-cluster "kafka: {version: $release, listeners: [${listeners:-$plain_listener}],
+                config: {$small_options${1:+, $1}}${2:+, $2}}${3:+, $3}$zookeeper"
+}
+
+# The pool "kafka" in one rack, with the ids from 0, and one controller or ZooKeeper. Small fetches let a throttle act soon.
+cluster_brokers() { # NUMBER [MIN-INSYNC-REPLICAS [FIELDS-OF-SPEC]]
+        pool kafka "$1" broker
+        has_zookeeper || resource KafkaNodePool voter "replicas: 1, roles: [controller], $jvm, storage: {$claim}" "strimzi.io/next-node-ids: '[100]'"
+        kafka_resource "offsets.topic.replication.factor: $(($1 < 3 ? $1 : 3)), min.insync.replicas: ${2:-2},
+                auto.leader.rebalance.enable: false, replica.fetch.max.bytes: 65536" "rack: {topologyKey: kubernetes.io/hostname}" "${3:-}"
+}
+
+# Two brokers with the listeners plain, mtls and scram, and the topic orders. Anonymous clients are super users.
+cluster_tenants() {
+        local listeners="$plain_listener, {name: mtls, port: 9094, type: internal, tls: true, authentication: {type: tls}},
+                {name: scram, port: 9095, type: internal, tls: false, authentication: {type: scram-sha-512}}" brokers=
+        if has_zookeeper; then
+                brokers="replicas: 2, $jvm, storage: {$claim},"
+        else
+                pool dual 1 "controller, broker" && pool more 1 broker
+        fi
+        kafka_resource "auto.create.topics.enable: false, offsets.topic.replication.factor: 1, min.insync.replicas: 1" \
+                "$brokers authorization: {type: simple, superUsers: [ANONYMOUS]}" \
+                "entityOperator: {topicOperator: {reconciliationIntervalMs: 2000}, userOperator: {}}"
+        resource KafkaTopic orders "partitions: 2, replicas: 1, config: {retention.ms: 7200000, min.cleanable.dirty.ratio: '0.50'}"
+}
+
+# The pool "dual", whose claims outlast it.
+cluster_combined() { # NUMBER [FIELDS-OF-KAFKA]
+        pool dual "$1" "controller, broker" "type: persistent-claim, size: 1Gi"
+        kafka_resource "" "${2:-}"
+}
+
+# The cluster of the last scenario is changed into this one, if it has the same name.
+cluster_up() { # NAME [ARGUMENT...]
+        local from=$SECONDS
+        must "the cluster '$*' becomes ready" settle apply "cluster_$1" "${@:2}"
+        find_bootstrap
+        note "the cluster took $((SECONDS - from)) s"
+}
+find_bootstrap() { bootstrap=$(status 'listeners[0].bootstrapServers'); }

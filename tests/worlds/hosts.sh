@@ -1,0 +1,39 @@
+# What the worlds of systemd hosts share. The daemon runs on h1. A scenario for hosts alone may also use stack/cluster.sh.
+. "$worlds/../stack/lib.sh"
+. "$worlds/../stack/cluster.sh"
+. "$worlds/verbs.sh"
+
+# A shutdown in good order would wait for the nodes.
+hosts_remove() { MILLRACE_STACK_PATIENCE=0 host down; }
+[ -n "${MILLRACE_KEEP:-}" ] || at_exit hosts_remove
+
+millctl() { ctl "$@"; }
+res() { ctl "$@"; }
+annotate() { ctl annotate "$@"; }
+daemon_log() { h1 journalctl -u millraced --no-pager -o cat; }
+metrics() { api /metrics; }
+# Clients are on the bridge, so they outlive each host.
+client() { with_etc "$(root_of h1)/etc/hosts" nsenter "--net=/run/netns/millrace_$MILLRACE_STACK" "$@"; }
+
+kill_daemon() {
+        local before
+        before=$(property millraced MainPID)
+        h1 systemctl kill -s KILL millraced && wait_for 60 "the next daemon" started_anew millraced "$before" &&
+                wait_for 60 "its answer" ctl get kafka
+}
+
+on_each() { for machine in "${machines[@]}"; do on "$machine" "$@" || return; done; } # CMD...
+running_units() { # HOST: prints "UNIT PID"
+        on "$1" systemctl show -p Id -p MainPID 'kafka@*' 'zookeeper@*' 'connect@*' |
+                awk -F= '{value[$1] = $2} value["Id"] && "MainPID" in value {if (value["MainPID"]) print value["Id"], value["MainPID"]; delete value}'
+}
+processes() { for machine in "${machines[@]}"; do running_units "$machine"; done | sed 's/^[a-z]*@//; s/\.service / /' | sort; }
+host_of() { # NODE
+        for machine in "${machines[@]}"; do
+                [ ! -d "$(root_of "$machine")/etc/millrace/nodes/$1" ] || echo "$machine"
+        done | grep .
+}
+signal_node() { on "$(host_of "$2")" kill -s "$1" "$(processes | awk -v node="$2" '$1 == node {print $2}')"; }
+claims() { on_each ls /var/lib/millrace-data; }
+in_claim() { on "$(host_of "my-cluster-${1#*my-cluster-}")" sh -c "cd /var/lib/millrace-*/$1/data && $2"; }
+node_file() { cat "$(root_of "$(host_of "$1")")/etc/millrace/nodes/$1/$2"; }

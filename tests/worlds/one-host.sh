@@ -1,0 +1,9 @@
+# One systemd host with the package.
+. "$worlds/hosts.sh"
+
+machines=(h1)
+
+world_up() {
+        hosts_remove
+        host_with_package h1
+}

@@ -1,0 +1,35 @@
+# One Kubernetes node that runs real pods. A scenario for pods alone may also use cluster/nodes-lib.sh.
+. "$worlds/../cluster/nodes-lib.sh"
+. "$worlds/kubernetes.sh"
+
+# shellcheck disable=SC2086
+nodes_prepare $MILLRACE_VERSIONS
+
+world_up() {
+        daemon_down
+        [ -e "$scratch/millraced.tar" ] || must "the image of the daemon is made" image_make
+        # shellcheck disable=SC2086
+        set_up "the node" nodes_start 1 $MILLRACE_NODES_IMAGES "$scratch/millraced.tar"
+        must "the CRDs are installed" crds_install
+        printf '%s\n' "nameserver $(kubectl -n kube-system get service dns -o 'jsonpath={.spec.clusterIP}')" \
+                "search default.svc.cluster.local svc.cluster.local cluster.local" "options ndots:5" >"$scratch/resolv.conf"
+        must "the daemon starts" daemon_install
+}
+
+# Without aliases, a roll waits 30 seconds after each broker. cluster/pods.sh and pods-changes.sh run without them.
+daemon_install() {
+        kubectl apply --server-side -f "$MILLRACE_REPOSITORY/packaging/kubernetes/cluster-wide/machines.yaml" &&
+                daemon_config && sed -i 's/^platform_config:/&\n  aliases: true/' "$scratch/millraced.yaml" && daemon_up
+}
+
+# The addresses of pods and Services have routes here.
+client() { with_etc "$scratch/resolv.conf" "$@"; }
+
+processes() {
+        kubectl get pods -l app.kubernetes.io/managed-by=millrace -o json | jq -r '.items[] | (.metadata.name | rtrimstr("-0")) as $node |
+                .status.containerStatuses[0]? | select(.state.running) | "\($node) \(.containerID | sub(".*://"; ""))"' | sort
+}
+# Process 1 of a container ignores signals from inside, so they come from its machine.
+signal_node() { node exec 1 ctr -n k8s.io tasks kill -s "SIG$1" "$(processes | awk -v node="$2" '$1 == node {print $2}')"; }
+in_claim() { env -C "/var/tmp/millrace-kube/$MILLRACE_STACK/volumes/$(kubectl get pvc "$1" -o 'jsonpath={.spec.volumeName}' | cut -d- -f2 | grep . || echo none)" sh -c "$2"; }
+node_file() { kubectl get configmap "$1" -o json | jq -er --arg name "$2" '.data[$name]'; }

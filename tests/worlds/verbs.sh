@@ -1,0 +1,70 @@
+# The verbs that are the same in each world. They build on these, which each world defines:
+#
+#   world_up                   builds the world anew, with a running daemon and no cluster
+#   millctl ARGUMENT...        talks to the daemon
+#   res ARGUMENT...            get, apply, scale, wait or delete by the user's own tool: millctl or kubectl
+#   annotate KIND NAME K=V|K-  sets, changes or removes an annotation
+#   is_settled [NAME]          the Kafka is ready, and nothing is planned
+#   settles                    waits for that. On hosts, another pass must then do nothing
+#   kill_daemon                returns when the next daemon answers. On Kubernetes, that one has no state
+#   daemon_log                 prints what the daemons have logged
+#   metrics                    prints the daemon's metrics
+#   client CMD...              runs a program of this machine where it reaches the nodes by their names
+#   processes                  prints "NODE ID" for each running node. A restart changes the id
+#   signal_node SIGNAL NODE    KILL crashes it, and STOP freezes it
+#   claims                     prints the names of the claims
+#   in_claim CLAIM COMMAND     runs a shell command in the claim's directory
+#   node_file NODE FILE        prints a file of the node's configuration
+
+poll_seconds=.5
+
+# A check that the rest of the scenario depends on.
+must() { check "$@" || bail "it depends on that check"; } # NAME CMD...
+on_hosts() { [[ $world == *host* ]]; }
+has_zookeeper() { [ "$quorum" = zookeeper ]; }
+explain() { millctl describe kafka my-cluster; processes; daemon_log | tail -n 15; }
+
+# --- resources
+
+resource() { # KIND NAME SPEC [ANNOTATIONS]
+        local version=v1
+        ! has_zookeeper || version=v1beta2
+        printf '%s\n' --- "apiVersion: kafka.strimzi.io/$version" "kind: $1" \
+                "metadata: {name: $2, labels: {strimzi.io/cluster: my-cluster}, annotations: {${4:-}}}" "spec: {$3}"
+}
+apply() { "$@" | res apply -f -; } # CMD...: applies what it prints
+
+# The daemon's view, which is cheaper to poll than kubectl's.
+field() { millctl get "$1" -o json | jq -cr "$2"; } # KIND/NAME FILTER
+is() { same "$3" "$(field "$1" "$2")"; }            # KIND/NAME FILTER VALUE
+becomes() { wait_for "${4:-120}" "$2 of $1 to be $3" is "${@:1:3}"; } # KIND/NAME FILTER VALUE [SECONDS]
+status() { field kafka/my-cluster ".status.$1"; }   # PATH
+status_is() { is kafka/my-cluster ".status.$1" "$2"; }                # PATH VALUE
+status_becomes() { becomes kafka/my-cluster ".status.$1" "${@:2}"; }  # PATH VALUE [SECONDS]
+warns() { wait_for 60 "the warning" eval "status 'conditions[] | select(.type == \"Warning\") | \"\(.reason): \(.message)\"' | contains ${1@Q}"; } # TEXT
+settled() { wait_for "${1:-300}" "${2:-my-cluster} to be ready with nothing left to do" is_settled "${2:-my-cluster}"; } # [SECONDS [NAME]]
+settle() { "$@" && settled 300; } # CMD...
+previews() { "${@:2}" | millctl plan -f - | contains "$1"; } # TEXT CMD...
+
+is_resource_ready() { # KIND/NAME
+        is "$1" '.status.observedGeneration == .metadata.generation and any(.status.conditions[]?; .type == "Ready" and .status == "True")' true
+}
+topic() { # NAME PARTITIONS REPLICAS [OPTIONS]
+        apply resource KafkaTopic "$1" "partitions: $2, replicas: $3, config: {${4:-}}"
+}
+new_topic() { topic "$@" && wait_for 60 "the topic $1" is_resource_ready "kafkatopic/$1"; } # as topic
+delete_topics() { res delete kafkatopic "$@" --timeout 240s; } # NAME...
+throttle() { annotate kafka my-cluster "millrace.io/replication-throttle=$1"; } # RATE
+
+# --- nodes
+
+nodes() { processes | cut -d' ' -f1; }
+processes_of() { processes | grep -E "^my-cluster-($1) "; } # REGEX, such as kafka-[0-2]
+has_restarted() { # PROCESSES: each of these nodes runs with another id
+        local now
+        now=$(processes) && [ -n "$1" ] && same "$(cut -d' ' -f1 <<<"$1")" "$(join <(echo "$1") <(echo "$now") | awk '$2 != $3 {print $1}')"
+}
+still_run() { [ -n "$1" ] && same "$1" "$(processes | grep -xF "$1")"; } # PROCESSES
+
+. "$worlds/clusters.sh"
+. "$worlds/clients.sh"

@@ -35,16 +35,20 @@ sim_libraries += static_library('sim-fleet', files(
   '../platforms/rhel-baremetal/fleet/fleet.c',
   '../platforms/rhel-baremetal/fleet/machines.c',
 ), c_args: ['-include', root / 'tests/sim/world/fleet.h'], kwargs: test_build)
+# gold links these hundreds of programs in a fifth of the time. The product keeps the default linker.
+if cc.get_linker_id() == 'ld.bfd'
+  test_build += {'link_args': cc.get_supported_link_arguments('-fuse-ld=gold')}
+endif
 sim_build = test_build + {'link_with': sim_libraries + test_libraries}
 test_build += {'link_with': test_libraries}
 
 foreach suite, paths : {'unit': unit_tests, 'golden': golden_tests, 'sim': sim_tests}
   foreach path : paths
     name = path.underscorify()
-    # Optimizing the code of a unit test takes longer than running it.
+    # Optimizing the code of a test takes longer than running it.
     program = executable('test_' + suite + '_' + name, suite / path + '-test.c',
       kwargs: suite == 'sim' ? sim_build : test_build,
-      override_options: suite == 'unit' ? ['optimization=0'] : [])
+      override_options: suite == 'golden' ? [] : ['optimization=0'])
     test(name, program, suite: name in simulates_weeks ? 'sim-long' : suite, kwargs: test_run)
   endforeach
 endforeach

@@ -42,16 +42,6 @@ errors_of() { # CMD...
 
 git() { command git -c safe.directory='*' "$@"; }
 
-# Files that were added (A) or modified (M) since a commit, with uncommitted ones. Without that commit, all files.
-changed_files() { # COMMIT FILTER
-        if git cat-file -e "$1^{commit}" 2>/dev/null; then
-                git diff --name-only --no-renames --diff-filter="$2" "$1"
-        else
-                git ls-files
-        fi
-        git ls-files --others --exclude-standard
-}
-
 sources() { find daemon plugins platforms "$@" \( -name '*.c' -o -name '*.h' \) -type f | sort; }
 
 # SOURCE OBJECT of everything that is shipped; meson spells a/b.c as a_b.c.o.

@@ -101,6 +101,7 @@ launch = static_library('launch', launch_sources,
 # Static: it runs on any image that has java.
 launcher = executable('millrace-launch', launch_sources, 'daemon/launch/main.c',
   include_directories: include, link_args: '-static', override_options: ['b_sanitize=none', 'b_coverage=false'],
+  c_args: cc.get_supported_arguments('-fno-sanitize-coverage=inline-8bit-counters,pc-table'),
   install: true, install_dir: libexecdir)
 
 fetch = static_library('fetch', fetch_sources,

@@ -1,8 +1,8 @@
 #!/bin/bash
-# Each fuzz target runs briefly under libFuzzer, with a fixed seed.
+# Each fuzz target runs briefly under libFuzzer, with a fixed seed. The number of inputs ends it, so a busy machine tries the same ones.
 . "$(dirname "$0")/../lint/tap.sh"
 
 for source in tests/fuzz/fuzz-*.c; do
         target=$(basename "${source#*/fuzz-}" .c)
-        verdict "the fuzz target $target survives 500 inputs" "$(errors_of tests/fuzz/hunt "$target" 20 -seed=1 -runs=500 | tail -n 40)"
+        verdict "the fuzz target $target survives 500 inputs" "$(errors_of tests/fuzz/hunt "$target" 0 -seed=1 -runs=500 | tail -n 40)"
 done

@@ -48,6 +48,9 @@ check "a mistyped command fails" is_red "mistyped at tests/cluster/case.sh:3"
 system_script 'at_exit "touch build-clean"' 'check a true' 'kill "$RUNNER"; while sleep .1; do :; done'
 check "an interrupted run fails" red "the run stopped early" sh -c 'RUNNER=$$ exec tests/run cluster/case'
 check "an interrupted script cleans up" rm "$copy/build-clean"
+system_script 'at_exit "touch build-clean"' 'check a true' 'kill -PIPE "$RUNNER"; while sleep .1; do :; done'
+check "a run fails when its reader has gone" red "the run stopped early" sh -c 'RUNNER=$$ exec tests/run cluster/case'
+check "its script has then ended too" rm "$copy/build-clean"
 
 check "a query without output prints nothing" prints_nothing true
 check_fails "a failed query does not count as empty" prints_nothing false
@@ -65,7 +68,7 @@ program() { # RESULT LINE...
         jq -cn --arg result "$1" '{name: "a", $result, stdout: ($ARGS.positional | join("\n")),
                 stderr: ("trace\n" * 100 + "[   LINE   ] --- a-test.c:7: error\n[  FAILED  ] two")}' \
                 --args '[==========] Running 2 test(s).' '[       OK ] one' "${@:2}" >"$scratch/log"
-        stub bin/meson "mkdir -p build/meson-logs; cp $scratch/log build/meson-logs/unit.json"
+        stub bin/meson "mkdir -p build/meson-logs; cp $scratch/log build/meson-logs/unit-programs.json"
 }
 stub bin/meson '[ "$1" = setup ] || exit 125'
 check "meson that dies before its log fails" red "unit/programs: ended with status" tests/run unit

@@ -324,8 +324,7 @@ void kafka_view_members(const MrTree *describe_quorum, MrTree *view) {
                 int64_t offset = is_silent(voters, observer)
                                          ? -1
                                          : mr_tree_get_int(observer, "log_end_offset", -1);
-                if (!directory_of(observer) || is_former(voters, observer) ||
-                    is_former(observers, observer))
+                if (is_former(voters, observer) || is_former(observers, observer))
                         continue;
                 MrTree *entry = mr_tree_need_map(following, id);
                 mr_tree_set_string(entry, "directory", directory_of(observer));

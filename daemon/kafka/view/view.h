@@ -26,7 +26,7 @@
  *      hidden: {ID: {KEY: VALUE}}     options of logs in that file, beneath an override or synonym
  *      rates: {ID: {KEY: VALUE}}      replication throttles set on the broker, if any
  *      voters: {"": {"ID/DIRECTORY": "votes"}}  of a quorum whose voters have directory ids
- *      observers: {ID: {directory, lag, last_fetch_ms}}  of such a quorum; lag -1: it is silent
+ *      observers: {ID: {directory, lag, last_fetch_ms}}  no directory on 3.8; lag -1: it is silent
  *      error                          instead of all other keys
  *
  * With the matching KafkaAsk:

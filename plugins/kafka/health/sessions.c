@@ -78,6 +78,15 @@ static bool has_lapsed(const KafkaCluster *cluster, const MrTree *znodes, const 
         return observer ? mr_number_or(observer->lag, 0) < 0 : look_lags(cluster, node);
 }
 
+/* A new leader lists only the observers that have fetched from it, such as this broker. */
+static bool is_unheard(const KafkaCluster *cluster, const KafkaNode *other, const KafkaNode *node) {
+        const SeenMembers observers = cluster->view->observers;
+
+        return other->is_broker && !other->is_controller && !node->is_controller &&
+               !cluster->migration.is_active && view_lists_broker(cluster->view, other->id) &&
+               MR_FIND(observers, ID_KEY(node->id)) && !MR_FIND(observers, ID_KEY(other->id));
+}
+
 const char *sessions_lapse(const KafkaCluster *cluster, const KafkaNode *node) {
         const MrTree *znodes = cluster->is_kraft ? NULL : znodes_of(cluster);
         KafkaNode other;
@@ -89,7 +98,7 @@ const char *sessions_lapse(const KafkaCluster *cluster, const KafkaNode *node) {
         if (!mr_facts_view(cluster->facts, PROBE) && member_to_ask(cluster))
                 return "ZooKeeper has not been asked yet which brokers are alive";
         for (size_t i = 0; kafka_member_at(cluster, i, &other); i++)
-                if (has_lapsed(cluster, znodes, &other))
+                if (has_lapsed(cluster, znodes, &other) || is_unheard(cluster, &other, node))
                         return mr_arena_strf(
                                 cluster->arena, "%s has %s, and the brokers do not know it yet",
                                 other.name,

@@ -126,8 +126,29 @@ static void a_starting_voter_stays_up_while_the_majority_needs_it(void **state _
         assert_false(refuses_restart(STARTING, "0"));
 }
 
+static bool first_broker_may_stop(const char *observers) {
+        _cleanup_free_ char *view =
+                mr_strf("{\"brokers\": {\"0\": {}, \"1\": {}}, \"partitions\": {}, \"quorum\": "
+                        "{\"leader\": 2, \"voters\": {\"2\": {\"lag\": 0}}}, \"observers\": {%s}}",
+                        observers);
+        _cleanup_(case_freep) Case *c =
+                judge(KRAFT_CLUSTER(POOL("a", "2", "broker") POOL("b", "1", "controller")),
+                      "{\"c-a-0\": " RUNNING ", \"c-a-1\": " RUNNING ", \"c-b-2\": " RUNNING "}",
+                      view, NULL);
+
+        return of(c, "c-a-0")->may_stop;
+}
+
+/* A new leader lists only the observers that have fetched from it. */
+static void no_broker_stops_while_a_new_controller_has_not_heard_from_another(
+        void **state _unused_) {
+        assert_false(first_broker_may_stop("\"0\": {\"lag\": 0}"));
+        assert_true(first_broker_may_stop("\"0\": {\"lag\": 0}, \"1\": {\"lag\": 0}"));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
+                cmocka_unit_test(no_broker_stops_while_a_new_controller_has_not_heard_from_another),
                 cmocka_unit_test(a_starting_voter_stays_up_while_the_majority_needs_it),
                 cmocka_unit_test(a_controller_may_lose_its_log_while_others_are_a_majority),
                 cmocka_unit_test(controllers_that_caught_up_can_spare_one),

@@ -44,7 +44,8 @@ static void a_cluster_with_kraft(void **state) {
                 "\"2\":{\"listener.name.a-1.max.connections\":\"7\",\"log.roll.ms\":\"4\",\"min."
                 "insync.replicas\":\"2\","
                 "\"num.io.threads\":\"8\"}},\"controller\":1,"
-                "\"observers\":{\"3\":{\"directory\":\"AAAAAAAAAAAAAAAAAAAAAw\",\"lag\":3}},"
+                "\"observers\":{\"3\":{\"directory\":\"AAAAAAAAAAAAAAAAAAAAAw\",\"lag\":3},"
+                "\"4\":{\"lag\":3}},"
                 "\"overrides\":{\"\":{\"min.insync.replicas\":\"3\"},"
                 "\"0\":{\"min.insync.replicas\":\"2\"},\"1\":{\"min.insync."
                 "replicas\":\"2\"},"
@@ -107,6 +108,19 @@ static void an_observer_that_no_longer_fetches_has_not_caught_up(void **state _u
         kafka_view_members(live, view);
         assert_int_equal(mr_tree_get_int(seen, "lag", -1), 0);
         assert_int_equal(mr_tree_get_int(seen, "last_fetch_ms", 0), 59500);
+}
+
+static void a_silent_observer_is_listed_although_kafka_3_8_names_no_directory(
+        void **state _unused_) {
+        _cleanup_(mr_tree_freep)
+                MrTree *quorum = mr_json_parse(QUORUM(
+                               LEADER, "{\"replica_id\": 2, \"last_fetch_timestamp\": 50000}")),
+                       *view = mr_tree_new_map();
+
+        kafka_view_members(quorum, view);
+        const MrTree *seen = mr_tree_get(mr_tree_get(view, "observers"), "2");
+        assert_int_equal(mr_tree_get_int(seen, "lag", 0), -1);
+        assert_null(mr_tree_get(seen, "directory"));
 }
 
 static void a_cluster_with_zookeeper_has_no_quorum(void **state) {
@@ -233,6 +247,7 @@ int main(void) {
                 TEST(a_cluster_with_kraft),
                 cmocka_unit_test(a_disk_that_is_gone_follows_nobody),
                 cmocka_unit_test(an_observer_that_no_longer_fetches_has_not_caught_up),
+                cmocka_unit_test(a_silent_observer_is_listed_although_kafka_3_8_names_no_directory),
                 TEST(a_cluster_with_zookeeper_has_no_quorum),
                 TEST(a_replica_that_is_being_added_is_not_missing),
                 TEST(a_replica_stays_missing_if_reassignments_cannot_be_listed),

@@ -173,7 +173,7 @@ const char *loaded_waits_for(const Loading *loading, const char *secret, const c
 }
 
 /* A foreign process has files of its own, so a reload would not help. */
-static bool is_late(const Loading *loading, const MrFile *file) {
+bool loaded_shows_other(const Loading *loading, const MrFile *file) {
         const MrNodeFact *fact = mr_facts_node(loading->facts, file->node);
         bool result = false;
 
@@ -187,7 +187,7 @@ static bool is_late(const Loading *loading, const MrFile *file) {
 bool loaded_is_late(const Loading *loading, const char *name) {
         PART_EACH (part, loading->parts, MR_PART_FILE)
                 if (mr_streq(mr_below(name, part->file.node), part->file.name))
-                        return is_late(loading, &part->file);
+                        return loaded_shows_other(loading, &part->file);
         return false;
 }
 

@@ -25,6 +25,8 @@ const char *loaded_waits_for(const Loading *loading, const char *secret, const c
 /* Whether the file NODE/NAME needs a reload: it is up to date on the host, but its running node is
  * seen to use other content. */
 bool loaded_is_late(const Loading *loading, const char *name);
+/* The same for a file at hand. */
+bool loaded_shows_other(const Loading *loading, const MrFile *file);
 /* Whether the node presents an expired certificate that a restart would replace with a valid
  * one. */
 bool loaded_outlives(const Loading *loading, const char *node);

@@ -401,19 +401,19 @@ const char *order_runs_as_before(Order *order) {
         return NULL;
 }
 
-/* Keeps the parts of a shared object that `who` needs until it restarts. Returns false if there are
- * none. */
-static bool add_joined(Order *order, const Change *change, const char *who) {
+/* Keeps the parts of a shared object that some node still needs. Returns false if there are none.
+ */
+static bool add_joined(Order *order, const Change *change) {
         const MrPlatformOps *platform = order->input->platform;
-        bool may_be = who && change->verb == MR_VERB_UPDATE && !change->node && platform;
-        MrTree *body =
-                may_be && platform->join ? platform->join(change->wanted, change->found) : NULL;
+        bool may_be = change->verb == MR_VERB_UPDATE && !change->node && platform && platform->join;
+        Laggard who = may_be ? order_laggard(order, change->found) : (Laggard){};
+        MrTree *body = who.node ? platform->join(change->wanted, change->found) : NULL;
         Change both = *change;
 
         if (!body)
                 return false;
         if (mr_tree_equal(body, change->found->body)) {
-                const char *waits = gates_after(order->plan, who, "restarts");
+                const char *waits = gates_after(order->plan, who.node, who.does);
                 mr_tree_free(body);
                 order_make_room(order, change, waits, false);
                 order_add_change(order, change, waits, false);
@@ -426,13 +426,11 @@ static bool add_joined(Order *order, const Change *change, const char *who) {
 }
 
 static void plan_shared(Order *order) {
-        const char *who = order_runs_as_before(order);
-
         for (size_t i = 0; i < diff_size(order->diff); i++) {
                 const Change *change = diff_at(order->diff, i);
                 if (order_is_new_way(change)) {
                         order_add_way(order, change, NULL, false);
-                } else if (!add_joined(order, change, who) && change->verb != MR_VERB_REMOVE &&
+                } else if (!add_joined(order, change) && change->verb != MR_VERB_REMOVE &&
                            !change->node) {
                         order_make_room(order, change, NULL, false);
                         order_add_change(order, change, NULL, false);

@@ -30,6 +30,13 @@ void order_make_room(Order *order, const Change *way, const char *waits, bool is
 bool order_is_replaced(const Order *order, const Change *removal);
 /* Whether a wanted way needs a name or port that this one holds. */
 bool order_is_had(const Order *order, const MrManifest *found);
+typedef struct Laggard {
+        const char *node; /* NULL: there is none */
+        const char *does; /* for gates_after() */
+} Laggard;
+/* The first node that still needs the old form of an object that all share. Clients can use a new
+ * host only when each node has it in its certificate, and some load that without a restart. */
+Laggard order_laggard(Order *order, const MrManifest *shared);
 /* removals.c: adds the removals, in the opposite order of creation. */
 void order_removals(Order *order);
 /* leave.c: adds discards, moves and rests. */

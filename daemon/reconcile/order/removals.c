@@ -66,13 +66,13 @@ static bool is_needed(Order *order, const Change *change) {
                 order_restart_reason(order, wanted));
 }
 
-/* For a shared route, returns the first node that has not restarted yet. Returns NULL if a new
+/* For a shared route, returns the first node that still needs it. Returns none if a new
  * route needs its name or port, because the roll would wait for that. */
-static const char *who_needs(Order *order, const Change *change) {
+static Laggard who_needs(Order *order, const Change *change) {
         if (change->node || !change->found->is_way || order->input->is_deleted ||
             order_is_had(order, change->found))
-                return NULL;
-        return order_runs_as_before(order);
+                return (Laggard){};
+        return order_laggard(order, change->found);
 }
 
 void order_add_removal(Order *order, const Change *change, const char *waits, bool is_gated) {
@@ -105,16 +105,16 @@ static void plan_removal(Order *order, const Change *change, const char *first) 
                 !order->input->is_deleted && change->node &&
                 !mr_manifests_find_node(order->input->wanted, change->node) &&
                 (!verdict.is_given || gates_state(order->input, change->node) != MR_NODE_ABSENT);
-        const char *waits = is_leftover ? leftover_waits(order, change->node) : NULL,
-                   *who = who_needs(order, change);
+        const char *waits = is_leftover ? leftover_waits(order, change->node) : NULL;
+        Laggard who = who_needs(order, change);
 
         if (!waits && is_needed(order, change))
                 waits = plan_waitf(order->plan, (Wait){WAIT_STEP, "InUse", change->node},
                                    "%s uses it until it restarts", change->node);
         if (!waits)
                 waits = verdict.waits;
-        if (!waits && who)
-                waits = gates_after(order->plan, who, "restarts");
+        if (!waits && who.node)
+                waits = gates_after(order->plan, who.node, who.does);
         if (!waits && first)
                 waits = gates_after(order->plan, first, "ends");
         order_add_removal(order, change, waits, is_leftover || verdict.is_given);

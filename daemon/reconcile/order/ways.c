@@ -2,8 +2,11 @@
  * node restarts, because the node may need its address. The exception is a way that takes over a
  * unique name or port from an old one. */
 
+#include <string.h>
+
 #include "gates.h"
 #include "order.h"
+#include "reconcile/loaded.h"
 #include "str.h"
 
 bool order_is_new_way(const Change *change) {
@@ -69,4 +72,46 @@ void order_add_way(Order *order, const Change *change, const char *waits, bool i
                 return;
         order_make_room(order, change, waits, is_turn);
         order_add_change(order, change, waits, is_turn);
+}
+
+/* --- ways to all nodes */
+
+static bool is_being_issued(const Order *order, const MrFile *file) {
+        for (size_t i = 0; i < diff_size(order->diff); i++) {
+                const MrManifest *wanted = diff_at(order->diff, i)->wanted;
+                if (!wanted || wanted->carrier != MR_CARRIER_STORE)
+                        continue;
+                _cleanup_free_ char *reference = mr_strf("@{secret:%s/", wanted->name);
+                if (strstr(file->content, reference))
+                        return true;
+        }
+        return false;
+}
+
+/* A node that cannot be asked does not count, because clients may well reach it. */
+static const char *who_has_old_certificate(const Order *order) {
+        const PlanInput *input = order->input;
+        const Loading loading = {.facts = input->facts,
+                                 .wanted = input->wanted,
+                                 .observed = input->found,
+                                 .arena = plan_arena(order->plan)};
+
+        if (!input->parts)
+                return NULL;
+        PART_EACH (part, input->parts, MR_PART_FILE) {
+                const MrFile *file = &part->file;
+                if (file->shows == MR_SHOWS_CERTIFICATE && file->effect != MR_EFFECT_RESTART &&
+                    gates_state(input, file->node) == MR_NODE_RUNNING &&
+                    (is_being_issued(order, file) || loaded_shows_other(&loading, file)))
+                        return file->node;
+        }
+        return NULL;
+}
+
+Laggard order_laggard(Order *order, const MrManifest *shared) {
+        const char *node = order_runs_as_before(order);
+
+        if (node || !shared->is_way)
+                return (Laggard){node, "restarts"};
+        return (Laggard){who_has_old_certificate(order), "loads its new certificate"};
 }

@@ -1,6 +1,9 @@
 /* What leads clients to a node changes with the node, and what leads them to all nodes serves each
  * of them until the last has changed. */
 
+#include "crypto/certificate.h"
+#include "crypto/key.h"
+#include "crypto/secret.h"
 #include "world.h"
 
 static void way(MrManifests *manifests, const char *node, const char *value) {
@@ -134,6 +137,61 @@ static void what_serves_nobody_else_changes_at_once(void **state _unused_) {
         assert_plan(w, "update budget s, update unit b, restart b");
 }
 
+/* Node b reloads its certificate without a restart. Returns the digest of the wanted one. */
+static const char *want_certificate(World *w, MrParts *parts) {
+        const CertificateRequest request = {
+                .common_name = "b", .now = NOW, .validity_days = 1, .is_authority = true};
+        MrFile file = {.node = "b",
+                       .name = "b.pem",
+                       .content = "@{secret:b/b.pem}",
+                       .effect = MR_EFFECT_NONE,
+                       .shows = MR_SHOWS_CERTIFICATE};
+        _cleanup_certificate_facts_ CertificateFacts facts = {};
+        _cleanup_(secret_text_freep) char *key = NULL;
+        _cleanup_free_ char *pem = NULL;
+
+        assert_int_equal(key_generate(KEY_EC_P256, &key, NULL), 0);
+        assert_int_equal(certificate_issue(&request, key, NULL, NULL, &pem, NULL), 0);
+        assert_int_equal(certificate_facts_read(pem, &facts, NULL), 0);
+        facts_add_secret(w->facts, "b", "b.pem", pem);
+        mr_strings_add(mr_parts_arena(parts), &file.shown_at, "e");
+        mr_parts_add(parts, (MrPart){.kind = MR_PART_FILE, .file = file});
+        w->parts = parts;
+        return mr_arena_strdup(w->arena, facts.digest);
+}
+
+static void what_all_share_serves_both_until_the_last_certificate_is_loaded(void **state _unused_) {
+        static const MrPlatformOps ops = {.join = join};
+        _cleanup_(mr_parts_freep) MrParts *parts = mr_parts_new();
+        _cleanup_(mr_tree_freep) MrTree *view = mr_tree_new_map();
+        _cleanup_world_ *w = running("");
+        MrTree *shown = mr_tree_need_map(mr_tree_need_map(view, "b"), "e");
+        const char *digest = want_certificate(w, parts);
+
+        w->platform = &ops;
+        facts_set_view(w->facts, "tls", view);
+        shared(w->wanted, "Door", "new");
+        shared(w->found, "Door", "both");
+        shared(w->found, "Spare", "old");
+        mr_tree_set_string(shown, "certificate", "the old one");
+        assert_plan(w, "update door s?, remove spare s?");
+        assert_string_equal(step_of(w, MR_VERB_REMOVE, "spare s")->waits,
+                            "b loads its new certificate first");
+        mr_tree_set_string(shown, "certificate", digest);
+        assert_plan(w, "update door s, remove spare s");
+        /* Only the daemon may be unable to reach it. */
+        mr_tree_set_string(shown, "error", "connection refused");
+        assert_plan(w, "update door s, remove spare s");
+        mr_manifests_add(w->wanted, (MrManifest){.carrier = MR_CARRIER_STORE,
+                                                 .kind = "Secret",
+                                                 .ns = "default",
+                                                 .name = "b",
+                                                 .pending = "the key of its CA",
+                                                 .body = body_of("new")});
+        make(w);
+        assert_non_null(step_of(w, MR_VERB_REMOVE, "spare s")->waits);
+}
+
 /* --- what only one can have */
 
 static bool has_the_same(const MrManifest *found, const MrManifest *wanted) {
@@ -217,6 +275,7 @@ int main(void) {
                 cmocka_unit_test(a_node_whose_address_is_not_known_yet_has_its_turn),
                 cmocka_unit_test(what_all_share_serves_both_until_the_last_restart),
                 cmocka_unit_test(what_serves_nobody_else_changes_at_once),
+                cmocka_unit_test(what_all_share_serves_both_until_the_last_certificate_is_loaded),
                 cmocka_unit_test(a_way_to_all_goes_after_the_last_restart),
                 cmocka_unit_test(a_way_takes_the_place_of_another_in_the_turn_of_its_node),
                 cmocka_unit_test(one_to_all_nodes_does_so_at_once),

@@ -135,6 +135,12 @@ def waits():
         assert done.returncode == code and text in done.stdout, done
 
 
+def logs():
+    ANSWERS["describe"]["nodes"][0].pop("host")
+    os.environ["PATH"] = folder
+    assert "run 'kubectl logs c-a-0-0 -n other'" in (done := millctl("logs c-a-0 -n other")).stdout, done
+
+
 check, build = sys.argv[1:]
 _, terminal = os.openpty()
 with tempfile.TemporaryDirectory() as folder:

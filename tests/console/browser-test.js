@@ -4,12 +4,13 @@ import assert from "node:assert/strict";
 import { acting } from "./acting.js";
 import { creating } from "./creating.js";
 import { lists } from "./lists.js";
+import { reading } from "./reading.js";
 import { browser, logIn, problems } from "./session.js";
 import { outages, watching } from "./watching.js";
 import { working } from "./working.js";
 
 const SUITES = {
-  running: { ...watching, ...acting, ...lists, ...outages },
+  running: { ...watching, ...reading, ...acting, ...lists, ...outages },
   fresh: { ...creating, ...working },
 };
 

@@ -27,9 +27,10 @@ export const watching = {
     }
   },
 
-  async "a stopped broker's offline topic is named in the verdict, in its row and by millctl"({ frame, tab, shot, shots }) {
+  async "a stopped broker's offline topic is named in the verdict, in its row and by millctl"({ frame, card, tab, shot, shots }) {
     const row = name => frame.getByRole("row", { name });
     addSingle();
+    for (const partition of ["0", "1", "2"]) feed("alone\n", "millctl", "kafka", "produce", "single", "--partition", partition);
     await withoutBroker("h2", async (node, note) => {
       await sees(frame.locator("header"), `1 partition of single has no leader; ${node} is down`);
       note("the page named the topic");
@@ -45,7 +46,8 @@ export const watching = {
       assert.match(millctl("describe", "kafkatopic", "single"), / verdict +Offline$/m);
       await until(() => json("top").problem === "1 partition has no leader");
       await follow(frame, "single");
-      await sees(frame, "A partition has no leader. Read the others");
+      await sees(card("Newest messages"), "1 partition has no leader");
+      await sees(card("Newest messages"), "1–2 of 2");
       await tab("Topics");
     });
     await sees(row("single"), /^Healthy$/);

@@ -45,7 +45,7 @@ function effect(rows) {
   const sum = (/** @type {number} */ sign) => rows.reduce((n, { from, to }) => n + Math.max(0, sign * (to - (from ?? to))), 0);
   const fresh = rows.filter(row => row.from === undefined).length;
   return `The group reads ${count(sum(-1), "offset")} again and skips ${count(sum(1), "offset")}.` +
-    (fresh > 0 ? ` That leaves out ${count(fresh, "partition")} without a commit so far.` : "");
+    (fresh > 0 ? ` It also gets its first commit in ${count(fresh, "partition")}.` : "");
 }
 
 /** @type {(cluster: Resource, group: string, attempt: Attempt) => void} */

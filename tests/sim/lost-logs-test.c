@@ -25,18 +25,23 @@ static Sim *running(void **state, const char *yaml) {
         return *state;
 }
 
+static void assert_plan_says(Sim *sim, const char *words) {
+        _cleanup_(mr_tree_freep) MrTree *plan = sim_plan(sim, "Kafka", "c");
+        _cleanup_buf_ MrBuf text = {};
+
+        mr_json_write(plan, 0, &text);
+        if (!strstr(mr_buf_text(&text), words))
+                fail_msg("no \"%s\" in %s", words, mr_buf_text(&text));
+}
+
 static void assert_restart_waits(Sim *sim, const char *node, const char *words) {
         const int pid = sim_node(sim, node)->pid;
-        _cleanup_buf_ MrBuf text = {};
 
         sim_ask_restart(sim, node, "a test");
         sim_run(sim, 120 * SIM_SEC);
         assert_well(sim);
         assert_int_equal(sim_node(sim, node)->pid, pid);
-        _cleanup_(mr_tree_freep) MrTree *plan = sim_plan(sim, "Kafka", "c");
-        mr_json_write(plan, 0, &text);
-        if (!strstr(mr_buf_text(&text), words))
-                fail_msg("no \"%s\" in %s", words, mr_buf_text(&text));
+        assert_plan_says(sim, words);
 }
 
 static void lose_log(Sim *sim, const char *node) {
@@ -61,6 +66,15 @@ static void a_controller_without_its_log_does_not_count_in_a_static_quorum(void 
 
 static void a_zookeeper_server_without_its_log_does_not_count(void **state) {
         assert_does_not_count(running(state, ZOOKEEPER), "c-zookeeper-1", "c-zookeeper-2");
+}
+
+static void zookeeper_does_not_grow_while_a_server_lacks_its_log(void **state) {
+        Sim *sim = running(state, ZOOKEEPER);
+
+        lose_log(sim, "c-zookeeper-1");
+        sim_patch(sim, "Kafka", "c", "spec: {zookeeper: {replicas: 5}}");
+        sim_run(sim, 60 * SIM_SEC);
+        assert_null(sim_node(sim, "c-zookeeper-3"));
 }
 
 /* The second time, its configuration is already that of an empty server. */
@@ -95,6 +109,17 @@ static void no_broker_restarts_while_the_controller_does_not_hear_from_another(v
         assert_lapse_holds_restart(running(state, KRAFT("4.3.1")));
 }
 
+static void a_stopped_broker_keeps_its_data_while_another_lacks_its_session(void **state) {
+        Sim *sim = running(state, ZOOKEEPER);
+
+        assert_int_equal(sim_discard(sim, "c-kafka-2"), 0);
+        for (int i = 0; i < 6000 && sim_node_is_up(sim_node(sim, "c-kafka-2")); i++)
+                sim_run(sim, 10 * SIM_MSEC);
+        sim->lapsed = "c-kafka-1";
+        sim_run(sim, 20 * SIM_SEC);
+        assert_plan_says(sim, "c-kafka-1 has lost its session");
+}
+
 static void a_broker_without_its_session_may_restart(void **state) {
         Sim *sim = running(state, ZOOKEEPER);
         const int pid = sim_node(sim, "c-kafka-1")->pid;
@@ -109,9 +134,11 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 TEST_EMPTY(a_controller_without_its_log_does_not_count_in_a_static_quorum),
                 TEST_EMPTY(a_zookeeper_server_without_its_log_does_not_count),
+                TEST_EMPTY(zookeeper_does_not_grow_while_a_server_lacks_its_log),
                 TEST_EMPTY(start_empty_restarts_a_running_zookeeper_server),
                 TEST_EMPTY(no_broker_restarts_while_zookeeper_lacks_the_session_of_another),
                 TEST_EMPTY(no_broker_restarts_while_the_controller_does_not_hear_from_another),
+                TEST_EMPTY(a_stopped_broker_keeps_its_data_while_another_lacks_its_session),
                 TEST_EMPTY(a_broker_without_its_session_may_restart),
         };
 

@@ -43,7 +43,7 @@ install_by_hand() {
                 old_unit required $zookeeper && old_unit bound $zookeeper &&
                 old_unit broker $kafka Type=forking ExecStart= "ExecStart=/bin/sh -c '$(command_of broker $kafka) &'" \
                         '[Unit]' Requires=required.service BindsTo=bound.service 'After=required.service bound.service' &&
-                old_unit rooted $kafka User=root && old_unit other org.example.Shop &&
+                old_unit rooted $kafka User=root && old_unit other org.example.Shop && old_unit idle $kafka &&
                 old_unit switched $kafka User= ExecStart= "ExecStart=/usr/bin/setpriv --reuid=streams $(command_of switched $kafka)" &&
                 old_unit private $kafka "TemporaryFileSystem=$home/private:mode=1777" &&
                 old_unit split $zookeeper && echo dataLogDir=/srv >>"$root/etc/split.properties" &&
@@ -100,10 +100,10 @@ test_consent() {
 }
 
 test_refusals() {
-        local all=(missing other rooted switched private split broker)
+        local all=(idle other rooted switched private split broker)
         consent "${all[@]}"
         check "Inspect names the obstacle of a unit without User=" eval 'inspects ".processes[].obstacles[]?" | contains User=streams'
-        check "a unit without a JVM is refused" apply_fails transient "does not run kafka" "$(prepare broker '.service = "missing.service"')"
+        check "a unit without a JVM is refused" apply_fails transient "does not run kafka" "$(prepare broker '.service = "idle.service"')"
         check "another Java program is refused" apply_fails transient "does not run kafka" "$(prepare other)"
         check "a broker of root is refused" apply_fails transient "needs a user of its own" "$(prepare rooted)"
         check "a broker in a unit of another user is refused" apply_fails transient "User=streams" "$(prepare switched)"
@@ -157,6 +157,10 @@ test_undo() {
         check "a removed block is noticed" observes '.instances["a-broker"].dropin' edited
         check "a removed block is restored" eval 'apply "$(unit)" && observes ".instances[\"a-broker\"].dropin" intact'
         check "the old unit does not return while ours exists" apply_fails transient "millrace runs" "$(move return broker)"
+        mv "$root/etc/systemd/system/broker.service" "$root/etc/"
+        check "a removed unit file is noticed" observes '.host.origins["a-broker"].unit' missing
+        check "ours is not withdrawn without it" apply_fails conflict "broker.service is missing" "$(move withdraw broker)"
+        mv "$root/etc/broker.service" "$root/etc/systemd/system/"
         check "the old unit returns after ours is withdrawn" eval 'apply "$(move withdraw broker)" "$(move return broker)" && runs broker'
         check "the node is released, also twice" apply "$(move release broker)" "$(move release broker)"
         check "an undo leaves nothing behind" wait_for 5 "the old files" prints "$before" files

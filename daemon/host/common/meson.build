@@ -21,6 +21,7 @@ host_sources += files(
   'properties.c',
   'render.c',
   'reserve.c',
+  'service.c',
   'slices.c',
   'tree-remove.c',
 )

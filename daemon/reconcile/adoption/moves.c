@@ -105,10 +105,11 @@ static void take(const Adoption *adoption, const PlanInput *input, Plan *plan) {
 }
 
 static bool goes_back(const Adoption *adoption, const char *node) {
+        if (adoption->has_failed)
+                return adoption_is_unsupervised(adoption, node) &&
+                       !adoption_no_way_back(adoption, node);
         if (adoption->no_way_back)
                 return false;
-        if (adoption->has_failed)
-                return adoption_is_unsupervised(adoption, node);
         return adoption->phase == MR_ADOPTION_RETURNING ||
                (adoption->phase == MR_ADOPTION_FAILED && node && mr_streq(node, adoption->node));
 }

@@ -85,11 +85,12 @@ static const char *why_halted(const Adoption *adoption) {
         return text.size > 0 ? mr_arena_strdup(adoption->out->arena, mr_buf_text(&text) + 2) : NULL;
 }
 
-static const char *find_no_way_back(const Adoption *adoption) {
+const char *adoption_no_way_back(const Adoption *adoption, const char *node) {
         for (size_t i = 0; adoption->n_returned < adoption->nodes.n && i < adoption->work->n_steps;
              i++) {
                 const MrAdoptionStep *step = &adoption->work->steps[i];
-                if (step->phase == MR_ADOPTION_RETURNING && !step->manifest.kind)
+                if (step->phase == MR_ADOPTION_RETURNING && !step->manifest.kind &&
+                    (!node || !step->manifest.node || mr_streq(node, step->manifest.node)))
                         return step->waits;
         }
         return NULL;
@@ -369,8 +370,10 @@ static const char *describe(const Adoption *adoption) {
 void adoption_advance(Adoption *adoption) {
         MrProcedure *next = &adoption->out->procedure;
         const char *waits = NULL;
+        bool undoes =
+                is_asked(adoption, MR_TAKE_OVER_UNDO) || adoption->phase == MR_ADOPTION_RETURNING;
 
-        adoption->no_way_back = find_no_way_back(adoption);
+        adoption->no_way_back = adoption_no_way_back(adoption, undoes ? NULL : adoption->node);
         MrAdoptionPhase phase = interrupt(adoption);
         next->data = next->data ?: mr_parts_own(adoption->out->parts, mr_tree_new_map());
         adoption->frozen = adoption_check_spec(adoption, next->data);

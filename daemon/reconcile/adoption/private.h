@@ -17,14 +17,12 @@ typedef struct Adoption {
 
         MrStrings nodes; /* all that take part */
         size_t n_taken, n_returned;
-        const char *unknown; /* why these may be incomplete, or NULL */
-        const char *frozen;  /* the change of the spec that must wait, or NULL */
-        const char *halted;  /* why no further node is taken, or NULL */
-        const char *waits;   /* what the phase waits for, beside its steps; or NULL */
-        /* Why the other supervisor cannot take a node back, or NULL. The platform says so with a
-         * step of MR_ADOPTION_RETURNING that only waits. */
-        const char *no_way_back;
-        bool has_failed; /* the operands have, so only processes are known */
+        const char *unknown;     /* why these may be incomplete, or NULL */
+        const char *frozen;      /* the change of the spec that must wait, or NULL */
+        const char *halted;      /* why no further node is taken, or NULL */
+        const char *waits;       /* what the phase waits for, beside its steps; or NULL */
+        const char *no_way_back; /* adoption_no_way_back() of the nodes that should go back */
+        bool has_failed;         /* the operands have, so only processes are known */
 } Adoption;
 
 /* Keys of the record's data. */
@@ -35,6 +33,10 @@ typedef struct Adoption {
 
 /* phases.c: sets the next record. */
 void adoption_advance(Adoption *adoption);
+/* Why the other supervisor cannot take this node back, or with NULL all nodes; or NULL. The
+ * platform says so with a step of MR_ADOPTION_RETURNING that only waits. Its manifest may name one
+ * node. */
+const char *adoption_no_way_back(const Adoption *adoption, const char *node);
 
 /* moves.c */
 /* The node that moves next, among those in this state; or NULL. */

@@ -233,6 +233,31 @@ static void prepare(const Lowering *lowering, const MrWorkload *workload, const 
                          request_of(lowering, workload, origin));
 }
 
+/* No node is stopped for a move that its old unit could not take back. */
+static void check_way_back(const Lowering *lowering, const MrResource *resource, const char *node,
+                           const MrTree *record) {
+        const char *fault = mr_tree_get_string(record, "unit");
+
+        if (!fault)
+                return;
+        const char *service = mr_tree_get_string(record, "service"),
+                   *why = mr_arena_strf(lowering->arena, "%s is %s, so it cannot run %s again; %s",
+                                        service, fault, node,
+                                        mr_streq(fault, "masked") ? "unmask it"
+                                                                  : "restore its unit file");
+        if (!mr_tree_get_bool(record, "taken", false))
+                return mr_adoption_refuse(lowering->parts, "%s", why);
+        mr_adoption_add_step(
+                lowering->parts,
+                (MrAdoptionStep){
+                        MR_ADOPTION_RETURNING,
+                        MR_VERB_UPDATE,
+                        {.node = node},
+                        .waits = mr_arena_strf(lowering->arena,
+                                               "%s, or go on with 'millctl adopt start %s -n %s'",
+                                               why, resource->name, resource->ns)});
+}
+
 /* The facts decide, because a node may have left the spec. */
 static void add_endings(const Lowering *lowering, MrAdoption *adoption) {
         const char *owner = mr_owner_key(lowering->arena, adoption->resource);
@@ -240,10 +265,11 @@ static void add_endings(const Lowering *lowering, MrAdoption *adoption) {
 
         for (size_t i = 0;
              (fact = mr_facts_next_node(lowering->facts, adoption->resource->name, &i));) {
-                if (!mr_streq(fact->owner, owner) ||
-                    !is_open(record_on(lowering, fact->host, fact->node)))
+                const MrTree *record = record_on(lowering, fact->host, fact->node);
+                if (!mr_streq(fact->owner, owner) || !is_open(record))
                         continue;
                 adoption->is_open = true;
+                check_way_back(lowering, adoption->resource, fact->node, record);
                 add_step(lowering, MR_ADOPTION_FINISHING, fact->host, fact->node,
                          mr_tree_new_map());
                 add_step(lowering, MR_ADOPTION_RELEASING, fact->host, fact->node,

@@ -16,6 +16,7 @@ unit_tests += [
   'host/common/properties',
   'host/common/render',
   'host/common/reserve',
+  'host/common/service',
   'host/fetch/artifacts',
   'host/fetch/install-text',
   'host/fetch/source',

@@ -4,6 +4,7 @@
 #include "adopt.h"
 #include "host/common/consent.h"
 #include "host/common/groups.h"
+#include "host/common/service.h"
 
 static void open_observe(const char *root, const HostOrigin *origin, MrTree *out,
                          MrTree *instance) {
@@ -13,6 +14,7 @@ static void open_observe(const char *root, const HostOrigin *origin, MrTree *out
                 mr_tree_set_int(out, "pid", jvm.pid);
                 mr_tree_set_int(out, "since", jvm.since);
         }
+        mr_tree_set_string(out, "unit", host_service_fault(root, origin->service));
         /* The next unit.write restores the block. */
         if (origin->is_taken && !host_origin_is_blocked(root, origin))
                 mr_tree_set_string(instance, "dropin", "edited");

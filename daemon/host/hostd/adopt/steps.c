@@ -5,6 +5,7 @@
 #include "host/common/claims.h"
 #include "host/common/consent.h"
 #include "host/common/node.h"
+#include "host/common/service.h"
 #include "host/hostd/job-private.h"
 
 static bool runs_jvm(const HostJob *job, const char *unit) {
@@ -123,12 +124,21 @@ static int run_prepare(HostJob *job, const HostStep *step, MrError *err) {
         return host_origin_write(job->args.root, &origin, err);
 }
 
+/* The daemon has seen the unit file, but not every directory of those is watched. */
+static int way_back_check(const HostJob *job, const HostOrigin *origin, MrError *err) {
+        const char *fault = host_service_fault(job->args.root, origin->service);
+
+        return fault ? mr_fail(err, MR_CONFLICT, NULL, "the node keeps running, because %s is %s",
+                               origin->service, fault)
+                     : 0;
+}
+
 static int take_begin(HostJob *job, HostOrigin *origin, MrError *err) {
         const char *root = job->args.root;
-        int r;
+        int r = origin->is_taken ? 0 : way_back_check(job, origin, err);
 
         origin->is_taken = true;
-        if ((r = host_origin_check_unchanged(root, origin, err)) < 0 ||
+        if (r < 0 || (r = host_origin_check_unchanged(root, origin, err)) < 0 ||
             (r = host_origin_write(root, origin, err)) < 0 ||
             (r = host_origin_block(root, origin, err)) < 0)
                 return r;
@@ -142,6 +152,14 @@ static int run_take(HostJob *job, HostOrigin *origin, MrError *err) {
                                 : host_units_stop_alone(job->args.units, origin->service,
                                                         origin->is_bound, job_part_done, job, err);
         return r < 0 ? r : 1;
+}
+
+static int run_withdraw(HostJob *job, const HostStep *step, MrError *err) {
+        int r = job->phase > 0 || runs_jvm(job, step->origin->service)
+                        ? 0
+                        : way_back_check(job, step->origin, err);
+
+        return r < 0 ? r : job_run_unit_remove(job, step, err);
 }
 
 static int unblock(const HostJob *job, const HostOrigin *origin, MrError *err) {
@@ -213,7 +231,7 @@ int job_run_origin(HostJob *job, const HostStep *step, MrError *err) {
         case HOST_ORIGIN_TAKE:
                 return run_take(job, step->origin, err);
         case HOST_ORIGIN_WITHDRAW:
-                return job_run_unit_remove(job, step, err);
+                return run_withdraw(job, step, err);
         case HOST_ORIGIN_RETURN:
                 return run_return(job, step, err);
         case HOST_ORIGIN_RELEASE:

@@ -152,6 +152,7 @@ void hosts_take_down(Sim *sim, const char *name, bool is_clean) {
 void hosts_heal(Sim *sim, const char *name) {
         SimNode *node = sim_node(sim, name);
 
+        sim_origin_restore(sim, name);
         if (!node)
                 return;
         node->is_broken = false;

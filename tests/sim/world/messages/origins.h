@@ -12,6 +12,7 @@ void sim_origin_add(Sim *sim, const char *node, const char *version, const char 
 const MrTree *sim_origin_running(const Sim *sim, const char *node);
 /* Somebody removes the old unit. A process that it has started goes on. */
 void sim_origin_vanish(Sim *sim, const char *node);
+void sim_origin_restore(Sim *sim, const char *node);
 bool sim_origin_has_vanished(const Sim *sim, const char *node);
 size_t sim_origins_count(const Sim *sim, const char *flag); /* "recorded", "taken" or "finished" */
 

@@ -253,6 +253,55 @@ static void start_empty_keeps_an_adopted_directory_and_delete_data_leaves_it(voi
         assert_false(mr_streq(adopted_directory(slip->sim), "/srv/c-dual-1"));
 }
 
+static void an_undo_waits_until_a_removed_unit_is_restored(void **state) {
+        Slip *slip = *state;
+
+        slip_play(slip, "revert; vanish c-dual-2; undo");
+        assert_runs(slip->sim, 3, 3);
+        assert_says(slip->sim, "conditions", "c-dual-2.service is missing");
+        slip_play(slip, "heal c-dual-2");
+        assert_released(slip->sim, 6);
+}
+
+static void a_node_whose_unit_is_removed_is_not_taken(void **state) {
+        Slip *slip = *state;
+        Sim *sim = slip->sim;
+
+        slip_adopt(slip, 1);
+        sim_origin_vanish(sim, sim_origin_running(sim, "c-dual-0") ? "c-dual-0" : "c-dual-1");
+        slip_play(slip, "wait 60");
+        assert_runs(sim, 1, 1);
+        assert_says(sim, "conditions", ".service is missing");
+        slip_play(slip, "undo");
+        assert_released(sim, 2);
+}
+
+static void a_failed_node_goes_back_although_the_unit_of_another_is_removed(void **state) {
+        Slip *slip = *state;
+        Sim *sim = slip->sim;
+
+        slip_adopt(slip, 1);
+        for (size_t i = 0; i < sim->n_nodes; i++)
+                if (!sim_origin_running(sim, sim->nodes[i]->instance))
+                        sim_origin_vanish(sim, sim->nodes[i]->instance);
+        sim->kafka->fails_own_units = true;
+        sim_run(sim, 120 * SIM_SEC);
+        assert_says(sim, "conditions", "AdoptionFailed");
+        assert_runs(sim, 1, 2);
+}
+
+static void a_lost_disk_is_replaced_during_an_adoption(void **state _unused_) {
+        _cleanup_(mr_tree_freep) MrTree *slips = mr_json_parse(
+                "[\"hosts-adopted; wipe c-dual-1; revert\","
+                "\"hosts-adopted-dynamic; wipe c-dual-1; revert\","
+                "\"hosts-adopted; down c-dual-1; down c-dual-2; wipe c-dual-2; heal c-dual-1; "
+                "lose-data c-dual-2; revert\"]");
+
+        assert_int_equal(slips_run_with(slips, (SlipOptions){1, .checks_clients = true,
+                                                             .checks_progress = true}),
+                         0);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 int main(void) {
@@ -270,6 +319,10 @@ int main(void) {
                 TEST(a_shorter_retention_needs_one_approval_before_any_node_moves),
                 TEST(a_retention_that_is_shortened_midway_stops_the_adoption),
                 TEST(start_empty_keeps_an_adopted_directory_and_delete_data_leaves_it),
+                TEST(an_undo_waits_until_a_removed_unit_is_restored),
+                TEST(a_node_whose_unit_is_removed_is_not_taken),
+                TEST(a_failed_node_goes_back_although_the_unit_of_another_is_removed),
+                cmocka_unit_test(a_lost_disk_is_replaced_during_an_adoption),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -6,6 +6,7 @@
 #include "reconcile/take-over/take-over.h"
 #include "sdk/claim-fact.h"
 #include "sdk/environment.h"
+#include "sdk/interim.h"
 
 /* A node that is down tells no version, so the record has it. */
 static const char *other_version(const Adoption *adoption, MrTree *versions) {
@@ -84,7 +85,8 @@ static bool is_frozen(const Adoption *adoption, const PlanInput *input, const St
         if (manifest->carrier == MR_CARRIER_SYSTEM && !manifest->probe)
                 return adoption->phase != MR_ADOPTION_ADOPTED;
         if (manifest->carrier == MR_CARRIER_SYSTEM)
-                return !mr_tree_get(manifest->body, ENTITY_RELOADS);
+                return !mr_tree_get(manifest->body, ENTITY_RELOADS) &&
+                       !mr_tree_get(manifest->body, MR_ENTITY_REPAIRS);
         /* Where the other supervisor shares no secrets with us, a first CA replaces none. */
         if (manifest->carrier == MR_CARRIER_STORE && step->verb == MR_VERB_CREATE &&
             !mr_environment(input->facts)->stores_secrets)

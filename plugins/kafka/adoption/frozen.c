@@ -1,5 +1,6 @@
 #include "frozen.h"
 
+#include "claim-fact.h"
 #include "sdk/adoption.h"
 
 static void need_node(const KafkaCluster *cluster, const char *id, bool votes, MrParts *parts) {
@@ -38,4 +39,15 @@ void frozen_report(const KafkaCluster *cluster, MrParts *parts) {
 
 bool frozen_has_control_plane(const KafkaCluster *cluster) {
         return cluster->is_frozen && !cluster->is_kraft && !cluster->spec->inherited;
+}
+
+bool frozen_may_format(const KafkaCluster *cluster, const KafkaNode *node) {
+        if (!cluster->is_frozen || !node->entry)
+                return true;
+        for (size_t i = 0; i < storage_volumes(node->storage); i++) {
+                MrClaimFact claim = mr_claim_fact(cluster->facts, kafka_claim(cluster, node, i));
+                if (claim.is_seen && !mr_claim_has_data(claim))
+                        return true;
+        }
+        return false;
 }

@@ -10,5 +10,8 @@ void frozen_report(const KafkaCluster *cluster, MrParts *parts);
  * reaches brokers only there. Ours do not get control.plane.listener.name, so one roll can close
  * it. */
 bool frozen_has_control_plane(const KafkaCluster *cluster);
+/* False while an adoption runs the node on the data of its old unit. After `start-empty` there is
+ * none, and only a formatted directory lets either unit start. */
+bool frozen_may_format(const KafkaCluster *cluster, const KafkaNode *node);
 /* retention.c: no broker moves to a shorter retention without an approval. */
 void frozen_guard_retention(const KafkaCluster *cluster, MrDesired *out);

@@ -251,7 +251,7 @@ static void add_workload(const KafkaCluster *cluster, const KafkaNode *node,
         authorization_add_jar(cluster, &workload.jars);
         /* Kafka refuses an unformatted disk, even if a reboot starts the node. */
         if (kafka_has_roles(node) && !kafka_format_waits(cluster, node) &&
-            !(cluster->is_frozen && node->entry))
+            frozen_may_format(cluster, node))
                 add_preparation(cluster, node, &workload);
         mr_parts_add(parts, (MrPart){.kind = MR_PART_WORKLOAD, .workload = workload});
 }
@@ -274,8 +274,10 @@ static int check_name(const MrResource *resource, MrError *err) {
 }
 
 static void add_settings(const KafkaCluster *cluster, const LogFile *log, MrParts *parts) {
-        if (cluster->is_frozen)
+        if (cluster->is_frozen) {
+                kafka_add_members(cluster, parts);
                 return frozen_report(cluster, parts);
+        }
         options_add_settings(cluster, parts);
         kafka_add_metadata(cluster, parts);
         kafka_add_members(cluster, parts);

@@ -16,7 +16,9 @@
 static void add_setting(const KafkaCluster *cluster, const char *scope, const char *key,
                         const char *value, MrParts *parts) {
         kafka_add_setting(cluster->raw_view,
-                          (KafkaSetting){scope, key, value, .may_be_unlisted = true}, parts);
+                          (KafkaSetting){scope, key, value, .may_be_unlisted = true,
+                                         .repairs = cluster->is_frozen},
+                          parts);
 }
 
 /* "CONTROLPLANE-9090://h1:9090" of a controller that runs; NULL when that is not known. */
@@ -179,10 +181,22 @@ static void unregister_controllers(const KafkaCluster *cluster, MrParts *parts) 
                                     "removed", parts);
 }
 
+/* An adoption only moves the vote of a lost disk to its replacement. A voter that the spec takes
+ * for a new node would look like such a disk. */
+static void repair_votes(const KafkaCluster *cluster, MrParts *parts) {
+        for (size_t i = 0; i < cluster->n_nodes; i++)
+                if (!kafka_is_adopted(cluster, &cluster->nodes[i]))
+                        return;
+        if (cluster->is_dynamic && !take_lost_vote(cluster, parts))
+                (void) add_vote(cluster, parts);
+}
+
 void kafka_add_members(const KafkaCluster *cluster, MrParts *parts) {
         if (!cluster->is_kraft || cluster->migration.is_active || cluster->resource->is_deleted ||
             cluster->view->error)
                 return;
+        if (cluster->is_frozen)
+                return repair_votes(cluster, parts);
         if (cluster->is_dynamic && !take_lost_vote(cluster, parts) &&
             !take_vanished_vote(cluster, parts) && !add_vote(cluster, parts))
                 take_vote(cluster, parts);

@@ -11,6 +11,7 @@
 #include "ids.h"
 #include "plugins/kafka/adoption/inherited.h"
 #include "plugins/kafka/rebalance/moves.h"
+#include "sdk/adoption.h"
 
 /* The founders' directory ids. Recorded on every node until the quorum has formed. */
 #define FOUNDERS "quorum.founders"
@@ -263,14 +264,25 @@ static bool has_new_disk(const KafkaCluster *cluster, const KafkaNode *node) {
         return !is_up && !claim.identity.directory_id && !claim.held_data.yes;
 }
 
+/* During an adoption, only the quorum can show that a controller has started with a new disk. */
+static bool rejoins(const KafkaCluster *cluster, const KafkaNode *node) {
+        return cluster->is_dynamic && voters_seen(cluster) && node->entry &&
+               !mr_node_is_foreign(cluster->facts, node->name) &&
+               (!kafka_may_vote(cluster, node->id) || follows_with_another(cluster, node));
+}
+
 /* A running static quorum cannot take a new controller. In a dynamic quorum, the new controller
  * starts as an observer. */
 static bool may_be_made(KafkaCluster *cluster, KafkaNode *node, const char *voters) {
         const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
         bool is_there = fact && fact->state != MR_NODE_ABSENT;
 
-        if (!node->is_controller || (cluster->is_frozen && kafka_is_adopted(cluster, node)))
+        if (!node->is_controller)
                 return true;
+        if (cluster->is_frozen && kafka_is_adopted(cluster, node)) {
+                node->joins = rejoins(cluster, node);
+                return true;
+        }
         if (!cluster->is_dynamic)
                 return is_there || !voters || voters_name(voters, node->id);
         if (voters_seen(cluster)) {

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "interim.h"
 #include "str.h"
 
 /* The values of a scope in the view. NULL: they were not read. */
@@ -33,6 +34,8 @@ static const MrTree *body_of(const KafkaSetting *setting, const char *value, MrP
         mr_tree_set_string(body, "scope", setting->scope);
         mr_tree_set_string(body, "key", setting->key);
         mr_tree_set_string(body, "value", value);
+        if (setting->repairs)
+                mr_tree_set_bool(body, MR_ENTITY_REPAIRS, true);
         return body;
 }
 

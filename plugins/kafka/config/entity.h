@@ -13,6 +13,7 @@ typedef struct KafkaSetting {
         /* Kafka lists the key only once it has a value. Otherwise an unlisted key cannot be set. */
         bool may_be_unlisted;
         const char *reloads; /* as in MrEntity */
+        bool repairs;        /* see MR_ENTITY_REPAIRS */
 } KafkaSetting;
 
 void kafka_add_setting(const ClusterView *view, KafkaSetting setting, MrParts *parts);

@@ -162,6 +162,7 @@ static void add_election(const KafkaCluster *cluster, const KafkaNode *node, con
                 .key = mr_arena_strdup(arena, copies->index),
                 .value = is_first ? kafka_id_text(cluster, copies->best)
                                   : order_text(arena, copies->replicas, copies->best),
+                .repairs = true,
         };
         MrEntity entity = kafka_setting_entity(
                 setting, is_first ? "-1" : order_text(arena, copies->replicas, -1), parts);
@@ -207,7 +208,7 @@ static void elect_only_replicas(const KafkaCluster *cluster, const KafkaNode *no
                         continue;
                 MrEntity entity = kafka_setting_entity(
                         (KafkaSetting){mr_arena_strf(arena, "survivor/%s", copies.topic),
-                                       copies.index, id},
+                                       copies.index, id, .repairs = true},
                         "-1", parts);
                 entity.reason = mr_arena_strf(
                         arena, "%s has the only replica, and Kafka does not elect it", node->name);

@@ -53,16 +53,21 @@
         "    - {id: " id ", service: c-dual-" id ".service, logDirs: [/srv/c-dual-" id             \
         "], config: {listeners: '" OWN_LISTENERS(id) "', advertised.listeners: '" OWN_LISTENERS(   \
                 id) "'}}\n"
-#define OWN_FILE(id)                                                                               \
+#define OWN_SERVERS OWN_HOST ":9200," OWN_HOST ":9201," OWN_HOST ":9202"
+#define OWN_FILE(id, key, value)                                                                   \
         "node.id=" id "\nprocess.roles=broker,controller\nlog.dirs=/srv/c-dual-" id                \
-        "\nlog.retention.ms=2592000000\ncontroller.quorum.voters=" OWN_VOTERS                      \
+        "\nlog.retention.ms=2592000000\ncontroller.quorum." key "=" value                          \
         "\nadvertised.listeners=" OWN_LISTENERS(id) "\n"
-#define INHERITED                                                                                  \
+#define INHERITED(quorum, key, value)                                                              \
         "  inherited:\n    clusterId: " SIM_ORIGIN_CLUSTER_ID                                      \
-        "\n    version: 3.9.1\n    quorum: static\n    listeners: {plain: PLAINTEXT}\n"            \
-        "    config: {controller.listener.names: CONTROLLER, controller.quorum.voters: "           \
-        "'" OWN_VOTERS "'}\n    nodes:\n" OWN_NODE("0") OWN_NODE("1") OWN_NODE("2")
-#define ADOPTED DUAL("3.9.1", KEPT) INHERITED
+        "\n    version: 3.9.1\n    quorum: " quorum "\n    listeners: {plain: PLAINTEXT}\n"        \
+        "    config: {controller.listener.names: CONTROLLER, controller.quorum." key ": "          \
+        "'" value "'}\n    nodes:\n" OWN_NODE("0") OWN_NODE("1") OWN_NODE("2")
+#define ADOPTED DUAL("3.9.1", KEPT) INHERITED("static", "voters", OWN_VOTERS)
+#define ADOPTED_DYNAMIC DUAL("3.9.1", KEPT) INHERITED("dynamic", "bootstrap.servers", OWN_SERVERS)
+#define OWN_FILE_OF(yaml, id)                                                                      \
+        (strstr(yaml, "dynamic") ? OWN_FILE(id, "bootstrap.servers", OWN_SERVERS)                  \
+                                 : OWN_FILE(id, "voters", OWN_VOTERS))
 
 /* Kafka 4.3 has eligible leaders and a dynamic quorum, and 3.9 has neither. */
 const SlipCluster slip_clusters[] = {
@@ -74,6 +79,8 @@ const SlipCluster slip_clusters[] = {
          NODES("brokers"), NODES("zookeeper")},
         {"hosts-moving", SIM_HOSTS, 0, ADOPTED, NODES("dual"), .n_adopted = 1},
         {"hosts-adopted", SIM_HOSTS, 0, ADOPTED, NODES("dual"), .n_adopted = 3},
+        {"hosts-adopted-dynamic", SIM_HOSTS, 0, ADOPTED_DYNAMIC, NODES("dual"), .n_adopted = 3,
+         .is_special = true},
         {"machines-dual", SIM_HOSTS, 4, DUAL("4.3.1", KEPT), NODES("dual")},
         {"machines-split", SIM_HOSTS, 6, SPLIT("4.3.1", KEPT), NODES("brokers"), VOTERS,
          .is_special = true},
@@ -148,8 +155,8 @@ static void start(Sim *sim, SimPlatform platform, size_t n_machines) {
                 sim_machine_enrol(sim, sim->machines[i]);
 }
 
-static Slip set_up_foreign(uint64_t seed, size_t n_machines) {
-        Slip slip = {sim_new(seed), slip_documents(&(SlipCluster){"foreign", .yaml = ADOPTED}),
+static Slip set_up_foreign(uint64_t seed, const char *yaml, size_t n_machines) {
+        Slip slip = {sim_new(seed), slip_documents(&(SlipCluster){"foreign", .yaml = yaml}),
                      mr_tree_new_map()};
         Sim *sim = slip.sim;
 
@@ -161,9 +168,9 @@ static Slip set_up_foreign(uint64_t seed, size_t n_machines) {
                                               i),
                                    "host", "h1");
         start(sim, SIM_HOSTS, n_machines);
-        sim_origin_add(sim, "c-dual-0", "3.9.1", OWN_FILE("0"));
-        sim_origin_add(sim, "c-dual-1", "3.9.1", OWN_FILE("1"));
-        sim_origin_add(sim, "c-dual-2", "3.9.1", OWN_FILE("2"));
+        sim_origin_add(sim, "c-dual-0", "3.9.1", OWN_FILE_OF(yaml, "0"));
+        sim_origin_add(sim, "c-dual-1", "3.9.1", OWN_FILE_OF(yaml, "1"));
+        sim_origin_add(sim, "c-dual-2", "3.9.1", OWN_FILE_OF(yaml, "2"));
         settle(sim);
 
         SimCluster *cluster = sim->kafka->clusters.items[0];
@@ -177,7 +184,7 @@ static Slip set_up_foreign(uint64_t seed, size_t n_machines) {
 }
 
 Slip slip_set_up_foreign(uint64_t seed) {
-        return set_up_foreign(seed, 0);
+        return set_up_foreign(seed, ADOPTED, 0);
 }
 
 void slip_adopt(Slip *slip, size_t n_nodes) {
@@ -196,7 +203,7 @@ void slip_adopt(Slip *slip, size_t n_nodes) {
 
 Slip slip_set_up(const SlipCluster *cluster, uint64_t seed) {
         if (cluster->n_adopted > 0) {
-                Slip foreign = set_up_foreign(seed, cluster->n_machines);
+                Slip foreign = set_up_foreign(seed, cluster->yaml, cluster->n_machines);
                 slip_adopt(&foreign, cluster->n_adopted);
                 if (cluster->n_machines > 0)
                         slip_play(&foreign, "finish");

@@ -1,7 +1,12 @@
 #include "origins.h"
 
+#include <string.h>
+
 #include "private.h"
 #include "sim/world/machines.h"
+
+#define FOUNDER(id) id "@h1.example.com:920" id ":ZGlyZWN0b3J5LW9mLW5" id "ZA"
+#define FOUNDERS "--initial-controllers=" FOUNDER("0") "," FOUNDER("1") "," FOUNDER("2")
 
 static const char *text(const MrTree *map, const char *key) {
         return mr_tree_get_string(map, key);
@@ -28,6 +33,8 @@ void sim_origin_add(Sim *sim, const char *node, const char *version, const char 
         /* The metadata version is old, so that millrace has a reason to raise it. */
         mr_tree_set(origin, "arguments",
                     mr_json_parse("[\"-t=" SIM_ORIGIN_CLUSTER_ID "\", \"-r=3.8\"]"));
+        if (!strstr(properties, "quorum.voters"))
+                mr_tree_append(mr_tree_get(origin, "arguments"), mr_tree_new_string(FOUNDERS));
         mr_tree_set_int(origin, "disk", (int64_t) sim->kafka->disks.n);
         disk_new(sim->kafka, claim, false);
         sim_need_node(sim, node, "kafka")->machine = sim->n_machines > 0 ? sim->machines[0] : NULL;
@@ -41,12 +48,20 @@ const MrTree *sim_origin_running(const Sim *sim, const char *node) {
 void sim_origin_vanish(Sim *sim, const char *node) {
         if (!origin_of(sim, node))
                 return;
-        mr_tree_set_bool(origin_of(sim, node), "vanished", true);
+        mr_tree_set_string(origin_of(sim, node), "unit", "missing");
         model_fault(sim->kafka, "the old unit of %s is removed", node);
+        sim_host_changed(sim);
+}
+
+void sim_origin_restore(Sim *sim, const char *node) {
+        if (!text(origin_of(sim, node), "unit"))
+                return;
+        mr_tree_remove(origin_of(sim, node), "unit");
+        sim_host_changed(sim);
 }
 
 bool sim_origin_has_vanished(const Sim *sim, const char *node) {
-        return is(sim_origin_running(sim, node), "vanished");
+        return text(sim_origin_running(sim, node), "unit");
 }
 
 size_t sim_origins_count(const Sim *sim, const char *flag) {

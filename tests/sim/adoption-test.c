@@ -290,6 +290,25 @@ static void a_failed_node_goes_back_although_the_unit_of_another_is_removed(void
         assert_runs(sim, 1, 2);
 }
 
+static void a_discard_waits_for_finish_and_keeps_no_node_down(void **state) {
+        Slip *slip = *state;
+
+        slip_play(slip, "revert; down c-dual-1; discard c-dual-1; heal c-dual-1; restart c-dual-1");
+        assert_runs(slip->sim, 3, 5);
+        assert_string_equal(adopted_directory(slip->sim), "/srv/c-dual-1");
+        slip_play(slip, "finish");
+        assert_false(mr_streq(adopted_directory(slip->sim), "/srv/c-dual-1"));
+}
+
+static void start_empty_ends_a_discard_that_waits_for_finish(void **state) {
+        Slip *slip = *state;
+
+        slip_play(slip, "revert; wipe c-dual-1; discard c-dual-1; renew c-dual-1; finish");
+        assert_int_equal(sim_origins_count(slip->sim, "finished"), 3);
+        assert_true(sim_hosts_is_well(slip->sim, sim_node(slip->sim, "c-dual-1")));
+        assert_string_equal(adopted_directory(slip->sim), "/srv/c-dual-1");
+}
+
 static void a_lost_disk_is_replaced_during_an_adoption(void **state _unused_) {
         _cleanup_(mr_tree_freep) MrTree *slips = mr_json_parse(
                 "[\"hosts-adopted; wipe c-dual-1; revert\","
@@ -322,6 +341,8 @@ int main(void) {
                 TEST(an_undo_waits_until_a_removed_unit_is_restored),
                 TEST(a_node_whose_unit_is_removed_is_not_taken),
                 TEST(a_failed_node_goes_back_although_the_unit_of_another_is_removed),
+                TEST(a_discard_waits_for_finish_and_keeps_no_node_down),
+                TEST(start_empty_ends_a_discard_that_waits_for_finish),
                 cmocka_unit_test(a_lost_disk_is_replaced_during_an_adoption),
         };
 

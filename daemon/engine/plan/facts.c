@@ -102,7 +102,9 @@ static int add_remembered(Planner *planner, const char *ns, MrFacts *facts, MrEr
         int r = hosts_add_taken(planner->hosts, err);
         facts_set_host(facts, observer_last(planner->observer)->host);
         for (size_t i = 0; r >= 0 && i < MR_ELEMENTS(types); i++)
-                r = add_records(planner, (RecordQuery){types[i], ns}, facts, err);
+                /* A discard waits for the end of an adoption; see reconcile/adoption/freeze.c. */
+                if (types[i] != MR_RECORD_DISCARD || mr_adoption_phase(facts) == MR_ADOPTION_NONE)
+                        r = add_records(planner, (RecordQuery){types[i], ns}, facts, err);
         return r < 0 ? r : add_stops(planner, ns, facts, err);
 }
 
@@ -269,6 +271,9 @@ MrFacts *planner_facts(Planner *planner, Tracked *tracked, MrError *err) {
                 r = add_secrets(planner, tracked, facts, err);
         if (r >= 0)
                 r = add_own_records(planner, &tracked->document->resource, facts, err);
+        if (r >= 0)
+                r = procedures_add_facts(planner->procedures, &tracked->document->resource, facts,
+                                         err);
         /* A tenant has no nodes, so it needs no ports. */
         if (tracked->document->resource.kind->about_kind) {
                 facts_set_host(facts, observer_last(planner->observer)->host);
@@ -276,9 +281,6 @@ MrFacts *planner_facts(Planner *planner, Tracked *tracked, MrError *err) {
         } else if (r >= 0 && observer_seen(planner->observer) > 0) {
                 r = add_remembered(planner, ns, facts, err);
         }
-        if (r >= 0)
-                r = procedures_add_facts(planner->procedures, &tracked->document->resource, facts,
-                                         err);
         if (r < 0)
                 return NULL;
         /* Its claims cannot be read yet. Without them the operands check all of its spec. */

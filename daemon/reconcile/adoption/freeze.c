@@ -7,6 +7,7 @@
 #include "sdk/claim-fact.h"
 #include "sdk/environment.h"
 #include "sdk/interim.h"
+#include "sdk/records.h"
 
 /* A node that is down tells no version, so the record has it. */
 static const char *other_version(const Adoption *adoption, MrTree *versions) {
@@ -72,7 +73,7 @@ static bool grows_claim(const Adoption *adoption, const MrManifest *manifest) {
 static bool is_frozen(const Adoption *adoption, const PlanInput *input, const Step *step) {
         const MrManifest *manifest = step->manifest;
 
-        if (step->verb == MR_VERB_REMOVE || step->begins_anew)
+        if (step->verb == MR_VERB_REMOVE)
                 return true;
         /* Any stop but that for maintenance leads to the removal of data. */
         if (step->verb == MR_VERB_STOP) {
@@ -95,11 +96,35 @@ static bool is_frozen(const Adoption *adoption, const PlanInput *input, const St
                take_over_is_irreversible(step, adoption->usual, input->facts);
 }
 
+/* The plan was made without them, because a node that awaits its discard does not start, and the
+ * finish would wait for that node. A start without the lost disk leaves nothing to discard. */
+static void add_discards(const Adoption *adoption, const PlanInput *input, Plan *plan) {
+        const char *ns = mr_arena_strdup(plan_arena(plan), adoption->resource->ns);
+
+        for (size_t i = 0; input->discards && i < adoption->nodes.n; i++) {
+                const char *node = adoption->nodes.items[i],
+                           *asked = mr_pairs_get(input->discards, node);
+                if (!asked)
+                        continue;
+                for (size_t k = 0; k < plan_size(plan); k++)
+                        if (plan_at(plan, k)->verb == MR_VERB_START &&
+                            mr_streq(plan_at(plan, k)->node, node))
+                                plan_step(plan, k)->begins_anew =
+                                        mr_record_get(input->facts, MR_RECORD_RENEW, ns, node);
+                plan_add(plan,
+                         (Step){MR_VERB_REMOVE, .ns = ns, .node = node,
+                                .subject = mr_arena_strf(plan_arena(plan), "the data of %s", node),
+                                .reason = mr_arena_strf(plan_arena(plan),
+                                                        "its data is discarded: %s", asked)});
+        }
+}
+
 void adoption_freeze(const Adoption *adoption, const PlanInput *input, Plan *plan) {
         const char *waits = plan_wait(
                 plan, (Wait){WAIT_HOLD, "Adoption",
                              .message = adoption->frozen ?: "the adoption must finish first"});
 
+        add_discards(adoption, input, plan);
         for (size_t i = 0; i < plan_size(plan); i++) {
                 const Step *step = plan_at(plan, i);
                 MrForeignFact foreign = mr_foreign_fact(input->facts, step->node);

@@ -190,7 +190,10 @@ static int make_ordinary(const Adoption *adoption, const PlanInput *input, Plan 
                 *ret = plan_new();
                 return 0;
         }
-        int r = plan_make(input, ret, err);
+        PlanInput without_discards = *input;
+
+        without_discards.discards = NULL;
+        int r = plan_make(&without_discards, ret, err);
         if (r < 0)
                 return r;
         for (size_t i = plan_size(*ret); i-- > 0;)

@@ -10,6 +10,8 @@
 #define INTERVAL_USEC (5 * SEC)
 #define BROKER_TIMEOUT_USEC (3 * SEC)
 #define QUORUM_TIMEOUT_USEC (5 * SEC)
+/* Longer than a broker's default session, with KRaft and with ZooKeeper. */
+#define OUT_OF_REACH_USEC (30 * SEC)
 
 struct Ping {
         KafkaJob job; /* its client is a reference, and NULL while nothing runs */
@@ -17,7 +19,8 @@ struct Ping {
         void (*changed)(void *userdata);
         void *userdata;
         MrTree *result, *next;
-        int32_t witness; /* a broker that has answered in this round */
+        MrTree *silent_since; /* {ID: usec} */
+        int32_t witness;      /* a broker that has answered in this round */
         uint64_t began_usec;
 };
 
@@ -97,6 +100,23 @@ static void settle_answers(MrTree *next) {
         mr_tree_set(next, "answers", answers);
 }
 
+static void add_out_of_reach(Ping *ping) {
+        _cleanup_(mr_tree_freep) MrTree *before = ping->silent_since;
+        const MrTree *answers = mr_tree_get(ping->result, "answers");
+        const int64_t now = (int64_t) now_usec();
+
+        ping->silent_since = mr_tree_new_map();
+        for (size_t i = 0; i < mr_tree_size(answers); i++) {
+                const char *id = mr_tree_key(answers, i);
+                if (mr_tree_get_bool(answers, id, true))
+                        continue;
+                const int64_t since = mr_tree_get_int(before, id, now);
+                mr_tree_set_int(ping->silent_since, id, since);
+                if (now - since >= (int64_t) OUT_OF_REACH_USEC)
+                        mr_tree_set(mr_tree_need_map(ping->result, "out_of_reach"), id, NULL);
+        }
+}
+
 static void conclude(KafkaJob *job) {
         Ping *ping = job->owner;
         _cleanup_(mr_tree_freep) MrTree *before = ping->result;
@@ -105,6 +125,7 @@ static void conclude(KafkaJob *job) {
         if (!mr_tree_get(ping->result, "listed") && mr_tree_get(before, "listed"))
                 tree_carry(ping->result, "listed", before, "listed");
         settle_answers(ping->result);
+        add_out_of_reach(ping);
         if (before && !mr_tree_equal(before, ping->result))
                 ping->changed(ping->userdata);
 }
@@ -157,6 +178,7 @@ Ping *ping_free(Ping *ping) {
                 return NULL;
         end_round(ping);
         mr_tree_free(ping->result);
+        mr_tree_free(ping->silent_since);
         free(ping);
         return NULL;
 }

@@ -4,9 +4,10 @@
  * costly to repeat often. So every few seconds each broker is asked which brokers it lists, and one
  * of them for the quorum. The result is a tree:
  *
- *      listed: {ID: null}     by all brokers that answered, or else as before
- *      answers: {ID: BOOL}    for each listed broker
- *      quorum_fails: true     a broker answers, but gets no answer from the controllers */
+ *      listed: {ID: null}        by all brokers that answered, or else as before
+ *      answers: {ID: BOOL}       for each listed broker
+ *      out_of_reach: {ID: null}  silent for longer than a session, and still listed
+ *      quorum_fails: true        a broker answers, but gets no answer from the controllers */
 
 #include "look.h"
 

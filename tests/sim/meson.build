@@ -50,6 +50,7 @@ sim_tests += [
   'second-checks',
   'settings',
   'shapes',
+  'silent',
   'slips',
   'standalone',
   'tenants-waiting',

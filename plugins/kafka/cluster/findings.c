@@ -46,6 +46,10 @@ static MrTruth answers(const KafkaCluster *cluster, const KafkaNode *node) {
                                : (MrTruth){};
 }
 
+bool kafka_is_out_of_reach(const KafkaCluster *cluster, const KafkaNode *node) {
+        return mr_tree_get(ping_of(cluster, "out_of_reach"), ID_KEY(node->id));
+}
+
 static bool does_any_answer(const KafkaCluster *cluster) {
         KafkaNode node;
 

@@ -6,6 +6,8 @@
 void kafka_findings(const KafkaCluster *cluster, MrParts *parts);
 /* Why a running node is not ready while the view has an error. */
 const char *kafka_unread_text(const KafkaCluster *cluster, const KafkaNode *node);
+/* Whether Kafka still hears a broker that has long stopped answering the daemon. */
+bool kafka_is_out_of_reach(const KafkaCluster *cluster, const KafkaNode *node);
 /* quorum.c: whether a controller is known to have no vote yet. Without a view, `joins` only says
  * that it is no founder. */
 bool kafka_is_joining(const KafkaCluster *cluster, const KafkaNode *node);

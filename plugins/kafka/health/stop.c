@@ -7,6 +7,7 @@
 #include "alias.h"
 #include "faults.h"
 #include "plugins/kafka/cluster/certificates.h"
+#include "plugins/kafka/cluster/findings.h"
 #include "plugins/kafka/listeners/listener.h"
 #include "sdk/adoption.h"
 #include "sessions.h"
@@ -75,17 +76,29 @@ static bool is_known_to_run(const KafkaCluster *cluster, const KafkaNode *node) 
                 view_has_answer(cluster->view, node->id));
 }
 
+/* A frozen broker stays in sync until its session ends. One that outlasts its session is only out
+ * of the daemon's reach. If `node` is silent too, the fault may be the probe's. */
+static bool may_be_frozen(const KafkaCluster *cluster, const KafkaNode *other,
+                          const KafkaNode *node) {
+        return view_has_answer(cluster->view, node->id) &&
+               !view_has_answer(cluster->view, other->id) && !kafka_is_out_of_reach(cluster, other);
+}
+
 /* Finds a broker that is down but still registered. No other check covers a held broker. */
 const char *stop_uncounted_loss(const KafkaCluster *cluster, const KafkaNode *node) {
         KafkaNode other;
 
         for (size_t i = 0; kafka_member_at(cluster, i, &other); i++) {
-                if (other.id != node->id && other.is_broker && !is_known_to_run(cluster, &other) &&
-                    view_lists_broker(cluster->view, other.id))
-                        return mr_arena_strf(
-                                cluster->arena,
-                                "%s has gone down, and the cluster does not know it yet",
-                                other.name);
+                if (other.id == node->id || !other.is_broker ||
+                    !view_lists_broker(cluster->view, other.id))
+                        continue;
+                const char *fault = !is_known_to_run(cluster, &other)      ? "has gone down"
+                                    : may_be_frozen(cluster, &other, node) ? "does not answer"
+                                                                           : NULL;
+                if (fault)
+                        return mr_arena_strf(cluster->arena,
+                                             "%s %s, and the cluster does not know it yet",
+                                             other.name, fault);
         }
         return NULL;
 }

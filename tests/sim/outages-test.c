@@ -32,6 +32,33 @@ static void a_roll_waits_for_a_host_that_is_cut_off(void **state _unused_) {
         }
 }
 
+static size_t count_revivals(Sim *sim) {
+        _cleanup_(mr_tree_freep) MrTree *events = sim_events(sim, "Kafka", "c");
+        size_t n = 0;
+
+        for (size_t i = 0; i < mr_tree_size(events); i++)
+                n += strstr(mr_tree_get_string(mr_tree_at(events, i), "message"),
+                            "ended by itself") != NULL;
+        return n;
+}
+
+static void a_host_that_returns_reports_no_old_crash_again(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = cluster_on(3, &(Spec){COMBINED, .voters = 3});
+        SimNode *node = sim_node(sim, "c-a-1");
+
+        assert_ptr_not_equal(node->machine, sim->machines[0]);
+        node->restarts++;
+        sim_node_restart(sim, node, SIM_MSEC);
+        settle(sim);
+        assert_int_equal(count_revivals(sim), 1);
+        sim_machine_connect(sim, node->machine, true, false);
+        sim_crash(sim);
+        sim_run(sim, 60 * SIM_SEC);
+        sim_machine_connect(sim, node->machine, false, false);
+        settle(sim);
+        assert_int_equal(count_revivals(sim), 0);
+}
+
 static void an_offline_host_slows_the_probes(void **state _unused_) {
         const Spec spec = {COMBINED, .voters = 3};
         _cleanup_(sim_freep) Sim *sim = cluster_on(3, &spec);
@@ -242,6 +269,7 @@ int main(void) {
                 cmocka_unit_test(a_discard_waits_for_a_new_answer_from_every_host),
                 cmocka_unit_test(a_voter_restarts_only_after_a_new_answer_from_every_host),
                 cmocka_unit_test(a_roll_waits_for_a_host_that_is_cut_off),
+                cmocka_unit_test(a_host_that_returns_reports_no_old_crash_again),
                 cmocka_unit_test(an_offline_host_slows_the_probes),
                 cmocka_unit_test(a_node_that_stays_down_slows_the_probes),
                 cmocka_unit_test(an_unknown_address_restarts_no_node),

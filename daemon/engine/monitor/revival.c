@@ -28,11 +28,11 @@ static bool ended_unseen(Monitor *monitor, const char *ns, const char *name, con
         return !is_running(node) || since != number(node, "since");
 }
 
-static void emit_unseen(Monitor *monitor, const Tracked *tracked, const MrTree *node) {
+static void emit_unseen(Monitor *monitor, const Tracked *tracked, const MrTree *node,
+                        const char *when) {
         const char *where = mr_tree_get_string(node, "unit");
-        _cleanup_free_ char *last =
-                mr_strf("this happened while millraced was not running; see the log of %s",
-                        where ? where : mr_tree_get_string(node, "name"));
+        _cleanup_free_ char *last = mr_strf("this happened while %s; see the log of %s", when,
+                                            where ? where : mr_tree_get_string(node, "name"));
 
         emitter_revival(monitor->emitter, tracked, node, last);
 }
@@ -41,12 +41,14 @@ static void look_at(Monitor *monitor, const Tracked *tracked, const MrTree *node
                     const MrTree *old) {
         const char *ns = tracked->document->resource.ns, *name = mr_tree_get_string(node, "name");
         _cleanup_free_ char *since = mr_strf("%lld", (long long) number(node, "since"));
+        const bool was_seen = old && !mr_streq(mr_tree_get_string(old, "state"), "unknown");
 
-        if (old && number(old, "restarts") < number(node, "restarts"))
+        if (was_seen && number(old, "restarts") < number(node, "restarts"))
                 emitter_revival(monitor->emitter, tracked, node,
                                 is_running(old) ? NULL : mr_tree_get_string(old, "message"));
-        else if (!old && ended_unseen(monitor, ns, name, node))
-                emit_unseen(monitor, tracked, node);
+        else if (!was_seen && ended_unseen(monitor, ns, name, node))
+                emit_unseen(monitor, tracked, node,
+                            old ? "its host did not answer" : "millraced was not running");
         /* Its data goes only on a view from after the end of its process. */
         if (old && has_ended(node) &&
             !mr_tree_equal(mr_tree_get(old, "state"), mr_tree_get(node, "state")))

@@ -1,10 +1,13 @@
 #include "ctl/node-preview.h"
 
+#include <string.h>
+
 #include "ctl/adopt/adopt.h"
 #include "ctl/ctl-api.h"
 #include "ctl/nodes.h"
 #include "ctl/only-copies.h"
 #include "kafka/trees.h"
+#include "sdk/owner.h"
 #include "sdk/quantity.h"
 
 static void print_claim(Ctl *ctl, const MrTree *claim, const char *host) {
@@ -17,7 +20,8 @@ static void print_claim(Ctl *ctl, const MrTree *claim, const char *host) {
         fputc('\n', ctl->out);
 }
 
-static void print_partitions(Ctl *ctl, const MrTree *described, const MrTree *node) {
+static void print_partitions(Ctl *ctl, const MrTree *described, const MrTree *node,
+                             const char *without_risk) {
         _cleanup_(mr_tree_freep) MrTree *ids = mr_tree_new_map();
         _cleanup_error_ MrError err = MR_ERROR_INIT;
         _cleanup_table_ Table table = {};
@@ -31,7 +35,7 @@ static void print_partitions(Ctl *ctl, const MrTree *described, const MrTree *no
                         "It may have the only copy of some partitions; Kafka cannot be asked: %s\n",
                         err.message);
         else if (table.n_cells == 0)
-                fputs("Every partition has a copy in sync on another broker.\n", ctl->out);
+                fputs(without_risk, ctl->out);
         else {
                 fputs("No other broker has all messages of these partitions:\n", ctl->out);
                 table_print(&table, ctl->out);
@@ -48,7 +52,8 @@ int node_preview(Ctl *ctl, const char *name, const char *fate, MrError *err) {
         fprintf(ctl->out, "%s %s\n", name, fate);
         TREE_EACH_IN (claim, node, "storage")
                 print_claim(ctl, claim, mr_tree_get_string(node, "host"));
-        print_partitions(ctl, described, node);
+        print_partitions(ctl, described, node,
+                         "Every partition has a copy in sync on another broker.\n");
         return 1;
 }
 
@@ -65,23 +70,42 @@ bool node_preview_is_adopted(Ctl *ctl, const char *name) {
         return false;
 }
 
+/* The claim may be of an earlier cluster of that name, so Kafka cannot rule out a loss. */
+static void print_partitions_of_claim(Ctl *ctl, const MrTree *claim) {
+        const char *owner = mr_owner_short(mr_tree_get_string(claim, "cluster")),
+                   *name = mr_tree_get_string(claim, "node");
+        _cleanup_(mr_tree_freep) MrTree *cluster = mr_tree_new_map(), *node = mr_tree_new_map();
+
+        /* Only a Kafka has the short form, "NAMESPACE/NAME". */
+        const char *slash = owner ? strchr(owner, '/') : NULL;
+        if (!slash || strchr(slash + 1, '/') || !name || strstr(name, "-zookeeper-"))
+                return;
+        mr_tree_set_string(cluster, "namespace", api_namespace(ctl));
+        mr_tree_set_string(cluster, "name", slash + 1);
+        mr_tree_set_string(node, "name", name);
+        mr_tree_set_string(node, "role", "kafka");
+        print_partitions(ctl, cluster, node, "");
+}
+
 static int print_listed(Ctl *ctl, const char *plural, const char *key, const char *what,
                         const char *name, MrError *err) {
         _cleanup_free_ char *target = api_own_target(api_namespace(ctl), plural, NULL, NULL);
         _cleanup_(mr_tree_freep) MrTree *list = NULL;
-        int n = 0;
+        const MrTree *last = NULL;
 
         int r = api_get(ctl, target, &list, err);
         TREE_EACH_IN (claim, list, "items") {
                 if (!mr_streq(mr_tree_get_string(claim, key), name))
                         continue;
-                if (n++ == 0)
+                if (!last)
                         fprintf(ctl->out,
                                 "The %s of %s would be deleted at once, which cannot be undone\n",
                                 what, name);
                 print_claim(ctl, claim, mr_tree_get_string(claim, "host"));
+                last = claim;
         }
-        return r < 0 ? r : n > 0;
+        print_partitions_of_claim(ctl, last);
+        return r < 0 ? r : last != NULL;
 }
 
 int node_preview_removed(Ctl *ctl, const char *name, MrError *err) {

@@ -35,6 +35,17 @@ static bool is_waited_for(const Desire *desire) {
         return desire_progress(desire);
 }
 
+/* It counts from the last probe. An interval that grew while its timer ran would be missed again
+ * and again, each time with a pass. */
+static uint64_t growing_interval(const Probing *state) {
+        const uint64_t since = views_since(state->views),
+                       usec = since > state->changed_usec
+                                      ? (since - state->changed_usec) / (LOOK_SHARE - 1)
+                                      : 0;
+
+        return usec > LOOK_UNSETTLED_USEC ? usec : LOOK_UNSETTLED_USEC;
+}
+
 static uint64_t look_interval(const Tracked *tracked, const Desire *desire, const Plan *plan,
                               const MrFacts *facts) {
         if (!views_lack_any(tracked->probing->views, &desire->probes) &&
@@ -54,8 +65,7 @@ static uint64_t look_interval(const Tracked *tracked, const Desire *desire, cons
         if (plan_ready(plan) == 0 && desire_all_ready(desire) &&
             desire_waits_for_time(desire, plan))
                 return LOOK_MOVING_USEC;
-        return unchanged / LOOK_SHARE > LOOK_UNSETTLED_USEC ? unchanged / LOOK_SHARE
-                                                            : LOOK_UNSETTLED_USEC;
+        return growing_interval(tracked->probing);
 }
 
 static bool has_pending_node(const Desire *desire) {

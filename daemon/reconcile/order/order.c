@@ -244,16 +244,19 @@ static void start_retained(Order *order, const MrNodeHealth *health) {
 
 #define NOT_IN_ROLL INT64_MAX
 
-/* Lower restarts first: expired certificates, then unready nodes. Ties go by workload order, then
- * by the operand's order. */
+/* Lower restarts first: expired certificates, then unready nodes. Of those, one that waits for the
+ * others comes later, or they would wait for it. Ties go by workload order, then by the
+ * operand's order. */
 static int64_t roll_weight(Order *order, const MrNodeWanted *wanted) {
         const MrNodeHealth *health = gates_health(order->input, wanted->node);
-        bool is_ready = gates_state(order->input, wanted->node) == MR_NODE_RUNNING &&
-                        (!health || health->is_ready);
+        bool runs = gates_state(order->input, wanted->node) == MR_NODE_RUNNING,
+             is_ready = runs && (!health || health->is_ready);
 
         return (gates_has_expired(order->input, wanted->node) ? 0 : INT64_C(1) << 41) +
-               (is_ready ? INT64_C(1) << 40 : 0) + ((int64_t) wanted->order << 20) +
-               (health ? health->order : 0);
+               (is_ready ? INT64_C(1) << 40 : 0) +
+               (runs && !is_ready && !gates_is_urgent(order->input, wanted->node) ? INT64_C(1) << 39
+                                                                                  : 0) +
+               ((int64_t) wanted->order << 20) + (health ? health->order : 0);
 }
 
 static bool is_leaving(const Order *order, const MrNodeWanted *wanted) {

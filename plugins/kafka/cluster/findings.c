@@ -4,6 +4,7 @@
 
 #include "plugins/common/nodes/members.h"
 #include "plugins/kafka/health/look.h"
+#include "plugins/kafka/health/sessions.h"
 #include "sdk/verdict.h"
 
 typedef struct Trouble {
@@ -11,6 +12,39 @@ typedef struct Trouble {
         MrVerdict verdict;
         const char *of_one, *of_several;
 } Trouble;
+
+static bool is_member(const KafkaCluster *cluster, int64_t id) {
+        KafkaNode node;
+
+        for (size_t i = 0; kafka_member_at(cluster, i, &node); i++)
+                if (node.is_broker && node.id == id)
+                        return true;
+        return false;
+}
+
+static bool share_a_key(const MrTree *one, const MrTree *other) {
+        for (size_t i = 0; i < mr_tree_size(one); i++)
+                if (mr_tree_get(other, mr_tree_key(one, i)))
+                        return true;
+        return false;
+}
+
+/* A broker that was removed with its partitions is no node, so nothing else names it. */
+static const char *removed_broker_text(const KafkaCluster *cluster, const MrTree *topics) {
+        const SeenTrees hosted = cluster->view->partitions.topics;
+        int64_t id;
+
+        MR_EACH (broker, hosted)
+                if (mr_parse_int(broker->key, &id) == 0 && !is_member(cluster, id) &&
+                    !view_lists_broker(cluster->view, id) &&
+                    share_a_key(view_tree(hosted, broker->key), topics))
+                        return mr_arena_strf(
+                                cluster->arena,
+                                "; broker %" PRId64
+                                " is gone, but %s; put the broker back, or delete those topics",
+                                id, kafka_hosted_topics(cluster, id));
+        return "";
+}
 
 static void add_trouble(const KafkaCluster *cluster, const Trouble *trouble, MrParts *parts) {
         const MrTree *topics = trouble->topics;
@@ -21,9 +55,10 @@ static void add_trouble(const KafkaCluster *cluster, const Trouble *trouble, MrP
                 n += mr_tree_int(mr_tree_at(topics, i), 0);
         if (n == 0)
                 return;
-        const char *message = mr_arena_strf(arena, "%" PRId64 " partition%s of %s %s", n,
-                                            n == 1 ? "" : "s", mr_names_text(arena, topics),
-                                            n == 1 ? trouble->of_one : trouble->of_several);
+        const char *message = mr_arena_strf(
+                arena, "%" PRId64 " partition%s of %s %s%s", n, n == 1 ? "" : "s",
+                mr_names_text(arena, topics), n == 1 ? trouble->of_one : trouble->of_several,
+                trouble->verdict == MR_VERDICT_OFFLINE ? removed_broker_text(cluster, topics) : "");
         mr_parts_finding(parts, (MrFinding){trouble->verdict, message,
                                             mr_parts_own(parts, mr_tree_copy(topics))});
 }
@@ -146,7 +181,9 @@ void kafka_findings(const KafkaCluster *cluster, MrParts *parts) {
                 return;
         if (!cluster->view->partitions.are_known)
                 return add_without_view(cluster, parts);
-        mr_parts_finding(parts, (MrFinding){MR_VERDICT_HEALTHY, .is_of_all = true});
+        const char *stale = sessions_unknown_to_view(cluster);
+        mr_parts_finding(parts, stale ? (MrFinding){MR_VERDICT_UNKNOWN, stale}
+                                      : (MrFinding){MR_VERDICT_HEALTHY, .is_of_all = true});
         for (size_t i = 0; i < MR_ELEMENTS(troubles); i++)
                 add_trouble(cluster, &troubles[i], parts);
 }

@@ -6,6 +6,7 @@
 #include "plugins/common/nodes/inherited-ensemble.h"
 #include "plugins/common/nodes/members.h"
 #include "plugins/kafka/cluster/certificates.h"
+#include "sdk/verdict.h"
 
 #define PROBE "kafka-sessions"
 
@@ -85,6 +86,23 @@ static bool is_unheard(const KafkaCluster *cluster, const KafkaNode *other, cons
         return other->is_broker && !other->is_controller && !node->is_controller &&
                !cluster->migration.is_active && view_lists_broker(cluster->view, other->id) &&
                MR_FIND(observers, ID_KEY(node->id)) && !MR_FIND(observers, ID_KEY(other->id));
+}
+
+const char *sessions_unknown_to_view(const KafkaCluster *cluster) {
+        const MrTree *znodes = cluster->is_kraft ? NULL : znodes_of(cluster);
+        _cleanup_(mr_tree_freep) MrTree *names = mr_tree_new_map();
+        KafkaNode node;
+
+        for (size_t i = 0; znodes && kafka_member_at(cluster, i, &node); i++)
+                if (has_lapsed(cluster, znodes, &node) && look_node_runs(cluster, &node))
+                        mr_tree_set(names, node.name, NULL);
+        if (mr_tree_size(names) == 0)
+                return NULL;
+        return mr_arena_strf(cluster->arena,
+                             "%s %s no session with ZooKeeper, and Kafka's list of partitions is "
+                             "out of date; check the network between them",
+                             mr_names_text(cluster->arena, names),
+                             mr_tree_size(names) == 1 ? "has" : "have");
 }
 
 const char *sessions_lapse(const KafkaCluster *cluster, const KafkaNode *node) {

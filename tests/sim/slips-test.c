@@ -4,6 +4,7 @@
  *      MILLRACE_SLIPS=all             plays the whole space; a number plays so many
  *      MILLRACE_SLIPS=core            plays the common ones
  *      MILLRACE_SLIPS=list            prints it
+ *      MILLRACE_SLIPS=-               plays the lines of the standard input
  *      MILLRACE_SLIPS_ONLY=REGEX      narrows it
  *      MILLRACE_SLIPS_STRICT=yes      adds the slips of stories.c, and the invariant Progress
  *      MILLRACE_SIM_SEED=17           picks other slips, and other timings */
@@ -13,6 +14,7 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <string.h>
 
 #include <cmocka.h>
 
@@ -79,9 +81,20 @@ static MrTree *choose(const char *amount) {
         return slips;
 }
 
+static MrTree *read_lines(void) {
+        _cleanup_free_ char *line = NULL;
+        MrTree *slips = mr_tree_new_list();
+
+        for (size_t size = 0; getline(&line, &size, stdin) > 0;)
+                mr_tree_append(slips, mr_tree_new_string_n(line, strcspn(line, "\n")));
+        return slips;
+}
+
 static void test_no_generated_slip_breaks_an_invariant(void **state _unused_) {
         const char *one = getenv("MILLRACE_SLIP"), *amount = getenv("MILLRACE_SLIPS") ?: N_SLIPS;
-        _cleanup_(mr_tree_freep) MrTree *slips = one ? mr_tree_new_list() : choose(amount);
+        _cleanup_(mr_tree_freep) MrTree *slips = one                     ? mr_tree_new_list()
+                                                 : mr_streq(amount, "-") ? read_lines()
+                                                                         : choose(amount);
 
         if (one)
                 mr_tree_append(slips, mr_tree_new_string(one));

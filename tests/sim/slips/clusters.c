@@ -220,7 +220,9 @@ Slip slip_set_up(const SlipCluster *cluster, uint64_t seed) {
 
 void slip_done(Slip *slip) {
         store_free(slip->backup);
+        certificate_memo_free(slip->memo);
         sim_free(slip->sim);
         mr_tree_free(slip->original);
         mr_tree_free(slip->documents);
+        mr_tree_free(slip->edits);
 }

@@ -1,4 +1,4 @@
-/* The commands of millctl. The table at the end lists the steps. */
+/* The commands of millctl and of other tools. The table at the end lists the steps. */
 
 #include <string.h>
 
@@ -78,6 +78,20 @@ static void stop_if_ok(Slip *slip, const char *node, char *rest _unused_) {
                         sim->nodes[i]->is_broken = true;
                         sim_node_down(sim, sim->nodes[i], SIM_DOWN);
                 }
+}
+
+/* --- other tools */
+
+static void reassign(Slip *slip, const char *node, char *rest _unused_) {
+        sim_kafka_move_singles(slip->sim, node);
+}
+
+static void delete_pod(Slip *slip, const char *pod, char *rest _unused_) {
+        sim_kubernetes_delete_pod(slip->sim, pod);
+}
+
+static void annotate(Slip *slip, const char *node, char *rest _unused_) {
+        sim_kubernetes_annotate(slip->sim, node, "strimzi.io/delete-pod-and-pvc");
 }
 
 /* --- waiting */
@@ -179,6 +193,9 @@ const SlipStep slip_commands[] = {
         {"move", move},              /* NODE [HOST]: by default to the emptiest */
         {"drain", drain},            /* NODE: its host */
         {"ok-to-stop", stop_if_ok},  /* NODE: if its host may stop, the user stops its nodes */
+        {"reassign", reassign},      /* NODE: its partitions with one replica go elsewhere */
+        {"delete-pod", delete_pod},  /* POD */
+        {"annotate", annotate},      /* NODE: its StatefulSet, with delete-pod-and-pvc */
         {"await", await},            /* millctl wait, for 20 seconds */
         {"approve", approve},        /* KIND/NAME [TOKEN]: by default all that the status lists */
         {"withdraw", withdraw},      /* NODE or KIND/NAME */

@@ -1,4 +1,5 @@
 sim_sources += files(
+  'advice.c',
   'clusters.c',
   'commands.c',
   'faults.c',

@@ -1,5 +1,5 @@
 /* Progress: when faults have ended, each change completes, or the status names what the user must
- * do. The user reads the status and the plan, and runs the commands that they name. */
+ * do. The user reads the status and the plan, and does what they say. */
 
 #include <string.h>
 
@@ -22,14 +22,31 @@ static void add_line(MrBuf *out, const char *text) {
                 mr_buf_printf(out, "%s\n", text);
 }
 
+static void read_topics(const Slip *slip, MrBuf *out) {
+        for (size_t i = 0; i < mr_tree_size(slip->documents); i++) {
+                const char *key = mr_tree_key(slip->documents, i),
+                           *name = mr_below(key, "KafkaTopic");
+                _cleanup_(mr_tree_freep) MrTree *status =
+                        name ? sim_status(slip->sim, "KafkaTopic", name) : NULL;
+                if (!name || slip_is_ready(status))
+                        continue;
+                mr_buf_printf(out, "%s: %s\n", key,
+                              text_at(status, "conditions[Ready].message") ?: "");
+                TREE_EACH_IN (approval, status, "approvals")
+                        add_line(out, text_at(approval, "command"));
+        }
+}
+
 /* What the user reads, a line each. NULL: nothing is left to do, and clients are served. */
-static char *read_state(Sim *sim) {
+static char *read_state(const Slip *slip) {
+        Sim *sim = slip->sim;
         _cleanup_(mr_tree_freep) MrTree *status = sim_status(sim, "Kafka", "c"),
                                         *plan = sim_plan(sim, "Kafka", "c");
         _cleanup_free_ char *obstacle = sim_clients_obstacle(sim, status);
         MrBuf text = {};
 
-        if (slip_is_ready(status) && !obstacle && !mr_tree_get(plan, "error") &&
+        read_topics(slip, &text);
+        if (text.size == 0 && slip_is_ready(status) && !obstacle && !mr_tree_get(plan, "error") &&
             tree_count(plan, "steps") + tree_count(plan, "waits") == 0)
                 return NULL;
         add_line(&text, text_at(status, "verdict.message") ?: "there is no verdict");
@@ -38,7 +55,9 @@ static char *read_state(Sim *sim) {
         TREE_EACH_IN (wait, plan, "waits")
                 add_line(&text, mr_tree_string(wait));
         TREE_EACH_IN (step, plan, "steps")
-                add_line(&text, text_at(step, "waits"));
+                if (text_at(step, "waits"))
+                        mr_buf_printf(&text, "%s waits: %s\n", text_at(step, "subject") ?: "",
+                                      text_at(step, "waits"));
         TREE_EACH_IN (approval, status, "approvals")
                 add_line(&text, text_at(approval, "command"));
         return mr_buf_take(&text);
@@ -56,58 +75,10 @@ static char *with_warnings(Sim *sim, const char *state) {
         return mr_buf_take(&text);
 }
 
-/* The harmless ones come first. */
-static const struct {
-        const char *command, *step;
-} commands[] = {
-        {"millctl release ", "release"},
-        {"millctl undelete ", "undelete"},
-        {"millctl restart ", "restart"},
-        {"millctl review", "accept"},
-        {"millctl adopt finish ", "finish"},
-        {"restart the broker", "restart"},
-        {"millctl approve kafka c ", "approve Kafka/c"},
-        {"millctl start-empty ", "renew"},
-        {"millctl delete-data ", "discard"},
-};
+static char *advice_of(const Slip *slip, const char *text, const MrTree *taken) {
+        _cleanup_free_ char *all = with_warnings(slip->sim, text);
 
-/* The word after a command, or else the first node of its line. */
-static char *subject_of(const char *text, const char *end) {
-        const char *start = end;
-
-        if (end[-1] != ' ') {
-                while (start > text && start[-1] != '\n')
-                        start--;
-                start = strstr(start, "c-") ?: end;
-        }
-        return mr_strndup(start, strcspn(start, " ',;:\n"));
-}
-
-/* The first step that the text advises and the user has not taken yet, or NULL. */
-static char *advice_of(const char *text, const MrTree *taken) {
-        for (size_t i = 0; i < MR_ELEMENTS(commands); i++)
-                for (const char *at = text; (at = strstr(at, commands[i].command));) {
-                        at += strlen(commands[i].command);
-                        _cleanup_free_ char *subject = subject_of(text, at),
-                                            *step = mr_strf("%s %s", commands[i].step, subject);
-                        if (!mr_tree_get(taken, step))
-                                return TAKE(step);
-                }
-        return NULL;
-}
-
-/* Advice that this user cannot follow: a change of the spec, or a tool that is not simulated.
- */
-static bool names_other_work(const char *text) {
-        static const char *const words[] = {
-                "spec.",          "millctl recover-quorum", "or move them",
-                "delete the pod", "systemctl status",       "put the pool back",
-                "apply each pool"};
-
-        for (size_t i = 0; i < MR_ELEMENTS(words); i++)
-                if (strstr(text, words[i]))
-                        return true;
-        return false;
+        return advice_of_settings(text, taken) ?: advice_of_way_back(text, taken, mr_tree_size(slip->edits)) ?: advice_of_commands(all, taken);
 }
 
 void slip_check_progress(Slip *slip) {
@@ -115,13 +86,13 @@ void slip_check_progress(Slip *slip) {
         Sim *sim = slip->sim;
 
         for (int waited = 0; !sim->violation && sim_is_stored(sim, "Kafka", "c");) {
-                _cleanup_free_ char *text = read_state(sim),
-                                    *all = text ? with_warnings(sim, text) : NULL,
-                                    *step = all ? advice_of(all, taken) : NULL;
-                if (!text || (!step && names_other_work(text)))
+                _cleanup_free_ char *text = read_state(slip),
+                                    *step = text ? advice_of(slip, text, taken) : NULL;
+                if (!text || (!step && advice_is_beyond_model(text)))
                         return;
                 if (step && mr_tree_size(taken) < ADVICE_MAX) {
                         mr_tree_set_bool(taken, step, true);
+                        sim_note(sim, "the user reads: %s", text);
                         slip_step(slip, step);
                         (void) sim_kafka_calm(sim, SLIP_LAST_CALM_SEC, SLIP_PATIENCE_SEC);
                         waited = 0;

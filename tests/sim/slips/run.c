@@ -6,8 +6,20 @@
 
 #include "slips.h"
 
+/* Each new daemon would verify the same certificates again, which takes a tenth of a slip. */
+static void swap_memo(Slip *slip) {
+        Tracked *tracked = cache_get(slip->sim->engine->cache, "Kafka", "default", "c");
+        CertificateMemo *own = tracked->certificates;
+
+        tracked->certificates = slip->memo ?: certificate_memo_new();
+        slip->memo = own;
+}
+
 /* An event loop does not survive a fork, so the daemon stops before it. */
-static void freeze(Sim *sim) {
+static void freeze(Slip *slip) {
+        Sim *sim = slip->sim;
+
+        swap_memo(slip);
         sim_stop(sim);
         sim_run(sim, SIM_SEC);
         sim->event = sd_event_unref(sim->event);
@@ -20,6 +32,7 @@ static int play(Slip *slip, const char *text, SlipOptions options) {
                 abort();
         mr_buf_clear(&sim->trace);
         sim_start(sim);
+        swap_memo(slip);
         sim_run(sim, 3 * SIM_SEC);
         sim->kafka->served_usec = sim->now;
         sim->kafka->checks_service = sim->kafka->checks_truth = options.checks_clients;
@@ -55,7 +68,7 @@ static bool passes(Slip *slip, const char *text, SlipOptions options) {
 }
 
 static void run_on(const SlipCluster *cluster, const MrTree *slips, SlipOptions options,
-                   size_t *n_passed) {
+                   MrTree *passed) {
         _cleanup_free_ char *prefix = mr_strf("%s;", cluster->name);
         _cleanup_(slip_done) Slip slip = {};
 
@@ -64,23 +77,26 @@ static void run_on(const SlipCluster *cluster, const MrTree *slips, SlipOptions 
                         continue;
                 if (!slip.sim) {
                         slip = slip_set_up(cluster, options.seed);
-                        freeze(slip.sim);
+                        freeze(&slip);
                 }
                 if (slip.sim->violation)
                         return (void) printf("%s%s: %s\n", mr_buf_text(&slip.sim->trace),
                                              cluster->name, slip.sim->violation);
-                *n_passed += passes(&slip, mr_tree_string(item), options);
+                if (passes(&slip, mr_tree_string(item), options))
+                        mr_tree_append(passed, mr_tree_copy(item));
         }
 }
 
-size_t slips_run_with(const MrTree *slips, SlipOptions options) {
-        size_t n_passed = 0;
+MrTree *slips_passing(const MrTree *slips, SlipOptions options) {
+        MrTree *passed = mr_tree_new_list();
 
         for (const SlipCluster *cluster = slip_clusters; cluster->name; cluster++)
-                run_on(cluster, slips, options, &n_passed);
-        return mr_tree_size(slips) - n_passed;
+                run_on(cluster, slips, options, passed);
+        return passed;
 }
 
-size_t slips_run(const MrTree *slips, uint64_t seed, bool is_verbose) {
-        return slips_run_with(slips, (SlipOptions){seed, is_verbose});
+size_t slips_run_with(const MrTree *slips, SlipOptions options) {
+        _cleanup_(mr_tree_freep) MrTree *passed = slips_passing(slips, options);
+
+        return mr_tree_size(slips) - mr_tree_size(passed);
 }

@@ -36,7 +36,9 @@ extern const SlipCluster slip_clusters[]; /* up to one without a name */
 typedef struct Slip {
         Sim *sim;
         MrTree *original, *documents; /* "KIND/NAME" → what the user had, and has now */
-        Store *backup;                /* may be NULL */
+        MrTree *edits;         /* the documents that the user has edited, in turn; may be NULL */
+        Store *backup;         /* may be NULL */
+        CertificateMemo *memo; /* of the daemon before a fork; may be NULL */
         bool checks_progress;
 } Slip;
 
@@ -70,6 +72,13 @@ bool slip_is_admitted(const Registry *registry, const MrTree *document, MrError 
 void slip_step(Slip *slip, char *step); /* destroys the text */
 void slip_play(Slip *slip, const char *steps);
 
+/* advice.c. `text` is what the user reads. A line about another resource than the Kafka begins with
+ * its "KIND/NAME: ". These return the first step that it advises and `taken` lacks, or NULL. */
+char *advice_of_commands(const char *text, const MrTree *taken);
+char *advice_of_settings(const char *text, const MrTree *taken);
+char *advice_of_way_back(const char *text, const MrTree *taken, size_t n_edits);
+bool advice_is_beyond_model(const char *text);
+
 /* progress.c */
 bool slip_is_ready(const MrTree *status); /* as `millctl wait` reads it */
 /* A step: topics and dynamic options arrive, whatever else is stuck. */
@@ -96,6 +105,7 @@ typedef struct SlipOptions {
         bool checks_progress;
 } SlipOptions;
 
-/* run.c. Runs each slip in a process of its own, and prints the failures. Returns their number. */
-size_t slips_run(const MrTree *slips, uint64_t seed, bool is_verbose);
+/* run.c. Runs each slip in a process of its own, and prints the failures. The first returns the
+ * other slips, and the second the number of failures. */
+MrTree *slips_passing(const MrTree *slips, SlipOptions options);
 size_t slips_run_with(const MrTree *slips, SlipOptions options);

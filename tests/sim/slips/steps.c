@@ -82,17 +82,23 @@ static void edit(MrTree *document, char *edits) {
         }
 }
 
+static void apply_edited(Slip *slip, const MrTree *document) {
+        slip->edits = slip->edits ?: mr_tree_new_list();
+        mr_tree_append(slip->edits, mr_tree_copy(document));
+        slip_apply(slip, document);
+}
+
 static void set(Slip *slip, const char *key, char *edits) {
         _cleanup_(mr_tree_freep) MrTree *document = copy_of(slip, key);
 
         edit(document, edits);
-        slip_apply(slip, document);
+        apply_edited(slip, document);
 }
 
 static void add(Slip *slip, const char *json, char *rest _unused_) {
         _cleanup_(mr_tree_freep) MrTree *document = mr_json_parse(json);
 
-        slip_apply(slip, document);
+        apply_edited(slip, document);
 }
 
 static void delete_resource(Slip *slip, const char *key, char *rest _unused_) {
@@ -137,6 +143,18 @@ static void revert(Slip *slip, const char *first _unused_, char *rest _unused_) 
                         sim_machine_drain(sim, sim->machines[i], false);
 }
 
+/* Going back was an edit too, and some changes cannot be taken back. */
+static void put_back(Slip *slip, const char *number, char *rest _unused_) {
+        _cleanup_(mr_tree_freep) MrTree *then = mr_tree_copy(slip->original);
+
+        for (size_t i = 0; i < strtoull(number, NULL, 10) && i < mr_tree_size(slip->edits); i++) {
+                _cleanup_free_ char *key = key_of(mr_tree_at(slip->edits, i));
+                mr_tree_set(then, key, mr_tree_copy(mr_tree_at(slip->edits, i)));
+        }
+        for (size_t i = mr_tree_size(then); i-- > 0;)
+                slip_apply(slip, mr_tree_at(then, i));
+}
+
 /* --- playing */
 
 static void pass_time(Slip *slip, const char *seconds, char *rest _unused_) {
@@ -150,6 +168,7 @@ static const SlipStep own_steps[] = {
         {"finish", finish},          /* the adoption */
         {"undo", undo},
         {"revert", revert},
+        {"put-back", put_back}, /* N: the documents as they were after so many edits */
         {"expect-applied", slip_expect_applied},
         {"wait", pass_time}, /* SECONDS: "A & wait 0.5 & B" gives B half a second after A */
         {},

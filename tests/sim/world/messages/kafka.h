@@ -207,6 +207,9 @@ SimPartition *sim_kafka_partition(Sim *sim, const char *topic, int index);
 /* brokers.c: what auto.leader.rebalance.enable does every five minutes. */
 void sim_kafka_prefer_leaders(Sim *sim);
 
+/* writes.c: an administrator moves the partitions that have no other replica off a broker. */
+void sim_kafka_move_singles(Sim *sim, const char *node);
+
 /* faults.c. The node's process goes on running. All but the last end with sim_kafka_heal(). */
 void sim_kafka_make_stale(Sim *sim, const char *node); /* it answers with today's metadata */
 void sim_kafka_expire(Sim *sim, const char *node);     /* the same, and it loses its session */
@@ -239,6 +242,9 @@ bool sim_partition_produce(SimKafka *kafka, SimPartition *partition, int64_t age
 /* kubernetes.c: another client deletes a claim; Argo CD prunes the claims with its label. */
 void sim_kubernetes_delete_claim(Sim *sim, const char *claim);
 void sim_kubernetes_prune(Sim *sim);
+void sim_kubernetes_annotate(Sim *sim, const char *node, const char *annotation); /* its set */
+/* pods.c: the user deletes a pod, and so gives up its claims that are being deleted. */
+void sim_kubernetes_delete_pod(Sim *sim, const char *name);
 /* A neighbour begins to act on a node, or with NULL on all. sim_kafka_heal() ends that.
  *
  *      sidecar   another container of the pod crashes

@@ -110,6 +110,16 @@ void sim_kubernetes_delete_claim(Sim *sim, const char *claim) {
         object_delete(sim->kafka, CLAIM, claim);
 }
 
+void sim_kubernetes_annotate(Sim *sim, const char *node, const char *annotation) {
+        MrTree *set = mr_tree_get(objects_of(sim->kafka, SET), node);
+
+        if (!set)
+                return;
+        mr_tree_set_string(mr_tree_need_map(mr_tree_get(set, "metadata"), "annotations"),
+                           annotation, "true");
+        object_changed(sim->kafka, SET, set, NULL);
+}
+
 /* Argo CD prunes what has its label, is not in Git and has no owner. */
 void sim_kubernetes_prune(Sim *sim) {
         TREE_EACH (claim, objects_of(sim->kafka, CLAIM)) {
@@ -290,6 +300,16 @@ static int apply(MrPlatform *platform, const MrAction *actions, size_t n, MrAppl
         return begin_call((Call){(SimClient *) platform, NULL, done, userdata, actions, n});
 }
 
+static void answer(MrPlatform *platform _unused_, const char *kind, const char *ns _unused_,
+                   const char *name, const char *annotation) {
+        MrTree *object = mr_tree_get(objects_of(sim_now->kafka, kind), name);
+
+        if (!mr_tree_get(mr_tree_find(object, "metadata.annotations", false), annotation))
+                return;
+        mr_tree_remove(mr_tree_find(object, "metadata.annotations", false), annotation);
+        object_changed(sim_now->kafka, kind, object, NULL);
+}
+
 static int open_client(const MrPlatformOps *ops _unused_, const MrPlatformArgs *args,
                        MrPlatform **ret, MrError *err _unused_) {
         SimClient *client = sim_now->kafka->kubernetes->client = mr_new(SimClient, 1);
@@ -333,6 +353,7 @@ void kubernetes_init(SimKafka *kafka, const char *platform) {
                 .close = close_client,
                 .observe = observe,
                 .apply = apply,
+                .answer = answer,
         };
         sim->plugin = *plugin;
         sim->plugin.platform = &sim->ops;

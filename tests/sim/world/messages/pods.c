@@ -347,3 +347,19 @@ void kubernetes_heal(SimKafka *kafka, const char *name) {
         mr_tree_remove(kafka->kubernetes->neighbours, name);
         mr_tree_remove(kafka->kubernetes->neighbours, "");
 }
+
+void sim_kubernetes_delete_pod(Sim *sim, const char *name) {
+        SimKafka *kafka = sim->kafka;
+        const MrTree *pod = kafka->kubernetes ? mr_tree_get(objects_of(kafka, POD), name) : NULL;
+
+        if (!node_of(pod))
+                return;
+        sim_kafka_take_down(sim, node_of(pod), true);
+        TREE_EACH (claim, objects_of(kafka, CLAIM)) {
+                SimDisk *disk = disk_of(kafka, find(claim, "sim"), "disk");
+                if (object_is_deleted(claim) && disk && mr_streq(disk->node, node_of(pod)))
+                        sim_kafka_wipe(sim, disk);
+        }
+        mr_tree_remove(kafka->kubernetes->broken, node_of(pod));
+        object_delete(kafka, POD, name);
+}

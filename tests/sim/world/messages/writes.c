@@ -185,6 +185,28 @@ static int reassign(const SimRequest *r, SimPartition *partition, const MrTree *
         return KAFKA_OK;
 }
 
+static int other_broker(const SimCluster *cluster, int id) {
+        SIM_EACH (broker, cluster->brokers)
+                if (broker->id != id && broker_process(cluster, broker->id))
+                        return broker->id;
+        return SIM_NOBODY;
+}
+
+void sim_kafka_move_singles(Sim *sim, const char *node) {
+        SimProcess *process = process_find(sim->kafka, node);
+        SimCluster *cluster = process ? process->cluster : NULL;
+
+        if (!cluster || !cluster->leader)
+                return;
+        _cleanup_(mr_tree_freep) MrTree *target =
+                ids_tree(&(SimIds){{other_broker(cluster, process->id)}, 1});
+        PARTITION_EACH (partition, cluster)
+                if (partition->assignment.replicas.n == 1 &&
+                    partition->assignment.replicas.items[0] == process->id)
+                        (void) reassign(&(SimRequest){sim->kafka, process, cluster}, partition,
+                                        target);
+}
+
 static void alter_reassignments(const SimRequest *r) {
         TREE_EACH_IN (topic, r->body, "topics") {
                 const char *name = text(topic, "name");

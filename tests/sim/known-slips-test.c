@@ -1,4 +1,4 @@
-/* Slips that once lost messages. See slips/slips.h. */
+/* Slips that once broke an invariant. See slips/slips.h. */
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -11,6 +11,7 @@
 
 #define EPHEMERAL ".storage={\"type\":\"ephemeral\"}"
 #define ARGO "set Kafka/c metadata.labels[\"argocd.argoproj.io/instance\"]=\"app\""
+#define SKIP "set Kafka/c metadata.annotations[\"strimzi.io/skip-broker-scaledown-check\"]=\"true\""
 #define STUCK_ROLL                                                                                 \
         "down c-dual-1; set Kafka/c spec.kafka.config[\"auto.create.topics.enable\"]=false; "
 #define KEEP_AND_DELETE                                                                            \
@@ -63,10 +64,7 @@ static const Case cases[] = {
          "hosts-zookeeper; wipe c-zookeeper-0; wipe c-zookeeper-1; down c-zookeeper-2; "
          "renew c-zookeeper-0 & renew c-zookeeper-1"},
         {"a skipped scale-down check does not give up a deleted pool",
-         "hosts-static; set Kafka/c "
-         "metadata.annotations[\"strimzi.io/"
-         "skip-broker-scaledown-check\"]=\"true\"; " SLIP_ADD_POOL(
-                 "\"broker\"") "; delete KafkaNodePool/brokers"},
+         "hosts-static; " SKIP "; " SLIP_ADD_POOL("\"broker\"") "; delete KafkaNodePool/brokers"},
         {"an approved discard loses only the partition that it named",
          "hosts-jbod; discard c-brokers-2; approve Kafka/c"},
         {"an undeleted cluster has all its messages",
@@ -74,24 +72,47 @@ static const Case cases[] = {
         {"a discard that waits does not let a broker start with a lost disk",
          "hosts-static; discard c-brokers-2; down c-brokers-1; down c-brokers-2; wipe c-brokers-2; "
          "heal c-brokers-1"},
+        {"the verdict is not Healthy when it was read from a broker that ZooKeeper has dropped",
+         "hosts-zookeeper; expire c-kafka-0 & expire c-kafka-1; restart c-kafka-2"},
+        {"a roll begins with the offline volume that another broker waits for",
+         "hosts-jbod; down c-brokers-1; offline c-brokers-2; heal c-brokers-1; revert; restart"},
+        {"the verdict names a removed broker that had the only replica, and the way back",
+         "hosts-dual; set-aside; set KafkaNodePool/dual spec.replicas=4; create-topic fresh "
+         "1; " SKIP " & set KafkaNodePool/dual spec.replicas=3"},
+        {"a topic that cannot shrink names the setting that makes it ready",
+         "hosts-dual; set KafkaTopic/pairs spec.partitions=4"},
 };
 
-static void play(void **state) {
-        const Case *one = &cases[*(size_t *) *state];
-        _cleanup_(mr_tree_freep) MrTree *slips = mr_tree_new_list();
-        _cleanup_free_ char *slip = mr_strf("%s; revert", one->slip);
+typedef struct Result {
+        const char *slip;
+        const MrTree *passed;
+} Result;
 
-        mr_tree_append(slips, mr_tree_new_string(slip));
-        assert_int_equal(slips_run(slips, 1, false), 0);
+static void has_passed(void **state) {
+        const Result *result = *state;
+
+        TREE_EACH (slip, result->passed)
+                if (mr_streq(mr_tree_string(slip), result->slip))
+                        return;
+        fail_msg("%s", result->slip);
 }
 
+/* The slips are played together, so that each cluster is set up once. */
 int main(void) {
+        _cleanup_(mr_tree_freep) MrTree *slips = mr_tree_new_list();
         struct CMUnitTest tests[MR_ELEMENTS(cases)];
-        size_t numbers[MR_ELEMENTS(cases)];
+        Result results[MR_ELEMENTS(cases)];
 
         for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
-                numbers[i] = i;
-                tests[i] = (struct CMUnitTest){cases[i].name, play, .initial_state = &numbers[i]};
+                _cleanup_free_ char *slip = mr_strf("%s; revert", cases[i].slip);
+                mr_tree_append(slips, mr_tree_new_string(slip));
+        }
+        _cleanup_(mr_tree_freep) MrTree *passed =
+                slips_passing(slips, (SlipOptions){1, false, true, true});
+        for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
+                results[i] = (Result){mr_tree_string(mr_tree_at(slips, i)), passed};
+                tests[i] = (struct CMUnitTest){cases[i].name, has_passed,
+                                               .initial_state = &results[i]};
         }
         return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -12,6 +12,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "archive.h"
 #include "launch.h"
 #include "runtime.h"
 
@@ -159,10 +160,17 @@ static int is_library(const struct dirent *entry) {
 }
 
 /* Java itself expands the asterisk. CLASSPATH comes first, as in Kafka's scripts. */
-static char *class_path(const Launch *launch) {
+static char *libs_path(const Launch *launch) {
         const char *first = launch_is_in_image(launch) ? getenv("CLASSPATH") : NULL;
-        char *path = first && *first ? text_format("%s:%s/*", first, launch->libs)
-                                     : text_format("%s/*", launch->libs);
+
+        if (launch_is_in_image(launch) && launch->archive)
+                return archive_class_path(launch->libs);
+        return first && *first ? text_format("%s:%s/*", first, launch->libs)
+                               : text_format("%s/*", launch->libs);
+}
+
+static char *class_path(const Launch *launch) {
+        char *path = libs_path(launch);
         struct dirent **entries;
         int n = launch->extras ? scandir(launch->extras, &entries, is_library, alphasort) : 0;
 

@@ -11,6 +11,7 @@
 #include <string.h>
 #include <sys/mman.h>
 
+#include "archive.h"
 #include "content.h"
 #include "identify.h"
 #include "isolate.h"
@@ -59,6 +60,7 @@ static int launch_prepare(const char *node_directory, const char *run_directory,
                 return -1;
         if (storage_make(launch, failure) < 0)
                 return -1;
+        archive_choose(run_directory, launch);
         if (launch->prepare_class && !storage_is_prepared(launch))
                 return java_prepare(launch, failure);
         return 0;
@@ -128,6 +130,13 @@ static int copy(char *path, Failure *failure) {
         return jar ? image_supply(JAR_STORE, jar, directory, failure) : 0;
 }
 
+static int check_ready(const char *node_directory, const char *run_directory, Failure *failure) {
+        if (self_check_ready(node_directory, self_main_process(run_directory), failure) < 0)
+                return report(failure);
+        archive_confirm(run_directory);
+        return 0;
+}
+
 int main(int argc, char **argv) {
         _cleanup_(launch_done) Launch launch = {};
         _cleanup_(failure_done) Failure failure = {};
@@ -150,9 +159,7 @@ int main(int argc, char **argv) {
         if (strcmp(argv[1], "--inspect") == 0)
                 return inspect(argv[2]);
         if (strcmp(argv[1], "--ready") == 0)
-                return self_check_ready(argv[2], self_main_process(dirname(argv[0])), &failure) < 0
-                               ? report(&failure)
-                               : 0;
+                return check_ready(argv[2], dirname(argv[0]), &failure);
         /* The liveness probe has no flag of its own, because a pod may get the launcher of an older
          * image. That one would fail on a new flag, and the kubelet would kill a healthy node. */
         if (strcmp(argv[1], "--ended") == 0 && strncmp(argv[2], "port=", strlen("port=")) == 0)

@@ -5,6 +5,7 @@ host_sources += files(
 )
 
 launch_sources += files(
+  'archive.c',
   'content.c',
   'file.c',
   'fill.c',

@@ -1,4 +1,5 @@
 unit_tests += [
+  'launch/archive',
   'launch/content',
   'launch/file',
   'launch/fill',

@@ -1,7 +1,7 @@
 #!/bin/bash
 # The images of Kafka, of each release that Maven Central has whole: made from their description, and java in them runs the
 # release they are named after, also by a script of the release and with the agent of Prometheus; there is a shell and tar, and
-# nothing else. It needs root.
+# nothing else. The last image also gets its class-data archive, and the launcher starts java with it. It needs root.
 . "$(dirname "$0")/../stack/lib.sh"
 
 # Maven has the jars of a release, and not its scripts. This one does as they do.
@@ -19,9 +19,9 @@ release_make() { # LIBS
 	SCRIPT
         chmod +x "$scratch/release/bin/kafka-run.sh"
 }
-image_make() { # VERSION
+image_make() { # VERSION [OPTION]
         release_make "$("$MILLRACE_REPOSITORY/tests/stack/distribution" "$1")/libs" &&
-                "$MILLRACE_REPOSITORY/packaging/container/assemble" --name "localhost/millrace/kafka:$1" --output "$scratch/image.tar" kafka "$scratch/release/libs"
+                "$MILLRACE_REPOSITORY/packaging/container/assemble" --name "localhost/millrace/kafka:$1" --output "$scratch/image.tar" "${@:2}" kafka "$scratch/release/libs"
 }
 # As a container's file system is made of an archive: one layer over the other.
 unpack() {
@@ -64,7 +64,8 @@ has_zookeeper() { within /opt/java/openjdk/bin/java -Xmx128m -cp '/opt/kafka/lib
 
 [ "$(id -u)" = 0 ] || bail "chroot needs root"
 while read -r version _; do
-        check "$version: its image is made" image_make "$version" && check "$version: java in it runs $version" says "$version"
+        last=$version
+        check "$version: its image is made" image_make "$version" --no-archive && check "$version: java in it runs $version" says "$version"
         check "$version: nothing else is in it" nothing_else
         check "$version: scripts of the release run in it" is_script "$version"
         check "$version: files are copied out of it" is_copied
@@ -72,3 +73,29 @@ while read -r version _; do
         [[ $version != 3.* ]] || check "$version: it runs ZooKeeper, too" has_zookeeper
         note "$version: $(($(stat -c %s "$scratch/image.tar") / 1000000)) MB"
 done < <(grep -v '^3\.[4-7]\.' "$MILLRACE_REPOSITORY/tests/stack/releases")
+
+# --- the class-data archive
+
+root=$scratch/root
+# A new container of a pod, with a user that the image does not know. The class only prints the version.
+launched() {
+        printf '%s\n' "java /opt/java/openjdk/bin/java" "other-java /usr/bin/java" "libs /opt/kafka/libs" "option -Xmx128m" \
+                "option -Xlog:class+load" "class kafka.Kafka" "argument --version" >"$root/tmp/launch" &&
+                unshare --mount --pid --fork --mount-proc="$root/proc" chroot --userspec=1000680000:0 "$root" /launch /tmp /tmp >"$scratch/loaded" &&
+                grep -x "$last" "$scratch/loaded"
+}
+loads_from() { rm -f "$root/tmp/archive-tried" && launched && grep " kafka.Kafka source: $1" "$scratch/loaded"; } # SOURCE
+# What a container engine runs.
+archive_make() {
+        rm "$root/opt/kafka/kafka.jsa" && chown 1000 "$root/opt/kafka" &&
+                executed sh -c "$(sed -n 's/^RUN \(.*kafka\.jsa\)/\1/p' "$MILLRACE_REPOSITORY/packaging/container/Containerfile.kafka")"
+}
+damage() { dd if=/dev/zero of="$root/opt/kafka/kafka.jsa" bs=1M seek=1 count=50 conv=notrunc status=none; }
+
+check "an image with an archive is made" eval 'image_make "$last" && says "$last" && cp "$MILLRACE_BUILD/millrace-launch" "$root/launch"'
+jar=$root/opt/kafka/libs/kafka-clients-$last.jar
+check "a node takes Kafka's classes from the archive" loads_from "shared objects file"
+check "a node takes Kafka's classes from the archive that the Containerfile makes" eval 'archive_make && loads_from "shared objects file"'
+check "a node starts with an archive that is older than a jar" eval 'touch "$jar" && loads_from file: && touch -d @1 "$jar"'
+check "a node starts with a damaged archive, at the latest in its next container" eval 'damage && { loads_from file: || launched; }'
+check "a node starts with an archive that is cut off" eval 'truncate -s 100 "$root/opt/kafka/kafka.jsa" && loads_from file:'

@@ -290,6 +290,16 @@ static int archive_make(const Fetch *fetch, const Trial *trial, MrError *err) {
         return r < 0 ? r : archive_sign(fetch, err);
 }
 
+int fetch_class_list(const char *java, const char *directory, const char *path, MrError *err) {
+        _cleanup_free_ char *libs = mr_strf("%s/libs", directory), *copy = mr_strdup(directory);
+        _cleanup_(trial_done) Trial trial = {};
+
+        int r = trial_init(&trial, "kafka", libs, err);
+        if (r >= 0)
+                r = runs_do(&(Fetch){.java = java, .directory = copy}, &trial, err);
+        return r < 0 ? r : lists_join(&trial, path, err);
+}
+
 int fetch_classes(const Fetch *fetch, MrError *err) {
         _cleanup_free_ char *libs = mr_strf("%s/libs", fetch->directory);
         _cleanup_(trial_done) Trial trial = {};

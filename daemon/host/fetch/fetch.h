@@ -72,6 +72,9 @@ int fetch_maven(const HostArtifact *artifact, const char *scratch, const char *t
 
 /* classes.c: builds the class-data archive. Returns 1, or 0 if it is up to date. */
 int fetch_classes(const Fetch *fetch, MrError *err) _must_check_;
+/* Only the trial run, for an image: writes the classes that the release in `directory` loads. */
+int fetch_class_list(const char *java, const char *directory, const char *path,
+                     MrError *err) _must_check_;
 /* Identifies the java program: an archive fits only the one that made it. The caller frees it. */
 char *fetch_java_identity(const char *java);
 

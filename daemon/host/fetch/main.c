@@ -42,6 +42,10 @@ int main(int argc, char **argv) {
         setvbuf(stdout, NULL, _IOLBF, 0);
         if (argc == 7 && mr_streq(argv[1], "--install"))
                 return install_main(argv + 2);
+        /* For packaging/container/assemble. */
+        if (argc == 5 && mr_streq(argv[1], "--classes"))
+                return fetch_class_list(argv[2], argv[3], argv[4], &err) < 0 ? fail(&err)
+                                                                             : EXIT_SUCCESS;
         /* The second form is for preparing a distribution somewhere else, without root. */
         if (argc == 4) {
                 config_path = argv[2];

@@ -1,15 +1,18 @@
-/* Finds out whose data a volume holds. It only reads. */
+/* Finds out whose data a volume holds. That only reads. */
 
 #include "identify.h"
 
 #include <dirent.h>
 #include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 
 #define ID_LENGTH 22
 #define ID_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_"
 #define QUORUM_STATE "__cluster_metadata-0/quorum-state"
+#define ALIASES_MARK ".aliases"
 #define STATE_VERSION "\"data_version\":"
 
 /* The rest of the text after the line start `key`, or NULL. */
@@ -80,11 +83,31 @@ static char *with_owner(const char *report, const char *path) {
         return text_format("{\"user\":%u,\"group\":%u,%s", st.st_uid, st.st_gid, report + 1);
 }
 
+/* The file is empty, so it needs no room and does not count as data. */
+void volumes_mark_aliases(const Launch *launch) {
+        for (size_t i = 0; i < launch->directories.n; i++) {
+                _cleanup_(text_free) char *path =
+                        text_format("%s/" ALIASES_MARK, launch->directories.items[i]);
+                _cleanup_(fd_close) int fd =
+                        open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0640);
+                if (fd < 0 && errno != EEXIST)
+                        fprintf(stderr, "cannot write %s: %s\n", path, strerror(errno));
+        }
+}
+
+static char *with_aliases(char *take_report, const char *directory) {
+        _cleanup_(text_free) char *path = text_format("%s/" ALIASES_MARK, directory),
+                                  *report = take_report;
+
+        return access(path, F_OK) < 0 ? TAKE(report)
+                                      : text_format("{\"aliases\":\"created\",%s", report + 1);
+}
+
 int volume_identify(const char *volume, const char *marker, char **ret, Failure *failure) {
         _cleanup_(text_free) char *path = text_format("%s/%s", volume, marker);
         const char *name = strrchr(path, '/');
-        _cleanup_(text_free) char *state_path =
-                text_format("%.*s/" QUORUM_STATE, (int) (name - path), path);
+        _cleanup_(text_free) char *directory = text_format("%.*s", (int) (name - path), path);
+        _cleanup_(text_free) char *state_path = text_format("%s/" QUORUM_STATE, directory);
         _cleanup_(text_free) char *properties = NULL, *state = NULL;
         size_t size;
 
@@ -99,7 +122,7 @@ int volume_identify(const char *volume, const char *marker, char **ret, Failure 
         _cleanup_(text_free) char *report = strcmp(name, "/meta.properties") == 0
                                                     ? identity_describe(properties, state)
                                                     : text_format("{\"prepared\":true}");
-        *ret = report ? with_owner(report, path) : NULL;
+        *ret = report ? with_aliases(with_owner(report, path), directory) : NULL;
         return *ret ? 0
                     : failure_set(failure, LAUNCH_BAD_STORAGE,
                                   "%s or the " QUORUM_STATE " beside it is damaged; restore the "

@@ -92,6 +92,8 @@ static void prepare_container(const char *run_directory, const Launch *launch) {
 
         if (full)
                 tell_container(full);
+        if (getenv("MILLRACE_ALIASES"))
+                volumes_mark_aliases(launch);
         if (getpid() != 1)
                 self_note_process(run_directory);
 }

@@ -37,7 +37,7 @@ static const MrField fields[] = {
                 .doc = "Whether NetworkPolicies are created."),
         MR_BOOL("disruption_budgets", Settings, has_budgets, .fallback = "true",
                 .doc = "Whether PodDisruptionBudgets are created."),
-        MR_BOOL("aliases", Settings, has_aliases, .fallback = "false",
+        MR_BOOL("aliases", Settings, has_aliases,
                 .doc = "Whether the nodes of a new cluster get addresses that outlast a restart."),
         MR_STRING("image_pull_policy", Settings, pull_policy, .pattern = PULL_POLICY,
                   .form = PULL_POLICY_FORM, .doc = "When images are pulled."),
@@ -78,8 +78,8 @@ static void set_switches(const Settings *settings, MrTree *host) {
                 mr_tree_set_bool(host, KUBE_KEY(network_policies), false);
         if (!settings->has_budgets)
                 mr_tree_set_bool(host, KUBE_KEY(disruption_budgets), false);
-        if (settings->has_aliases)
-                mr_tree_set_bool(host, KUBE_KEY(aliases), true);
+        if (settings->has_aliases != MR_UNSET)
+                mr_tree_set_bool(host, KUBE_KEY(aliases), settings->has_aliases);
         mr_tree_set_string(host, KUBE_KEY(image_pull_policy), settings->pull_policy);
         for (size_t i = 0; i < settings->pull_secrets.n; i++)
                 mr_tree_append(mr_tree_need_list(host, KUBE_KEY(image_pull_secrets)),
@@ -88,7 +88,7 @@ static void set_switches(const Settings *settings, MrTree *host) {
 
 static int read_config(const MrTree *config, MrTree *ret_host, MrError *err) {
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
-        Settings settings = {.has_policies = true, .has_budgets = true};
+        Settings settings = {.has_policies = true, .has_budgets = true, .has_aliases = MR_UNSET};
 
         int r = config ? mr_decode_strict(fields, config, arena, &settings, err) : 0;
         if (r >= 0)

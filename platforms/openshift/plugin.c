@@ -14,6 +14,7 @@ static const Flavor flavor = {
         .plugin = "openshift",
         .has_routes = true,
         .assigns_users = true,
+        .dns_reads_slices = true,
         .has_builds = true,
         .builder = &config_builder,
 };

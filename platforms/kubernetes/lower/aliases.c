@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "claim-fact.h"
+#include "kubernetes/observe/reader.h"
 #include "reserved.h"
 #include "sdk/adoption.h"
 
@@ -32,6 +33,13 @@ static const char *ambiguous_node(const Lowering *lowering) {
         return NULL;
 }
 
+static bool has_node(const Lowering *lowering) {
+        PART_EACH (part, lowering->parts, MR_PART_WORKLOAD)
+                if (mr_facts_node(lowering->facts, part->workload.node))
+                        return true;
+        return false;
+}
+
 /* Whether the part has an object that would record aliases. `ret` gets the record, or NULL. */
 static bool read_record(const Lowering *lowering, const MrPart *part, const char **ret) {
         if (part->kind == MR_PART_WORKLOAD) {
@@ -40,7 +48,9 @@ static bool read_record(const Lowering *lowering, const MrPart *part, const char
         }
         if (part->kind == MR_PART_VOLUME && !part->volume.is_ephemeral) {
                 MrClaimFact claim = mr_claim_fact(lowering->facts, part->volume.claim);
-                *ret = claim.identity.aliases;
+                /* The volume of another cluster must not rename nodes that exist. */
+                bool is_late = reader_of(lowering, &part->volume) && has_node(lowering);
+                *ret = is_late ? NULL : claim.identity.aliases;
                 return claim.is_seen;
         }
         if (part->kind != MR_PART_SERVICE || part->service.reach != MR_REACH_NODES)
@@ -48,6 +58,12 @@ static bool read_record(const Lowering *lowering, const MrPart *part, const char
         KubeService service = lower_seen_service(lowering, part->service.name);
         *ret = service.aliases;
         return service.is_seen;
+}
+
+static bool are_wanted(const Lowering *lowering) {
+        MrTruth setting = lowering->kube.aliases;
+
+        return setting.yes || (!setting.no && lowering->flavor->dns_reads_slices);
 }
 
 const char *aliases_choose(const Lowering *lowering) {
@@ -60,8 +76,8 @@ const char *aliases_choose(const Lowering *lowering) {
                 exists |= read_record(lowering, mr_parts_at(lowering->parts, i), &recorded);
         if (exists)
                 return recorded;
-        return lowering->kube.aliases.yes && lowering->kube.reads_slices.yes &&
-                               has_quorum(lowering) && !ambiguous_node(lowering)
+        return are_wanted(lowering) && lowering->kube.reads_slices.yes && has_quorum(lowering) &&
+                               !ambiguous_node(lowering)
                        ? MR_ALIASES_CREATED
                        : NULL;
 }
@@ -74,6 +90,12 @@ static void annotate(MrTree *body, const char *key, const char *value) {
 void aliases_record(const Lowering *lowering, MrTree *body) {
         if (lowering->aliases)
                 annotate(body, ALIASES_ANNOTATION, lowering->aliases);
+}
+
+void aliases_tell_launcher(const Lowering *lowering, MrTree *container) {
+        if (mr_streq(lowering->aliases, MR_ALIASES_CREATED) &&
+            !mr_tree_element(mr_tree_get(container, "env"), "name", ALIASES_VARIABLE))
+                container_add_variable(container, ALIASES_VARIABLE, lowering->aliases);
 }
 
 /* Without the operand's labels, so that the other operator does not delete it as a stale Service of

@@ -71,11 +71,12 @@ typedef struct Builder Builder; /* see build.h */
 
 /* The differences between Kubernetes and OpenShift. */
 typedef struct Flavor {
-        const char *name;   /* for messages */
-        const char *plugin; /* for millctl */
-        bool has_routes;    /* route.openshift.io */
-        bool assigns_users; /* the platform assigns user and group ids */
-        bool has_builds;    /* build.openshift.io and image.openshift.io */
+        const char *name;      /* for messages */
+        const char *plugin;    /* for millctl */
+        bool has_routes;       /* route.openshift.io */
+        bool assigns_users;    /* the platform assigns user and group ids */
+        bool dns_reads_slices; /* its DNS server is known to serve aliases */
+        bool has_builds;       /* build.openshift.io and image.openshift.io */
         const Builder *builder;
 } Flavor;
 

@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "lower.h"
+#include "aliases.h"
 
 /* Keys of a user's template that go into the pod as they are. */
 static const char *const passed[] = {
@@ -291,6 +291,7 @@ void lower_pod_start(Lowering *lowering, const MrWorkload *workload, MrTree *tem
         user_choose(lowering, workload, spec);
         sizes_add(lowering, workload, mr_tree_at(mr_tree_get(spec, "containers"), 0));
         container_add_liveness(lowering, workload, mr_tree_at(mr_tree_get(spec, "containers"), 0));
+        aliases_tell_launcher(lowering, mr_tree_at(mr_tree_get(spec, "containers"), 0));
         add_known(workload, mr_tree_get(spec, "volumes"));
         if (place_asks(lowering, workload->node)) {
                 mr_tree_append(before, lower_place_container(lowering, workload));

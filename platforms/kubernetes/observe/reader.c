@@ -4,6 +4,7 @@
 
 #include "observe.h"
 #include "reader.h"
+#include "sdk/alias.h"
 #include "state.h"
 
 #define ID_PATTERN "[A-Za-z0-9_-]{22}"
@@ -12,7 +13,8 @@
 static MrTree *result_of(const char *text) {
         static const MrPair patterns[] = {{"cluster_id", ID_PATTERN},
                                           {"directory_id", ID_PATTERN},
-                                          {"quorum", "[a-z-]{1,32}"}};
+                                          {"quorum", "[a-z-]{1,32}"},
+                                          {"aliases", MR_ALIASES_CREATED}};
         _cleanup_(mr_tree_freep) MrTree *report = mr_json_parse(text);
         bool is_inspection = mr_tree_type(mr_tree_get(report, "empty")) == MR_TREE_BOOL;
 

@@ -57,11 +57,30 @@ static void a_volume_of_another_node_is_not_taken_for_empty(void **state _unused
         assert_true(rmdir(found) == 0 && rmdir(other) == 0 && rmdir(volume) == 0);
 }
 
+static void a_volume_tells_that_its_cluster_has_aliases(void **state _unused_) {
+        char volume[] = "/tmp/millrace-volume-XXXXXX";
+        _cleanup_(failure_done) Failure failure = {};
+        _cleanup_(launch_done) Launch launch = {};
+        _cleanup_(text_free) char *before = NULL, *after = NULL;
+
+        assert_true(mkdtemp(volume) && chdir(volume) == 0 && mkdir("data", 0700) == 0);
+        assert_int_equal(mknod("data/myid", S_IFREG | 0600, 0), 0);
+        assert_int_equal(volume_identify(volume, "data/myid", &before, &failure), 0);
+        assert_null(strstr(before, "aliases"));
+        words_add(&launch.directories, "data");
+        volumes_mark_aliases(&launch);
+        assert_int_equal(volume_identify(volume, "data/myid", &after, &failure), 0);
+        assert_non_null(strstr(after, "{\"aliases\":\"created\",\"user\":"));
+        assert_true(unlink("data/myid") == 0 && unlink("data/.aliases") == 0 &&
+                    rmdir("data") == 0 && rmdir(volume) == 0);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(ids_and_kind_of_quorum_come_from_the_files),
                 cmocka_unit_test(damaged_files_give_no_identity),
                 cmocka_unit_test(a_volume_of_another_node_is_not_taken_for_empty),
+                cmocka_unit_test(a_volume_tells_that_its_cluster_has_aliases),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

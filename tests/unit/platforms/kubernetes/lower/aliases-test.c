@@ -21,8 +21,8 @@
 #define ON "\"aliases\": true, \"reads_slices\": true"
 #define ASSIGNED "\"services\": {\"ns/n-alias\": {\"addresses\": [\"10.0.0.7\", \"fd00::7\"]}}"
 
-static KubeWorld voter(const char *host) {
-        KubeWorld w = kube_world("kubernetes");
+static KubeWorld voter_on(const char *platform, const char *host) {
+        KubeWorld w = kube_world(platform);
 
         kube_add_node(&w, "n");
         mr_parts_edit(w.parts, 0)->workload.votes = true;
@@ -31,11 +31,16 @@ static KubeWorld voter(const char *host) {
                                        .volume = {.node = "n",
                                                   .name = "data",
                                                   .claim = "data-n",
+                                                  .marker = "m",
                                                   .role = "db",
                                                   .cluster = "Db/ns/c"}});
         kube_add_file(&w, "f", "@{addr:n} @{host:n/tcp-out}", MR_EFFECT_RESTART);
         kube_see_host(&w, host);
         return w;
+}
+
+static KubeWorld voter(const char *host) {
+        return voter_on("kubernetes", host);
 }
 
 static void adopt(KubeWorld *w) {
@@ -64,6 +69,38 @@ static void a_new_cluster_gets_no_aliases_without_the_right(void **state _unused
         assert_int_equal(mr_manifests_warnings(w.out), 0);
 }
 
+static void only_a_new_cluster_on_openshift_gets_aliases_by_default(void **state _unused_) {
+        static const struct {
+                const char *platform, *host, *claims, *names;
+        } cases[] = {
+                {"openshift", "{\"reads_slices\": true}", NULL, ALIAS " " ALIAS},
+                {"openshift", "{\"reads_slices\": true}", "{\"ns/data-n\": {}}", POD " " POD},
+                {"openshift", "{\"reads_slices\": true, \"aliases\": false}", NULL, POD " " POD},
+                {"kubernetes", "{\"reads_slices\": true}", NULL, POD " " POD},
+        };
+
+        for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
+                _cleanup_world_ w = voter_on(cases[i].platform, cases[i].host);
+                if (cases[i].claims)
+                        facts_set_claims(w.facts, "ns", w.node = kube_json(cases[i].claims));
+                assert_string_equal(kube_file_of(&w), cases[i].names);
+        }
+}
+
+static void the_launcher_learns_of_aliases_without_a_restart(void **state _unused_) {
+        static const char variable[] =
+                "spec.template.spec.containers[0].env[MILLRACE_ALIASES].value";
+        _cleanup_world_ created = voter("{" ON "}");
+        _cleanup_world_ adopted = voter("{" ON "}");
+
+        adopt(&adopted);
+        assert_string_equal(kube_file_of(&created), kube_file_of(&adopted));
+        assert_string_equal(kube_text_at(&created, "StatefulSet", "n", variable), "created");
+        assert_null(mr_tree_find(kube_find(&adopted, "StatefulSet", "n")->body, variable, false));
+        assert_string_equal(mr_manifests_find_node(created.out, "n")->fingerprint,
+                            mr_manifests_find_node(adopted.out, "n")->fingerprint);
+}
+
 static void any_remaining_object_keeps_the_names_of_a_cluster(void **state _unused_) {
         static const struct {
                 const char *host, *node, *claims, *names;
@@ -84,6 +121,21 @@ static void any_remaining_object_keeps_the_names_of_a_cluster(void **state _unus
                 if (cases[i].claims)
                         facts_set_claims(w.facts, "ns", w.node = kube_json(cases[i].claims));
                 assert_string_equal(kube_file_of(&w), cases[i].names);
+        }
+}
+
+static void a_volume_that_is_read_gives_aliases_only_to_a_cluster_without_nodes(
+        void **state _unused_) {
+        for (int has_node = 0; has_node < 2; has_node++) {
+                _cleanup_world_ w = voter("{\"readers\": {\"ns/data-n\": {\"state\": \"done\"}}}");
+                _cleanup_(mr_tree_freep) MrTree *claims =
+                        kube_json("{\"ns/data-n\": {\"aliases\": \"created\", \"quorum\": \"q\"}}");
+
+                facts_set_claims(w.facts, "ns", claims);
+                if (has_node)
+                        facts_add_node(w.facts, "n",
+                                       w.node = kube_json("{\"state\": \"running\"}"));
+                assert_string_equal(kube_file_of(&w), has_node ? POD " " POD : ALIAS " " ALIAS);
         }
 }
 
@@ -164,7 +216,11 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(an_alias_has_a_slice_for_each_ip_family),
                 cmocka_unit_test(a_new_cluster_gets_no_aliases_without_the_right),
+                cmocka_unit_test(only_a_new_cluster_on_openshift_gets_aliases_by_default),
+                cmocka_unit_test(the_launcher_learns_of_aliases_without_a_restart),
                 cmocka_unit_test(any_remaining_object_keeps_the_names_of_a_cluster),
+                cmocka_unit_test(
+                        a_volume_that_is_read_gives_aliases_only_to_a_cluster_without_nodes),
                 cmocka_unit_test(a_pinned_endpoint_keeps_the_name_that_its_user_knows),
                 cmocka_unit_test(an_adoption_waits_until_the_slices_exist),
                 cmocka_unit_test(a_deferred_alias_never_leads_to_a_foreign_pod),

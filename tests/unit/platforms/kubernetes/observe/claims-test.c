@@ -155,8 +155,22 @@ static void a_claim_is_empty_only_if_its_own_reader_says_so_while_it_is_unused(
         assert_string_equal(fact_of(&cache, &seen, "content"), "unread");
 }
 
+static void a_restored_claim_has_the_aliases_that_its_reader_reports(void **state _unused_) {
+        _cleanup_(cache_done) Cache cache = {};
+        _cleanup_(mr_observation_done) MrObservation seen = {};
+
+        assert_true(put(&cache, "PersistentVolumeClaim", "1", "\"name\": \"data-n\"",
+                        "\"spec\": {\"volumeName\": \"pv\"}"));
+        put_reader(&cache, "1",
+                   cache_find(&cache, api_kind_of_manifest("PersistentVolumeClaim"), "d", "data-n")
+                           ->uid,
+                   REPORT("\\\"aliases\\\": \\\"created\\\", \\\"prepared\\\": true"));
+        assert_string_equal(fact_of(&cache, &seen, "aliases"), "created");
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
+                cmocka_unit_test(a_restored_claim_has_the_aliases_that_its_reader_reports),
                 cmocka_unit_test(
                         a_claim_is_empty_only_if_its_own_reader_says_so_while_it_is_unused),
                 cmocka_unit_test(a_claim_is_in_use_and_has_data_only_if_the_pod_mounts_it),

@@ -1,6 +1,7 @@
 #!/bin/bash
 # Three brokers in pods serve a producer that counts. Each pod gets a sidecar that shares its processes. Then an autoscaler resizes a
-# pod, a quota has no room for larger ones, and all brokers are asked to restart while their sidecars keep crashing.
+# pod, a quota has no room for larger ones, a policy lets only controllers create pods, and all brokers are asked to restart while their
+# sidecars keep crashing.
 . "$(dirname "$0")/nodes-lib.sh"
 
 nodes_up 1 4.3.1
@@ -43,6 +44,8 @@ check "a sidecar is injected" inject
 sed -e '/tls: true/d' -e '/^  storage:/{a\  resources: {requests: {cpu: 10m}}' -e 'q}' "$specs/kraft-combined.yaml" >"$scratch/three.yaml"
 brokers_up "$scratch/three.yaml"
 check "the brokers share their processes with it" same "[true,true,true]" "$(pods '[.items[].spec.shareProcessNamespace]')"
+check "a broker has mapped the class-data archive of its image" kubectl exec my-cluster-dual-0-0 -c kafka -- \
+        sh -c 'grep -q /opt/kafka/kafka.jsa "/proc/$(cat /run/millrace/pid)/maps"'
 before=$(uids)
 
 # --- an autoscaler
@@ -62,6 +65,21 @@ has_quota() { same 33m "$(kubectl get quota full -o 'jsonpath={.status.used.requ
 check "a quota is used up" eval 'kubectl create quota full --hard=requests.cpu=33m && wait_for 30 "the quota" has_quota'
 check "it refuses a resize" eval 'change "s/cpu: 10m/cpu: 20m/" && wait_for 30 "the status" says "exceeded quota"'
 check "it would refuse the pods of a roll" eval 'roll_begin 400 && wait_for 60 "the status" says "its next pod is not admitted"'
+
+# --- a policy about who creates pods
+
+only_controllers() { # [EXCEPTION]
+        kubectl apply -f - <<END
+{apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingAdmissionPolicy, metadata: {name: callers}, spec: {
+  matchConstraints: {resourceRules: [{apiGroups: [""], apiVersions: [v1], resources: [pods], operations: [CREATE]}]},
+  validations: [{expression: "request.userInfo.username.contains('controller')${1:+ || $1}", message: no bare pods}]}}
+---
+{apiVersion: admissionregistration.k8s.io/v1, kind: ValidatingAdmissionPolicyBinding, metadata: {name: callers},
+  spec: {policyName: callers, validationActions: [Deny]}}
+END
+}
+check "the status says what to do about a policy that refuses the daemon's dry run" eval 'only_controllers && wait_for 90 "the status" says request.dryRun'
+check "the policy admits dry runs from now on" only_controllers request.dryRun
 check "the changes are taken back" eval 'change "s/cpu: 20m/cpu: 10m/; /queued.max.requests/d" && settled 60'
 check "no pod was replaced so far" same "$before" "$(uids)"
 
@@ -80,7 +98,7 @@ check "all sidecars crash" break_sidecars
 check "the status names them" wait_for 30 "the status" says "its container shipper is not ready"
 line=$(wc -l <"$scratch/acks")
 check "all brokers are asked to restart" kubectl annotate pods -l strimzi.io/cluster=my-cluster strimzi.io/manual-rolling-update=true
-check "they do, although the quota has no room for a fourth pod" wait_for 600 "the roll" are_replaced
+check "they do, although the quota has no room for a fourth pod" eval 'wait_for 600 "the roll" are_replaced || { daemon_log | tail; false; }'
 check "two of them served at all times" same 2 "$(sort -n "$scratch/serving" | head -n 1)"
 check "messages go on" goes_on
 note "the longest gap was $(gap "$line") s"

@@ -72,6 +72,7 @@ int act_transfer(Act *act);
 /* admission.c: calls act_evict() unless the server would refuse the next pod. */
 int act_evict_if_admitted(Act *act);
 bool act_exceeds_quota(const MrError *err);
+bool act_is_denial(const char *message);
 /* evict.c: evicts the node's pod. Returns like act_begin(). */
 int act_evict(Act *act);
 void act_send_eviction(Act *act, const char *uid, bool is_dry_run, ClientDone done);

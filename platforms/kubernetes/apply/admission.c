@@ -8,6 +8,10 @@
 #include "quota.h"
 
 #define TIMEOUT_SEC 30
+/* A policy need not say whether it looked at the pod or at who asked. */
+#define IF_ABOUT_CALLER                                                                            \
+        "; if that policy only limits who creates pods, let it admit dry runs (request.dryRun), "  \
+        "or delete the pod"
 
 static bool says(const MrError *err, const char *words) {
         return err->message && strstr(err->message, words);
@@ -17,17 +21,30 @@ bool act_exceeds_quota(const MrError *err) {
         return says(err, "exceeded quota: ");
 }
 
+/* The words of a webhook and of a ValidatingAdmissionPolicy. */
+bool act_is_denial(const char *message) {
+        return strstr(message, "denied the request") || strstr(message, "denied request");
+}
+
 static void evict(Act *act) {
         if (act_evict(act) == 0)
                 act_done(act, 0, NULL);
+}
+
+/* The controller of the set creates the real pod. So a refusal says nothing about that pod if it is
+ * about the daemon's rights, about an account or about dry runs. */
+static bool is_about_request(const MrError *err) {
+        return says(err, "cannot create resource") || says(err, "system:serviceaccount:") ||
+               says(err, "does not support dry run");
 }
 
 static void keep_running(Act *act, const char *why) {
         _cleanup_error_ MrError err = {};
 
         int r = mr_fail(&err, MR_TRANSIENT, NULL,
-                        "it keeps running, because its next pod is not admitted: %s",
-                        why ?: "the API server does not answer");
+                        "it keeps running, because its next pod is not admitted: %s%s",
+                        why ?: "the API server does not answer",
+                        why && act_is_denial(why) ? IF_ABOUT_CALLER : "");
         act_done(act, r, &err);
 }
 
@@ -55,7 +72,7 @@ static void on_old_pod(void *userdata, int r, const MrError *err, unsigned statu
                 keep_running(act, act->refusal);
 }
 
-/* The server finds the name taken only after admission. An old Role may not create pods at all. */
+/* The server finds the name taken only after admission. */
 static void on_tried(void *userdata, int r, const MrError *err, unsigned status,
                      MrTree *take_answer) {
         Act *act = userdata;
@@ -63,7 +80,7 @@ static void on_tried(void *userdata, int r, const MrError *err, unsigned status,
         mr_tree_free(take_answer);
         act->request = NULL;
         if (r >= 0 || (status == 409 && says(err, "already exists")) ||
-            (status == 403 && says(err, "cannot create resource"))) {
+            (status < 500 && is_about_request(err))) {
                 evict(act);
         } else if (act_exceeds_quota(err)) {
                 act->refusal = mr_strdup(err->message);

@@ -61,14 +61,9 @@ typedef enum Verdict {
 /* The status does not tell: the server also throttles with 429, it answers 500 for a pod with
  * several budgets, and a webhook or a policy that leaves the pod to us chooses its own. */
 static bool is_refusal(const MrError *err) {
-        static const char *const words[] = {"disruption budget",
-                                            "more than one PodDisruptionBudget",
-                                            "denied the request", "denied request"};
-
-        for (size_t i = 0; err->message && i < MR_ELEMENTS(words); i++)
-                if (strstr(err->message, words[i]))
-                        return true;
-        return false;
+        return err->message && (strstr(err->message, "disruption budget") ||
+                                strstr(err->message, "more than one PodDisruptionBudget") ||
+                                act_is_denial(err->message));
 }
 
 static Verdict verdict_of(int r, const MrError *err, unsigned status) {

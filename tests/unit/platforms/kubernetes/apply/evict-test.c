@@ -311,6 +311,9 @@ static void a_node_stops_only_if_its_next_pod_is_admitted(void **state) {
                 {"403 No", "violates PodSecurity", false},
                 {"500 No", "failed calling webhook", false},
                 {"403 No", "User \\\"m\\\" cannot create resource \\\"pods\\\"", true},
+                {"422 No", "denied request: system:serviceaccount:m:m is no controller", true},
+                {"400 No", "admission webhook \\\"w\\\" does not support dry run", true},
+                {"422 No", "denied request: pods need the label team", false},
         };
         World *w = *state;
 

@@ -5,10 +5,11 @@
 
 #define STUCK_ENTITIES "/entities"
 #define STUCK_PLATFORM "/platform"
-#define STUCK_CHANGE "/change" /* an object of a node was refused */
+#define STUCK_CHANGE "/change" /* an object was refused */
+#define STUCK_SHARED "/shared" /* that object belongs to no node */
 
 typedef struct ApplyState {
-        MrTree *stuck;  /* map: the nodes, or the STUCK_ names, that failed in the last batches */
+        MrTree *stuck;  /* map: nodes, shared objects or STUCK_ names that failed lately */
         char *reloaded; /* files that the last batch had the system reload */
 } ApplyState;
 

@@ -2,15 +2,28 @@
 
 #include "private.h"
 
+/* Anything else may need a shared object: a new node must not start without its firewall. */
+static bool is_independent(const Step *step) {
+        if (step->node)
+                return step->is_repair;
+        return step->manifest && !step->is_memory &&
+               (step->verb == MR_VERB_CREATE || step->manifest->is_way);
+}
+
+static const char *name_of(const Step *step) {
+        return step->node ?: step->subject;
+}
+
 /* A refused change still stops a roll, and the removals that come after it. */
 static bool is_stuck(const Step *step, const MrTree *stuck) {
-        return (step->node && mr_tree_get(stuck, step->node)) ||
+        return mr_tree_get(stuck, name_of(step)) ||
+               (mr_tree_get(stuck, STUCK_SHARED) && !is_independent(step)) ||
                (mr_tree_get(stuck, STUCK_CHANGE) &&
                 (step->is_gated || step->verb == MR_VERB_REMOVE));
 }
 
-/* A batch ends at its first failure. A node whose step has failed comes last, so that it does not
- * block the starts and repairs of others. */
+/* A batch ends at its first failure. A node or a shared object whose step has failed comes last, so
+ * that it does not block the starts and repairs of others. */
 void batch_put_stuck_last(Batch *batch, const MrTree *stuck) {
         _cleanup_free_ const Step **last = mr_new(const Step *, batch->n);
         size_t n = 0, n_last = 0;
@@ -44,13 +57,15 @@ void applier_note_result(Tracked *tracked, bool has_failed, const Step *failed) 
                 state->stuck = mr_tree_free(state->stuck);
         if (has_failed && !tracked->tenant)
                 applier_add_stuck(tracked, STUCK_PLATFORM);
-        if (!failed || !failed->node)
+        if (!failed)
                 return;
         bool waits = failed->verb == MR_VERB_START ||
                      (failed->manifest && failed->manifest->needs_disk),
              is_change = failed->verb == MR_VERB_CREATE || failed->verb == MR_VERB_UPDATE;
         if (waits || is_change)
-                applier_add_stuck(tracked, failed->node);
+                applier_add_stuck(tracked, name_of(failed));
+        if (is_change && !failed->node)
+                applier_add_stuck(tracked, STUCK_SHARED);
         if (!waits && is_change)
                 applier_add_stuck(tracked, STUCK_CHANGE);
 }

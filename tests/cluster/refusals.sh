@@ -1,0 +1,47 @@
+#!/bin/bash
+# The API server refuses one object of a cluster, and then its only broker keeps exiting on a full volume. The script plays the kubelet.
+. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/daemons-lib.sh"
+
+server_up
+node=my-cluster-dual-role-0
+
+soon() { wait_for 90 "$*" "$@"; }
+says() { kubectl get kafka my-cluster -o json | jq -r '.status.conditions[] | "\(.reason) \(.message)"' | contains "$1"; } # TEXT
+refuses() { ! kubectl create serviceaccount probe --dry-run=server; }
+comes_back() { # OBJECT
+        local was
+        was=$(uid_of "$1")
+        remove "$1" && soon is_another "$1" "$was"
+}
+kubelet() { kubectl patch "pod/$node-0" --subresource=status --type=merge -p "{\"status\": $1}"; } # STATUS
+runs() { kubelet '{"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}'; }
+# The launcher writes this message before java starts.
+keeps_exiting() {
+        local directory
+        directory=$(kubectl get "configmap/$node" -o 'jsonpath={.data.launch}' | sed -n 's/^directory //p')
+        kubelet "$(jq -n --arg message "the volume of $directory is full: 4096 of 107374182400 bytes are free" '{conditions: [],
+                containerStatuses: [{name: "kafka", image: "x", imageID: "", ready: false, restartCount: 3,
+                state: {waiting: {reason: "CrashLoopBackOff"}}, lastState: {terminated: {exitCode: 1, message: $message}}}]}')"
+}
+
+check "the CRDs are installed" established "$crds"/*.yaml
+check "the controllers run" "$kube/kube" manage "$MILLRACE_STACK"
+kubectl create -f - >/dev/null <<<"{apiVersion: v1, kind: PersistentVolume, metadata: {name: disk},
+        spec: {capacity: {storage: 100Gi}, accessModes: [ReadWriteOnce], hostPath: {path: /nonexistent}}}"
+daemon_config "$KUBECONFIG"
+check "the daemon starts" daemon_up
+check "a cluster is applied" kubectl apply -f "$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml"
+check "its broker runs" soon runs
+
+check "a policy refuses ServiceAccounts" eval 'forbid default "" serviceaccounts && soon refuses'
+check "the status quotes the refusal of a deleted one" eval 'remove serviceaccount/my-cluster-kafka && soon says "no serviceaccounts in this place"'
+check "a deleted Service comes back past the refused object" comes_back service/my-cluster-kafka-bootstrap
+check "a broker's deleted files come back past the refused object" comes_back "configmap/$node"
+sed 's/my-cluster/new/; s/dual-role/fresh/' "$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml" | kubectl apply -f - >/dev/null
+check "a new cluster gets its Services past the refused object" soon kubectl get service/new-kafka-bootstrap
+check "a new broker waits for the refused object" fails kubectl get statefulset/new-fresh-0
+check "the refused objects are created once the policy is gone" eval 'forbid_no_more && soon kubectl get serviceaccount/my-cluster-kafka statefulset/new-fresh-0'
+
+check "the broker keeps exiting on its only volume" keeps_exiting
+check "the status names that volume as full" soon says "VolumeFull volume 0 of $node is full"

@@ -86,3 +86,13 @@ for code in 403 404; do
         rm "$scratch/outage"
         check "$code on Routes: afterwards the Route comes back" wait_for 30 "the Route" kubectl get route/c-kafka-out-bootstrap
 done
+
+# The write of the Route comes before that of the Service, and ends only with its timeout.
+echo "writes route.openshift.io" >"$scratch/outage"
+check "a deleted Service comes back while the write of a Route hangs" eval 'remove route/c-kafka-out-bootstrap &&
+        remove service/c-kafka-bootstrap && wait_for 100 "the Service" kubectl get service/c-kafka-bootstrap'
+echo "403 route.openshift.io" >"$scratch/outage"
+check "a deletion that waits for a 403 on Routes names the missing right" eval 'soon says kafka/new 403 && kubectl delete kafka/new &&
+        soon eval "millctl plan | grep -A1 \"^remove *route new\" | grep \"waits: .*account list and watch routes\""'
+rm "$scratch/outage"
+check "with that right the deletion ends" wait_for 60 "the deletion" is_logged "Kafka/default/new is deleted"

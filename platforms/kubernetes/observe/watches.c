@@ -1,5 +1,6 @@
 /* What several watches say together. */
 
+#include "alloc.h"
 #include "str.h"
 #include "watch.h"
 
@@ -47,10 +48,15 @@ MrTree *watches_unreadable(Watch *const *watches, size_t n) {
                 WatchScope scope = watch_scope(watches[i]);
                 if (!scope.kind->is_optional || watch_state(watches[i], &why) >= 0)
                         continue;
+                _cleanup_free_ char *text =
+                        why.kind == MR_DENIED
+                                ? mr_strf("%s; let the daemon's account list and watch %s",
+                                          why.message, scope.kind->plural)
+                                : mr_strdup(why.message);
                 for (size_t k = 0; k < api_kinds_size(); k++)
                         if (mr_streq(api_kinds[k].group, scope.kind->group))
                                 mr_tree_set_string(mr_tree_need_map(all, api_kinds[k].manifest),
-                                                   scope.ns ? scope.ns : "", why.message);
+                                                   scope.ns ? scope.ns : "", text);
         }
         return all;
 }

@@ -4,7 +4,8 @@
 when, 429 or the answer of the server, method and path. The port is in DIRECTORY/port.
 
 DIRECTORY/outage may have "503 GROUP..." or "silence GROUP...". Those API groups then behave as behind an aggregated API server that
-is down or hangs: their watches end, and their requests get 503 or no answer. 403 and 404 work like 503."""
+is down or hangs: their watches end, and their requests get 503 or no answer. 403 and 404 work like 503.
+With "writes GROUP...", only their writes get no answer."""
 import http.client
 import http.server
 import random
@@ -29,12 +30,14 @@ def settings():
     return float(share), int(after)
 
 
-def outage(path):
+def outage(path, method="GET"):
     try:
         with open(directory + "/outage") as file:
             mode, *groups = file.read().split()
     except (FileNotFoundError, ValueError):
         return None
+    if mode == "writes":
+        mode = None if method == "GET" else "silence"
     return mode if any(path.startswith(f"/apis/{group}/") for group in groups) else None
 
 
@@ -75,7 +78,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
 
     def handle_all(self):
         body = self.rfile.read(int(self.headers.get("Content-Length") or 0))
-        while outage(self.path) == "silence":
+        while outage(self.path, self.command) == "silence":
             time.sleep(0.1)
         if mode := outage(self.path):
             self.be_unavailable(int(mode) if mode.isdigit() else 503)

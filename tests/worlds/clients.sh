@@ -17,7 +17,7 @@ partitions() { # TOPIC-REGEX FILTER
                 {\$topic, partition, leader, replicas: [.replicas[].id], isrs: [.isrs[].id]}] | $2"
 }
 partitions_have() { same "$3" "$(partitions "$1" "$2")"; } # TOPIC-REGEX FILTER VALUE
-partitions_get() { wait_for "${4:-120}" "$2 of $1 to be $3" partitions_have "${@:1:3}"; } # TOPIC-REGEX FILTER VALUE [SECONDS]
+partitions_get() { wait_for "${4:-90}" "$2 of $1 to be $3" partitions_have "${@:1:3}"; } # TOPIC-REGEX FILTER VALUE [SECONDS]
 brokers_listed() { kcat -L -J -m "${1:-20}" | jq '.brokers | length'; } # [SECONDS]
 options_of() { kafka_tool kafka.admin.ConfigCommand --describe --entity-type "$1"; } # brokers|topics
 # A move sets throttles, and lowers the minimum of a topic with few replicas.

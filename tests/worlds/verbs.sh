@@ -37,14 +37,16 @@ apply() { "$@" | res apply -f -; } # CMD...: applies what it prints
 # The daemon's view, which is cheaper to poll than kubectl's.
 field() { millctl get "$1" -o json | jq -cr "$2"; } # KIND/NAME FILTER
 is() { same "$3" "$(field "$1" "$2")"; }            # KIND/NAME FILTER VALUE
-becomes() { wait_for "${4:-120}" "$2 of $1 to be $3" is "${@:1:3}"; } # KIND/NAME FILTER VALUE [SECONDS]
+becomes() { wait_for "${4:-60}" "$2 of $1 to be $3" is "${@:1:3}"; } # KIND/NAME FILTER VALUE [SECONDS]
 status() { field kafka/my-cluster ".status.$1"; }   # PATH
 status_is() { is kafka/my-cluster ".status.$1" "$2"; }                # PATH VALUE
 status_becomes() { becomes kafka/my-cluster ".status.$1" "${@:2}"; }  # PATH VALUE [SECONDS]
 warns() { wait_for 60 "the warning" eval "status 'conditions[] | select(.type == \"Warning\") | \"\(.reason): \(.message)\"' | contains ${1@Q}"; } # TEXT
 settled() { wait_for "${1:-300}" "${2:-my-cluster} to be ready with nothing left to do" is_settled "${2:-my-cluster}"; } # [SECONDS [NAME]]
 settle() { "$@" && settled 300; } # CMD...
-previews() { "${@:2}" | millctl plan -f - | contains "$1"; } # TEXT CMD...
+preview_has() { "${@:2}" | millctl plan -f - | contains "$1"; }
+# A preview lacks the sizes while a broker answers too slowly.
+previews() { wait_for 60 "the preview" preview_has "$@"; } # TEXT CMD...
 
 is_resource_ready() { # KIND/NAME
         is "$1" '.status.observedGeneration == .metadata.generation and any(.status.conditions[]?; .type == "Ready" and .status == "True")' true

@@ -157,16 +157,28 @@ static int save_entry(const Move *move, ForeignNode node) {
         return save(move, "ConfigMap", "data", data);
 }
 
-static void on_evicted(void *userdata, int r, const MrError *err, unsigned status _unused_,
+/* The watch reports the end of the pod. */
+static void on_deleted(void *userdata, int r, const MrError *err, unsigned status _unused_,
                        MrTree *take_answer) {
+        mr_tree_free(take_answer);
+        go_on(userdata, r == -ENOENT ? 0 : r, err);
+}
+
+static void on_evicted(void *userdata, int r, const MrError *err, unsigned status,
+                       MrTree *take_answer) {
+        Move move = move_of(userdata);
+        const MrTree *pod =
+                move.inventory ? inventory_node(move.inventory, move.manifest->name).pod : NULL;
         _cleanup_error_ MrError why = {};
 
         mr_tree_free(take_answer);
-        go_on(userdata,
-              r >= 0 || r == -ENOENT
-                      ? 0
-                      : mr_fail(&why, MR_TRANSIENT, NULL, "%s", err->message ?: strerror(-r)),
-              &why);
+        r = act_judge_eviction(move.act,
+                               pod ? inventory_refusals(move.inventory, uid_of(pod)) : NULL, r, err,
+                               status, &why);
+        if (r <= 0 || !pod || move.act->stage == ASK_BUDGET)
+                return go_on(move.act, r < 0 ? r : 0, &why);
+        _cleanup_(mr_tree_freep) MrTree *options = mark_removal(pod).content;
+        act_send(move.act, "DELETE", "", NULL, options, on_deleted);
 }
 
 /* The set's controller deletes a pod that it no longer lists, without regard to budgets. So a dry

@@ -76,6 +76,10 @@ bool act_is_denial(const char *message);
 /* evict.c: evicts the node's pod. Returns like act_begin(). */
 int act_evict(Act *act);
 void act_send_eviction(Act *act, const char *uid, bool is_dry_run, ClientDone done);
+/* Reads the answer to it. Returns 0 if the pod is evicted, and 1 if it must be deleted instead.
+ * `refusals` are those of that pod, and may be NULL. */
+int act_judge_eviction(const Act *act, Refusals *refusals, int r, const MrError *answer,
+                       unsigned status, MrError *err) _must_check_;
 /* Whether the cluster's own budget for a pod with these labels has maxUnavailable 0. */
 bool budget_forbids_all(const Cache *cache, const char *ns, const char *cluster,
                         const MrTree *labels);

@@ -42,13 +42,13 @@ bool budget_forbids_all(const Cache *cache, const char *ns, const char *cluster,
         return false;
 }
 
-static bool is_always_refused(const Act *act, Object *pod) {
+static bool is_always_refused(const Act *act, Refusals *refusals) {
         uint64_t now = pace_now(act->batch->platform->event, CLOCK_MONOTONIC);
 
-        if (pod->refused_last_usec == 0 || now - pod->refused_last_usec > REFUSED_USEC)
-                pod->refused_usec = now;
-        pod->refused_last_usec = now;
-        return now - pod->refused_usec >= REFUSED_USEC;
+        if (refusals->last_usec == 0 || now - refusals->last_usec > REFUSED_USEC)
+                refusals->first_usec = now;
+        refusals->last_usec = now;
+        return now - refusals->first_usec >= REFUSED_USEC;
 }
 
 typedef enum Verdict {
@@ -84,27 +84,33 @@ static int fail_for_now(int r, const MrError *err, MrError *ret) {
 }
 
 /* After a server error no budget was checked, so a DELETE would bypass the budgets. */
+int act_judge_eviction(const Act *act, Refusals *refusals, int r, const MrError *answer,
+                       unsigned status, MrError *err) {
+        Verdict verdict = verdict_of(r, answer, status);
+
+        if (verdict == NO_SUCH ||
+            (verdict == REFUSED && refusals && is_always_refused(act, refusals)))
+                return 1;
+        return r < 0 ? fail_for_now(r, answer, err) : 0;
+}
+
 static void on_evicted(void *userdata, int r, const MrError *err, unsigned status,
                        MrTree *take_answer) {
         Act *act = userdata;
         Object *pod = pod_of(act);
-        Verdict verdict = verdict_of(r, err, status);
         _cleanup_error_ MrError own = {};
 
         mr_tree_free(take_answer);
         act->request = NULL;
-        if (verdict == EVICTED && pod) {
+        r = act_judge_eviction(act, pod ? &pod->refusals : NULL, r, err, status, &own);
+        if (r == 0 && pod) {
                 pod->is_deleting = true;
                 cache_touch(&act->batch->platform->cache, pod);
         }
-        if (verdict == NO_SUCH || (verdict == REFUSED && pod && is_always_refused(act, pod))) {
-                if (act_remove(act) == 0)
-                        act_done(act, 0, NULL);
-                return;
-        }
-        if (r < 0)
-                r = fail_for_now(r, err, &own);
-        act_done(act, r, &own);
+        if (r <= 0)
+                act_done(act, r, &own);
+        else if (act_remove(act) == 0)
+                act_done(act, 0, NULL);
 }
 
 static bool follows_restart(const Act *act) {

@@ -26,6 +26,8 @@ struct Inventory {
         MrPlatform *platform;
         char *key, *ns, *name, *uid;
         Stock stocks[MR_ELEMENTS(optional_kinds) + MR_ELEMENTS(usual_kinds)];
+        char *evicted; /* the uid of the pod that `refusals` are about */
+        Refusals refusals;
 };
 
 const char *foreign_name(const MrTree *object) {
@@ -149,6 +151,7 @@ Inventory *inventory_free(Inventory *inventory) {
         free(inventory->ns);
         free(inventory->name);
         free(inventory->uid);
+        free(inventory->evicted);
         free(inventory);
         return NULL;
 }
@@ -245,6 +248,15 @@ ForeignNode inventory_node(const Inventory *inventory, const char *name) {
                                                      mr_tree_at(entries, k), k, node.saved};
         }
         return node;
+}
+
+Refusals *inventory_refusals(Inventory *inventory, const char *uid) {
+        if (!mr_streq(inventory->evicted, uid)) {
+                free(inventory->evicted);
+                inventory->evicted = mr_strdup(uid);
+                inventory->refusals = (Refusals){};
+        }
+        return &inventory->refusals;
 }
 
 static MrTree *saved_nodes(const Inventory *inventory) {

@@ -44,6 +44,8 @@ typedef struct ForeignNode {
 } ForeignNode;
 
 ForeignNode inventory_node(const Inventory *inventory, const char *node);
+/* Of the pod with this uid. Nodes move one by one, so those of any other are forgotten. */
+Refusals *inventory_refusals(Inventory *inventory, const char *uid);
 /* The set of the names that are listed or saved. The caller frees it. */
 MrTree *inventory_nodes(const Inventory *inventory);
 bool inventory_has_saved_node(const Inventory *inventory);

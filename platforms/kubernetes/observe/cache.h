@@ -5,6 +5,11 @@
 #include "kubernetes/kinds.h"
 #include "tree.h"
 
+/* The first and the last time that the eviction of a pod was refused. */
+typedef struct Refusals {
+        uint64_t first_usec, last_usec;
+} Refusals;
+
 typedef struct Object {
         const ApiKind *kind;
         char *ns, *name, *uid;
@@ -24,8 +29,7 @@ typedef struct Object {
         bool is_taken;
         char *revision;
         bool is_refused; /* the server rejected the last change */
-        /* The first and the last time that its eviction was refused. */
-        uint64_t refused_usec, refused_last_usec;
+        Refusals refusals;
         char texts[]; /* of `ns` and `name` */
 } Object;
 

@@ -109,7 +109,7 @@ static void a_server_that_is_not_well_is_asked_again(void **state) {
                 assert_restart(w, answers[i], 1, 0);
                 assert_int_equal(w->r, -EAGAIN);
                 /* However long that goes on. */
-                pod->refused_usec = pod->refused_last_usec = 1;
+                pod->refusals.first_usec = pod->refusals.last_usec = 1;
         }
         assert_restart(w, "409 Conflict", 1, 0);
         assert_int_equal(w->r, -ESTALE);
@@ -126,10 +126,10 @@ static void an_eviction_that_is_never_decided_is_a_deletion_in_the_end(void **st
         w->words = "{\"message\": \"This pod has more than one PodDisruptionBudget, which ...\"}";
         for (size_t i = 0; i < MR_ELEMENTS(answers); i++) {
                 Object *pod = put(w, "Pod", READY_POD);
-                pod->refused_usec = pod->refused_last_usec = 0;
+                pod->refusals.first_usec = pod->refusals.last_usec = 0;
                 assert_restart(w, answers[i], 1, 0);
                 assert_int_equal(w->r, -EAGAIN);
-                pod->refused_usec -= 61 * SEC;
+                pod->refusals.first_usec -= 61 * SEC;
                 assert_restart(w, answers[i], 1, 1);
                 assert_int_equal(w->r, 0);
         }
@@ -141,7 +141,7 @@ static void a_budget_that_allows_nothing_ever_stops_nobody(void **state) {
         Object *pod = put(w, "Pod", READY_POD);
 
         assert_restart(w, "429 Too Many Requests", 1, 0);
-        pod->refused_usec -= 61 * SEC;
+        pod->refusals.first_usec -= 61 * SEC;
         assert_restart(w, "429 Too Many Requests", 1, 1);
         assert_int_equal(w->r, 0);
         (void) put(w, "Pod", READY_POD);
@@ -177,8 +177,8 @@ static void only_a_budget_that_refuses_on_end_is_passed_over(void **state) {
         Object *pod = put(w, "Pod", READY_POD);
 
         assert_restart(w, "429 Too Many Requests", 1, 0);
-        pod->refused_usec -= 200 * SEC;
-        pod->refused_last_usec -= 100 * SEC;
+        pod->refusals.first_usec -= 200 * SEC;
+        pod->refusals.last_usec -= 100 * SEC;
         assert_restart(w, "429 Too Many Requests", 1, 0);
         assert_int_equal(w->r, -EAGAIN);
 }
@@ -238,7 +238,7 @@ static void a_pod_whose_eviction_a_webhook_denies_is_deleted_after_a_minute(void
         for (size_t i = 0; i < MR_ELEMENTS(answers); i++) {
                 Object *pod = put(w, "Pod", READY_POD);
                 assert_restart(w, answers[i], 1, 0);
-                pod->refused_usec -= 61 * SEC;
+                pod->refusals.first_usec -= 61 * SEC;
                 assert_restart(w, answers[i], 1, 1);
                 assert_int_equal(w->r, 0);
         }
@@ -250,7 +250,7 @@ static void a_throttled_eviction_never_becomes_a_deletion(void **state) {
 
         w->words = "Too many requests, please try again later.\n";
         assert_restart(w, "429 Too Many Requests", 1, 0);
-        pod->refused_usec -= 61 * SEC;
+        pod->refusals.first_usec -= 61 * SEC;
         assert_restart(w, "429 Too Many Requests", 1, 0);
         assert_int_equal(w->r, -EAGAIN);
 }

@@ -37,6 +37,16 @@ static void emit_unseen(Monitor *monitor, const Tracked *tracked, const MrTree *
         emitter_revival(monitor->emitter, tracked, node, last);
 }
 
+/* A process that exits before it is ever ready may be seen only as starting. */
+static const char *last_words(const MrTree *node, const MrTree *old) {
+        const char *before = mr_tree_get_string(old, "message");
+
+        if (is_running(old))
+                return NULL;
+        return mr_is_empty(before) && !is_running(node) ? mr_tree_get_string(node, "message")
+                                                        : before;
+}
+
 static void look_at(Monitor *monitor, const Tracked *tracked, const MrTree *node,
                     const MrTree *old) {
         const char *ns = tracked->document->resource.ns, *name = mr_tree_get_string(node, "name");
@@ -44,8 +54,7 @@ static void look_at(Monitor *monitor, const Tracked *tracked, const MrTree *node
         const bool was_seen = old && !mr_streq(mr_tree_get_string(old, "state"), "unknown");
 
         if (was_seen && number(old, "restarts") < number(node, "restarts"))
-                emitter_revival(monitor->emitter, tracked, node,
-                                is_running(old) ? NULL : mr_tree_get_string(old, "message"));
+                emitter_revival(monitor->emitter, tracked, node, last_words(node, old));
         else if (!was_seen && ended_unseen(monitor, ns, name, node))
                 emit_unseen(monitor, tracked, node,
                             old ? "its host did not answer" : "millraced was not running");

@@ -3,6 +3,7 @@
 
 #include "model/adoption-kind.h"
 #include "model/annotations.h"
+#include "model/facts-unready.h"
 #include "private.h"
 #include "reconcile/readiness.h"
 #include "sdk/environment.h"
@@ -137,6 +138,10 @@ static const char *who_is_not_ready(const Adoption *adoption, int64_t since) {
         for (size_t i = 0; i < adoption->nodes.n; i++) {
                 const MrNodeFact *fact = mr_facts_node(adoption->facts, adoption->nodes.items[i]);
                 const MrNodeHealth *health = desire_health_of(adoption->usual, fact->node);
+                const char *cause = facts_node_unready(adoption->facts, fact->node);
+                if (fact->state == MR_NODE_STOPPING && cause)
+                        return mr_arena_strf(adoption->out->arena, "%s is not ready: %s",
+                                             fact->node, cause);
                 /* Its supervisor has yet to create the process. */
                 if (fact->state == MR_NODE_STARTING && fact->since == 0)
                         return mr_arena_strf(

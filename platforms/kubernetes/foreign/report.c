@@ -7,6 +7,7 @@
 #include "inventory.h"
 #include "kubernetes/lower/adoption.h"
 #include "kubernetes/observe/state.h"
+#include "unready.h"
 
 typedef struct Report {
         const Inventory *inventory;
@@ -86,7 +87,7 @@ static MrNodeState state_of_node(ForeignNode node, const MrTree *state) {
                 return node.entry ? MR_NODE_STARTING : MR_NODE_ABSENT;
         if (mr_tree_find(node.pod, "metadata.deletionTimestamp", false))
                 return MR_NODE_STOPPING;
-        if (mr_tree_get_bool(state, "ready", false))
+        if (mr_tree_get_bool(state, "serves", false))
                 return MR_NODE_RUNNING;
         return mr_tree_get_bool(state, "failed", false) ? MR_NODE_FAILED : MR_NODE_STARTING;
 }
@@ -111,6 +112,7 @@ static MrNodeFact fact_of(const Report *report, const char *name, ForeignNode no
                 .version = foreign_tag(node.pod, "annotations", MR_FOREIGN_VERSION_ANNOTATION),
                 .settings = node.pod ? options : NULL,
                 .applied = options,
+                .is_cached = mr_tree_get(state, "silent"),
         };
 }
 
@@ -131,13 +133,45 @@ static bool can_go_back(const Report *report, ForeignNode node) {
                                          mr_tree_get_string(node.saved, SAVED_SET_KEY) ?: "");
 }
 
+/* A webhook may have put sidecars before the container that the entry names. The caller frees the
+ * copy. */
+static MrTree *without_injected(const MrTree *pod, const MrTree *entry) {
+        const char *own = mr_tree_string(mr_tree_find(entry, "spec.containers[0].name", false));
+        MrTree *copy = pod ? mr_tree_copy(pod) : NULL,
+               *containers = mr_tree_find(copy, "spec.containers", false);
+
+        while (own && mr_tree_element(containers, "name", own) &&
+               !mr_streq(mr_tree_get_string(mr_tree_at(containers, 0), "name"), own))
+                mr_tree_remove_at(containers, 0);
+        return copy;
+}
+
+static void observe_foreign(const Report *report, const char *name, ForeignNode node,
+                            const MrTree *state, const MrTree *options) {
+        const MrTree *own = mr_tree_get(report->out->nodes, key_of(report, name));
+        const char *unready = mr_tree_get_string(own, MR_UNREADY_KEY);
+        MrObservedNode seen = mr_node_read(own);
+
+        if (node.pod || node.entry || !seen.is_seen) {
+                seen = (MrObservedNode){
+                        .fact = fact_of(report, name, node, state, options),
+                        .run = mr_tree_get_string(mr_tree_get(node.pod, "metadata"), "uid")};
+                unready = state_unready(report->arena, state, seen.fact.state);
+        }
+        seen.foreign = foreign_of(report, name, node);
+        MrTree *written = mr_node_write(&seen);
+        mr_tree_set_string(written, MR_UNREADY_KEY, unready);
+        mr_tree_set(report->out->nodes, key_of(report, name), written);
+}
+
 static void report_node(const Report *report, const char *name) {
         ForeignNode node = inventory_node(report->inventory, name);
         _cleanup_(mr_tree_freep) MrTree *saved =
                 mr_json_parse(mr_tree_get_string(node.saved, SAVED_POD_KEY));
-        const MrTree *entry = node.entry ?: saved, *pod = node.pod ?: entry;
+        const MrTree *entry = node.entry ?: saved;
         _cleanup_(mr_tree_freep)
-                MrTree *state = state_of(api_kind_of_manifest("Pod"), pod),
+                MrTree *pod = without_injected(node.pod ?: entry, entry),
+                       *state = state_of(api_kind_of_manifest("Pod"), pod),
                        *options = read_options(report->arena,
                                                file_of(report, name, MR_FOREIGN_OPTIONS_KEY));
         MrTree *fact = mr_tree_need_map(mr_tree_need_map(report->fact, "nodes"), name);
@@ -152,13 +186,7 @@ static void report_node(const Report *report, const char *name) {
                 mr_tree_set_string(report->fact, "work", "an upgrade or a rolling restart");
         if (!report->cluster->adoption.is_active)
                 return;
-        MrObservedNode seen = mr_node_read(mr_tree_get(report->out->nodes, key_of(report, name)));
-        if (node.pod || node.entry || !seen.is_seen)
-                seen = (MrObservedNode){
-                        .fact = fact_of(report, name, node, state, options),
-                        .run = mr_tree_get_string(mr_tree_get(node.pod, "metadata"), "uid")};
-        seen.foreign = foreign_of(report, name, node);
-        mr_tree_set(report->out->nodes, key_of(report, name), mr_node_write(&seen));
+        observe_foreign(report, name, node, state, options);
         touch(report, "StatefulSet", name);
         report_claims(report, name, pod, mr_tree_get(state, "claims"));
 }

@@ -91,25 +91,6 @@ static MrNodeFact fact_of_pod(const Seen *seen, const Object *set, const Object 
         };
 }
 
-/* See sdk/unready.h. */
-static const char *unready_of(const Seen *seen, const Object *pod, MrNodeState state) {
-        const char *machine = mr_tree_get_string(pod->state, "silent"),
-                   *cause = mr_tree_get_string(pod->state, "unready");
-
-        if (machine && state == MR_NODE_STOPPING)
-                return mr_arena_strf(seen->arena,
-                                     "its pod cannot end, because its machine %s does not report; "
-                                     "start the machine, or make sure that it is off and run "
-                                     "'kubectl delete node %s'",
-                                     machine, machine);
-        if (state != MR_NODE_RUNNING || !cause)
-                return NULL;
-        return machine ? mr_arena_strf(seen->arena, "its machine %s does not report", machine)
-                       : mr_arena_strf(seen->arena,
-                                       "it runs, but Services send no clients to its pod: %s",
-                                       cause);
-}
-
 /* Either `set` or `pod` may be NULL. */
 static void add_node(Seen *seen, const char *ns, const char *name, const Object *set,
                      const Object *pod) {
@@ -128,7 +109,8 @@ static void add_node(Seen *seen, const char *ns, const char *name, const Object 
                                   .run = pod ? pod->uid : NULL,
                                   .aliases = mr_tree_get_string(any->state, "aliases")});
         mr_node_set_applied_version(node, set ? mr_tree_get_string(set->state, "version") : NULL);
-        mr_tree_set_string(node, MR_UNREADY_KEY, pod ? unready_of(seen, pod, fact.state) : NULL);
+        mr_tree_set_string(node, MR_UNREADY_KEY,
+                           pod ? state_unready(seen->arena, pod->state, fact.state) : NULL);
         mr_tree_set(seen->out->nodes, seen_key(seen, ns, name), node);
         if (pod)
                 add_pod(seen, name, pod);

@@ -69,6 +69,24 @@ void state_of_serving(MrTree *state, const MrTree *pod, const MrTree *container)
                 mr_tree_set_int(state, "since", since);
 }
 
+const char *state_unready(MrArena *arena, const MrTree *of_pod, MrNodeState state) {
+        const char *machine = mr_tree_get_string(of_pod, "silent"),
+                   *cause = mr_tree_get_string(of_pod, "unready");
+
+        if (machine && state == MR_NODE_STOPPING)
+                return mr_arena_strf(arena,
+                                     "its pod cannot end, because its machine %s does not report; "
+                                     "start the machine, or make sure that it is off and run "
+                                     "'kubectl delete node %s'",
+                                     machine, machine);
+        if (state != MR_NODE_RUNNING || !cause)
+                return NULL;
+        return machine ? mr_arena_strf(arena, "its machine %s does not report", machine)
+                       : mr_arena_strf(arena,
+                                       "it runs, but Services send no clients to its pod: %s",
+                                       cause);
+}
+
 void state_of_full_volume(MrTree *state, const char *message) {
         const char *middle = message && mr_starts_with(message, FULL_START)
                                      ? strstr(message, FULL_MIDDLE)

@@ -114,6 +114,16 @@ static void note_learned(MrTree *state, const MrTree *status) {
         }
 }
 
+/* The log goes with the pod, so the cause of the last exit is told while the node starts again. */
+static void note_last_end(MrTree *state, const MrTree *status) {
+        const char *cause = mr_tree_get_string(last_end(status), "message");
+
+        if (mr_is_empty(cause) || mr_tree_get(state, "message") ||
+            mr_tree_get_bool(state, "serves", false))
+                return;
+        set_message(state, "it ended before", cause);
+}
+
 /* Other containers matter only while they keep ours from starting. */
 static void note_containers(MrTree *state, const MrTree *status, const char *own) {
         const MrTree *before = mr_tree_get(status, "initContainerStatuses"),
@@ -123,6 +133,7 @@ static void note_containers(MrTree *state, const MrTree *status, const char *own
                 if (!mr_tree_get(mr_tree_get(ours, "state"), "running"))
                         note_waiting(state, mr_tree_at(before, i));
         note_waiting(state, ours);
+        note_last_end(state, ours);
         if (mr_tree_get_int(last_end(ours), "exitCode", 0) == BAD_STORAGE_EXIT &&
             !mr_tree_get_bool(state, "serves", false))
                 mr_tree_set_bool(state, "lost", true);

@@ -11,6 +11,7 @@
  * pending). */
 
 #include "kubernetes/kinds.h"
+#include "node-fact.h"
 #include "tree.h"
 
 MrTree *state_of(const ApiKind *kind, const MrTree *object);
@@ -19,6 +20,8 @@ void state_of_build(MrTree *state, const ApiKind *kind, const MrTree *object);
 /* state-serving.c: adds serves, unready (why the pod of a node that serves is not ready) and silent
  * (the name of a machine that does not report). `container` is the node's, in the pod's spec. */
 void state_of_serving(MrTree *state, const MrTree *pod, const MrTree *container);
+/* The value of MR_UNREADY_KEY for a node in this state, or NULL. */
+const char *state_unready(MrArena *arena, const MrTree *of_pod, MrNodeState state);
 /* Adds full, {path, size, free}, if the node is down and its termination message says so. */
 void state_of_full_volume(MrTree *state, const char *message);
 /* state-route.c */

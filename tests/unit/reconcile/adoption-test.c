@@ -4,17 +4,21 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <string.h>
 
 #include <cmocka.h>
 
 #include "model/adoption-kind.h"
 #include "model/facts.h"
 #include "reconcile/adoption/private.h"
+#include "sdk/unready.h"
 
-/* The phase began at the time 100. `json` describes the only node. */
+/* The phase began at the time 100. `json` describes the only node. If its platform knows why it is
+ * not ready, the adoption must say that. */
 static MrAdoptionPhase phase_after(MrAdoptionPhase phase, const char *json, bool is_back,
                                    const char *unknown, const char *no_way_back) {
         _cleanup_(mr_tree_freep) MrTree *node = mr_json_parse(json);
+        const char *says = mr_tree_get_string(node, MR_UNREADY_KEY);
         _cleanup_(facts_freep) MrFacts *facts = facts_new(200, "kubernetes");
         _cleanup_(desire_freep) Desire *desire = desire_new();
         Adoption adoption = {&(MrResource){.ns = "ns", .name = "c"},
@@ -37,6 +41,8 @@ static MrAdoptionPhase phase_after(MrAdoptionPhase phase, const char *json, bool
         desire->procedure =
                 (MrProcedure){.kind = &adoption_kind, .phase = adoption.phase, .since = 100};
         adoption_advance(&adoption);
+        if (says)
+                assert_non_null(strstr(adoption.waits ?: "", says));
         return (MrAdoptionPhase) desire->procedure.phase;
 }
 
@@ -73,12 +79,21 @@ static void an_undo_takes_no_node_that_the_other_supervisor_could_not_start(void
                          MR_ADOPTION_MOVING);
 }
 
+static void an_undo_names_what_keeps_a_node_from_ending(void **state _unused_) {
+        assert_int_equal(phase_after(MR_ADOPTION_RETURNING,
+                                     "{\"state\": \"stopping\", \"since\": 50, "
+                                     "\"unready\": \"its machine is lost\"}",
+                                     false, NULL, NULL),
+                         MR_ADOPTION_RETURNING);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(an_undo_waits_until_a_returned_node_exists_and_is_ready),
                 cmocka_unit_test(an_undo_does_not_wait_for_a_node_that_was_down_before),
                 cmocka_unit_test(an_undo_repeats_a_phase_only_on_complete_facts),
                 cmocka_unit_test(an_undo_takes_no_node_that_the_other_supervisor_could_not_start),
+                cmocka_unit_test(an_undo_names_what_keeps_a_node_from_ending),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

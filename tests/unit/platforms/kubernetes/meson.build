@@ -1,5 +1,6 @@
 unit_tests += [
   'platforms/kubernetes/apply/act',
+  'platforms/kubernetes/apply/adoption',
   'platforms/kubernetes/apply/apply',
   'platforms/kubernetes/apply/evict',
   'platforms/kubernetes/apply/orphans',

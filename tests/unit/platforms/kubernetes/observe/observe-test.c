@@ -137,6 +137,20 @@ static void what_cannot_start_has_failed(void **state _unused_) {
         }
 }
 
+/* The pod and its log may be gone when the user reads of it. */
+static void a_node_that_starts_again_says_why_it_ended(void **state _unused_) {
+        _cleanup_(cache_done) Cache cache = {};
+        _cleanup_(mr_observation_done) MrObservation seen = {};
+
+        put_set(&cache, 1);
+        put_pod(&cache, "1", "",
+                "\"containerStatuses\": [{\"name\": \"fish\", \"state\": {\"running\": {}}, "
+                "\"lastState\": {\"terminated\": {\"exitCode\": 1, \"message\": \"no port\"}}}]");
+        const MrTree *node = look(&cache, &seen);
+        assert_string_equal(mr_tree_get_string(node, "state"), "starting");
+        assert_string_equal(mr_tree_get_string(node, "message") ?: "", "it ended before: no port");
+}
+
 /* As a service mesh adds them, also in front of ours. */
 static void what_others_put_into_a_pod_does_not_fail_it(void **state _unused_) {
         _cleanup_(cache_done) Cache cache = {};
@@ -423,6 +437,7 @@ int main(void) {
                 cmocka_unit_test(a_claim_is_full_while_its_node_keeps_exiting_on_it),
                 cmocka_unit_test(a_node_is_as_its_pod),
                 cmocka_unit_test(what_cannot_start_has_failed),
+                cmocka_unit_test(a_node_that_starts_again_says_why_it_ended),
                 cmocka_unit_test(a_set_that_may_make_no_pod_says_why),
                 cmocka_unit_test(what_waits_for_its_disk_may_still_start),
                 cmocka_unit_test(what_others_put_into_a_pod_does_not_fail_it),

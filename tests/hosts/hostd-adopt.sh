@@ -93,6 +93,7 @@ test_consent() {
         check "without consent, Inspect reads no service" prints "0 true" inspects '"\(.processes | length) \(.withheld | any(. == "broker.service"))"'
         check "without consent, no service is taken" apply_fails transient "millctl adopt consent broker.service" "$(prepare broker)"
         check "only root can consent" refuses "only root" h1 setpriv --reuid=millrace /usr/libexec/millrace/millctl adopt consent broker.service
+        check "a unit that does not exist gets no consent" refuses "has no unit brokre.service" consent brokre
         check "only root can use the reader" fails as millrace python3 -c 'import socket; socket.socket(socket.AF_UNIX).connect("/run/millrace-inspect.socket")'
         check "a consent covers one service" eval 'consent broker && prints broker.service inspects ".processes[].unit"'
         check "Inspect names the groups that amount to root" prints docker,lxd inspects '.processes[0].root_groups'

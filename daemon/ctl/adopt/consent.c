@@ -7,6 +7,8 @@
 #include "adopt.h"
 #include "ctl/host/hosts.h"
 #include "host/common/consent.h"
+#include "host/common/origin.h"
+#include "host/common/service.h"
 #include "sdk/java-properties.h"
 
 /* Commands that run as root name these groups. */
@@ -34,9 +36,30 @@ static int request_check(const Options *options, char **services, size_t n, MrEr
         return 0;
 }
 
+/* A consent to a mistyped name would wait for any later unit of that name. The unit of an adopted
+ * node may be gone, and its consent still decides about the node's groups. */
+static int unit_check(const char *service, MrError *err) {
+        _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
+        MrList origins;
+
+        if (!mr_streq(host_service_fault("", service), "missing"))
+                return 0;
+        int r = host_origins_read("", arena, &origins, err);
+        for (size_t i = 0; r >= 0 && i < origins.n; i++)
+                if (mr_streq(((const HostOrigin *) origins.items)[i].service, service))
+                        return 0;
+        return r < 0 ? r
+                     : mr_fail(err, MR_INVALID, NULL,
+                               "this host has no unit %s; run this on the node's host, with a name "
+                               "that 'systemctl list-units' shows",
+                               service);
+}
+
 int adopt_consent(Ctl *ctl, char **services, size_t n, MrError *err) {
         int r = request_check(&ctl->options, services, n, err);
 
+        for (size_t i = 0; r >= 0 && i < n; i++)
+                r = unit_check(services[i], err);
         for (size_t i = 0; r >= 0 && i < n; i++) {
                 r = host_consent_write("", services[i], ctl->options.keep_groups ?: "", err);
                 if (r >= 0)

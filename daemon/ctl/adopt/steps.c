@@ -118,6 +118,11 @@ static int judge(Follower *follower, const MrTree *kafka, MrError *err) {
         return handle_failure(follower, kafka, err);
 }
 
+static const char *news_of(const MrTree *kafka) {
+        return message_of(kafka, "Error|Invalid.*|Adoption(Waits)?")
+                       ?: adopt_text(kafka, "status.procedure.progress.message");
+}
+
 static void print_news(Ctl *ctl, const char *news, char **shown) {
         if (!news || mr_streq(news, *shown))
                 return;
@@ -144,9 +149,10 @@ static int follow(Follower *follower, MrError *err) {
                         mr_error_move(err, &why);
                         return r;
                 }
-                print_news(ctl, why.message ?: message_of(kafka, "Error|Invalid.*|Adoption(Waits)?") ?: adopt_text(kafka, "status.procedure.progress.message"), &shown);
+                /* That status may be older than the request. */
                 if (ctl->options.no_wait && !follower->may_retry)
                         return 0;
+                print_news(ctl, why.message ?: news_of(kafka), &shown);
                 if (now_usec() > deadline) {
                         (void) mr_fail(err, MR_TRANSIENT, NULL,
                                        "timed out; the daemon goes on, and the same command "

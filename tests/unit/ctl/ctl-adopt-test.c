@@ -124,6 +124,15 @@ static void steps_in_the_wrong_order_are_refused(void **state) {
         expect(fixture, "adopt start", CTL_USAGE, "-f FILE");
 }
 
+static void start_without_waiting_prints_no_refusal_from_before_its_request(void **state) {
+        CtlFixture *fixture = started(*state);
+
+        set_status(fixture,
+                   "conditions: [{type: Warning, reason: AdoptionWaits, message: no consent}]");
+        expect(fixture, "adopt start c --no-wait", CTL_OK, "is requested");
+        assert_null(strstr(fixture->out, "no consent"));
+}
+
 static void start_approves_a_retry_and_nothing_else(void **state) {
         CtlFixture *fixture = started(*state);
 
@@ -163,6 +172,7 @@ int main(void) {
                 TEST(start_keeps_a_secret_of_the_user),
                 TEST(a_refused_start_and_a_dry_run_write_nothing),
                 TEST(steps_in_the_wrong_order_are_refused),
+                TEST(start_without_waiting_prints_no_refusal_from_before_its_request),
                 TEST(start_approves_a_retry_and_nothing_else),
                 TEST(a_cluster_and_its_pools_cannot_be_deleted_in_an_adoption),
                 TEST(resume_is_refused_only_if_the_pause_is_for_strimzi),

@@ -296,6 +296,7 @@ int zookeeper_desire(const MrResource *resource, const void *spec, const MrFacts
                 const char *node = ensemble_node(&ensemble, i);
                 MrPairs config = zookeeper_config(&ensemble, i, parts);
                 zookeeper_guard_start(&ensemble, i, parts);
+                ensemble_guard_move(&ensemble, i, &ret->health.items[i], parts);
                 add_certificate(&ensemble, node, parts);
                 add_volume(&ensemble, i, cluster_id, parts);
                 add_endpoints(&ensemble, i, parts);

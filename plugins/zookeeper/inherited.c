@@ -3,8 +3,11 @@
 #include "zookeeper.h"
 
 #include <inttypes.h>
+#include <string.h>
 
 #include "claim-fact.h"
+#include "records.h"
+#include "retained.h"
 #include "sdk/adoption.h"
 #include "str.h"
 
@@ -33,10 +36,31 @@ const char *ensemble_id(const Ensemble *ensemble, int64_t i) {
                                  : highest + 1 + i - (int64_t) ensemble->inherited.members.n);
 }
 
+static const MrTree *told_to(const Ensemble *ensemble, int64_t i) {
+        const MrNodeFact *fact = mr_facts_node(ensemble->facts, ensemble_node(ensemble, i));
+
+        return fact ? mr_node_told(fact) : NULL;
+}
+
+/* Whether the member is on another host than its entry names, as before a move. */
+static bool is_away(const Ensemble *ensemble, int64_t i) {
+        const InheritedMember *member = ensemble_inherited(ensemble, i);
+        const MrNodeFact *fact = mr_facts_node(ensemble->facts, ensemble_node(ensemble, i));
+
+        return member && member->host && fact && fact->host && !mr_streq(fact->host, member->host);
+}
+
+/* With the address of the next host, the others would restart and lose a member that still runs. */
 const char *ensemble_inherited_server(const Ensemble *ensemble, int64_t i) {
         const InheritedMember *member = ensemble_inherited(ensemble, i);
 
-        return member ? member->server : NULL;
+        if (!member || !member->server || !is_away(ensemble, i))
+                return member ? member->server : NULL;
+        const char *told =
+                mr_tree_get_string(told_to(ensemble, i), mr_arena_strf(ensemble->arena, "server.%s",
+                                                                       ensemble_id(ensemble, i)));
+        return told && mr_matches(told, ".+(:[0-9]+){2}") ? mr_arena_strdup(ensemble->arena, told)
+                                                          : member->server;
 }
 
 const char *ensemble_data_dir(const Ensemble *ensemble, int64_t i) {
@@ -47,12 +71,6 @@ bool ensemble_has_log_dir(const Ensemble *ensemble, int64_t i) {
         const InheritedMember *member = ensemble_inherited(ensemble, i);
 
         return member && member->data_log_dir && !mr_streq(member->data_log_dir, member->data_dir);
-}
-
-static const MrTree *told_to(const Ensemble *ensemble, int64_t i) {
-        const MrNodeFact *fact = mr_facts_node(ensemble->facts, ensemble_node(ensemble, i));
-
-        return fact ? mr_node_told(fact) : NULL;
 }
 
 bool ensemble_is_standalone(const Ensemble *ensemble) {
@@ -100,6 +118,57 @@ int ensemble_check_inherited(const Ensemble *ensemble, MrError *err) {
         return 0;
 }
 
+/* The platform keeps a member on a host that has these addresses. */
+static void state_host(const Ensemble *ensemble, MrAddress address, MrParts *parts) {
+        const bool has_brackets = address.host && address.host[0] == '[';
+
+        if (address.host)
+                address.host = mr_arena_strndup(
+                        ensemble->arena, address.host + has_brackets,
+                        strcspn(address.host + has_brackets, has_brackets ? "]" : ""));
+        if (address.host && !mr_matches(address.host, "[0.:]*"))
+                mr_parts_add_address(parts, address);
+}
+
+static void state_hosts(const Ensemble *ensemble, const InheritedMember *member, const char *node,
+                        MrParts *parts) {
+        const char *server = member->server;
+        int64_t ports[2];
+
+        state_host(ensemble,
+                   (MrAddress){node, "old-clients",
+                               mr_pairs_get(&member->config, "clientPortAddress"),
+                               member->client_port},
+                   parts);
+        if (!server)
+                return;
+        inherited_server_ports(server, ports);
+        const char *end = strchr(strchr(server, ']') ?: server, ':');
+        state_host(ensemble,
+                   (MrAddress){node, "old-server",
+                               mr_arena_strndup(ensemble->arena, server, (size_t) (end - server)),
+                               ports[0]},
+                   parts);
+}
+
+/* The inherited list of the brokers would lose a member with each move. With TLS, millrace writes
+ * that list. */
+void ensemble_guard_move(const Ensemble *ensemble, int64_t i, MrNodeHealth *health,
+                         MrParts *parts) {
+        if (!ensemble_inherited(ensemble, i) || ensemble->tls.for_brokers ||
+            !(is_away(ensemble, i) ||
+              mr_record_get(ensemble->facts, MR_RECORD_MOVE, ensemble->resource->ns, health->node)))
+                return;
+        health->may_lose_data = false;
+        health->only_here = mr_arena_strf(
+                ensemble->arena,
+                "%s cannot move, because the brokers find it through " INHERITED_ENSEMBLE
+                ".connect; keep its entry as it was, and set spec.inherited.internalTraffic: mtls "
+                "first",
+                health->node);
+        mr_parts_block(parts, "InheritedOptions", "%s", health->only_here);
+}
+
 void ensemble_add_inherited(const Ensemble *ensemble, int64_t i, MrVolume volume, MrParts *parts) {
         const InheritedMember *member = ensemble_inherited(ensemble, i);
         MrOrigin origin = {
@@ -127,4 +196,5 @@ void ensemble_add_inherited(const Ensemble *ensemble, int64_t i, MrVolume volume
                              member->data_log_dir);
         }
         mr_parts_add_origin(parts, origin);
+        state_hosts(ensemble, member, origin.node, parts);
 }

@@ -85,6 +85,8 @@ bool ensemble_has_log_dir(const Ensemble *ensemble, int64_t i);
 /* A server that was adopted standalone stays so until the ensemble is to grow. */
 bool ensemble_is_standalone(const Ensemble *ensemble);
 int ensemble_check_inherited(const Ensemble *ensemble, MrError *err) _must_check_;
+/* Holds a move of an adopted member that the brokers could not follow. */
+void ensemble_guard_move(const Ensemble *ensemble, int64_t i, MrNodeHealth *health, MrParts *parts);
 /* Adds an adopted member's origin and volumes, given the volume that a new member would have. */
 void ensemble_add_inherited(const Ensemble *ensemble, int64_t i, MrVolume volume, MrParts *parts);
 

@@ -4,6 +4,7 @@
 #include <strings.h>
 
 #include "adoption.h"
+#include "fact-list.h"
 #include "homes-private.h"
 #include "retained.h"
 #include "str.h"
@@ -37,24 +38,38 @@ static const char *foreign_address(const Housing *housing, const char *node, con
                             !has_address(housing, to, address))
                                 return mr_arena_strf(
                                         housing->arena,
-                                        "%s is an address of %s; give the listeners of %s in "
-                                        "spec.inherited those of %s",
+                                        "%s is an address of %s; give %s the addresses of %s in "
+                                        "spec.inherited",
                                         address, mr_tree_key(housing->machines, i), node, to);
         return NULL;
+}
+
+/* millrace does not copy them. "" if there are none. */
+static const char *files_advice(const Housing *housing, const MrOrigin *origin, const char *to) {
+        const char *list = NULL;
+
+        MR_EACH (file, origin->files)
+                list = list ? mr_arena_strf(housing->arena, "%s, %s", list, *file) : *file;
+        return list ? mr_arena_strf(housing->arena,
+                                    "copy %s to %s, for the user of a new node to read. Then, ",
+                                    list, to)
+                    : "";
 }
 
 const char *homes_origin_forbids(const Housing *housing, const Home *home, const char *to) {
         const char *node = home->workload->node,
                    *address = next_address(housing, node, &(size_t){0});
+        const MrOrigin *origin = mr_parts_origin(housing->parts, node);
 
-        if (!address)
+        if (!address && (!origin || origin->files.n == 0))
                 return NULL;
         if (mr_streq(homes_origin(housing->parts, housing->facts, node), to))
                 return foreign_address(housing, node, to);
         return mr_arena_strf(housing->arena,
-                             "its inherited options name %s; in its entry in spec.inherited, set "
-                             "host: %s, and give it listeners and key stores for that host",
-                             address, to);
+                             "its inherited options name %s; %sin its entry in spec.inherited, set "
+                             "host: %s%s",
+                             address ?: "files of its host", files_advice(housing, origin, to), to,
+                             address ? ", and give it the addresses of that host" : "");
 }
 
 /* Where it was adopted, it may use the address of a proxy on another host. An entry without a host

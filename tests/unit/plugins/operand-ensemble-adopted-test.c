@@ -11,6 +11,8 @@
 #include "operand-fixture.h"
 #include "sdk/adoption.h"
 #include "sdk/claim.h"
+#include "sdk/fact-list.h"
+#include "sdk/retained.h"
 #include "str.h"
 
 #define MEMBER(id, more) "{id: " id ", service: zk" id ".service, dataDir: /zk/" id more "}, "
@@ -260,6 +262,55 @@ static void brokers_keep_their_link_to_an_external_ensemble(void **state _unused
         assert_refused(world, NULL, "would start an empty ensemble");
 }
 
+#define MOVED                                                                                      \
+        PEER("0", ", dataLogDir: /log")                                                            \
+        MEMBER("7", ", clientPort: 2281, host: h9, server: 'z9:2988:3988'") PEER("40", "")
+
+static void a_member_states_the_address_that_binds_it_to_its_host(void **state _unused_) {
+        _cleanup_(mr_tree_freep) MrTree *nodes = adopted(THREE, 3);
+        _cleanup_(world_freep) World *world = world_with(THREE, 3, "inherited", nodes);
+        _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
+        _cleanup_buf_ MrBuf hosts = {};
+        const MrAddress *address;
+
+        for (size_t i = 0; (address = mr_parts_address_at(parts, i)); i++)
+                if (mr_streq(address->node, "c-zookeeper-1"))
+                        mr_buf_puts(&hosts, address->host);
+        assert_string_equal(mr_buf_text(&hosts), "z7");
+}
+
+static void the_others_keep_the_address_of_a_member_until_it_has_moved(void **state _unused_) {
+        _cleanup_(mr_tree_freep) MrTree *nodes = adopted(THREE, 3);
+
+        mr_tree_set_string(mr_tree_get(nodes, "c-zookeeper-1"), "host", "h7");
+        apply(MOVED, 3, "inherited", nodes);
+        assert_string_equal(told(nodes, "c-zookeeper-0", "server.7"), "z7:2988:3988");
+        mr_tree_remove(nodes, "c-zookeeper-1");
+        apply(MOVED, 3, "inherited", nodes);
+        assert_string_equal(told(nodes, "c-zookeeper-0", "server.7"), "z9:2988:3988");
+        assert_string_equal(told(nodes, "c-zookeeper-1", "server.7"), "z9:2988:3988");
+}
+
+static bool may_move(const char *traffic, MrTree *nodes) {
+        mr_tree_set_string(mr_tree_get(nodes, "c-zookeeper-1"), "host", "h7");
+        _cleanup_(world_freep) World *world = world_with(MOVED, 3, traffic, nodes);
+        MrHealth health;
+
+        assert_int_equal(world_health(world, world_find(world, "Kafka", "c"), &health, NULL), 0);
+        MR_EACH (item, health)
+                if (mr_streq(item->node, "c-zookeeper-1"))
+                        return item->may_lose_data;
+        return false;
+}
+
+static void a_member_stays_while_the_brokers_use_the_inherited_list(void **state _unused_) {
+        _cleanup_(mr_tree_freep) MrTree *nodes = adopted(THREE, 3);
+
+        assert_false(may_move("inherited", nodes));
+        (void) roll(THREE, "mtls", 100, nodes);
+        assert_true(may_move("mtls", nodes));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(adopted_members_keep_their_ids_ports_and_directories),
@@ -273,6 +324,9 @@ int main(void) {
                 cmocka_unit_test(a_member_cannot_lose_its_id_or_its_log_by_an_edit),
                 cmocka_unit_test(only_a_member_without_data_may_give_up_its_directories),
                 cmocka_unit_test(brokers_keep_their_link_to_an_external_ensemble),
+                cmocka_unit_test(a_member_states_the_address_that_binds_it_to_its_host),
+                cmocka_unit_test(the_others_keep_the_address_of_a_member_until_it_has_moved),
+                cmocka_unit_test(a_member_stays_while_the_brokers_use_the_inherited_list),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -402,6 +402,27 @@ static void an_adopted_node_moves_once_its_addresses_are_those_of_the_new_host(v
         assert_null(mr_manifests_find(w->bare.out, "File", "default", "b/f")->pending);
 }
 
+static void inherit_file(World *w, const char *host) {
+        MrOrigin origin = {"b", host, "old.service"};
+
+        bare_world_done(&w->bare);
+        want_two_nodes(w);
+        mr_strings_add(mr_parts_arena(w->bare.parts), &origin.files, "/etc/key.jks");
+        mr_parts_add_origin(w->bare.parts, origin);
+        pass(w);
+}
+
+static void an_adopted_node_does_not_move_away_from_its_files_unasked(void **state) {
+        World *w = *state;
+
+        run_on_two_hosts(w);
+        mr_tree_set_string(w->stored, "move/default/b", "h3");
+        inherit_file(w, "h2");
+        assert_has(why_no_move(w) ?: "", "/etc/key.jks");
+        inherit_file(w, "h3");
+        assert_string_equal(wanted(w, "b")->leaves, "it moves from h2 to h3");
+}
+
 static void an_adopted_node_never_gets_the_addresses_of_another_host(void **state) {
         World *w = *state;
 
@@ -450,6 +471,7 @@ int main(void) {
                 TEST(an_ipv6_address_gets_brackets_before_a_port),
                 TEST(an_adopted_node_moves_once_its_addresses_are_those_of_the_new_host),
                 TEST(an_adopted_node_never_gets_the_addresses_of_another_host),
+                TEST(an_adopted_node_does_not_move_away_from_its_files_unasked),
                 TEST(a_drain_does_not_move_an_adopted_node_away_from_its_address),
         };
 

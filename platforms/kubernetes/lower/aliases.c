@@ -92,10 +92,17 @@ void aliases_record(const Lowering *lowering, MrTree *body) {
                 annotate(body, ALIASES_ANNOTATION, lowering->aliases);
 }
 
+/* It comes first, or a variable that the user adds would be reported as a change of this one. */
 void aliases_tell_launcher(const Lowering *lowering, MrTree *container) {
-        if (mr_streq(lowering->aliases, MR_ALIASES_CREATED) &&
-            !mr_tree_element(mr_tree_get(container, "env"), "name", ALIASES_VARIABLE))
-                container_add_variable(container, ALIASES_VARIABLE, lowering->aliases);
+        _cleanup_(mr_tree_freep) MrTree *others = mr_tree_copy(mr_tree_get(container, "env"));
+
+        if (!mr_streq(lowering->aliases, MR_ALIASES_CREATED) ||
+            mr_tree_element(others, "name", ALIASES_VARIABLE))
+                return;
+        mr_tree_remove(container, "env");
+        container_add_variable(container, ALIASES_VARIABLE, lowering->aliases);
+        for (size_t i = 0; i < mr_tree_size(others); i++)
+                mr_tree_append(mr_tree_get(container, "env"), mr_tree_copy(mr_tree_at(others, i)));
 }
 
 /* Without the operand's labels, so that the other operator does not delete it as a stale Service of

@@ -212,8 +212,20 @@ static void an_adopted_node_keeps_the_ids_that_its_template_omits(void **state _
         assert_int_equal(kube_number_at(&w, "StatefulSet", "n", CONTEXT "fsGroup"), 7);
 }
 
+static void the_variables_of_a_user_follow_that_of_the_aliases(void **state _unused_) {
+        _cleanup_world_ w = voter("{" ON "}");
+
+        mr_parts_edit(w.parts, 0)->workload.container = w.node =
+                kube_json("{\"env\": [{\"name\": \"A\"}]}");
+        kube_must_lower(&w);
+        assert_string_equal(kube_text_at(&w, "StatefulSet", "n",
+                                         "spec.template.spec.containers[0].env[1].name"),
+                            "A");
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
+                cmocka_unit_test(the_variables_of_a_user_follow_that_of_the_aliases),
                 cmocka_unit_test(an_alias_has_a_slice_for_each_ip_family),
                 cmocka_unit_test(a_new_cluster_gets_no_aliases_without_the_right),
                 cmocka_unit_test(only_a_new_cluster_on_openshift_gets_aliases_by_default),

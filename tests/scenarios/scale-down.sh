@@ -1,6 +1,6 @@
 # Five brokers become three by `replicas` alone, under load. The move is cancelled once, and the daemon and a broker are killed
 # during it. A topic with one replica takes writes meanwhile.
-# worlds: one-host
+# worlds: one-host pods
 # needs: brokers 5
 # leaves: cluster
 

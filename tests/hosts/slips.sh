@@ -1,13 +1,12 @@
 #!/bin/bash
 # A user makes slips in a seeded order, while nodes crash and a client writes with acks=all to topics of one, two and three replicas.
 # The user takes each slip back and never approves a loss. The cluster must then recover, with every acknowledged message.
-# Unless a step crashes a node, or stops a voter or two brokers, it counts the failed writes to the topic with three replicas.
+# Unless a step crashes a node, or stops a voter or two brokers, the topic with three replicas must take writes without a gap.
 # The second step of every twelve adds a broker and rebalances, and the sixth scales down again.
 #
 #   MILLRACE_SLIPS=N            the number of steps
 #   MILLRACE_SLIPS_SEED=N       their order, and the nodes and faults that they meet
 #   MILLRACE_SLIPS_ONLY=STEPS   these steps instead, separated by semicolons: "discard holder stopped; resize"
-#   MILLRACE_SLIPS_STRICT=yes   a gap in those writes fails the step
 #   KAFKA_VERSION               the release. One before Kafka 4 runs with ZooKeeper
 #
 # For a run of more than an hour, start this script directly.
@@ -179,7 +178,7 @@ step() { # NUMBER WORDS
         note "$((SECONDS - start)) s. $(tail -n 1 "$scratch/wait")"
         if [ ! -e "$scratch/gap" ]; then
                 note "$(had_no_gap)"
-                [ -z "${MILLRACE_SLIPS_STRICT:-}" ] || check "step $1: a topic that can spare a broker took writes all the time" had_no_gap || status=1
+                check "step $1: a topic that can spare a broker took writes all the time" had_no_gap || status=1
         fi
         [ "$status" = 0 ] || journal_says . | uniq | tail -n 60 | cut -c1-300 | sed 's/^/# /'
         return "$status"

@@ -1,12 +1,11 @@
-/* Generated slips lose no message, and keep clients served. See slips/slips.h.
+/* No generated slip breaks an invariant. See slips/slips.h.
  *
  *      MILLRACE_SLIP='hosts-dual; …'  plays one slip, and prints its events
- *      MILLRACE_SLIPS=all             plays the whole space; a number plays so many
+ *      MILLRACE_SLIPS=all             plays the whole space; a number plays about so many
  *      MILLRACE_SLIPS=core            plays the common ones
  *      MILLRACE_SLIPS=list            prints it
  *      MILLRACE_SLIPS=-               plays the lines of the standard input
  *      MILLRACE_SLIPS_ONLY=REGEX      narrows it
- *      MILLRACE_SLIPS_STRICT=yes      adds the slips of stories.c, and the invariant Progress
  *      MILLRACE_SIM_SEED=17           picks other slips, and other timings */
 
 #include <regex.h>
@@ -28,15 +27,11 @@
 #endif
 #endif
 #ifndef N_SLIPS
-#define N_SLIPS "360"
+#define N_SLIPS "300"
 #endif
 
 static uint64_t seed(void) {
         return strtoull(getenv("MILLRACE_SIM_SEED") ?: "1", NULL, 10);
-}
-
-static bool is_strict(void) {
-        return getenv("MILLRACE_SLIPS_STRICT");
 }
 
 static void narrow(MrTree *slips) {
@@ -52,13 +47,17 @@ static void narrow(MrTree *slips) {
         regfree(&regex);
 }
 
-/* Takes each slip with the same chance, and keeps their order. */
-static void draw(Sim *sim, const MrTree *slips, size_t n, MrTree *drawn) {
-        TREE_EACH (slip, slips)
-                if (sim_random(sim, mr_tree_size(slips) - slip_at) < n) {
+/* Takes about `n` slips, each by the hash of its text. So a new field or story adds to the sample,
+ * and does not replace it. */
+static void draw(const MrTree *slips, size_t n, MrTree *drawn) {
+        TREE_EACH (slip, slips) {
+                _cleanup_free_ char *text = mr_strf("%" PRIu64 " %s", seed(), mr_tree_string(slip));
+                char digest[MR_DIGEST_MAX];
+                mr_digest(text, strlen(text), digest);
+                digest[8] = '\0';
+                if (strtoull(digest, NULL, 16) * mr_tree_size(slips) >> 32 < n)
                         mr_tree_append(drawn, mr_tree_copy(slip));
-                        n--;
-                }
+        }
 }
 
 static MrTree *choose(const char *amount) {
@@ -69,13 +68,12 @@ static MrTree *choose(const char *amount) {
 
         for (const SlipCluster *cluster = slip_clusters; cluster->name; cluster++) {
                 slips_generate(sim->registry, cluster, (SlipLists){core, rest});
-                if (is_strict())
-                        slips_of_stories(cluster, (SlipLists){core, rest});
+                slips_of_stories(cluster, (SlipLists){core, rest});
         }
         narrow(core);
         narrow(rest);
-        draw(sim, core, mr_streq(amount, "core") ? n : n - n / 3, slips);
-        draw(sim, rest, mr_streq(amount, "core") ? 0 : n - mr_tree_size(slips), slips);
+        draw(core, mr_streq(amount, "core") ? n : n - n / 3, slips);
+        draw(rest, mr_streq(amount, "core") ? 0 : n / 3, slips);
         print_message("%zu slips of %zu common and %zu other ones\n", mr_tree_size(slips),
                       mr_tree_size(core), mr_tree_size(rest));
         return slips;
@@ -98,9 +96,10 @@ static void test_no_generated_slip_breaks_an_invariant(void **state _unused_) {
 
         if (one)
                 mr_tree_append(slips, mr_tree_new_string(one));
+        assert_true(mr_tree_size(slips) > 0);
         if (!mr_streq(amount, "list"))
                 return assert_int_equal(
-                        slips_run_with(slips, (SlipOptions){seed(), one, true, is_strict()}), 0);
+                        slips_run_with(slips, (SlipOptions){seed(), one, true, true}), 0);
         TREE_EACH (slip, slips)
                 printf("%s\n", mr_tree_string(slip));
 }

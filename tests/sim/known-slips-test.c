@@ -81,6 +81,8 @@ static const Case cases[] = {
          "1; " SKIP " & set KafkaNodePool/dual spec.replicas=3"},
         {"a topic that cannot shrink names the setting that makes it ready",
          "hosts-dual; set KafkaTopic/pairs spec.partitions=4"},
+        {"an adopted voter moves once the user has made the edits that the status names",
+         "machines-adopted; move c-dual-2"},
 };
 
 typedef struct Result {

@@ -18,13 +18,13 @@ static const struct {
         {"millctl adopt finish ", "finish"},
         {"restart the broker", "restart"},
         {"on its pod restarts it", "restart"},
-        {"or move them", "reassign"},
         {"millctl approve kafka c ", "approve Kafka/c"},
         {"kafka c millrace.io/approve=", "approve Kafka/c"},
         {"-n default kafkatopic ", "approve KafkaTopic/"},
         {"millctl approve kafkatopic ", "approve KafkaTopic/"},
         {"millctl start-empty ", "renew"},
         {"millctl delete-data ", "discard"},
+        {"or move them", "reassign"},
         {"annotate the StatefulSet ", "annotate"},
         {"delete the pod ", "delete-pod"},
 };
@@ -38,10 +38,10 @@ static char *subject_of(const char *text, const char *end) {
                         start--;
                 start = strstr(start, "c-") ?: end;
         }
-        return mr_strndup(start, strcspn(start, " ',;:\n"));
+        return mr_strndup(start, strcspn(start, " ',;:/\n"));
 }
 
-char *advice_of_commands(const char *text, const MrTree *taken) {
+static char *advice_of_commands(const char *text, const MrTree *taken) {
         for (size_t i = 0; i < MR_ELEMENTS(commands); i++)
                 for (const char *at = text; (at = strstr(at, commands[i].command));) {
                         at += strlen(commands[i].command);
@@ -60,9 +60,13 @@ char *advice_of_commands(const char *text, const MrTree *taken) {
 
 /* \1 is the resource, \3 the field and \5 the value. */
 #define SETTING                                                                                    \
-        "^(Kafka[A-Za-z]+/[a-z-]+)?(.* )set (spec\\.[A-Za-z.]+) (back )?to ([0-9a-z.-]*[0-9a-z])"
-/* The advice to take an edit back, or a refusal that names the edited field. */
-#define WAY_BACK "put [a-z' ]* back|apply each pool as it was|spec\\.[a-z]"
+        "^(Kafka[A-Za-z]+/[a-z-]+)?(.* )set (spec\\.[A-Za-z.]+)(:| back to| to) "                  \
+        "([0-9a-z.-]*[0-9a-z])"
+/* \1 is an adopted node, and \2 its new host. */
+#define NEW_HOST "(c-[a-z]+-[0-9]+) cannot move to (h[0-9]+): .* set host: "
+#define WAY_BACK "put [a-z' ]* back|apply each pool as it was"
+/* A refusal names the field whose edit must be taken back. */
+#define FIELD "spec\\.[a-z]"
 
 static bool search(const char *text, const char *pattern, regmatch_t matches[6]) {
         regex_t regex;
@@ -88,7 +92,17 @@ static char *step_of_setting(const char *text, const regmatch_t matches[6]) {
         return mr_strf("set %s %s=%s%s%s", key ?: "Kafka/c", path, quote, value, quote);
 }
 
-char *advice_of_settings(const char *text, const MrTree *taken) {
+static char *advice_of_host(const char *text, const MrTree *taken) {
+        regmatch_t matches[6];
+
+        if (!search(text, NEW_HOST, matches))
+                return NULL;
+        _cleanup_free_ char *node = text_of(text, matches[1]), *host = text_of(text, matches[2]),
+                            *step = mr_strf("set-host %s %s", node, host);
+        return mr_tree_get(taken, step) ? NULL : TAKE(step);
+}
+
+static char *advice_of_settings(const char *text, const MrTree *taken) {
         regmatch_t matches[6];
 
         for (const char *at = text; search(at, SETTING, matches); at += matches[0].rm_eo) {
@@ -96,14 +110,15 @@ char *advice_of_settings(const char *text, const MrTree *taken) {
                 if (!mr_tree_get(taken, step))
                         return TAKE(step);
         }
-        return NULL;
+        return advice_of_host(text, taken);
 }
 
-/* Advice with a value must work by itself. */
-char *advice_of_way_back(const char *text, const MrTree *taken, size_t n_edits) {
+/* The user goes back one edit further each time. Advice with a value must work by itself. */
+static char *advice_of_way_back(const char *text, const char *pattern, const MrTree *taken,
+                                size_t n_edits) {
         regmatch_t matches[6];
 
-        if (search(text, SETTING, matches) || !search(text, WAY_BACK, matches))
+        if (search(text, SETTING "|" NEW_HOST, matches) || !search(text, pattern, matches))
                 return NULL;
         for (size_t n = n_edits; n > 0; n--) {
                 _cleanup_free_ char *step = mr_strf("put-back %zu", n);
@@ -113,7 +128,13 @@ char *advice_of_way_back(const char *text, const MrTree *taken, size_t n_edits) 
         return NULL;
 }
 
-/* --- tools that are not simulated */
+/* --- the whole */
+
+char *advice_next(const char *text, const char *warnings, const MrTree *taken, size_t n_edits) {
+        _cleanup_free_ char *all = mr_strf("%s%s", text, warnings);
+
+        return advice_of_settings(text, taken) ?: advice_of_way_back(text, WAY_BACK, taken, n_edits) ?: advice_of_commands(all, taken) ?: advice_of_way_back(text, FIELD, taken, n_edits);
+}
 
 bool advice_is_beyond_model(const char *text) {
         return strstr(text, "millctl recover-quorum") || strstr(text, "systemctl status");

@@ -63,22 +63,14 @@ static char *read_state(const Slip *slip) {
         return mr_buf_take(&text);
 }
 
-/* Even a cluster that is well has warnings, so only their commands count as advice. */
-static char *with_warnings(Sim *sim, const char *state) {
-        _cleanup_(mr_tree_freep) MrTree *status = sim_status(sim, "Kafka", "c");
-        MrBuf text = {};
+static char *advice_of(const Slip *slip, const char *text, const MrTree *taken) {
+        _cleanup_(mr_tree_freep) MrTree *status = sim_status(slip->sim, "Kafka", "c");
+        _cleanup_buf_ MrBuf warnings = {};
 
-        mr_buf_puts(&text, state);
         TREE_EACH_IN (condition, status, "conditions")
                 if (mr_streq(text_at(condition, "type"), "Warning"))
-                        add_line(&text, text_at(condition, "message"));
-        return mr_buf_take(&text);
-}
-
-static char *advice_of(const Slip *slip, const char *text, const MrTree *taken) {
-        _cleanup_free_ char *all = with_warnings(slip->sim, text);
-
-        return advice_of_settings(text, taken) ?: advice_of_way_back(text, taken, mr_tree_size(slip->edits)) ?: advice_of_commands(all, taken);
+                        add_line(&warnings, text_at(condition, "message"));
+        return advice_next(text, mr_buf_text(&warnings), taken, mr_tree_size(slip->edits));
 }
 
 void slip_check_progress(Slip *slip) {

@@ -73,11 +73,10 @@ void slip_step(Slip *slip, char *step); /* destroys the text */
 void slip_play(Slip *slip, const char *steps);
 
 /* advice.c. `text` is what the user reads. A line about another resource than the Kafka begins with
- * its "KIND/NAME: ". These return the first step that it advises and `taken` lacks, or NULL. */
-char *advice_of_commands(const char *text, const MrTree *taken);
-char *advice_of_settings(const char *text, const MrTree *taken);
-char *advice_of_way_back(const char *text, const MrTree *taken, size_t n_edits);
-bool advice_is_beyond_model(const char *text);
+ * its "KIND/NAME: ". Returns the first step that it advises and the map `taken` lacks, or NULL.
+ * Even a cluster that is well has warnings, so only their commands count. */
+char *advice_next(const char *text, const char *warnings, const MrTree *taken, size_t n_edits);
+bool advice_is_beyond_model(const char *text); /* it names a tool that is not simulated */
 
 /* progress.c */
 bool slip_is_ready(const MrTree *status); /* as `millctl wait` reads it */

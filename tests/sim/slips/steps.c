@@ -95,6 +95,23 @@ static void set(Slip *slip, const char *key, char *edits) {
         apply_edited(slip, document);
 }
 
+/* The simulated hosts are h1 to h9, so their names have one length. */
+static void set_host(Slip *slip, const char *node, char *host) {
+        _cleanup_(mr_tree_freep) MrTree *document = copy_of(slip, "Kafka/c");
+        MrTree *entry = mr_tree_at(mr_tree_find(document, "spec.inherited.nodes", false),
+                                   (size_t) atoi(strrchr(node, '-') + 1));
+        MrTree *config = mr_tree_get(entry, "config");
+
+        mr_tree_set_string(entry, "host", host);
+        TREE_EACH (value, config) {
+                _cleanup_free_ char *text = mr_strdup(mr_tree_string(value));
+                for (char *at = text; (at = strstr(at, "://h")); at++)
+                        at[strlen("://h")] = host[1];
+                mr_tree_set_string(config, mr_tree_key(config, value_at), text);
+        }
+        slip_apply(slip, document);
+}
+
 static void add(Slip *slip, const char *json, char *rest _unused_) {
         _cleanup_(mr_tree_freep) MrTree *document = mr_json_parse(json);
 
@@ -163,6 +180,7 @@ static void pass_time(Slip *slip, const char *seconds, char *rest _unused_) {
 
 static const SlipStep own_steps[] = {
         {"set", set},                /* KIND/NAME PATH=JSON…: with metadata.name it adds a copy */
+        {"set-host", set_host},      /* NODE HOST: in its inherited entry and listeners */
         {"add", add},                /* JSON */
         {"delete", delete_resource}, /* KIND/NAME */
         {"finish", finish},          /* the adoption */

@@ -35,8 +35,10 @@ static bool has_vote(const SimProcess *process, const SimProcess *candidate) {
         if (!mr_streq(process->home->cluster_id, candidate->home->cluster_id) ||
             (directory && !mr_streq(directory, process->home->directory)))
                 return false;
-        /* A voter of a dynamic quorum tells the others its new address. */
+        /* A voter of a dynamic quorum tells the others its new address. And only an election needs
+         * the address: LeaderState counts the fetches of a voter by its id. */
         return (directory && process->home->cluster) ||
+               (process->cluster && process->cluster->leader == candidate) ||
                process_listens(process, mr_tree_get_string(vote, "address"));
 }
 

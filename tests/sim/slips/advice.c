@@ -95,7 +95,7 @@ static char *step_of_setting(const char *text, const regmatch_t matches[6]) {
 static char *advice_of_host(const char *text, const MrTree *taken) {
         regmatch_t matches[6];
 
-        if (!search(text, NEW_HOST, matches))
+        if (strstr(text, "keep its entry") || !search(text, NEW_HOST, matches))
                 return NULL;
         _cleanup_free_ char *node = text_of(text, matches[1]), *host = text_of(text, matches[2]),
                             *step = mr_strf("set-host %s %s", node, host);

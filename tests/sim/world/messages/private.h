@@ -114,6 +114,8 @@ void wishes_follow(void *userdata, const StoreEvent *event);
 void wishes_review(SimKafka *kafka);
 bool wishes_delete(const SimKafka *kafka, const SimCluster *cluster);
 bool wishes_hold(const SimKafka *kafka, const char *node);
+/* The user has drained a host, and the spec ties the node to it. That holds it down. */
+bool wishes_rest(const SimKafka *kafka, const SimProcess *process);
 bool wishes_resize_zookeeper(const SimKafka *kafka, const SimCluster *cluster);
 bool wishes_skip_check(const SimKafka *kafka); /* the one before a scale-down */
 bool wishes_allow_unclean(const SimKafka *kafka, const SimKafkaTopic *topic);

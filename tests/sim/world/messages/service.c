@@ -137,6 +137,10 @@ static void review_partition(SimKafka *kafka, SimPartition *partition) {
                 partition->stopped = NULL;
                 return;
         }
+        if (wishes_rest(kafka, partition->stopped)) {
+                partition->stopped_usec = kafka->sim->now;
+                return;
+        }
         kafka->changed_usec = kafka->sim->now; /* the slip waits for the outcome */
         if (kafka->sim->now - partition->stopped_usec > START_AGAIN_USEC)
                 sim_violated(

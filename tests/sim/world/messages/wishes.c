@@ -3,6 +3,7 @@
  * of it is read from the user's documents, and none from what the daemon made of them. */
 
 #include "private.h"
+#include "sim/world/machines.h"
 
 static const MrTree *document(const SimKafka *kafka, const char *kind, const char *name) {
         _cleanup_free_ char *key = mr_strf("%s/%s", kind, name);
@@ -60,6 +61,18 @@ bool wishes_hold(const SimKafka *kafka, const char *node) {
 
         return store_holds(kafka->sim->store, "default", &holds, NULL) >= 0 &&
                mr_tree_element(holds, "node", node);
+}
+
+bool wishes_rest(const SimKafka *kafka, const SimProcess *process) {
+        const SimMachine *machine = sim_home_of(kafka->sim, process->name);
+
+        TREE_EACH (entry, mr_tree_find(document(kafka, "Kafka", process->owner),
+                                       "spec.inherited.nodes", false))
+                if (machine && machine->is_drained &&
+                    mr_tree_get_int(entry, "id", -1) == process->id &&
+                    mr_streq(mr_tree_get_string(entry, "host"), machine->name))
+                        return true;
+        return false;
 }
 
 bool wishes_resize_zookeeper(const SimKafka *kafka, const SimCluster *cluster) {

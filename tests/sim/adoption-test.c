@@ -316,9 +316,7 @@ static void a_lost_disk_is_replaced_during_an_adoption(void **state _unused_) {
                 "\"hosts-adopted; down c-dual-1; down c-dual-2; wipe c-dual-2; heal c-dual-1; "
                 "lose-data c-dual-2; revert\"]");
 
-        assert_int_equal(slips_run_with(slips, (SlipOptions){1, .checks_clients = true,
-                                                             .checks_progress = true}),
-                         0);
+        assert_int_equal(slips_run(slips, (SlipOptions){1}), 0);
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)

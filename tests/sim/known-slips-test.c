@@ -109,8 +109,7 @@ int main(void) {
                 _cleanup_free_ char *slip = mr_strf("%s; revert", cases[i].slip);
                 mr_tree_append(slips, mr_tree_new_string(slip));
         }
-        _cleanup_(mr_tree_freep) MrTree *passed =
-                slips_passing(slips, (SlipOptions){1, false, true, true});
+        _cleanup_(mr_tree_freep) MrTree *passed = slips_passing(slips, (SlipOptions){1});
         for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
                 results[i] = (Result){mr_tree_string(mr_tree_at(slips, i)), passed};
                 tests[i] = (struct CMUnitTest){cases[i].name, has_passed,

@@ -98,8 +98,7 @@ static void test_no_generated_slip_breaks_an_invariant(void **state _unused_) {
                 mr_tree_append(slips, mr_tree_new_string(one));
         assert_true(mr_tree_size(slips) > 0);
         if (!mr_streq(amount, "list"))
-                return assert_int_equal(
-                        slips_run_with(slips, (SlipOptions){seed(), one, true, true}), 0);
+                return assert_int_equal(slips_run(slips, (SlipOptions){seed(), one}), 0);
         TREE_EACH (slip, slips)
                 printf("%s\n", mr_tree_string(slip));
 }

@@ -103,7 +103,7 @@ void slip_check_progress(Slip *slip) {
 void slip_expect_applied(Slip *slip, const char *first _unused_, char *rest _unused_) {
         Sim *sim = slip->sim;
 
-        for (int waited = 0; slip->checks_progress && !sim->violation; waited++) {
+        for (int waited = 0; !sim->violation; waited++) {
                 _cleanup_free_ char *what = sim_wishes_unmet(sim);
                 if (!what)
                         return;

@@ -35,10 +35,9 @@ static int play(Slip *slip, const char *text, SlipOptions options) {
         swap_memo(slip);
         sim_run(sim, 3 * SIM_SEC);
         sim->kafka->served_usec = sim->now;
-        sim->kafka->checks_service = sim->kafka->checks_truth = options.checks_clients;
-        slip->checks_progress = options.checks_progress;
+        sim->kafka->checks_service = sim->kafka->checks_truth = true;
         slip_play(slip, strchr(text, ';') + 1);
-        if (slip->checks_progress && mr_ends_with(text, "; revert"))
+        if (mr_ends_with(text, "; revert"))
                 slip_check_progress(slip);
         if (options.is_verbose)
                 printf("%s", mr_buf_text(&sim->trace));
@@ -95,7 +94,7 @@ MrTree *slips_passing(const MrTree *slips, SlipOptions options) {
         return passed;
 }
 
-size_t slips_run_with(const MrTree *slips, SlipOptions options) {
+size_t slips_run(const MrTree *slips, SlipOptions options) {
         _cleanup_(mr_tree_freep) MrTree *passed = slips_passing(slips, options);
 
         return mr_tree_size(slips) - mr_tree_size(passed);

@@ -39,7 +39,6 @@ typedef struct Slip {
         MrTree *edits;         /* the documents that the user has edited, in turn; may be NULL */
         Store *backup;         /* may be NULL */
         CertificateMemo *memo; /* of the daemon before a fork; may be NULL */
-        bool checks_progress;
 } Slip;
 
 /* `first` is the first word after the name. Both may be NULL. */
@@ -100,11 +99,9 @@ void slips_of_fields(const Registry *registry, const MrTree *documents, MrTree *
 typedef struct SlipOptions {
         uint64_t seed;
         bool is_verbose;
-        bool checks_clients; /* the invariants Service and Truth */
-        bool checks_progress;
 } SlipOptions;
 
 /* run.c. Runs each slip in a process of its own, and prints the failures. The first returns the
  * other slips, and the second the number of failures. */
 MrTree *slips_passing(const MrTree *slips, SlipOptions options);
-size_t slips_run_with(const MrTree *slips, SlipOptions options);
+size_t slips_run(const MrTree *slips, SlipOptions options);

@@ -1,12 +1,12 @@
-#!/bin/bash
-# Slips on a real API server: a change to ephemeral storage is not carried out and deletes no claim, and a cluster that is applied
-# again under another pool name waits until its claims are reused or deleted.
-. "$(dirname "$0")/lib.sh"
+# A change to ephemeral storage is not carried out and deletes no claim. A cluster that is applied again under another pool name
+# waits until its claims are reused or deleted.
+# worlds: api-server
+# needs: nothing
+# leaves: changed
 
-server_up
 persistent="type: persistent-claim, size: 1Gi, deleteClaim: true"
 kept="type: persistent-claim, size: 1Gi"
-listeners="listeners: [{name: plain, port: 9092, type: internal, tls: false}]"
+listeners="listeners: [$plain_listener]"
 
 soon() { wait_for 60 "$*" "$@"; }
 says() { kubectl get kafka "$1" -o 'jsonpath={.status.conditions[*].message}' | contains "$2"; } # CLUSTER TEXT
@@ -24,40 +24,35 @@ disks() {
                         spec: {capacity: {storage: 1Gi}, accessModes: [ReadWriteOnce], hostPath: {path: /nonexistent}}}" || return
         done
 }
-pool() { # CLUSTER NAME ROLES STORAGE
+one_node() { # CLUSTER NAME ROLES STORAGE
         kubectl apply -f - <<<"{apiVersion: kafka.strimzi.io/v1, kind: KafkaNodePool, metadata: {name: $2,
                 labels: {strimzi.io/cluster: $1}}, spec: {replicas: 1, roles: [$3], storage: {$4}}}"
 }
 with_zookeeper() { # STORAGE
-        pool old one broker "$1" && pool old two broker "type: jbod, volumes: [{id: 0, $persistent}, {id: 1, $1}]" &&
+        one_node old one broker "$1" && one_node old two broker "type: jbod, volumes: [{id: 0, $persistent}, {id: 1, $1}]" &&
                 kubectl apply -f - <<<"{apiVersion: kafka.strimzi.io/v1beta2, kind: Kafka, metadata: {name: old},
                         spec: {kafka: {version: 3.9.1, $listeners}, zookeeper: {replicas: 1, storage: {$1}}}}"
 }
 with_kraft() { # POOL
-        pool c "$1" "controller, broker" "$kept" &&
+        one_node c "$1" "controller, broker" "$kept" &&
                 kubectl apply -f - <<<"{apiVersion: kafka.strimzi.io/v1, kind: Kafka, metadata: {name: c}, spec: {kafka: {$listeners}}}"
 }
 delete_kraft() { kubectl delete kafka/c "kafkanodepool/$1" && soon are sts c "" && soon are pod c "" && soon are secret c ""; } # POOL
 
-check "the controllers run" "$kube/kube" manage "$MILLRACE_STACK"
-check "the definitions are there" established "$crds"/*.yaml
-check "there are disks" disks
-printf '%s\n' "platform: kubernetes" "platform_config: {kubeconfig: $KUBECONFIG}" "socket: $scratch/api.sock" \
-        'state: ":memory:"' >"$scratch/millraced.yaml"
-check "the daemon begins" daemon_up
+must "six persistent volumes exist" disks
 
 # --- the type of storage
 
 check "a cluster with ZooKeeper gets four claims" eval 'with_zookeeper "$persistent" && soon are_bound old 4'
-check "and its nodes" soon are sts old "old-one-0 old-two-1 old-zookeeper-0"
+check "a cluster with ZooKeeper gets its StatefulSets" soon are sts old "old-one-0 old-two-1 old-zookeeper-0"
 before=$(storage)
 check "a single volume, one of a JBOD and ZooKeeper's become ephemeral in the spec" with_zookeeper "type: ephemeral"
 for claim in data-old-one-0 data-1-old-two-1 data-old-zookeeper-0; do
         check "the status says that $claim stays" soon says old "storage $claim stays a persistent claim"
 done
-check "the daemon restarts without state" eval 'daemon_down; daemon_up'
-check "nothing is planned for them" soon eval 'millctl --socket "$scratch/api.sock" plan kafka old | contains "stays a persistent"'
-check "no step removes a claim" lacks "remove  *persistentVolumeClaim" -- millctl --socket "$scratch/api.sock" plan kafka old
+check "the daemon restarts without state" kill_daemon
+check "the plan of the next daemon keeps the persistent claims" soon eval 'millctl plan kafka old | contains "stays a persistent"'
+check "no step removes a claim" lacks "remove  *persistentVolumeClaim" -- millctl plan kafka old
 check "the claims and the volumes of the pods are unchanged" same "$before" "$(storage)"
 
 # The last release has changed the pod's volume, and was stopped before it deleted the claim.
@@ -66,21 +61,21 @@ converted() {
                 kubectl replace -f - && kubectl delete pod old-one-0-0
 }
 check "a node runs on ephemeral storage beside its claim" eval 'daemon_down; converted && daemon_up'
-check "it is left so" soon fails says old "storage data-old-one-0 stays"
-check "no step removes that claim" lacks "remove  *persistentVolumeClaim" -- millctl --socket "$scratch/api.sock" plan kafka old
-check "it is not deleted" same "Bound" "$(kubectl get pvc data-old-one-0 -o 'jsonpath={.status.phase}{.metadata.deletionTimestamp}')"
+check "the status no longer names the claim of a node on ephemeral storage" soon fails says old "storage data-old-one-0 stays"
+check "no step removes the claim beside ephemeral storage" lacks "remove  *persistentVolumeClaim" -- millctl plan kafka old
+check "the claim beside ephemeral storage is not deleted" same "Bound" "$(kubectl get pvc data-old-one-0 -o 'jsonpath={.status.phase}{.metadata.deletionTimestamp}')"
 
 # --- applied again under another pool name
 
 check "a KRaft cluster gets its claim" eval 'with_kraft a && soon are_bound c 1 && soon are sts c c-a-0'
 claim=$(uid_of pvc/data-c-a-0)
-check "it is deleted, and applied under another pool name" eval 'delete_kraft a && with_kraft b'
-check "the status names the claim" soon says c "data-c-a-0; apply each pool as it was, such as a "
-check "no node, claim or CA is made" eval 'are sts c "" && are pvc c data-c-a-0 && are secret c ""'
-check "the former pool takes its place" eval 'kubectl delete kafkanodepool b && with_kraft a'
-check "the cluster asks for its CA" soon says c "millrace.io/new-secrets=true"
-check "with a new one, the node returns" eval 'kubectl annotate kafka c millrace.io/new-secrets=true && soon are sts c c-a-0'
-check "to its claim" same "$claim" "$(uid_of pvc/data-c-a-0)"
-check "it waits again under another pool name" eval 'delete_kraft a && with_kraft b && soon says c "or delete those claims"'
-check "the claim is deleted" kubectl delete pvc data-c-a-0
-check "a new cluster starts" soon eval 'names sts c | contains c-b-'
+check "the cluster is deleted, and applied under another pool name" eval 'delete_kraft a && with_kraft b'
+check "the status names the claim of the former pool" soon says c "data-c-a-0; apply each pool as it was, such as a "
+check "no node, claim or CA is made under the other pool name" eval 'are sts c "" && are pvc c data-c-a-0 && are secret c ""'
+check "the former pool is applied again" eval 'kubectl delete kafkanodepool b && with_kraft a'
+check "the cluster asks for its lost CA" soon says c "millrace.io/new-secrets=true"
+check "the node returns when new secrets are allowed" eval 'kubectl annotate kafka c millrace.io/new-secrets=true && soon are sts c c-a-0'
+check "the node has its former claim" same "$claim" "$(uid_of pvc/data-c-a-0)"
+check "the cluster waits again under another pool name" eval 'delete_kraft a && with_kraft b && soon says c "or delete those claims"'
+check "the claim of the former pool is deleted" kubectl delete pvc data-c-a-0
+check "a new cluster starts once that claim is gone" soon eval 'names sts c | contains c-b-'

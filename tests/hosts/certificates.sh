@@ -13,10 +13,11 @@ ask() { # SECRET ANNOTATION: a Secret without values asks for something
         printf '%s\n' "apiVersion: v1" "kind: Secret" "metadata: {name: $1, annotations: {strimzi.io/$2: \"true\"}}" | ctl apply -f -
 }
 
-nothing_asked() {
+only_set_aside_cas_remain() {
         local name
         for name in my-user my-cluster-{cluster-ca,cluster-ca-cert}; do ctl delete secret $name || return; done
-        prints_nothing eval 'ctl get secret -o json | jq -r ".items[].metadata.name"'
+        same "$(echo my-cluster-{clients,cluster}-ca{,-cert}.aside)" \
+                "$(ctl get secret -o json | jq -r '[.items[].metadata.name | sub("aside-.*"; "aside")] | sort_by(rtrimstr(".aside")) | join(" ")')"
 }
 
 # --- what there is
@@ -198,10 +199,10 @@ test_cluster_key() {
         check "it is another" fails same "$key" "$(authority cluster -pubkey)"
         check "trust comes first, then keys, and old trust goes last" in_order "$replaced" "$trusted_too" "$signed_anew" "$needless"
         check "before anything is signed with it, everybody has read whom to trust" stage "$trusted_too" "$signed_anew" \
-                restart.*zookeeper-{0,1,2}/cluster-ca.crt kafka-{0,1}/cluster-ca.crt.is.to.be.read
+                restart.*zookeeper-{0,1,2}/cluster-ca.crt kafka-{0,1}/cluster-ca.crt.must.be.reloaded
         check "before the former one is forgotten, everybody shows what is new" stage "$signed_anew" "$needless" \
-                restart.*zookeeper-{0,1,2}.pem kafka-{0,1}.pem.is.to.be.read
-        check "in the end everybody forgets it" stage "$needless" "" restart.*zookeeper-{0,1,2}/cluster-ca.crt kafka-{0,1}/cluster-ca.crt.is.to.be.read
+                restart.*zookeeper-{0,1,2}.pem kafka-{0,1}.pem.must.be.reloaded
+        check "in the end everybody forgets it" stage "$needless" "" restart.*zookeeper-{0,1,2}/cluster-ca.crt kafka-{0,1}/cluster-ca.crt.must.be.reloaded
         check "brokers were told, and not restarted" same "$brokers" "$(pids $(kafka 0) $(kafka 1))"
         check "members of the ensemble were restarted once for each stage" each_started 3 $ensemble
         check "brokers show their new certificates" eval 'shows my-cluster-kafka-0 9093 && shows my-cluster-kafka-1 9103'
@@ -451,7 +452,7 @@ with_zookeeper() {
         check "acknowledgements never stayed away for more than two seconds until the end" short_gap
         cluster_end "with ZooKeeper"
         check "with ZooKeeper: the cluster is deleted" ctl delete -f - <"$spec"
-        check "and so is what was asked for" nothing_asked
+        check "without the Secrets that held requests, only the set-aside CAs of the deleted cluster remain" only_set_aside_cas_remain
 }
 
 with_controllers() {

@@ -37,3 +37,28 @@ signal_node() { on "$(host_of "$2")" kill -s "$1" "$(processes | awk -v node="$2
 claims() { on_each ls /var/lib/millrace-data; }
 in_claim() { on "$(host_of "my-cluster-${1#*my-cluster-}")" sh -c "cd /var/lib/millrace-*/$1/data && $2"; }
 node_file() { cat "$(root_of "$(host_of "$1")")/etc/millrace/nodes/$1/$2"; }
+
+# --- for scenarios that only hosts have
+
+outputs() { { "${@:2}" 2>&1 || :; } | contains "$1"; } # TEXT CMD...: whether it fails or not
+plan_says() { wait_for 60 "the plan" outputs "$1" ctl plan; } # TEXT
+# What the daemon has not done after two more rounds, it has decided not to do.
+two_rounds() {
+        local rounds
+        for _ in 1 2; do
+                rounds=$(metric rounds_total) && h1 systemctl reload millraced && wait_for 30 "a round" another_round "$rounds" || return
+        done
+}
+# The file of /etc/millrace is put back when the scenario ends.
+configure() { # millraced|hostd LINE...
+        local file=/etc/millrace/$1.yaml unit=${1/hostd/millrace-hostd}
+        h1 cp -pn "$file" "$file.before" && at_exit "! h1 mv $file.before $file 2>/dev/null || h1 systemctl try-restart $unit"
+        printf '%s\n' "${@:2}" >>"$(root_of h1)$file"
+        h1 systemctl try-restart "$unit" && wait_for 30 "the daemon" ctl get kafka
+}
+set_aside_ids() { ctl list set-aside | awk '/my-cluster/ {print $1}' | uniq; }
+has_no_data() { prints_nothing h1 ls -A /var/lib/millrace-data; }
+purge() { for id in $(set_aside_ids); do ctl delete-data "$id" --yes; done && has_no_data; }
+delete() { "$@" | ctl delete --timeout 4m -f -; } # CMD...: deletes what it prints
+# It takes less time than a new world.
+cluster_down() { must "the cluster is deleted, and its data is purged" eval "delete ${*@Q} && wait_for 30 'the purge' purge"; } # CMD...

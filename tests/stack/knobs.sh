@@ -214,7 +214,7 @@ test_jmx() {
         check_fails "nor does somebody without a name" eval 'jmx | contains "beans: "'
 }
 
-# What the broker, systemd or the packet filter take while it runs. That rules and limits hold is tested in hosts/listeners.sh.
+# What the broker, systemd or the packet filter take while it runs. That rules and limits hold is tested in scenarios/listeners.sh.
 test_live() {
         local listener=listener.name.plain-9092 steps
         outcome "how many connections a listener takes" "* update setting broker/0/$listener.max.connections: *alter?" kept \

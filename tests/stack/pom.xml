@@ -92,7 +92,7 @@
       </dependencies>
     </profile>
     <profile>
-      <!-- Clients with tokens: tests/hosts/tokens.sh takes it without what Kafka has. -->
+      <!-- Clients with tokens: tests/stack/extras.sh takes it without what Kafka has. -->
       <id>oauth</id>
       <dependencies>
         <dependency>

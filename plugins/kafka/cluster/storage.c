@@ -21,10 +21,6 @@ typedef struct Settling {
         MrPairs claims;   /* see storage_claims() */
 } Settling;
 
-static const char *sizes(MrArena *arena, uint64_t size) {
-        return mr_arena_strf(arena, "%" PRIu64 " bytes", size);
-}
-
 static void settle_type(Settling *s, Storage *volume, MrClaimFact claim, const char *name) {
         KafkaCluster *cluster = s->cluster;
 
@@ -59,8 +55,11 @@ static void settle_size(Settling *s, Storage *volume, MrClaimFact claim, const c
 
         if (volume->type != STORAGE_PERSISTENT || volume->size >= had || claim.may_shrink)
                 return;
-        kafka_block(s->cluster, REASON, "storage %s keeps its size of %s: a claim cannot shrink",
-                    name, sizes(s->cluster->arena, had));
+        kafka_block(
+                s->cluster, REASON,
+                "storage %s keeps its size of %" PRIu64 " bytes: a claim cannot shrink; put "
+                "that size back, or add a node pool with smaller claims and scale this one to 0",
+                name, had);
         volume->size = had;
 }
 

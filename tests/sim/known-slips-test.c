@@ -12,6 +12,7 @@
 #define EPHEMERAL ".storage={\"type\":\"ephemeral\"}"
 #define ARGO "set Kafka/c metadata.labels[\"argocd.argoproj.io/instance\"]=\"app\""
 #define SKIP "set Kafka/c metadata.annotations[\"strimzi.io/skip-broker-scaledown-check\"]=\"true\""
+#define OTHER_PORT "\"PLAINTEXT://h1.example.com:9102,CONTROLLER://h1.example.com:9220\""
 #define STUCK_ROLL                                                                                 \
         "down c-dual-1; set Kafka/c spec.kafka.config[\"auto.create.topics.enable\"]=false; "
 #define KEEP_AND_DELETE                                                                            \
@@ -83,6 +84,13 @@ static const Case cases[] = {
          "hosts-dual; set KafkaTopic/pairs spec.partitions=4"},
         {"an adopted voter moves once the user has made the edits that the status names",
          "machines-adopted; move c-dual-2"},
+        {"an adopted voter does not lose the listener of the quorum",
+         "hosts-moving; set Kafka/c spec.inherited.nodes[2].config; crash c-dual-2"},
+        {"an adopted voter keeps the port that the list of voters names",
+         "hosts-moving; set Kafka/c spec.inherited.nodes[2].config={\"listeners\":" OTHER_PORT
+         ",\"advertised.listeners\":" OTHER_PORT "}; crash c-dual-2"},
+        {"a claim that cannot shrink names the way out",
+         "pods-dual; set KafkaNodePool/dual spec.storage.size=\"2Gi\""},
 };
 
 typedef struct Result {

@@ -201,6 +201,8 @@ int inherited_check(const KafkaCluster *cluster, MrError *err) {
                 return r;
         for (size_t i = 0; r >= 0 && i < cluster->n_nodes; i++)
                 r = check_recorded(cluster, &cluster->nodes[i], err);
+        for (size_t i = 0; r >= 0 && i < cluster->n_nodes; i++)
+                r = inherited_check_voter(cluster, &cluster->nodes[i], err);
         INHERITED_EACH (entry, inherited)
                 if (inherited_is_adopted(entry))
                         check_adoptable(cluster, entry);

@@ -3,6 +3,8 @@
 
 #include "inherited.h"
 
+#include <inttypes.h>
+
 #include "retained.h"
 #include "sdk/records.h"
 
@@ -45,6 +47,35 @@ static void hold_controller(const KafkaCluster *cluster, const KafkaNode *node, 
                         health->may_lose_data = false;
                         health->only_here = why;
                 }
+}
+
+static bool is_listed_with(const KafkaCluster *cluster, const KafkaNode *node, int64_t port) {
+        return mr_matches(mr_pairs_get(&node->inherited, OPTION_VOTERS) ?: "",
+                          mr_arena_strf(cluster->arena,
+                                        "(.*[, ])?%" PRId64 "@[^,]*:%" PRId64 "([, ].*)?", node->id,
+                                        port));
+}
+
+/* Such a voter still follows the leader, so it looks well until the next election. The list may
+ * name a forwarded port, so only a port that has matched it must stay. */
+int inherited_check_voter(const KafkaCluster *cluster, const KafkaNode *node, MrError *err) {
+        MrArena *arena = cluster->arena;
+        MrStrings names = inherited_words(arena, &node->inherited, OPTION_OF_CONTROLLERS);
+
+        if (!node->is_controller || !inherited_is_adopted(node->entry) || names.n == 0 ||
+            cluster->traffic >= TRAFFIC_OWN)
+                return 0;
+        const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
+        const MrTree *told = fact ? mr_node_told(fact) : NULL;
+        const char *name = names.items[0];
+        int64_t port = inherited_port(arena, mr_pairs_get(&node->inherited, OPTION_BOUND), name),
+                before = inherited_port(arena, mr_tree_get_string(told, OPTION_BOUND), name);
+        if (port > 0 && (port == before || !is_listed_with(cluster, node, before)))
+                return 0;
+        return mr_fail(err, MR_INVALID, "spec.inherited.nodes",
+                       "%s would not listen where the other controllers look for it; put the "
+                       "listener %s back into its option " OPTION_BOUND,
+                       node->name, name);
 }
 
 static bool is_asked_to_move(const KafkaCluster *cluster, const KafkaNode *node) {

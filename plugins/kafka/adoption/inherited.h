@@ -44,6 +44,8 @@ MrStrings inherited_split(MrArena *arena, const char *list);
 MrStrings inherited_words(MrArena *arena, const MrPairs *options, const char *key);
 /* "NAME://HOST:PORT" */
 OldListener inherited_parse(MrArena *arena, const char *text);
+/* The port of the listener `name` in a value of OPTION_BOUND, which may be NULL. 0: it has none. */
+int64_t inherited_port(MrArena *arena, const char *list, const char *name);
 /* The names of the listeners that these options open. */
 MrStrings inherited_names(MrArena *arena, const MrPairs *options);
 const char *inherited_protocol(MrArena *arena, const MrPairs *options, const char *name);
@@ -103,6 +105,8 @@ const char *inherited_node_waits(const KafkaCluster *cluster, const KafkaNode *n
 
 /* Whether the node is on another host than its entry names. */
 bool inherited_is_away(const KafkaCluster *cluster, const KafkaNode *node);
+/* Refuses an adopted voter that would not listen where the others look for it. */
+int inherited_check_voter(const KafkaCluster *cluster, const KafkaNode *node, MrError *err);
 /* States the hosts that inherited listeners name, and holds moves that cannot work. */
 void inherited_guard_hosts(const KafkaCluster *cluster, MrDesired *out);
 

@@ -70,6 +70,10 @@ static OldListener find(MrArena *arena, const char *list, const char *name) {
         return (OldListener){};
 }
 
+int64_t inherited_port(MrArena *arena, const char *list, const char *name) {
+        return find(arena, list, name).port;
+}
+
 MrStrings inherited_names(MrArena *arena, const MrPairs *options) {
         MrStrings items = inherited_split(arena, bound_of(options)), names = {};
 

@@ -75,6 +75,8 @@ static const Case cases[] = {
          "heal c-brokers-1"},
         {"the verdict is not Healthy when it was read from a broker that ZooKeeper has dropped",
          "hosts-zookeeper; expire c-kafka-0 & expire c-kafka-1; restart c-kafka-2"},
+        {"the verdict is not Healthy when it was read from a broker that the controller has fenced",
+         "hosts-static; expire c-brokers-0 & expire c-brokers-2; discard c-brokers-1"},
         {"a roll begins with the offline volume that another broker waits for",
          "hosts-jbod; down c-brokers-1; offline c-brokers-2; heal c-brokers-1; revert; restart"},
         {"the verdict names a removed broker that had the only replica, and the way back",

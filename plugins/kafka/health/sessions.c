@@ -93,16 +93,19 @@ const char *sessions_unknown_to_view(const KafkaCluster *cluster) {
         _cleanup_(mr_tree_freep) MrTree *names = mr_tree_new_map();
         KafkaNode node;
 
-        for (size_t i = 0; znodes && kafka_member_at(cluster, i, &node); i++)
-                if (has_lapsed(cluster, znodes, &node) && look_node_runs(cluster, &node))
+        /* A voter may lag for a moment, so its lag does not count here. */
+        for (size_t i = 0; kafka_member_at(cluster, i, &node); i++)
+                if (!node.is_controller && has_lapsed(cluster, znodes, &node) &&
+                    look_node_runs(cluster, &node))
                         mr_tree_set(names, node.name, NULL);
         if (mr_tree_size(names) == 0)
                 return NULL;
         return mr_arena_strf(cluster->arena,
-                             "%s %s no session with ZooKeeper, and Kafka's list of partitions is "
+                             "%s %s no session with %s, and Kafka's list of partitions is "
                              "out of date; check the network between them",
                              mr_names_text(cluster->arena, names),
-                             mr_tree_size(names) == 1 ? "has" : "have");
+                             mr_tree_size(names) == 1 ? "has" : "have",
+                             cluster->is_kraft ? "the active controller" : "ZooKeeper");
 }
 
 const char *sessions_lapse(const KafkaCluster *cluster, const KafkaNode *node) {

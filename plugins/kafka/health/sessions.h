@@ -11,5 +11,6 @@
 void sessions_add_probe(const KafkaCluster *cluster, MrProbe secured, MrProbes *probes);
 /* Says which other broker has lost its session although the metadata lists it, or returns NULL. */
 const char *sessions_lapse(const KafkaCluster *cluster, const KafkaNode *node);
-/* Names the running brokers that ZooKeeper has dropped and the metadata lists, or returns NULL. */
+/* Names the running brokers that the metadata lists although they have no session, or returns NULL.
+ */
 const char *sessions_unknown_to_view(const KafkaCluster *cluster);

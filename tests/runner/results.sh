@@ -68,7 +68,7 @@ program() { # RESULT LINE...
         jq -cn --arg result "$1" '{name: "a", $result, stdout: ($ARGS.positional | join("\n")),
                 stderr: ("trace\n" * 100 + "[   LINE   ] --- a-test.c:7: error\n[  FAILED  ] two")}' \
                 --args '[==========] Running 2 test(s).' '[       OK ] one' "${@:2}" >"$scratch/log"
-        stub bin/meson "mkdir -p build/meson-logs; cp $scratch/log build/meson-logs/unit-programs.json"
+        stub bin/meson "mkdir -p build/meson-logs; cp $scratch/log build/meson-logs/unit-programs-sh.json"
 }
 stub bin/meson '[ "$1" = setup ] || exit 125'
 check "meson that dies before its log fails" red "unit/programs: ended with status" tests/run unit

@@ -7,8 +7,8 @@
 #define BOOTSTRAP_SERVERS "controller.quorum.bootstrap.servers"
 #define QUORUM_ANNOTATION "millrace.io/quorum"
 #define STATIC_ADVICE                                                                              \
-        "a static quorum keeps its controllers; on Kafka 4.1 or newer, annotate the Kafka "        \
-        "with " QUORUM_ANNOTATION "=dynamic"
+        "a static quorum keeps its controllers; put the pools back, or, on Kafka 4.1 or newer, "   \
+        "annotate the Kafka with " QUORUM_ANNOTATION "=dynamic"
 
 int dynamic_admit(const MrResource *resource, MrError *err);
 /* Whether the quorum is dynamic, although its claims may have been made for a static one. */

@@ -65,6 +65,8 @@ static char *advice_of_commands(const char *text, const MrTree *taken) {
 /* \1 is an adopted node, and \2 its new host. */
 #define NEW_HOST "(c-[a-z]+-[0-9]+) cannot move to (h[0-9]+): .* set host: "
 #define WAY_BACK "put [a-z' ]* back|apply each pool as it was"
+/* \1 is a pool that the cluster never had, so going back means to delete it. */
+#define NEW_POOL "c-([a-z]+)-[0-9]+ is not created: .* put the pools back"
 /* A refusal names the field whose edit must be taken back. */
 #define FIELD "spec\\.[a-z]"
 
@@ -128,12 +130,26 @@ static char *advice_of_way_back(const char *text, const char *pattern, const MrT
         return NULL;
 }
 
+static char *advice_of_pool(const char *text, const MrTree *taken) {
+        regmatch_t matches[6];
+
+        if (!search(text, NEW_POOL, matches))
+                return NULL;
+        _cleanup_free_ char *pool = text_of(text, matches[1]),
+                            *step = mr_strf("delete KafkaNodePool/%s", pool);
+        return mr_tree_get(taken, step) ? NULL : TAKE(step);
+}
+
 /* --- the whole */
 
 char *advice_next(const char *text, const char *warnings, const MrTree *taken, size_t n_edits) {
         _cleanup_free_ char *all = mr_strf("%s%s", text, warnings);
+        char *step = advice_of_settings(text, taken);
 
-        return advice_of_settings(text, taken) ?: advice_of_way_back(text, WAY_BACK, taken, n_edits) ?: advice_of_commands(all, taken) ?: advice_of_way_back(text, FIELD, taken, n_edits);
+        step = step ?: advice_of_way_back(text, WAY_BACK, taken, n_edits);
+        step = step ?: advice_of_commands(all, taken);
+        step = step ?: advice_of_way_back(text, FIELD, taken, n_edits);
+        return step ?: advice_of_pool(text, taken);
 }
 
 bool advice_is_beyond_model(const char *text) {

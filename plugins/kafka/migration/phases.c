@@ -187,11 +187,15 @@ static void release_node(const Run *run, const char *node) {
         health->items = items;
 }
 
+/* Without its record, a migration is in this phase as soon as the last controller starts. */
 static const char *remove_zookeeper(const Run *run) {
         const KafkaCluster *cluster = run->cluster;
         const char *waits = NULL;
         const MrNodeFact *fact;
 
+        for (size_t i = 0; run->migration->zookeeper_node && i < cluster->n_nodes; i++)
+                if (cluster->nodes[i].is_controller && (waits = await_node(run, i, MODE_KRAFT)))
+                        return waits;
         for (size_t i = 0;
              (fact = mr_facts_next_node(cluster->facts, cluster->resource->name, &i));)
                 if (ensemble_ordinal(cluster->resource, fact) >= 0 &&

@@ -89,7 +89,8 @@ static int fail_exists(const StoreResource *stored, MrError *err) {
         }
         if (stored->is_deleting)
                 return store_fail(err, EEXIST, MR_CONFLICT,
-                                  "%s %s/%s is being deleted; wait until it is gone and try again",
+                                  "%s %s/%s is being deleted; wait until it is gone and try again, "
+                                  "or use 'millctl edit' if its spec holds that up",
                                   stored->kind, stored->ns, stored->name);
         return store_fail(err, EEXIST, MR_CONFLICT, "%s %s/%s exists already", stored->kind,
                           stored->ns, stored->name);

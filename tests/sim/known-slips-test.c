@@ -91,6 +91,8 @@ static const Case cases[] = {
         {"an adopted voter keeps the port that the list of voters names",
          "hosts-moving; set Kafka/c spec.inherited.nodes[2].config={\"listeners\":" OTHER_PORT
          ",\"advertised.listeners\":" OTHER_PORT "}; crash c-dual-2"},
+        {"a deletion that waits for a correct spec names the command that changes it",
+         "hosts-moving; set Kafka/c spec.kafka.listeners[0].tls=true; delete Kafka/c"},
         {"a claim that cannot shrink names the way out",
          "pods-dual; set KafkaNodePool/dual spec.storage.size=\"2Gi\""},
 };

@@ -45,6 +45,17 @@ bool slip_is_admitted(const Registry *registry, const MrTree *document, MrError 
 }
 
 /* A resource that is still being deleted keeps its name, so the user tries again for a while. */
+static void edit_spec(Sim *sim, const MrTree *document) {
+        _cleanup_resource_ StoreResource stored = {};
+
+        if (store_get(sim->store, mr_tree_get_string(document, "kind"), "default",
+                      mr_tree_get_string(mr_tree_get(document, "metadata"), "name"), &stored,
+                      NULL) < 0)
+                return;
+        mr_tree_set(stored.tree, "spec", mr_tree_copy(mr_tree_get(document, "spec")));
+        (void) store_update(sim->store, stored.tree, NULL, NULL);
+}
+
 void slip_apply(Slip *slip, const MrTree *document) {
         _cleanup_free_ char *key = key_of(document);
         _cleanup_error_ MrError err = {};
@@ -60,8 +71,11 @@ void slip_apply(Slip *slip, const MrTree *document) {
                         break;
                 sim_run(sim, 5 * SIM_SEC);
         }
-        if (store_apply(sim->store, document, NULL, &err) < 0)
+        if (store_apply(sim->store, document, NULL, &err) < 0) {
+                if (strstr(err.message, "'millctl edit'"))
+                        edit_spec(sim, document);
                 return sim_note(sim, "%s is refused: %s", key, err.message);
+        }
         mr_tree_set(slip->documents, key, mr_tree_copy(document));
 }
 

@@ -93,6 +93,8 @@ static const Case cases[] = {
          ",\"advertised.listeners\":" OTHER_PORT "}; crash c-dual-2"},
         {"a deletion that waits for a correct spec names the command that changes it",
          "hosts-moving; set Kafka/c spec.kafka.listeners[0].tls=true; delete Kafka/c"},
+        {"a voter that waits for its discard names the way to start with its data",
+         "machines-dual; wipe c-dual-1; down c-dual-0; restart c-dual-1 & discard c-dual-0"},
         {"a claim that cannot shrink names the way out",
          "pods-dual; set KafkaNodePool/dual spec.storage.size=\"2Gi\""},
 };

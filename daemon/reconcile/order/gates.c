@@ -345,9 +345,15 @@ const char *gates_empty_start(const PlanInput *input, Plan *plan, const MrNodeWa
                 return NULL;
         if (mr_record_get(input->facts, MR_RECORD_RENEW, wanted->ns, wanted->node))
                 return NULL;
-        return mr_arena_strf(plan_arena(plan),
-                             "%s; if they are lost too, 'millctl start-empty %s' starts it anyway",
-                             health->empty_waits, wanted->node);
+        const char *waits =
+                mr_arena_strf(plan_arena(plan),
+                              "%s; if they are lost too, 'millctl start-empty %s' starts it anyway",
+                              health->empty_waits, wanted->node);
+        return wanted->replaces_lost ? waits
+                                     : mr_arena_strf(plan_arena(plan),
+                                                     "%s; if it still has its data, 'millctl "
+                                                     "withdraw %s' starts it with that",
+                                                     waits, wanted->node);
 }
 
 /* Whether the step gets a foreign node's replacement ready, and the node does not notice. */

@@ -27,6 +27,7 @@ static const struct {
         {"or move them", "reassign"},
         {"annotate the StatefulSet ", "annotate"},
         {"delete the pod ", "delete-pod"},
+        {"millctl withdraw ", "withdraw"},
 };
 
 /* The word after a command, or else the first node of its line. */

@@ -114,7 +114,7 @@ static void note_learned(MrTree *state, const MrTree *status) {
         }
 }
 
-/* The log goes with the pod, so the cause of the last exit is told while the node starts again. */
+/* Deleting a pod deletes its log. So a node that starts again reports why it last exited. */
 static void note_last_end(MrTree *state, const MrTree *status) {
         const char *cause = mr_tree_get_string(last_end(status), "message");
 

@@ -4,6 +4,7 @@
 MILLRACE_STACK=${MILLRACE_STACK:-bench}
 . "$(dirname "$0")/../cluster/nodes-lib.sh"
 . "$(dirname "$0")/lib.sh"
+poll_pauses=(.2) # the waits are timed
 brokers=3 load_options='--repeating-keys, "30",'
 declare -A took gaps
 

@@ -152,20 +152,23 @@ cgroups_remove() { # NAME or '*'
 
 # Alive and ours: a killed one may stay a zombie for a while, and its number may be another's later.
 alive() { # PID NAME
-        [ -n "${1:-}" ] && grep -qs "/millrace_${stack}_$2\(/\|\$\)" "/proc/$1/cgroup" &&
-                [ "$(sed 's/.*) //' "/proc/$1/stat" 2>/dev/null | cut -c1)" != Z ]
+        local groups stat
+        [ -n "${1:-}" ] && { mapfile groups <"/proc/$1/cgroup" && read -r stat <"/proc/$1/stat"; } 2>/dev/null &&
+                [[ ${groups[*]} == *"/millrace_${stack}_$2"[/$'\n']* && ${stat##*) } != Z* ]]
 }
 
 process() { # NAME keeper|nspawn: prints its number while it runs
         local pid
-        pid=$(cat "$base/$1/$2.pid" 2>/dev/null) && alive "$pid" "$1" && echo "$pid"
+        read -r pid 2>/dev/null <"$base/$1/$2.pid" && alive "$pid" "$1" && echo "$pid"
 }
 
 leader() { # NAME: prints the process that is its systemd
-        local nspawn pid
-        nspawn=$(process "$1" nspawn) || return 1
-        for pid in $(<"/proc/$nspawn/task/$nspawn/children"); do
-                [ "$(cat "/proc/$pid/comm" 2>/dev/null)" != systemd ] || { echo "$pid"; return; }
+        local nspawn children=() pid program
+        read -r nspawn 2>/dev/null <"$base/$1/nspawn.pid" && alive "$nspawn" "$1" || return 1
+        read -ra children 2>/dev/null <"/proc/$nspawn/task/$nspawn/children" || true # it has no newline
+        for pid in "${children[@]}"; do
+                read -r program 2>/dev/null <"/proc/$pid/comm" || continue
+                [ "$program" != systemd ] || { echo "$pid"; return; }
         done
         return 1
 }

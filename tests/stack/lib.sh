@@ -20,7 +20,7 @@ tests_run=0
 tests_failed=0
 checking=
 check_prefix=
-poll_seconds=.2
+poll_pauses=(.2 .5 1) # wait_for goes on to the next one every five seconds
 cleanups=()
 
 host() { "$MILLRACE_REPOSITORY/tests/stack/host" "$@"; }
@@ -174,7 +174,7 @@ wait_for() { # SECONDS WHAT CMD...
                         note "waiting for $what ($((SECONDS - start)) s): $(tail -n 1 "$scratch/wait")" >&2
                         shown=$SECONDS
                 fi
-                sleep "$poll_seconds"
+                sleep "${poll_pauses[(SECONDS - start) / 5]:-${poll_pauses[-1]}}"
         done
 }
 

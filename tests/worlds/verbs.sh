@@ -16,7 +16,7 @@
 #   in_claim CLAIM COMMAND     runs a shell command in the claim's directory
 #   node_file NODE FILE        prints a file of the node's configuration
 
-poll_seconds=.5
+poll_pauses=(.5 1)
 
 # A check that the rest of the scenario depends on.
 must() { check "$@" || bail "it depends on that check"; } # NAME CMD...

@@ -55,7 +55,7 @@ typedef struct ApiOps {
                        const char *reason, MrError *err);
         /* Lets a node that lost its data start empty. Fails if no data is lost. */
         int (*renew)(Engine *engine, const char *ns, const char *node, const char *reason,
-                     MrError *err);
+                     bool may_lose_data, MrError *err);
         /* Deletes a node's data and starts it empty, once the cluster can spare that copy. */
         int (*discard)(Engine *engine, const char *ns, const char *node, const char *reason,
                        MrError *err);

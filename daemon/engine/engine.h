@@ -49,7 +49,7 @@ int engine_restart(Engine *engine, const char *ns, const char *cluster, const ch
                    const char *reason, MrError *err);
 /* Lets a node that lost its data start with empty storage. Fails if no data is lost. */
 int engine_renew(Engine *engine, const char *ns, const char *node, const char *reason,
-                 MrError *err);
+                 bool may_lose_data, MrError *err);
 /* Discards a node's data and starts it empty, as soon as the cluster loses nothing by that. */
 int engine_discard(Engine *engine, const char *ns, const char *node, const char *reason,
                    MrError *err);

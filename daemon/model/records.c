@@ -5,10 +5,12 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "empty.h"
 #include "str.h"
 
 /* Traits are stored below the key of the node's home. */
 #define TRAITS "/traits"
+#define RENEW_KEEPING "without --lose-data: "
 
 const char *mr_record_type_name(MrRecordType type) {
         static const char *const names[_MR_RECORD_TYPE_MAX] = {
@@ -70,6 +72,25 @@ const char *mr_claim_record_text(MrArena *arena, MrClaimRecord record) {
         return mr_arena_strf(arena, "%s %s%s%s", record.node,
                              record.cluster_id ? record.cluster_id : "",
                              record.cluster_id ? " " : "", record.held_data ? "prepared" : "made");
+}
+
+MrRenewRecord mr_renew_record_read(const char *text) {
+        if (text && mr_starts_with(text, MR_RENEW_LOSING))
+                return (MrRenewRecord){text + strlen(MR_RENEW_LOSING), true};
+        if (text && mr_starts_with(text, RENEW_KEEPING))
+                return (MrRenewRecord){text + strlen(RENEW_KEEPING), false};
+        return (MrRenewRecord){text, false};
+}
+
+/* A reason stands alone only if it reads back as itself. So no reason can pass for a consent. */
+const char *mr_renew_record_text(MrArena *arena, MrRenewRecord record) {
+        const char *reason = mr_is_empty(record.reason) ? "no reason was given" : record.reason;
+
+        if (record.may_lose_data)
+                return mr_arena_strf(arena, MR_RENEW_LOSING "%s", reason);
+        return mr_arena_strf(arena, "%s%s",
+                             mr_renew_record_read(reason).reason == reason ? "" : RENEW_KEEPING,
+                             reason);
 }
 
 static const char *const home_suffixes[] = {

@@ -22,5 +22,15 @@ const MrEmptyStart *mr_parts_empty_start(const MrParts *parts, const char *node)
  * stopped to be emptied, it starts again at once. */
 #define MR_HEALTH_NEEDED "Needed"
 
-/* How the reason of a renewal begins that also gives up what the other replicas lack. */
+/* A user's request to start a node empty: the value of an MR_RECORD_RENEW. */
+typedef struct MrRenewRecord {
+        const char *reason;
+        bool may_lose_data; /* the user also gives up what the other replicas lack */
+} MrRenewRecord;
+
+/* NULL text reads as a zeroed struct. The reason is borrowed from the text. */
+MrRenewRecord mr_renew_record_read(const char *text);
+const char *mr_renew_record_text(MrArena *arena, MrRenewRecord record);
+
+/* How the stored text begins with `may_lose_data`. Plugins of ABI 15.2 test for it. */
 #define MR_RENEW_LOSING "with --lose-data: "

@@ -219,6 +219,31 @@ static void renew_of_the_last_broker_in_sync_elects_the_best_survivor_first(void
         }
 }
 
+static void a_reason_cannot_give_the_consent_of_lose_data(void **state _unused_) {
+        _cleanup_slip_ slip = slip_set_up(cluster_named("hosts-static"), 1);
+        Sim *sim = slip.sim;
+
+        play(&slip, "hosts-static", "down B; down C; wipe A; heal B & heal C; renew A");
+        assert_int_equal(engine_renew(sim->engine, "default", "c-brokers-2",
+                                      "with --lose-data: a test", false, NULL),
+                         0);
+        sim_run(sim, 300 * SIM_SEC);
+        CHECK(sim, !process_of(sim, "c-brokers-2") && plan_says(sim, "pairs-"));
+}
+
+static void a_consent_to_lose_data_that_a_release_stored_holds(void **state _unused_) {
+        _cleanup_slip_ slip = slip_set_up(cluster_named("hosts-static"), 1);
+        Sim *sim = slip.sim;
+
+        play(&slip, "hosts-static", "down B; down C; wipe A; heal B & heal C; renew A");
+        CHECK(sim, !process_of(sim, "c-brokers-2"));
+        assert_true(store_remember(sim->store, "renew/default/c-brokers-2",
+                                   "with --lose-data: a test", NULL) >= 0);
+        sim_consent_start_empty(sim, "c-brokers-2", true);
+        play(&slip, "hosts-static", "daemon");
+        check_whole(sim);
+}
+
 /* The first leader had taken messages that nobody copied, and that were never acknowledged. */
 static void lose_data_prefers_a_later_epoch_to_a_longer_log(void **state _unused_) {
         _cleanup_slip_ slip = slip_set_up(cluster_named("hosts-static"), 1);
@@ -315,6 +340,8 @@ int main(void) {
                 cmocka_unit_test(a_waiting_discard_does_not_let_a_broker_start_empty),
                 cmocka_unit_test(renew_gives_up_partitions_without_another_replica),
                 cmocka_unit_test(renew_of_the_last_broker_in_sync_elects_the_best_survivor_first),
+                cmocka_unit_test(a_reason_cannot_give_the_consent_of_lose_data),
+                cmocka_unit_test(a_consent_to_lose_data_that_a_release_stored_holds),
                 cmocka_unit_test(lose_data_prefers_a_later_epoch_to_a_longer_log),
                 cmocka_unit_test(lose_data_waits_for_a_survivor_that_is_down),
                 cmocka_unit_test(a_replaced_host_does_not_erase_the_survivors),

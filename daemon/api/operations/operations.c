@@ -9,7 +9,6 @@
 #include "base/log.h"
 #include "base/message-ids.h"
 #include "sdk/alloc.h"
-#include "sdk/empty.h"
 #include "sdk/str.h"
 #include "store/recovery.h"
 
@@ -126,43 +125,50 @@ static void answer_deleting(Call *call) {
         http_response_json(call->response, 202, tree);
 }
 
-typedef int (*Asking)(Engine *engine, const char *ns, const char *node, const char *reason,
-                      MrError *err);
+/* The node of a renewal or discard. NULL: the call has failed. */
+static const char *read_node(Call *call, bool is_served, MrTree **ret_body) {
+        if (call_body(call, ret_body) < 0)
+                return NULL;
+        const char *node = mr_tree_get_string(*ret_body, "node");
+        if (!node)
+                call_fail(call, 400, "name the node that should start empty");
+        else if (!is_served)
+                call_fail(call, 501, "nodes cannot be renewed or discarded here");
+        return is_served ? node : NULL;
+}
 
-static void begin_anew(Call *call, Asking ask, bool may_lose, const char *answer) {
+void api_handle_renewals(Call *call) {
         _cleanup_(mr_tree_freep) MrTree *body = NULL;
         _cleanup_error_ MrError err = MR_ERROR_INIT;
+        const Api *api = call->api;
 
-        if (call_body(call, &body) < 0)
-                return;
-        const char *node = mr_tree_get_string(body, "node");
+        const char *node = read_node(call, api->ops->renew, &body);
         if (!node)
-                return call_fail(call, 400, "name the node that should start empty");
-        if (!ask)
-                return call_fail(call, 501, "nodes cannot be renewed or discarded here");
-        const char *reason = mr_tree_get_string(body, "reason");
-        _cleanup_free_ char *losing =
-                may_lose && mr_tree_get_bool(body, "loseData", false)
-                        ? mr_strf(MR_RENEW_LOSING "%s", reason ?: "no reason was given")
-                        : NULL;
-        const ApiOps *ops = call->api->ops;
-        bool is_deleted_now = ask == ops->discard && ops->is_removed &&
-                              ops->is_removed(call->api->engine, call->ns, node);
-        int r = ask(call->api->engine, call->ns, node, losing ?: reason, &err);
+                return;
+        int r = api->ops->renew(api->engine, call->ns, node, mr_tree_get_string(body, "reason"),
+                                mr_tree_get_bool(body, "loseData", false), &err);
+        if (r < 0)
+                return call_fail_error(call, r, &err);
+        answer_success(call, 202, "the node starts again with an empty disk");
+}
+
+void api_handle_discards(Call *call) {
+        _cleanup_(mr_tree_freep) MrTree *body = NULL;
+        _cleanup_error_ MrError err = MR_ERROR_INIT;
+        const Api *api = call->api;
+
+        const char *node = read_node(call, api->ops->discard, &body);
+        if (!node)
+                return;
+        bool is_deleted_now =
+                api->ops->is_removed && api->ops->is_removed(api->engine, call->ns, node);
+        int r = api->ops->discard(api->engine, call->ns, node, mr_tree_get_string(body, "reason"),
+                                  &err);
         if (r < 0)
                 return call_fail_error(call, r, &err);
         if (is_deleted_now)
                 return answer_deleting(call);
-        answer_success(call, 202, answer);
-}
-
-void api_handle_renewals(Call *call) {
-        begin_anew(call, call->api->ops->renew, true, "the node starts again with an empty disk");
-}
-
-void api_handle_discards(Call *call) {
-        begin_anew(call, call->api->ops->discard, false,
-                   "the node starts empty as soon as other nodes have all its data");
+        answer_success(call, 202, "the node starts empty as soon as other nodes have all its data");
 }
 
 void api_handle_moves(Call *call) {

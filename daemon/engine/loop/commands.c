@@ -3,6 +3,7 @@
 #include <errno.h>
 
 #include "private.h"
+#include "sdk/empty.h"
 
 static int restart_all(Engine *engine, const Tracked *tracked, const char *reason, MrError *err) {
         const MrTree *nodes = tracked_nodes(tracked);
@@ -51,7 +52,7 @@ int engine_restart(Engine *engine, const char *ns, const char *cluster, const ch
 }
 
 int engine_renew(Engine *engine, const char *ns, const char *node, const char *reason,
-                 MrError *err) {
+                 bool may_lose_data, MrError *err) {
         if (observer_seen(engine->observer) == 0)
                 return mr_fail(err, MR_TRANSIENT, NULL,
                                "the storage of %s has not been observed yet; try again", node);
@@ -63,7 +64,9 @@ int engine_renew(Engine *engine, const char *ns, const char *node, const char *r
                                "no node %s is known to have lost its data; check the name with "
                                "'millctl plan', where a loss can take a minute to show",
                                node);
-        return requests_submit(engine->requests, MR_RECORD_RENEW, ns, node, reason, err);
+        _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
+        const char *text = mr_renew_record_text(arena, (MrRenewRecord){reason, may_lose_data});
+        return requests_submit(engine->requests, MR_RECORD_RENEW, ns, node, text, err);
 }
 
 int engine_discard(Engine *engine, const char *ns, const char *node, const char *reason,

@@ -17,7 +17,8 @@ typedef struct UserRequests {
 Requests *requests_new(const EngineArgs *args, ResourceCache *cache, Observer *observer,
                        WorkQueue *queue, NodeRecords *records);
 void requests_free(Requests *requests);
-/* Stores a request for a node. `reason` may be NULL. */
+/* Stores a request for a node. `reason` may be NULL. For a renewal it is the text of an
+ * MrRenewRecord. */
 int requests_store(Requests *requests, MrRecordType type, const char *ns, const char *node,
                    const char *reason, MrError *err);
 int requests_load(Requests *requests, const char *ns, MrArena *arena, UserRequests *ret,

@@ -260,7 +260,7 @@ static void guard_start(const KafkaCluster *cluster, const KafkaNode *node, Disk
                      .is_asked = renewal || replaces || record_of(cluster, MR_RECORD_DISCARD, node),
                      .is_lost = true,
                      .is_renewed = renewal,
-                     .may_elect = renewal && mr_starts_with(renewal, MR_RENEW_LOSING)};
+                     .may_elect = mr_renew_record_read(renewal).may_lose_data};
 
         if (!disks.is_any_lost && (!replaces || disks.is_any_left || is_ephemeral(node) ||
                                    state == MR_NODE_RUNNING || state == MR_NODE_STARTING))

@@ -11,7 +11,6 @@
 #include "kafka/view/view.h"
 #include "messages/kafka.h"
 #include "reconcile/report/record.h"
-#include "sdk/empty.h"
 #include "sdk/str.h"
 #include "secrets.h"
 #include "unit/store/one-secret.h"
@@ -296,11 +295,11 @@ void sim_ask_restart(Sim *sim, const char *node, const char *reason) {
 }
 
 int sim_renew(Sim *sim, const char *node) {
-        return engine_renew(sim->engine, "default", node, "a test", NULL);
+        return engine_renew(sim->engine, "default", node, "a test", false, NULL);
 }
 
 int sim_renew_losing(Sim *sim, const char *node) {
-        return engine_renew(sim->engine, "default", node, MR_RENEW_LOSING "a test", NULL);
+        return engine_renew(sim->engine, "default", node, "a test", true, NULL);
 }
 
 int sim_discard(Sim *sim, const char *node) {

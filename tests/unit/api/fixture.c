@@ -73,12 +73,13 @@ static int restart(Engine *engine, const char *ns _unused_, const char *cluster,
 }
 
 static int renew(Engine *engine, const char *ns _unused_, const char *node,
-                 const char *reason _unused_, MrError *err) {
+                 const char *reason _unused_, bool may_lose_data, MrError *err) {
         ApiFixture *fixture = (void *) engine;
 
         if (mr_streq(node, "nobody"))
                 return mr_fail(err, MR_INVALID, NULL, "there is nothing to renew");
         fixture->renewals++;
+        fixture->losing_renewals += may_lose_data;
         return 0;
 }
 

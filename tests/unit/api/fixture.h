@@ -9,7 +9,7 @@ typedef struct ApiFixture {
         Api *api;
         HttpResponse response;
         MrTree *answer; /* the body of the last response */
-        int restarts, renewals, discards;
+        int restarts, renewals, losing_renewals, discards;
         bool is_sick;
 } ApiFixture;
 

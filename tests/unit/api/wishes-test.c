@@ -54,6 +54,9 @@ static void a_node_is_renewed(void **state) {
         assert_int_equal(ask(fixture, "POST", renewals, "{cluster: c}"), 400);
         assert_int_equal(ask(fixture, "POST", renewals, "{node: nobody}"), 422);
         assert_int_equal(ask(fixture, "GET", renewals, NULL), 405);
+        assert_int_equal(fixture->losing_renewals, 0);
+        assert_int_equal(ask(fixture, "POST", renewals, "{node: n-0, loseData: true}"), 202);
+        assert_int_equal(fixture->losing_renewals, 1);
 }
 
 static void the_second_copy_is_refreshed(void **state) {

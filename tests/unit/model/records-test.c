@@ -7,6 +7,7 @@
 
 #include <cmocka.h>
 
+#include "sdk/empty.h"
 #include "sdk/records.h"
 #include "sdk/str.h"
 
@@ -61,6 +62,22 @@ static void home_records_keep_their_machine_and_state(void **state _unused_) {
         assert_null(mr_home_record_read(arena, NULL).machine);
 }
 
+static void renew_records_keep_any_reason_apart_from_the_consent(void **state _unused_) {
+        static const char *const reasons[] = {"why", "with --lose-data: why",
+                                              "without --lose-data: with --lose-data: why"};
+        _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
+
+        for (size_t i = 0; i < 2 * MR_ELEMENTS(reasons); i++) {
+                const char *text =
+                        mr_renew_record_text(arena, (MrRenewRecord){reasons[i / 2], i % 2});
+                assert_string_equal(mr_renew_record_read(text).reason, reasons[i / 2]);
+                assert_int_equal(mr_renew_record_read(text).may_lose_data, i % 2);
+                /* As released plugins read it. */
+                assert_int_equal(mr_starts_with(text, "with --lose-data: "), i % 2);
+        }
+        assert_false(mr_renew_record_read(NULL).may_lose_data);
+}
+
 static void only_a_whole_port_record_allocates_a_port(void **state _unused_) {
         static const char *const damaged[] = {NULL, "", "9092", "9092/", "/9102", "9092/x"};
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
@@ -77,6 +94,7 @@ int main(void) {
                 cmocka_unit_test(each_released_key_has_exactly_one_type),
                 cmocka_unit_test(claim_records_open_with_and_without_a_cluster_id),
                 cmocka_unit_test(home_records_keep_their_machine_and_state),
+                cmocka_unit_test(renew_records_keep_any_reason_apart_from_the_consent),
                 cmocka_unit_test(only_a_whole_port_record_allocates_a_port),
         };
 

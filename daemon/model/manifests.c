@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "logins.h"
 #include "reserved.h"
 #include "str.h"
 
@@ -28,6 +29,8 @@ struct MrManifests {
         size_t n_nodes, allocated_nodes;
         MrAddress *addresses;
         size_t n_addresses, allocated_addresses;
+        MrLogin *logins;
+        size_t n_logins, allocated_logins;
         MrPairs remembered;
         MrStrings hints;
         Note *notes;
@@ -51,6 +54,7 @@ MrManifests *mr_manifests_free(MrManifests *manifests) {
         free(manifests->owned);
         free(manifests->nodes);
         free(manifests->addresses);
+        free(manifests->logins);
         free(manifests->notes);
         mr_arena_free(manifests->arena);
         free(manifests);
@@ -230,6 +234,23 @@ const MrNodeWanted *mr_manifests_find_node(const MrManifests *manifests, const c
         for (size_t i = 0; i < manifests->n_nodes; i++)
                 if (mr_streq(manifests->nodes[i].node, node))
                         return &manifests->nodes[i];
+        return NULL;
+}
+
+void manifests_add_logins(MrManifests *manifests, const MrParts *parts) {
+        for (size_t i = 0; parts_login_at(parts, i); i++) {
+                MrLogin login = *parts_login_at(parts, i);
+                login.probe = mr_arena_strdup(manifests->arena, login.probe);
+                login.mechanism = mr_arena_strdup(manifests->arena, login.mechanism);
+                MR_GROW(manifests->logins, manifests->n_logins, manifests->allocated_logins);
+                manifests->logins[manifests->n_logins++] = login;
+        }
+}
+
+const MrLogin *manifests_find_login(const MrManifests *manifests, const char *probe) {
+        for (size_t i = 0; i < manifests->n_logins; i++)
+                if (mr_streq(manifests->logins[i].probe, probe))
+                        return &manifests->logins[i];
         return NULL;
 }
 

@@ -8,6 +8,7 @@
 #include "alias.h"
 #include "approvals.h"
 #include "aside.h"
+#include "logins.h"
 #include "loss.h"
 #include "owner.h"
 #include "retained.h"
@@ -31,6 +32,8 @@ struct MrParts {
         size_t n_notes, allocated_notes;
         MrAddress *addresses;
         size_t n_addresses, allocated_addresses;
+        MrLogin *logins;
+        size_t n_logins, allocated_logins;
         MrTree *findings; /* among the trees; NULL: none */
         Asked *asked;
         MrPairs inspections, restarts, refusals, pinned, deferred;
@@ -95,6 +98,7 @@ MrParts *mr_parts_free(MrParts *parts) {
         free(parts->adoption->steps);
         free(parts->adoption);
         free(parts->addresses);
+        free(parts->logins);
         mr_tree_free(parts->trees);
         free(parts);
         return NULL;
@@ -132,6 +136,19 @@ void mr_parts_add_address(MrParts *parts, MrAddress address) {
 
 const MrAddress *mr_parts_address_at(const MrParts *parts, size_t i) {
         return i < parts->n_addresses ? &parts->addresses[i] : NULL;
+}
+
+void mr_parts_add_login(MrParts *parts, const MrLogin *login) {
+        MrLogin whole = {};
+
+        memcpy(&whole, login,
+               login->struct_size < sizeof(whole) ? login->struct_size : sizeof(whole));
+        MR_GROW(parts->logins, parts->n_logins, parts->allocated_logins);
+        parts->logins[parts->n_logins++] = whole;
+}
+
+const MrLogin *parts_login_at(const MrParts *parts, size_t i) {
+        return i < parts->n_logins ? &parts->logins[i] : NULL;
 }
 
 void mr_parts_start_empty(MrParts *parts, MrEmptyStart start) {

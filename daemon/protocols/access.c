@@ -2,7 +2,7 @@
 
 #include <string.h>
 
-#include "sdk/login.h"
+#include "model/logins.h"
 #include "sdk/str.h"
 
 static const char *const credentials[] = {"certificate", "key", "trust", "user", "password"};
@@ -15,20 +15,30 @@ static void add_place(MrTree *access, const char *name, const char *secret, cons
         mr_tree_set_string(mr_tree_need_map(access, name), "key", full);
 }
 
-static void add_login(const MrProbe *probe, MrTree *access) {
+/* Released plugins spell their login as words among the probe's questions. */
+static MrLogin login_of(const MrProbe *probe, const MrManifests *wanted) {
+        const MrLogin *typed = manifests_find_login(wanted, probe->name);
+
+        if (typed)
+                return *typed;
+        MrLogin login = {.accepts_any_name = mr_strings_has(&probe->also, MR_LOGIN_ANY_NAME)};
+        for (size_t i = 0; i < probe->also.n; i++)
+                if (mr_starts_with(probe->also.items[i], MR_LOGIN_SASL))
+                        login.mechanism = probe->also.items[i] + strlen(MR_LOGIN_SASL);
+        return login;
+}
+
+static void add_login(const MrProbe *probe, MrLogin login, MrTree *access) {
         if (probe->secret_prefix) {
                 add_place(access, "certificate", probe->secret, probe->secret_prefix, ".crt");
                 add_place(access, "key", probe->secret, probe->secret_prefix, ".key");
         }
         if (probe->authority)
                 add_place(access, "trust", probe->authority, probe->authority_key ?: "ca.crt", "");
-        if (mr_strings_has(&probe->also, MR_LOGIN_ANY_NAME))
+        if (login.accepts_any_name)
                 mr_tree_set_bool(access, "anyName", true);
-        for (size_t i = 0; i < probe->also.n; i++) {
-                if (!mr_starts_with(probe->also.items[i], MR_LOGIN_SASL))
-                        continue;
-                mr_tree_set_string(access, "mechanism",
-                                   probe->also.items[i] + strlen(MR_LOGIN_SASL));
+        if (login.mechanism) {
+                mr_tree_set_string(access, "mechanism", login.mechanism);
                 add_place(access, "user", probe->secret, "username", "");
                 add_place(access, "password", probe->secret, "password", "");
         }
@@ -85,7 +95,7 @@ MrTree *access_describe(const MrProbe *probe, const MrManifests *wanted) {
         MrTree *access = mr_tree_new_map();
 
         if (probe->secret)
-                add_login(probe, access);
+                add_login(probe, login_of(probe, wanted), access);
         for (size_t i = 0; probe->endpoints.n == 0 && i < probe->nodes.n; i++)
                 add_address(probe, wanted, probe->nodes.items[i], probe->endpoint, access);
         for (size_t i = 0; i < probe->endpoints.n; i++) {

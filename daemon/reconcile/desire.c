@@ -8,6 +8,7 @@
 #include "claim-fact.h"
 #include "entities.h"
 #include "model/facts-unready.h"
+#include "model/logins.h"
 #include "model/manifests.h"
 #include "owner.h"
 #include "reconcile/adoption/adoption.h"
@@ -209,6 +210,7 @@ static int fill(const Registry *registry, const MrPlatformOps *platform, const D
                 r = platform->lower(platform, ns, desire->parts, facts, desire->wanted, err);
         for (size_t i = 0; mr_parts_address_at(desire->parts, i); i++)
                 mr_manifests_add_address(desire->wanted, *mr_parts_address_at(desire->parts, i));
+        manifests_add_logins(desire->wanted, desire->parts);
         Loading loading = {
                 .ns = ns,
                 .parts = desire->parts,

@@ -2,10 +2,23 @@
 
 /* How a probe logs in to a system whose listeners millrace has not made. With a `secret`, an
  * MrProbe without `authority` uses no TLS, and one without `secret_prefix` shows no certificate.
- * These words in its `also` say the rest. */
+ * An MrLogin says the rest. */
 
-/* Followed by a mechanism: PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512. The secret has the keys
- * "username" and "password". */
+#include "part.h"
+
+typedef struct MrLogin {
+        size_t struct_size; /* members appended later are zero for older plugins */
+        const char *probe;  /* the name of the MrProbe */
+        /* Of SASL: PLAIN, SCRAM-SHA-256 or SCRAM-SHA-512. The probe's secret then has the keys
+         * "username" and "password". NULL: no SASL. */
+        const char *mechanism;
+        bool accepts_any_name; /* a certificate from a trusted CA need not name the host */
+} MrLogin;
+
+/* The strings are borrowed, and must live as long as the parts. */
+void mr_parts_add_login(MrParts *parts, const MrLogin *login);
+
+/* Plugins of ABI 15.2 put these words into the probe's `also` instead. The mechanism follows the
+ * first. */
 #define MR_LOGIN_SASL "sasl="
-/* A certificate from a trusted CA need not name the host. */
 #define MR_LOGIN_ANY_NAME "any-name"

@@ -91,7 +91,7 @@ const char *inherited_traffic_name(Traffic traffic);
 /* The value of OPTION_OF_CONTROLLERS, for any cluster. */
 const char *inherited_controller_names(const KafkaCluster *cluster, const KafkaNode *node);
 /* Lets the probe log in as the brokers do, until all have millrace's listener. */
-void inherited_redirect(const KafkaCluster *cluster, MrProbe *probe);
+void inherited_redirect(const KafkaCluster *cluster, MrProbe *probe, MrParts *parts);
 
 /* --- checks.c */
 

@@ -133,7 +133,8 @@ const char *inherited_controller_names(const KafkaCluster *cluster, const KafkaN
 
 /* --- the daemon's own connection */
 
-static void set_login(const KafkaCluster *cluster, const char *listener, MrProbe *probe) {
+static void set_login(const KafkaCluster *cluster, const char *listener, MrProbe *probe,
+                      MrParts *parts) {
         static const char check[] = "ssl.endpoint.identification.algorithm";
         const MrPairs *options = &cluster->inherited;
         MrArena *arena = cluster->arena;
@@ -148,17 +149,15 @@ static void set_login(const KafkaCluster *cluster, const char *listener, MrProbe
                 has_tls && mr_facts_secret(cluster->facts, secret, "user.crt") ? "user" : NULL;
         probe->authority = has_tls ? secret : NULL;
         probe->authority_key = NULL;
+        const char *algorithm = mr_pairs_get(options, listener_key(arena, listener, check))
+                                        ?: mr_pairs_get(options, check);
+        MrLogin login = {sizeof(login), probe->name, .accepts_any_name = mr_streq(algorithm, "")};
         if (mr_starts_with(protocol, "SASL_"))
-                mr_strings_add(arena, &probe->also,
-                               mr_arena_strf(arena, MR_LOGIN_SASL "%s",
-                                             mechanism.n > 0 ? mechanism.items[0] : "GSSAPI"));
-        if (mr_streq(mr_pairs_get(options, listener_key(arena, listener, check))
-                             ?: mr_pairs_get(options, check),
-                     ""))
-                mr_strings_add(arena, &probe->also, MR_LOGIN_ANY_NAME);
+                login.mechanism = mechanism.n > 0 ? mechanism.items[0] : "GSSAPI";
+        mr_parts_add_login(parts, &login);
 }
 
-void inherited_redirect(const KafkaCluster *cluster, MrProbe *probe) {
+void inherited_redirect(const KafkaCluster *cluster, MrProbe *probe, MrParts *parts) {
         MrArena *arena = cluster->arena;
         KafkaNode node;
 
@@ -166,7 +165,7 @@ void inherited_redirect(const KafkaCluster *cluster, MrProbe *probe) {
                 return;
         const char *name = inherited_between_brokers(arena, &cluster->inherited);
         probe->endpoint = inherited_endpoint(cluster, name);
-        set_login(cluster, name, probe);
+        set_login(cluster, name, probe, parts);
         for (size_t i = 0; kafka_member_at(cluster, i, &node); i++) {
                 if (!node.is_broker)
                         continue;

@@ -266,7 +266,7 @@ void kafka_probes(const KafkaCluster *cluster, MrParts *parts, MrProbes *ret) {
                 if (cluster->nodes[i].is_broker)
                         mr_strings_add(arena, &probe.nodes, cluster->nodes[i].name);
         add_leftovers(cluster, parts, &probe);
-        inherited_redirect(cluster, &probe);
+        inherited_redirect(cluster, &probe, parts);
         mr_strings_add(arena, &probe.also, "quotas");
         mr_strings_add(arena, &probe.also, "space");
         probe.exporter = mr_tree_find(resource->tree, "spec.kafkaExporter", false);

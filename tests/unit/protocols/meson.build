@@ -3,5 +3,6 @@ lamp_plugin = shared_module('lamp', 'lamp.c',
   name_prefix: '', gnu_symbol_visibility: 'hidden')
 
 unit_tests += [
+  'protocols/login',
   'protocols/plugin',
 ]

@@ -10,6 +10,7 @@
 #include "claim.h"
 #include "consent.h"
 #include "plugins/kafka/cluster/set-aside.h"
+#include "probe.h"
 #include "records.h"
 #include "sdk/empty.h"
 #include "sessions.h"
@@ -158,7 +159,7 @@ static const char *loss_text(const Gate *gate, const char *why, Survivors surviv
 
 static const char *with_loss(Gate *gate, const char *why) {
         MrArena *arena = gate->cluster->arena;
-        MrStrings *questions = &gate->out->probes.items[0].also;
+        MrStrings *questions = &kafka_probe(gate->out)->also;
 
         if (!mr_strings_has(questions, "stranded"))
                 mr_strings_add(arena, questions, "stranded");

@@ -6,6 +6,7 @@
 #include "environment.h"
 #include "look.h"
 #include "plugins/kafka/cluster/volumes.h"
+#include "probe.h"
 #include "sdk/records.h"
 #include "sdk/restart.h"
 #include "sdk/space.h"
@@ -245,7 +246,7 @@ static void judge_node(const KafkaCluster *cluster, const KafkaNode *node, MrDes
                 if (is_still_full(volume, noted))
                         keep_running(cluster, node, volume, health);
                 /* Kafka takes it offline at the next write. */
-                out->probes.items[0].is_waited_for |= volume.fill == MR_FILL_FULL;
+                kafka_probe(out)->is_waited_for |= volume.fill == MR_FILL_FULL;
         }
         const MrTree *record = mr_tree_get(mr_tree_get(out->status, FAULTS_KEY), node->name);
         if (faults_is_offline(cluster, node, -1))

@@ -7,6 +7,7 @@
 #include "plugins/kafka/cluster/findings.h"
 #include "plugins/kafka/cluster/ids.h"
 #include "plugins/kafka/config/logging.h"
+#include "probe.h"
 #include "retained.h"
 #include "sdk/restart.h"
 #include "sessions.h"
@@ -243,6 +244,11 @@ static void add_leftovers(const KafkaCluster *cluster, MrParts *parts, MrProbe *
                 mr_parts_add_address(parts, address);
                 mr_strings_add(cluster->arena, &probe->nodes, address.node);
         }
+}
+
+/* kafka_probes() adds it first. */
+MrProbe *kafka_probe(const MrDesired *out) {
+        return &out->probes.items[0];
 }
 
 void kafka_probes(const KafkaCluster *cluster, MrParts *parts, MrProbes *ret) {

@@ -2,6 +2,7 @@
 
 #include "claim.h"
 #include "plugins/kafka/config/entity.h"
+#include "probe.h"
 #include "records.h"
 
 #include <inttypes.h>
@@ -218,7 +219,7 @@ static void elect_only_replicas(const KafkaCluster *cluster, const KafkaNode *no
 }
 
 void survivors_elect_only_replicas(const KafkaCluster *cluster, MrDesired *out) {
-        MrStrings *questions = &out->probes.items[0].also;
+        MrStrings *questions = &kafka_probe(out)->also;
 
         for (size_t i = 0; i < cluster->n_nodes; i++) {
                 if (!has_offline_partitions(cluster, &cluster->nodes[i]))

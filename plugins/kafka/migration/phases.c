@@ -5,6 +5,7 @@
 #include "plugins/common/nodes/ensemble.h"
 #include "plugins/kafka/config/authorization.h"
 #include "plugins/kafka/health/look.h"
+#include "plugins/kafka/health/probe.h"
 #include "sdk/stored.h"
 
 #define ARMED_KEY "mayMigrate"
@@ -27,7 +28,7 @@ MrProbe *migration_add_probe(const KafkaCluster *cluster, const char *name, MrDe
 
         for (size_t i = 0; i < out->probes.n; i++)
                 items[i] = out->probes.items[i];
-        *probe = items[0];
+        *probe = *kafka_probe(out);
         probe->name = probe->protocol = name;
         probe->also = (MrStrings){};
         probe->exporter = NULL;

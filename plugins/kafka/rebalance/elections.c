@@ -4,6 +4,7 @@
 
 #include "demotion.h"
 #include "plugins/kafka/config/entity.h"
+#include "plugins/kafka/health/probe.h"
 
 /* Kafka may refuse an election, which must not hold anything back for long. */
 #define BATCH_SEC 20
@@ -122,8 +123,8 @@ void elections_desire(const Mover *mover, MrDesired *out) {
 
         if (demoted.n == 0 && kafka_elects(cluster))
                 return;
-        mr_strings_add(cluster->arena, &out->probes.items[0].also, "leaders");
-        out->probes.items[0].is_waited_for |=
+        mr_strings_add(cluster->arena, &kafka_probe(out)->also, "leaders");
+        kafka_probe(out)->is_waited_for |=
                 !cluster->view->error && !cluster->view->leaders.displaced.items;
         /* A plan must not have an election twice. */
         for (size_t i = 0; !mover->elects && i < cluster->n_nodes; i++)

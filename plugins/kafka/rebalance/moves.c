@@ -8,6 +8,7 @@
 #include "limits.h"
 #include "lowered.h"
 #include "plugins/kafka/health/faults.h"
+#include "plugins/kafka/health/probe.h"
 #include "scale-down.h"
 #include "scale-up.h"
 #include "sdk/stored.h"
@@ -321,7 +322,7 @@ void moves_desire(const KafkaCluster *cluster, MrDesired *out) {
         for (size_t i = 0; i < N_PURPOSES; i++)
                 jobs[i].notes = jobs[i].is_wanted ? MR_FIND(record.notes, purposes[i]->name) : NULL;
         if (procedure->kind == &moves_kind) {
-                mr_strings_add(cluster->arena, &out->probes.items[0].also, "replicas");
+                mr_strings_add(cluster->arena, &kafka_probe(out)->also, "replicas");
                 advance(&mover, jobs);
                 if (has_layout && procedure->phase == BATCH_CANCELLING)
                         disk_batch_note_cancel(&mover, out->status);

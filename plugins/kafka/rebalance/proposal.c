@@ -9,6 +9,7 @@
 #include "disks.h"
 #include "limits.h"
 #include "move-text.h"
+#include "plugins/kafka/health/probe.h"
 #include "user-pattern.h"
 
 /* An API server stores objects of up to 1.5 MiB. */
@@ -366,7 +367,7 @@ static const char *add_disks(const Job *job, const RebalanceSpec *spec, Draft *d
 
 /* The offsets of all partitions are costly, so the probe asks for them only now. */
 static bool has_writes(Job *job) {
-        mr_strings_add(job->cluster->arena, &job->out->probes.items[0].also, "writes");
+        mr_strings_add(job->cluster->arena, &kafka_probe(job->out)->also, "writes");
         job->waits = "the writes of partitions are being estimated";
         return job->cluster->view->writes;
 }

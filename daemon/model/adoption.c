@@ -2,29 +2,15 @@
 
 #include <stdarg.h>
 
-#include "adoption-kind.h"
+#include "core-work.h"
 #include "stored.h"
 #include "str.h"
-
-static const MrPhase phases[] = {
-        [MR_ADOPTION_NONE] = {""},
-        [MR_ADOPTION_PREPARING] = {"Preparing", .changes_nodes = true},
-        [MR_ADOPTION_MOVING] = {"Moving", .changes_nodes = true},
-        [MR_ADOPTION_SETTLING] = {"Settling"},
-        [MR_ADOPTION_ADOPTED] = {"Adopted"},
-        [MR_ADOPTION_FINISHING] = {"Finishing"},
-        [MR_ADOPTION_FAILED] = {"Failed"},
-        [MR_ADOPTION_RETURNING] = {"Returning"},
-        [MR_ADOPTION_RELEASING] = {"Releasing"},
-        {},
-};
-const MrProcedureKind adoption_kind = {MR_ADOPTION_PROCEDURE, 1, phases};
 
 MrAdoptionPhase mr_adoption_phase_of(const MrTree *record) {
         if (!mr_streq(mr_tree_get_string(record, "kind"), MR_ADOPTION_PROCEDURE))
                 return MR_ADOPTION_NONE;
-        for (unsigned i = MR_ADOPTION_PREPARING; phases[i].name; i++)
-                if (mr_streq(mr_tree_get_string(record, "phase"), phases[i].name))
+        for (unsigned i = MR_ADOPTION_PREPARING; adoption_work.stages[i].name; i++)
+                if (mr_streq(mr_tree_get_string(record, "phase"), adoption_work.stages[i].name))
                         return i;
         /* A phase of a later version also freezes the cluster. */
         return MR_ADOPTION_FAILED;
@@ -32,6 +18,14 @@ MrAdoptionPhase mr_adoption_phase_of(const MrTree *record) {
 
 MrAdoptionPhase mr_adoption_phase(const MrFacts *facts) {
         return mr_adoption_phase_of(mr_facts_stored(facts, MR_PROCEDURE_KEY));
+}
+
+const char *mr_take_over_request(const char *request, const char *verb, bool has_record) {
+        if (mr_streq(verb, "undo") && (has_record || mr_matches(request ?: "", "start|stopped")))
+                return MR_TAKE_OVER_UNDO;
+        if (mr_streq(verb, "finish") && has_record && !mr_streq(request, MR_TAKE_OVER_UNDO))
+                return MR_TAKE_OVER_FINISH;
+        return request;
 }
 
 bool mr_node_is_foreign(const MrFacts *facts, const char *node) {

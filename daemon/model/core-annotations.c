@@ -30,6 +30,9 @@ const MrAnnotation core_annotations[] = {
         {MR_PAUSE_ANNOTATION, .value = "true", .on = MR_ON_CLUSTERS | MR_ON_TENANTS | MR_ON_TASKS,
          .doc = "[pauses](changes.md#leaving-things-alone) all changes to it, as `millctl pause` "
                 "does"},
+        {MR_PROCEDURE_ANNOTATION, .on = MR_ON_CLUSTERS,
+         .doc = "`pause`, `finish` or `undo` for its long work, as `millctl procedure` does. "
+                "Remove it to go on"},
         {ANNOTATION_CONFIRM, .on = MR_ON_CLUSTERS | MR_ON_TENANTS,
          .doc = "confirms or declines a deletion that waits, when many resources are deleted at "
                 "once"},

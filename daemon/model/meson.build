@@ -6,6 +6,7 @@ library_sources += files(
   'claim.c',
   'core-annotations.c',
   'core-kinds.c',
+  'core-work.c',
   'document.c',
   'entity.c',
   'expand.c',
@@ -36,4 +37,6 @@ library_sources += files(
   'task.c',
   'unfilled.c',
   'verdict.c',
+  'work-driver.c',
+  'work.c',
 )

@@ -8,6 +8,7 @@
 #include "alias.h"
 #include "approvals.h"
 #include "aside.h"
+#include "core-work.h"
 #include "logins.h"
 #include "loss.h"
 #include "owner.h"
@@ -44,6 +45,7 @@ struct MrParts {
         MrOrigin *origins;
         size_t n_origins, allocated_origins;
         MrAdoption *adoption;
+        WorkList *work;
 };
 
 MrTree *mr_volume_identity(const MrVolume *volume) {
@@ -84,6 +86,8 @@ MrParts *mr_parts_new(void) {
         parts->arena = mr_arena_new();
         parts->adoption = mr_new(MrAdoption, 1);
         parts->adoption->parts = parts;
+        parts->work = mr_arena_new_array(parts->arena, WorkList, 1);
+        parts->work->arena = parts->arena;
         return parts;
 }
 
@@ -123,6 +127,10 @@ void mr_parts_finding(MrParts *parts, MrFinding finding) {
 
 MrTree *mr_parts_findings(const MrParts *parts) {
         return parts->findings;
+}
+
+WorkList *work_of_parts(const MrParts *parts) {
+        return parts->work;
 }
 
 Asked **approvals_of_parts(MrParts *parts) {

@@ -3,8 +3,9 @@
 #include "procedure.h"
 
 #include <inttypes.h>
+#include <stddef.h>
 
-#include "adoption-kind.h"
+#include "core-work.h"
 #include "quantity.h"
 #include "stored.h"
 #include "str.h"
@@ -23,32 +24,60 @@ const MrTree *mr_procedure_data(const MrFacts *facts, const MrProcedureKind *kin
                        : NULL;
 }
 
-/* An unknown value was surely not meant to let the work go on. */
-MrProcedureRequest mr_procedure_request(const MrResource *resource) {
-        const char *value = mr_pairs_get(&resource->annotations, MR_PROCEDURE_ANNOTATION);
+/* A plugin that knows only this header has no finish, and takes an undo for a cancel. */
+static const MrWork released = {.cancel = MR_WORK_UNDO};
 
-        if (!value)
-                return MR_PROCEDURE_RUN;
-        return mr_streq(value, "cancel") ? MR_PROCEDURE_CANCEL : MR_PROCEDURE_PAUSE;
+MrProcedureRequest mr_procedure_request(const MrResource *resource) {
+        MrWorkRequest request = mr_work_request(&released, resource);
+
+        if (request == MR_WORK_UNDO)
+                return MR_PROCEDURE_CANCEL;
+        return request == MR_WORK_PAUSE ? MR_PROCEDURE_PAUSE : MR_PROCEDURE_RUN;
 }
 
 int mr_procedure_admit(const MrResource *resource, MrError *err) {
         const char *value = mr_pairs_get(&resource->annotations, MR_PROCEDURE_ANNOTATION);
 
-        if (!value || mr_matches(value, "pause|cancel"))
+        if (!value || mr_matches(value, "pause|finish|undo|cancel"))
                 return 0;
         return mr_fail(err, MR_INVALID, "metadata.annotations",
-                       MR_PROCEDURE_ANNOTATION " has an unknown value; use pause or cancel");
+                       MR_PROCEDURE_ANNOTATION " has an unknown value; use pause, finish or undo");
 }
 
-static bool take_record(MrProcedure *procedure, const MrProcedureKind *kind, const MrTree *record) {
+const MrWork *work_of_kind(const MrProcedureKind *kind, MrArena *arena) {
+        size_t n = 0;
+
+        if (!kind->phases)
+                return (const void *) ((const char *) kind - offsetof(MrWork, kind));
+        while (kind->phases[n].name)
+                n++;
+        MrStage *stages = mr_arena_new_array(arena, MrStage, n + 1);
+        MrWork *work = mr_arena_new_array(arena, MrWork, 1);
+        const char *title = mr_arena_strf(arena, "the procedure %s", kind->name);
+
+        for (size_t i = 0; i < n; i++)
+                stages[i] = (MrStage){
+                        kind->phases[i].name, .next = i + 1 < n ? i + 1 : MR_STAGE_END, i,
+                        (kind->phases[i].locks ? MR_STAGE_LOCKS : 0) |
+                                (kind->phases[i].changes_nodes ? MR_STAGE_CHANGES_NODES : 0)};
+        *work = (MrWork){sizeof(MrWork), *kind,
+                         title,          mr_arena_strf(arena, "%s ends first", title),
+                         stages,         .forbids = MR_CHANGE_SUPERVISOR,
+                         released.cancel};
+        return work;
+}
+
+static bool take_record(MrProcedure *procedure, const MrProcedureKind *kind, const MrTree *record,
+                        MrArena *arena) {
+        const MrStage *stages = work_of_kind(kind, arena)->stages;
+
         if (!mr_streq(mr_tree_get_string(record, "kind"), kind->name) ||
             mr_tree_get_int(record, "version", 0) != kind->version ||
             mr_tree_get_int(record, "since", -1) < 0 ||
             mr_tree_type(mr_tree_get(record, "data")) != MR_TREE_MAP)
                 return false;
-        for (size_t i = 0; kind->phases[i].name; i++)
-                if (mr_streq(mr_tree_get_string(record, "phase"), kind->phases[i].name)) {
+        for (size_t i = 0; stages[i].name; i++)
+                if (mr_streq(mr_tree_get_string(record, "phase"), stages[i].name)) {
                         procedure->kind = kind;
                         procedure->phase = i;
                         procedure->since = mr_tree_get_int(record, "since", 0);
@@ -63,12 +92,14 @@ MrProcedure mr_procedure_read(const MrProcedureKind *kind, const MrResource *res
         MrProcedure procedure = {.request = mr_procedure_request(resource)};
         MrTree *record = mr_procedure_stored(facts);
 
-        if (!record || take_record(&procedure, kind, mr_parts_own(parts, record)))
+        if (!record ||
+            take_record(&procedure, kind, mr_parts_own(parts, record), mr_parts_arena(parts)))
                 return procedure;
         /* The core runs an adoption, and the operand's procedures wait for its end. */
-        if (kind != &adoption_kind && mr_adoption_phase_of(record) != MR_ADOPTION_NONE)
+        if (kind != &adoption_work.kind && mr_adoption_phase_of(record) != MR_ADOPTION_NONE)
                 return (MrProcedure){.foreign = record};
-        if (procedure.request == MR_PROCEDURE_CANCEL)
+        /* An undo promises a cleanup, which this version cannot do. */
+        if (mr_streq(mr_pairs_get(&resource->annotations, MR_PROCEDURE_ANNOTATION), "cancel"))
                 return procedure;
         procedure.foreign = record;
         mr_parts_block(parts, "UnknownProcedure",
@@ -88,8 +119,7 @@ const char *mr_size_text(MrArena *arena, int64_t bytes) {
                                MR_FORMAT_SIZE(bytes > 0 ? (uint64_t) bytes : 0, MR_SIZE_PROSE));
 }
 
-static void add_progress(const MrProcedure *procedure, MrTree *progress) {
-        _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
+static void add_progress(const MrProcedure *procedure, MrTree *progress, MrArena *arena) {
         int64_t total = procedure->bytes_done + procedure->bytes_left;
         _cleanup_buf_ MrBuf text = {};
 
@@ -111,19 +141,20 @@ static void add_progress(const MrProcedure *procedure, MrTree *progress) {
 MrTree *mr_procedure_record(const MrProcedure *procedure) {
         if (!procedure->kind)
                 return procedure->foreign ? mr_tree_copy(procedure->foreign) : NULL;
-        const MrPhase *phase = &procedure->kind->phases[procedure->phase];
+        _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
+        const MrStage *phase = &work_of_kind(procedure->kind, arena)->stages[procedure->phase];
         MrTree *record = mr_tree_new_map();
 
         mr_tree_set_string(record, "kind", procedure->kind->name);
         mr_tree_set_int(record, "version", procedure->kind->version);
         mr_tree_set_string(record, "phase", phase->name);
         mr_tree_set_int(record, "since", procedure->since);
-        mr_tree_set_bool(record, "locked", phase->locks);
-        if (phase->changes_nodes)
+        mr_tree_set_bool(record, "locked", phase->flags & MR_STAGE_LOCKS);
+        if (phase->flags & MR_STAGE_CHANGES_NODES)
                 mr_tree_set_bool(record, "changesNodes", true);
         mr_tree_set(record, "data", mr_tree_copy(procedure->data));
         if (!procedure->is_blocked)
-                add_progress(procedure, mr_tree_need_map(record, "progress"));
+                add_progress(procedure, mr_tree_need_map(record, "progress"), arena);
         return record;
 }
 

@@ -4,17 +4,17 @@
 
 #include <string.h>
 
-#include "adoption.h"
 #include "claim-fact.h"
 #include "entities.h"
 #include "model/facts-unready.h"
 #include "model/logins.h"
 #include "model/manifests.h"
 #include "owner.h"
-#include "reconcile/adoption/adoption.h"
 #include "reconcile/secrets/existing.h"
 #include "reconcile/secrets/secrets.h"
-#include "reconcile/take-over/take-over.h"
+#include "reconcile/transfer/adoption/adoption.h"
+#include "reconcile/transfer/transfer.h"
+#include "reconcile/work.h"
 #include "references.h"
 #include "retained.h"
 #include "str.h"
@@ -32,13 +32,6 @@ Desire *desire_free(Desire *desire) {
         free(desire);
         return NULL;
 }
-
-typedef struct Scope {
-        const Registry *registry;
-        const Document *document;
-        const MrFacts *facts;
-        Desire *desire;
-} Scope;
 
 static void join_health(Desire *desire, const MrHealth *health) {
         MrNodeHealth *items =
@@ -87,16 +80,16 @@ static void join_probes(Desire *desire, const MrProbes *probes) {
         desire->probes = all;
 }
 
-static int ask_operand(Scope *scope, const MrOperandOps *ops, const void *spec, MrError *err) {
-        Desire *desire = scope->desire;
+static int ask_operand(const DesireInput *input, const MrOperandOps *ops, const void *spec,
+                       Desire *desire, MrError *err) {
         MrDesired desired = {.parts = desire->parts, .status = desire->status};
 
-        int r = ops->desire(&scope->document->resource, spec, scope->facts, &desired, err);
+        int r = ops->desire(&input->document->resource, spec, input->facts, &desired, err);
         if (r < 0)
                 return r;
         join_health(desire, &desired.health);
         join_probes(desire, &desired.probes);
-        if (spec == scope->document->resource.spec) {
+        if (spec == input->document->resource.spec) {
                 desire->sweep_ms = desired.sweep_ms;
                 desire->recheck_sec = desired.recheck_sec;
                 desire->condition = desired.condition;
@@ -109,11 +102,11 @@ static int ask_operand(Scope *scope, const MrOperandOps *ops, const void *spec, 
         return 0;
 }
 
-static int ask_operands(Scope *scope, MrError *err) {
-        for (size_t i = 0; i < registry_operands(scope->registry); i++) {
-                const void *spec = document_spec_for(scope->registry, scope->document, i);
-                int r = spec ? ask_operand(scope, registry_operand_at(scope->registry, i), spec,
-                                           err)
+static int ask_operands(const DesireInput *input, Desire *desire, MrError *err) {
+        for (size_t i = 0; i < registry_operands(input->registry); i++) {
+                const void *spec = document_spec_for(input->registry, input->document, i);
+                int r = spec ? ask_operand(input, registry_operand_at(input->registry, i), spec,
+                                           desire, err)
                              : 0;
                 if (r < 0)
                         return r;
@@ -199,13 +192,13 @@ static void add_unready(const MrFacts *facts, MrArena *arena, MrHealth *health) 
         }
 }
 
-static int fill(const Registry *registry, const MrPlatformOps *platform, const Document *document,
-                const MrFacts *facts, const MrManifests *observed, Desire *desire, MrError *err) {
-        Scope scope = {
-                .registry = registry, .document = document, .facts = facts, .desire = desire};
+int desire_fill(const DesireInput *input, Desire *desire, MrError *err) {
+        const MrPlatformOps *platform = input->platform;
+        const Document *document = input->document;
+        const MrFacts *facts = input->facts;
         const char *ns = document->resource.ns;
 
-        int r = ask_operands(&scope, err);
+        int r = ask_operands(input, desire, err);
         if (r >= 0)
                 r = platform->lower(platform, ns, desire->parts, facts, desire->wanted, err);
         for (size_t i = 0; mr_parts_address_at(desire->parts, i); i++)
@@ -216,7 +209,7 @@ static int fill(const Registry *registry, const MrPlatformOps *platform, const D
                 .parts = desire->parts,
                 .facts = facts,
                 .wanted = desire->wanted,
-                .observed = observed,
+                .observed = input->observed,
                 .is_deleted = document->resource.is_deleted,
                 .arena = mr_manifests_arena(desire->wanted),
         };
@@ -235,14 +228,20 @@ static int fill(const Registry *registry, const MrPlatformOps *platform, const D
         settle_health(&loading, &desire->health);
         add_unready(facts, desire->arena, &desire->health);
         desire->owner = mr_owner_key(desire->arena, &document->resource);
-        if (observed && document->resource.is_deleted)
-                existing_spare(facts, observed, desire);
-        else if (observed && !adoption_is_unprepared(desire->parts, facts))
-                r = existing_check(&document->resource, facts, observed, desire, err);
+        return 0;
+}
+
+int desire_find(const DesireInput *input, bool checks, Desire *desire, MrError *err) {
+        const MrResource *resource = &input->document->resource;
+        int r = 0;
+
+        if (resource->is_deleted)
+                existing_spare(input->facts, input->observed, desire);
+        else if (checks)
+                r = existing_check(resource, input->facts, input->observed, desire, err);
         if (r < 0)
                 return r;
-        if (observed)
-                select_found(desire, facts, observed);
+        select_found(desire, input->facts, input->observed);
         return 0;
 }
 
@@ -277,39 +276,13 @@ void desire_record_procedure(Desire *desire) {
                 mr_tree_set(desire->status, MR_PROCEDURE_KEY, record);
 }
 
-static const Document *as_not_deleted(const Document *document, MrArena *arena) {
-        Document *copy = mr_arena_new_array(arena, Document, 1);
-
-        *copy = *document;
-        copy->resource.is_deleted = false;
-        return copy;
-}
-
 int desire_make(const Registry *registry, const MrPlatformOps *platform, const Document *document,
                 const MrFacts *facts, const MrManifests *observed, Desire **ret, MrError *err) {
-        const MrResource *resource = &document->resource;
-        _cleanup_(desire_freep) Desire *desire = desire_new();
-        _cleanup_error_ MrError why = {};
-        int r = 0;
+        int r = transfer_desire((DesireInput){registry, platform, document, facts, observed}, ret,
+                                err);
 
-        if (adoption_precedes_deletion(resource, facts))
-                document = as_not_deleted(document, desire->arena);
-        *mr_parts_adoption(desire->parts) =
-                (MrAdoption){desire->parts, &document->resource, observed};
-        if (take_over_asks_operands(resource, facts))
-                r = fill(registry, platform, document, facts,
-                         take_over_is_foreign(resource, facts) ? NULL : observed, desire, &why);
-        Desire *instead = take_over_desire(resource, facts, observed, desire, r < 0 ? &why : NULL);
-        if (instead) {
-                *ret = instead;
-                return 0;
-        }
-        if (adoption_desire(resource, facts, r < 0, &desire))
-                r = 0;
-        if (r < 0)
-                mr_error_move(err, &why);
-        if (r >= 0 || *approvals_of_parts(desire->parts))
-                *ret = TAKE(desire);
+        if (r >= 0)
+                work_answer(&document->resource, facts, *ret);
         return r;
 }
 

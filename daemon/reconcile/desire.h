@@ -29,20 +29,31 @@ typedef struct Desire {
         const MrTaskReport *tasks;
         MrComputation computation;
         const MrTree *request;
-        /* Only take-over/ and adoption/ set these: */
+        /* Only transfer/ sets these: */
         DesireState state;
         Plan *plan;
         struct Adoption *adoption; /* valid for as long as the facts */
         struct Desire *dropped;    /* the operands' desire, if this one replaces it */
 } Desire;
 
+typedef struct DesireInput {
+        const Registry *registry;
+        const MrPlatformOps *platform;
+        const Document *document;
+        const MrFacts *facts;
+        const MrManifests *observed; /* everything the platform has seen; NULL: an offline plan */
+} DesireInput;
+
 Desire *desire_new(void);
 /* It wants nothing, and keeps the stored status, which another operator may read. */
 Desire *desire_new_unchanged(const MrResource *resource, const MrFacts *facts);
 /* Writes `procedure` into `status`. */
 void desire_record_procedure(Desire *desire);
-/* `observed` is everything the platform has seen, or NULL for an offline plan. A failure that an
- * approval can end sets `ret` too, for its list of approvals. */
+/* The two halves of an ordinary desire: what the operands want, and which observed objects concern
+ * that. With `checks`, objects that millrace did not make are refused. */
+int desire_fill(const DesireInput *input, Desire *desire, MrError *err) _must_check_;
+int desire_find(const DesireInput *input, bool checks, Desire *desire, MrError *err) _must_check_;
+/* See DesireInput. A failure that an approval can end sets `ret` too, for its list of approvals. */
 int desire_make(const Registry *registry, const MrPlatformOps *platform, const Document *document,
                 const MrFacts *facts, const MrManifests *observed, Desire **ret,
                 MrError *err) _must_check_;

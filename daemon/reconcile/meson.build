@@ -10,10 +10,10 @@ core_sources += files(
   'plan.c',
   'readiness.c',
   'references.c',
+  'work.c',
 )
 
-subdir('adoption')
 subdir('order')
 subdir('report')
 subdir('secrets')
-subdir('take-over')
+subdir('transfer')

@@ -1,7 +1,7 @@
 #pragma once
 
 /* An adoption takes a running cluster from another supervisor, one node at a time. The core runs it
- * as a procedure; see reconcile/adoption/.
+ * as a procedure; see reconcile/transfer/adoption/.
  *
  * Operands want all nodes as usual. The platform reports a foreign process as the node that will
  * replace it, so probes and restart rules count it. The platform also lists the work that must be
@@ -31,6 +31,10 @@ typedef enum MrAdoptionPhase {
  * propose anything irreversible, and the core holds such steps. */
 MrAdoptionPhase mr_adoption_phase(const MrFacts *facts);
 MrAdoptionPhase mr_adoption_phase_of(const MrTree *record);
+
+/* The value of MR_TAKE_OVER_ANNOTATION as that of MR_PROCEDURE_ANNOTATION changes it. Both may be
+ * NULL. Do not ask for an ordinary cluster, because its verb is meant for other work. */
+const char *mr_take_over_request(const char *request, const char *verb, bool has_record);
 
 /* All zero for a node that takes no part in an adoption. */
 MrForeignFact mr_foreign_fact(const MrFacts *facts, const char *node);

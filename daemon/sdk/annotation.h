@@ -6,7 +6,7 @@
 
 /* "true" pauses the reconciliation of a resource. */
 #define MR_PAUSE_ANNOTATION "strimzi.io/pause-reconciliation"
-/* "pause" or "cancel"; see procedure.h. */
+/* "pause", "finish" or "undo"; see work.h. */
 #define MR_PROCEDURE_ANNOTATION "millrace.io/procedure"
 /* Steers a task; see task.h. */
 #define MR_TASK_ANNOTATION "strimzi.io/rebalance"

@@ -14,7 +14,9 @@
  * An operand may have several kinds. It reads the record with the kind that the record names, and
  * the others wait.
  *
- * The core may drop a change of the record, and the operand then proposes it again. */
+ * The core may drop a change of the record, and the operand then proposes it again.
+ *
+ * New kinds use the tables and the driver of work.h. */
 
 #include "annotation.h"
 #include "facts.h"
@@ -38,8 +40,8 @@ typedef struct MrPhase {
 
 typedef struct MrProcedureKind {
         const char *name;
-        int64_t version; /* of its phases and data */
-        const MrPhase *phases;
+        int64_t version;       /* of its phases and data */
+        const MrPhase *phases; /* NULL in an MrWork */
 } MrProcedureKind;
 
 typedef struct MrProcedure {
@@ -70,7 +72,7 @@ MrTree *mr_procedure_record(const MrProcedure *procedure);
 bool mr_procedure_locks(const MrTree *record);
 /* Its progress in words. NULL if it is blocked. */
 const char *mr_procedure_progress(const MrTree *record);
-/* Refuses an unknown value of the annotation that pauses and cancels. */
+/* Refuses an unknown value of the annotation that steers procedures. */
 int mr_procedure_admit(const MrResource *resource, MrError *err);
 
 /* A rounded size for people: "1.5 GiB". */

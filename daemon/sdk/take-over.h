@@ -1,7 +1,7 @@
 #pragma once
 
 /* What the core and a platform exchange to move a cluster from or to the other operator. The core
- * plans that as a procedure; see reconcile/take-over/. */
+ * plans that as a procedure; see reconcile/transfer/take-over/. */
 
 #include "foreign.h"
 

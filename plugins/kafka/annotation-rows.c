@@ -9,10 +9,6 @@ const MrAnnotation kafka_annotations[] = {
                 "ones](recovery.md), and is removed"},
         {MR_TASK_ANNOTATION, .kinds = "KafkaRebalance", .use = MR_ANNOTATION_ACTION,
          .doc = "`approve`, `stop` or `refresh` for its [proposal](scaling.md#kafkarebalance)"},
-        {MR_PROCEDURE_ANNOTATION, .kinds = "Kafka",
-         .doc = "`pause` or `cancel` for [moves of "
-                "partitions](scaling.md#pausing-cancelling-and-throttling), a "
-                "[migration](migration.md), or a change of the number of ZooKeeper servers"},
         {"strimzi.io/next-node-ids", .kinds = "KafkaNodePool",
          .doc = "selects the ids to add first: `\"[0, 2, 10-20]\"`"},
         {"strimzi.io/remove-node-ids", .kinds = "KafkaNodePool",

@@ -271,7 +271,7 @@ int zookeeper_desire(const MrResource *resource, const void *spec, const MrFacts
         const char *metrics;
         LogFile log;
 
-        if (!migration_wants_zookeeper(&migration, resource))
+        if (!migration_wants_zookeeper(&migration))
                 return 0;
         const KafkaVersion *version =
                 kafka_version_wanted(migration.version, true, resource, facts);

@@ -76,7 +76,7 @@ bool ensemble_has_log_dir(const Ensemble *ensemble, int64_t i) {
 bool ensemble_is_standalone(const Ensemble *ensemble) {
         return ensemble_inherited(ensemble, 0) && !ensemble_inherited_server(ensemble, 0) &&
                ensemble->n == 1 && ensemble_listed(told_to(ensemble, 0)) == 0 &&
-               (ensemble->plan.asked == 1 || ensemble->plan.hold != ENSEMBLE_FREE);
+               (ensemble->plan.asked == 1 || ensemble->plan.hold);
 }
 
 const char *ensemble_origin_text(const Ensemble *ensemble, int64_t i) {

@@ -210,18 +210,6 @@ void ensemble_judge_scaling(const Ensemble *ensemble, MrHealth *health) {
 
 /* --- status */
 
-static const char *const holds[] = {
-        [ENSEMBLE_FREE] = "the members must run with the same list of servers first",
-        [ENSEMBLE_UNCONFIRMED] = "millrace has no record of that number in the spec, as after an "
-                                 "upgrade or a restore; set replicas to it, wait until the cluster "
-                                 "is ready, and change replicas again",
-        [ENSEMBLE_EPHEMERAL] = "fewer than 3 members with ephemeral storage can lose their data in "
-                               "a restart; set replicas back",
-        [ENSEMBLE_PAUSED] = "the change is paused; remove the annotation " MR_PROCEDURE_ANNOTATION,
-        [ENSEMBLE_MIGRATES] = "the cluster is migrating to KRaft; set replicas back",
-        [ENSEMBLE_IN_ADOPTION] = "the cluster is being adopted; finish that, or set replicas back",
-};
-
 void ensemble_report_size(const Ensemble *ensemble, MrDesired *out) {
         const EnsemblePlan *plan = &ensemble->plan;
 
@@ -241,10 +229,11 @@ void ensemble_report_size(const Ensemble *ensemble, MrDesired *out) {
                                " member%s, one at a time and while all nodes are ready",
                                plan->asked, plan->asked == 1 ? "" : "s");
         else if (plan->size != plan->asked && plan->asked > 0)
-                mr_parts_block(out->parts, REASON,
-                               "spec.zookeeper.replicas: the ensemble keeps its %" PRId64
-                               " members: %s",
-                               plan->size, holds[plan->hold]);
+                mr_parts_block(
+                        out->parts, REASON,
+                        "spec.zookeeper.replicas: the ensemble keeps its %" PRId64 " members: %s",
+                        plan->size,
+                        plan->hold ?: "the members must run with the same list of servers first");
         if (!plan->is_changing && plan->size % 2 == 0)
                 mr_parts_warn(out->parts, "ZooKeeperEvenReplicas",
                               "spec.zookeeper.replicas: %" PRId64

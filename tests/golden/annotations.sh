@@ -47,9 +47,9 @@ warns "a misspelled key gets a warning with the right one" "millrace.io/scaledow
 warns "a key of Strimzi with our prefix gets a warning" "millrace.io/pause-reconciliation: 'true'" \
         'metadata.annotations["millrace.io/pause-reconciliation"]: is unknown and has no effect; write strimzi.io/pause-reconciliation'
 warns "our key with Strimzi's prefix gets a warning" "strimzi.io/procedure: pause" \
-        'metadata.annotations["strimzi.io/procedure"]: is unknown and has no effect; write millrace.io/procedure on: Kafka'
+        'metadata.annotations["strimzi.io/procedure"]: is unknown and has no effect; write millrace.io/procedure on: Kafka, KafkaBridge, KafkaConnect, KafkaMirrorMaker, KafkaMirrorMaker2'
 warns "a misspelled prefix gets a warning" "milrace.io/procedure: pause" \
-        'metadata.annotations["milrace.io/procedure"]: is unknown and has no effect; write millrace.io/procedure on: Kafka'
+        'metadata.annotations["milrace.io/procedure"]: is unknown and has no effect; write millrace.io/procedure on: Kafka, KafkaBridge, KafkaConnect, KafkaMirrorMaker, KafkaMirrorMaker2'
 warns "a misspelled switch of Strimzi gets a warning" "strimzi.io/pause-reconcilation: 'true'" \
         'metadata.annotations["strimzi.io/pause-reconcilation"]: is unknown and has no effect; write strimzi.io/pause-reconciliation'
 warns "a switch with a misspelled value gets a warning" "strimzi.io/pause-reconciliation: ture" \

@@ -243,7 +243,7 @@ static void a_pause_ends_the_step_and_begins_no_other(void **state _unused_) {
         scale(sim, 3);
         assert_true(take_steps(sim, 9));
         sim_patch(sim, "Kafka", "c", "metadata: {annotations: {millrace.io/procedure: pause}}");
-        assert_held(sim, 2, "the change is paused");
+        assert_held(sim, 2, "it is paused");
         sim_patch(sim, "Kafka", "c", "metadata: {annotations: null}");
         assert_size(sim, 3);
 }

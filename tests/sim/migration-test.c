@@ -201,7 +201,7 @@ static void a_restored_status_does_not_bring_zookeeper_back(void **state) {
         migrate(*state);
         patch(*state, ASK("migration"));
         set_status(*state, old);
-        assert_waits(*state, "cannot go back");
+        assert_settled(*state, "KRaft");
 }
 
 static void an_old_spec_is_refused_even_after_a_deletion(void **state) {

@@ -148,6 +148,8 @@ int engine_describe(Engine *engine, const char *kind, const char *ns, const char
         if (!tracked->tenant)
                 mr_tree_set(*ret, "kept", records_kept(&engine->records, ns, tracked->key));
         add_awaiting(tracked, *ret);
+        if (procedures_described(tracked))
+                mr_tree_set(*ret, "procedures", mr_tree_copy(procedures_described(tracked)));
         if (monitor_contact(tracked))
                 mr_tree_set(*ret, "contact", mr_tree_copy(monitor_contact(tracked)));
         mr_tree_set_string(*ret, "kind", kind);

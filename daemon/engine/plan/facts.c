@@ -7,7 +7,7 @@
 #include "model/facts-stored.h"
 #include "private.h"
 #include "reconcile/order/stops.h"
-#include "reconcile/take-over/take-over.h"
+#include "reconcile/transfer/take-over/take-over.h"
 #include "sdk/adoption.h"
 #include "sdk/claim.h"
 #include "sdk/stored.h"
@@ -102,7 +102,8 @@ static int add_remembered(Planner *planner, const char *ns, MrFacts *facts, MrEr
         int r = hosts_add_taken(planner->hosts, err);
         facts_set_host(facts, observer_last(planner->observer)->host);
         for (size_t i = 0; r >= 0 && i < MR_ELEMENTS(types); i++)
-                /* A discard waits for the end of an adoption; see reconcile/adoption/freeze.c. */
+                /* A discard waits for the end of an adoption; see
+                 * reconcile/transfer/adoption/freeze.c. */
                 if (types[i] != MR_RECORD_DISCARD || mr_adoption_phase(facts) == MR_ADOPTION_NONE)
                         r = add_records(planner, (RecordQuery){types[i], ns}, facts, err);
         return r < 0 ? r : add_stops(planner, ns, facts, err);

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "private.h"
-#include "reconcile/take-over/take-over.h"
+#include "reconcile/transfer/take-over/take-over.h"
 
 static bool is_made_here(const Desire *desire, const char *ns, const char *name) {
         const MrManifest *map =

@@ -8,7 +8,7 @@
 #include "private.h"
 #include "reconcile/order/machine-stop.h"
 #include "reconcile/report/advice.h"
-#include "reconcile/take-over/take-over.h"
+#include "reconcile/transfer/take-over/take-over.h"
 
 const char *planner_pause_reason(const Planner *planner, const Tracked *tracked) {
         const char *refusal = cache_refusal(planner->cache, tracked);

@@ -10,6 +10,7 @@
 #include "model/facts-stored.h"
 #include "reconcile/order/gates.h"
 #include "reconcile/readiness.h"
+#include "reconcile/work.h"
 #include "sdk/request.h"
 
 #define NEXT_PASS_USEC (SEC / 10)
@@ -23,7 +24,8 @@
 typedef struct ProcedureState {
         MrTree *record; /* as stored when the last pass began; may be NULL */
         bool is_saved;
-        MrTree *requests; /* key of a tenant → {request, until}; may be NULL */
+        MrTree *described; /* all long work, as of the last pass; may be NULL */
+        MrTree *requests;  /* key of a tenant → {request, until}; may be NULL */
         Computing computing;
         /* A cancel lasts until then, because tenants may not have repeated their requests since
          * the daemon started. 0: no pass has set it. */
@@ -35,6 +37,7 @@ void procedures_forget(Tracked *tracked) {
                 return;
         computing_done(&tracked->procedure->computing);
         mr_tree_free(tracked->procedure->record);
+        mr_tree_free(tracked->procedure->described);
         mr_tree_free(tracked->procedure->requests);
         free(TAKE(tracked->procedure));
 }
@@ -238,7 +241,7 @@ static void end_cancel(Procedures *procedures, Tracked *tracked, const PlanInput
         const Views *views = monitor_views(tracked);
 
         state->cancel_usec = state->cancel_usec ?: now_usec() + REQUEST_USEC;
-        if (tracked->instead || input->paused ||
+        if (tracked->instead || input->paused || desire->adoption || desire->state.reason ||
             !cancel_is_override(&tracked->document->resource) || state->record ||
             !desire_all_ready(desire) || views_lack_any(views, &desire->probes))
                 return;
@@ -254,7 +257,13 @@ void procedures_guard(Procedures *procedures, Tracked *tracked, const PlanInput 
                       Desire *desire, Plan *plan) {
         ProcedureState *state = tracked->procedure;
 
-        if (!state || input->is_deleted)
+        if (!state)
+                return;
+        if (!tracked->instead) {
+                mr_tree_free(state->described);
+                state->described = work_describe(desire);
+        }
+        if (input->is_deleted)
                 return;
         end_cancel(procedures, tracked, input, desire);
         if (desire->computation.key && !tracked->instead)
@@ -275,6 +284,10 @@ void procedures_guard(Procedures *procedures, Tracked *tracked, const PlanInput 
         keep_record(tracked, desire, NULL);
         hold_steps(plan, why);
         workqueue_add_after(tracked, SAVE_POLL_USEC);
+}
+
+const MrTree *procedures_described(const Tracked *tracked) {
+        return tracked->procedure ? tracked->procedure->described : NULL;
 }
 
 static void export_gauge(const Procedures *procedures, const char *name, const char *field,

@@ -20,6 +20,8 @@ int procedures_add_facts(Procedures *procedures, const MrResource *resource, MrF
 /* Decides which record the status gets, and holds the steps that must wait for it. */
 void procedures_guard(Procedures *procedures, Tracked *tracked, const PlanInput *input,
                       Desire *desire, Plan *plan);
+/* work_describe() of the last pass; may be NULL. */
+const MrTree *procedures_described(const Tracked *tracked);
 /* Appends their progress in the Prometheus text format. */
 void procedures_export(const Procedures *procedures, MrBuf *out);
 /* Passes a tenant's request on to its cluster; see sdk/request.h. NULL withdraws it. */

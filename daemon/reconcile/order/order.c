@@ -318,7 +318,8 @@ static Delay turn_of(Order *order, const Roll *roll, const MrNodeWanted *wanted,
 }
 
 static void plan_restart(Order *order, Roll *roll, const MrNodeWanted *wanted, int64_t weight) {
-        Delay window = pace_window(order->input, order->plan, wanted->node),
+        Delay window = pace_window(order->input, order->plan, wanted->node,
+                                   restarts_for_config(order, wanted)),
               turn = window.waits ? window : turn_of(order, roll, wanted, weight);
         const char *waits = turn.waits ? turn.waits : wait_for_object(order, wanted->pending);
 
@@ -337,8 +338,9 @@ static void plan_restart(Order *order, Roll *roll, const MrNodeWanted *wanted, i
                                       .outcome = OUTCOME_ROLL,
                                       .is_gated = true,
                               });
-        /* A node that is held or outside its window does not block the roll. Neither does a waiting
-         * node that is first only because its certificate expired, or because it is impaired. */
+        /* A node that is held, paused or outside its window does not block the roll. Neither does a
+         * waiting node that is first only because its certificate expired, or because it is
+         * impaired. */
         if (!roll->first && !window.waits && !gates_hold(order->input, wanted->node) &&
             !(turn.waits && gates_has_reason(order->input, wanted->node, MR_HEALTH_IMPAIRED)) &&
             !(waits && gates_has_expired(order->input, wanted->node)))

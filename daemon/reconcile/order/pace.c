@@ -3,6 +3,7 @@
 #include <inttypes.h>
 
 #include "gates.h"
+#include "reconcile/work.h"
 #include "roll.h"
 #include "str.h"
 
@@ -21,9 +22,17 @@ static MrPace pace_of(const PlanInput *input, const char *node) {
         return roll->paces[upgrades ? MR_ROLL_UPGRADE : MR_ROLL_CONFIGURATION];
 }
 
-Delay pace_window(const PlanInput *input, Plan *plan, const char *node) {
+Delay pace_window(const PlanInput *input, Plan *plan, const char *node, bool follows_spec) {
+        const MrWork *paused = work_holds_rolls(input->parts);
+        const MrNodeHealth *health = gates_health(input, node);
         MrPace pace = pace_of(input, node);
 
+        /* A repair goes on, and so does a restart that a user has asked for. */
+        if (paused && follows_spec && (!health || health->is_ready))
+                return (Delay){
+                        plan_waitf(plan, (Wait){WAIT_HOLD, "ProcedurePaused"},
+                                   "%s is paused; remove the annotation " MR_PROCEDURE_ANNOTATION,
+                                   paused->title)};
         if (pace.closed_sec == 0)
                 return (Delay){};
         plan_set_recheck(plan, pace.closed_sec);

@@ -11,7 +11,8 @@ typedef struct Delay {
 } Delay;
 
 /* These take a node that is up and has to restart. Neither delays the repair of a node. */
-Delay pace_window(const PlanInput *input, Plan *plan, const char *node);
+/* Paused work also closes the window. */
+Delay pace_window(const PlanInput *input, Plan *plan, const char *node, bool follows_spec);
 Delay pace_pause(const PlanInput *input, Plan *plan, const char *node);
 /* Whether the node may restart together with those of `batch`, if it could do so alone. */
 bool pace_joins(const PlanInput *input, const MrStrings *batch, const char *node);

@@ -6,9 +6,12 @@
 
 #include "crypto/certificate-memo.h"
 #include "crypto/certificate.h"
+#include "model/core-work.h"
 #include "model/facts.h"
 #include "secrets.h"
 #include "str.h"
+
+#define PAUSE_ENDS_DAYS 7
 
 static const char *public_secret(const Loading *loading, const char *name) {
         return mr_arena_strf(loading->arena, "%s-cert", name);
@@ -157,6 +160,16 @@ static void read_grace(const Loading *loading, const char *former, const Signing
         authority->grace_ends = end > now ? end : 0;
 }
 
+/* A forgotten pause must not let the former certificate expire. */
+static bool is_paused(const Loading *loading, const char *former, const Authority *authority) {
+        const CertificateBrief *brief = authority_brief(loading, former);
+        const MrResource *owner = authority->trust ? authority->trust->tags.owner : NULL;
+
+        return owner && brief && mr_work_pause(&ca_key_work, owner) &&
+               brief->not_after - mr_facts_now(loading->facts) >
+                       PAUSE_ENDS_DAYS * facts_day(loading->facts);
+}
+
 /* Chooses the signer during a key replacement. If the former key is lost, the present key signs new
  * certificates once every node trusts it, and existing ones stay. */
 static void choose_signer(const Loading *loading, const char *former, const char *key,
@@ -164,9 +177,11 @@ static void choose_signer(const Loading *loading, const char *former, const char
         const char *signer = former_signer(loading, authority, key);
 
         authority->signer = signer || authority->waits ? signer : "ca";
-        if (signer || authority->grace_ends)
+        if (signer || authority->grace_ends || authority->is_paused)
                 authority->issuers =
                         mr_arena_strf(loading->arena, "%s\n%s", former, authority->issuers);
+        if (!authority->waits && !authority->grace_ends)
+                authority->waits = "the change is paused";
         if (!authority->waits)
                 authority->waits = mr_arena_strf(loading->arena, "clients have until %s",
                                                  grace_time(loading->arena, authority->grace_ends));
@@ -201,7 +216,8 @@ static void read_signer(const Loading *loading, Authority *authority) {
                                                     : "every node has to trust the new key first";
                 authority->is_trusted = !authority->waits;
                 read_grace(loading, former, &known, authority);
-                if (authority->waits || authority->grace_ends)
+                authority->is_paused = is_paused(loading, former, authority);
+                if (authority->waits || authority->grace_ends || authority->is_paused)
                         choose_signer(loading, former, known.key, authority);
         }
         if (!authority->waits)
@@ -278,6 +294,32 @@ bool authority_is_moved(const Loading *loading, const Authority *authority) {
                     !is_moved(loading, authority, &part->certificate))
                         return false;
         return true;
+}
+
+void authority_declare(const Loading *loading, const Authority *authority) {
+        const MrResource *owner = authority->trust->tags.owner;
+        bool is_paused_now = authority->is_paused, has_former = false;
+
+        for (size_t i = 0; !authority->waits && i < authority->formers.n; i++) {
+                const char *former =
+                        authority_former(loading, authority->name, authority->formers.items[i]);
+                const CertificateBrief *brief = authority_brief(loading, former);
+                has_former |= brief && !mr_streq(brief->key_digest, authority->key);
+                is_paused_now |= is_paused(loading, former, authority);
+        }
+        if (!owner ||
+            (!authority->waits && (!has_former || authority_is_moved(loading, authority))))
+                return;
+        MrUnderWay *entry = mr_work_declare(loading->parts, owner, &ca_key_work,
+                                            !authority->waits       ? CA_KEY_REISSUING
+                                            : authority->is_trusted ? CA_KEY_AWAITING_CLIENTS
+                                                                    : CA_KEY_TRUSTING);
+        if (authority->waits)
+                entry->activity =
+                        mr_arena_strf(loading->arena, "the new key of %s does not sign yet: %s",
+                                      authority->name, authority->waits);
+        if (entry->request == MR_WORK_PAUSE && !is_paused_now)
+                entry->request = MR_WORK_GO;
 }
 
 bool authority_has_ended(const Loading *loading, const CertificateBrief *brief) {

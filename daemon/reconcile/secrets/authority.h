@@ -32,6 +32,7 @@ typedef struct Authority {
         const char *issuers;   /* PEM: the accepted issuers */
         const char *waits;     /* why the present key does not sign yet; NULL: it does */
         bool is_trusted;       /* every node works with a bundle that has the present key */
+        bool is_paused;        /* the user keeps the former key signing */
         Signing signing;       /* the record to store; without a key it is unchanged */
         int64_t grace_ends;    /* the present key signs no earlier; 0: no grace period */
 } Authority;
@@ -40,6 +41,8 @@ typedef struct Authority {
 Authority authority_read(const Loading *loading, const char *name);
 /* Whether no certificate signed by a former key is in use by what belongs to this resource. */
 bool authority_is_moved(const Loading *loading, const Authority *authority);
+/* Declares a replacement that is under way; see sdk/work.h. The authority must have a trust. */
+void authority_declare(const Loading *loading, const Authority *authority);
 /* Whether this former certificate is still needed. */
 bool authority_keeps(const Loading *loading, const Authority *authority, const char *former);
 /* Whether clients must trust the authority, because it signs the nodes' certificates. */

@@ -72,6 +72,12 @@ static void follow_rotation(Lowering *lowering, const MrTrust *trust, const Auth
                               authority->name,
                               grace_remember(lowering->arena, &authority->signing));
         warn_of_grace(lowering, trust, authority);
+        authority_declare(&lowering->loading, authority);
+        if (authority->is_paused)
+                mr_manifests_block(lowering->wanted, "ProcedureWaits",
+                                   "the change of the key of %s is paused; remove the "
+                                   "annotation " MR_PROCEDURE_ANNOTATION,
+                                   authority->name);
         if (authority->waits && !authority->is_trusted)
                 mr_manifests_warn(lowering->wanted, "CertificateRotation",
                                   "%s has a new key, which signs when every node trusts it; waits: "

@@ -251,7 +251,7 @@ static bool has_own(const Others *others, const Watched *cluster, const char *ke
 
 /* A hand-back is over once the other operator runs pods. */
 static bool has_request(const Watched *cluster, const MrTree *pods) {
-        const char *request = watched_annotation(cluster, MR_TAKE_OVER_ANNOTATION);
+        const char *request = watched_request(cluster);
 
         return mr_streq(request, MR_TAKE_OVER_STOPPED) || mr_streq(request, MR_TAKE_OVER_INSPECT) ||
                mr_streq(request, MR_TAKE_OVER_START) ||
@@ -260,7 +260,7 @@ static bool has_request(const Watched *cluster, const MrTree *pods) {
 
 /* On the tenants of any other foreign cluster, our finalizers are those of a standalone daemon. */
 static bool was_ours(const Watched *cluster) {
-        return mr_streq(watched_annotation(cluster, MR_TAKE_OVER_ANNOTATION), MR_TAKE_OVER_UNDO) ||
+        return mr_streq(watched_request(cluster), MR_TAKE_OVER_UNDO) ||
                watched_adoption_phase(cluster) == MR_ADOPTION_RELEASING ||
                watched_annotation(cluster, MR_REVERSIBLE_ANNOTATION);
 }

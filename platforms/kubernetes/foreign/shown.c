@@ -113,7 +113,7 @@ static void update(Shown *shown, const char *request, bool is_quiet, MrTree *tak
 }
 
 static bool is_asked(const Watched *cluster, const char *requests) {
-        return mr_matches(watched_annotation(cluster, MR_TAKE_OVER_ANNOTATION) ?: "", requests);
+        return mr_matches(watched_request(cluster) ?: "", requests);
 }
 
 /* Beside nodes of ours, the request is left from an adoption that has finished, unless the way back
@@ -161,7 +161,7 @@ static void show(Shown *shown, Watched *cluster) {
 
 void shown_keep(MrPlatform *platform, Watched *cluster, MrTree *take_pods, bool leads,
                 bool is_shared) {
-        const char *request = watched_annotation(cluster, MR_TAKE_OVER_ANNOTATION);
+        const char *request = watched_request(cluster);
         Shown *shown = need(platform, cluster);
 
         shown->is_kept = true;

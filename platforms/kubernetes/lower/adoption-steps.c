@@ -70,7 +70,10 @@ static void set_conditions(const Adopting *adopting, const char *json, const cha
 }
 
 static bool is_asked(const Adopting *adopting, const char *request) {
-        return mr_streq(annotation_of(adopting, MR_TAKE_OVER_ANNOTATION), request);
+        return mr_streq(mr_take_over_request(annotation_of(adopting, MR_TAKE_OVER_ANNOTATION),
+                                             annotation_of(adopting, MR_PROCEDURE_ANNOTATION),
+                                             adopting->phase),
+                        request);
 }
 
 static bool is_true(const Adopting *adopting, const char *key) {

@@ -20,8 +20,11 @@ static void read_confirmation(Watched *watched, const MrTree *resource, const Mr
         bool has_condition = mr_tree_find(
                      resource, "status.conditions[" MR_FOREIGN_PAUSED_CONDITION "]", false),
              has_pause = mr_is_word(mr_tree_get_string(annotations, MR_PAUSE_ANNOTATION), "true"),
-             is_undone = mr_streq(mr_tree_get_string(annotations, MR_TAKE_OVER_ANNOTATION),
-                                  MR_TAKE_OVER_UNDO),
+             is_undone = mr_streq(
+                     mr_take_over_request(mr_tree_get_string(annotations, MR_TAKE_OVER_ANNOTATION),
+                                          mr_tree_get_string(annotations, MR_PROCEDURE_ANNOTATION),
+                                          watched->adoption.saved),
+                     MR_TAKE_OVER_UNDO),
              begins_undo = is_undone && !watched->adoption.is_undone &&
                            watched->adoption.saved < MR_ADOPTION_RETURNING;
 
@@ -67,6 +70,12 @@ MrTree *watched_adoption_patch(const Watched *watched) {
 
 MrAdoptionPhase watched_adoption_phase(const Watched *watched) {
         return watched ? watched->adoption.saved ?: watched->adoption.wanted : MR_ADOPTION_NONE;
+}
+
+const char *watched_request(const Watched *watched) {
+        return mr_take_over_request(watched_annotation(watched, MR_TAKE_OVER_ANNOTATION),
+                                    watched_annotation(watched, MR_PROCEDURE_ANNOTATION),
+                                    watched_adoption_phase(watched));
 }
 
 bool watched_is_quiet(const Watched *watched) {

@@ -120,16 +120,29 @@ static bool confirm(EnsemblePlan *plan, const MrFacts *facts) {
         return true;
 }
 
-static EnsembleHold find_hold(const EnsemblePlan *plan, const MrResource *resource,
-                              const MrFacts *facts) {
+static const char *forbidden(const MrFacts *facts) {
+        return mr_forbidden(facts,
+                            mr_procedure_data(facts, &migration_work.kind)
+                                    ? &(MrUnderWay){&migration_work}
+                                    : NULL,
+                            ensemble_size_work.changes);
+}
+
+static const char *find_hold(EnsemblePlan *plan, const MrResource *resource, const MrFacts *facts) {
         const char *storage =
                 mr_tree_string(mr_tree_find(resource->tree, "spec.zookeeper.storage.type", false));
 
+        if (!confirm(plan, facts))
+                return "millrace has no record of that number in the spec, as after an upgrade or "
+                       "a restore; set replicas to it, wait until the cluster is ready, and change "
+                       "replicas again";
         if (mr_streq(storage, "ephemeral") && least(plan->size, plan->asked) < 3)
-                return ENSEMBLE_EPHEMERAL;
-        if (mr_procedure_data(facts, &migration_kind))
-                return ENSEMBLE_MIGRATES;
-        return mr_procedure_request(resource) != MR_PROCEDURE_RUN ? ENSEMBLE_PAUSED : ENSEMBLE_FREE;
+                return "fewer than 3 members with ephemeral storage can lose their data in a "
+                       "restart; set replicas back";
+        if (forbidden(facts))
+                return forbidden(facts);
+        plan->is_paused = mr_work_pause(&ensemble_size_work, resource);
+        return mr_work_pause(&ensemble_size_work, resource);
 }
 
 EnsemblePlan ensemble_plan(const MrResource *resource, const MrFacts *facts) {
@@ -145,7 +158,7 @@ EnsemblePlan ensemble_plan(const MrResource *resource, const MrFacts *facts) {
             (census.is_any_foreign || mr_adoption_phase(facts) != MR_ADOPTION_NONE)) {
                 plan.size = (int64_t) inherited_ensemble_size(resource) ?: greatest(census.longest, census.made) ?: plan.asked;
                 plan.sizes[0] = plan.sizes[1] = plan.size;
-                plan.hold = ENSEMBLE_IN_ADOPTION;
+                plan.hold = forbidden(facts) ?: "the cluster is not adopted yet";
                 return plan;
         }
         plan.is_between = census.first > 0 && spread == 1;
@@ -156,10 +169,9 @@ EnsemblePlan ensemble_plan(const MrResource *resource, const MrFacts *facts) {
                 plan.size = size_by_claims(resource, facts, census, plan.asked);
         if (plan.asked == 0 || (census.made == 0 && plan.size == plan.asked))
                 return plan;
-        plan.hold =
-                confirm(&plan, facts) ? find_hold(&plan, resource, facts) : ENSEMBLE_UNCONFIRMED;
+        plan.hold = find_hold(&plan, resource, facts);
         plan.is_changing = plan.is_between || (plan.size != plan.asked && spread == 0 &&
-                                               census.first > 0 && plan.hold == ENSEMBLE_FREE);
+                                               census.first > 0 && !plan.hold);
         /* The last of an odd number leaves before any list changes. */
         if (plan.is_changing && !plan.is_between && plan.asked < plan.size && plan.size % 2 == 1 &&
             census.made == plan.size - 1) {

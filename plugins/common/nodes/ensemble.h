@@ -10,22 +10,14 @@
  * matched it. A status lists equal values once. */
 #define ENSEMBLE_SIZES_KEY "zookeeperSizes"
 
-typedef enum EnsembleHold {
-        ENSEMBLE_FREE,
-        ENSEMBLE_UNCONFIRMED, /* the status never saw the present size in the spec */
-        ENSEMBLE_EPHEMERAL,
-        ENSEMBLE_PAUSED,
-        ENSEMBLE_MIGRATES,
-        ENSEMBLE_IN_ADOPTION,
-} EnsembleHold;
-
 typedef struct EnsemblePlan {
         int64_t size;  /* between two sizes, the smaller one */
         int64_t asked; /* 0 without spec.zookeeper */
         bool is_between;
-        bool is_changing;  /* it is between two sizes, or may leave this one */
-        EnsembleHold hold; /* why it does not go on to `asked` */
-        int64_t sizes[2];  /* the next value of ENSEMBLE_SIZES_KEY; zeros for none */
+        bool is_changing; /* it is between two sizes, or may leave this one */
+        const char *hold; /* why it does not go on to `asked`, or NULL */
+        bool is_paused;   /* that is the only reason */
+        int64_t sizes[2]; /* the next value of ENSEMBLE_SIZES_KEY; zeros for none */
 } EnsemblePlan;
 
 EnsemblePlan ensemble_plan(const MrResource *resource, const MrFacts *facts);

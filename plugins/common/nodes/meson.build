@@ -10,4 +10,5 @@ operand_common_sources += files(
   'pools.c',
   'rack.c',
   'storage.c',
+  'work.c',
 )

@@ -9,22 +9,6 @@
 #include "storage.h"
 #include "stored.h"
 
-static const MrPhase phases[] = {
-        [MIGRATION_CHECKING] = {"Checking"},
-        [MIGRATION_STARTING_CONTROLLERS] = {"StartingControllers", .changes_nodes = true},
-        [MIGRATION_COPYING] = {"CopyingMetadata", .changes_nodes = true},
-        [MIGRATION_SWITCHING_BROKERS] = {"SwitchingBrokers", .changes_nodes = true},
-        [MIGRATION_AWAITING_APPROVAL] = {"AwaitingApproval"},
-        [MIGRATION_FINALIZING] = {"Finalizing", .changes_nodes = true},
-        [MIGRATION_REMOVING_ZOOKEEPER] = {"RemovingZooKeeper", .changes_nodes = true},
-        [MIGRATION_REVERTING_BROKERS] = {"RevertingBrokers", .changes_nodes = true},
-        [MIGRATION_REMOVING_CONTROLLERS] = {"RemovingControllers", .changes_nodes = true},
-        [MIGRATION_RESTORING_BROKERS] = {"RestoringBrokers", .changes_nodes = true},
-        [MIGRATION_NONE] = {},
-};
-
-const MrProcedureKind migration_kind = {"Migration", 1, phases};
-
 /* Released versions have stored these keys, so they never change. */
 const MrFactField migration_record_fields[] = {
         MR_FACT("clusterId", MigrationRecord, cluster_id),
@@ -44,7 +28,7 @@ MetadataMode migration_mode(const MrTree *settings) {
 
 bool migration_is_abandoned(const MrResource *resource) {
         return mr_streq(mr_pairs_get(&resource->annotations, KRAFT_ANNOTATION), "disabled") ||
-               mr_procedure_request(resource) == MR_PROCEDURE_CANCEL;
+               mr_work_request(&migration_work, resource) == MR_WORK_UNDO;
 }
 
 /* --- what exists */
@@ -97,7 +81,7 @@ static void find_claims(Migration *m, const MrResource *resource, const MrFacts 
 static void read_record(Migration *m, const MrResource *resource, const MrFacts *facts,
                         MrArena *arena) {
         _cleanup_(mr_parts_freep) MrParts *parts = mr_parts_new();
-        MrProcedure procedure = mr_procedure_read(&migration_kind, resource, facts, parts);
+        MrProcedure procedure = mr_procedure_read(&migration_work.kind, resource, facts, parts);
         MigrationRecord record;
 
         mr_fact_read(migration_record_fields, procedure.data, &record);
@@ -180,18 +164,21 @@ Migration migration_of(const MrResource *resource, const MrFacts *facts, MrArena
         read_record(&m, resource, facts, arena);
         m.phase = find_phase(&m, resource);
         m.is_active = m.phase != MIGRATION_NONE && m.phase != MIGRATION_CHECKING;
+        /* A finish leaves the request to migrate in place. */
+        m.has_zookeeper =
+                cluster_has_zookeeper(resource) &&
+                !(m.controllers[MODE_KRAFT] &&
+                  mr_streq(mr_pairs_get(&resource->annotations, KRAFT_ANNOTATION), "migration"));
         if (!m.is_active || !m.version || !kafka_version(m.version, true))
                 m.version =
                         mr_tree_string(mr_tree_find(resource->tree, "spec.kafka.version", false));
         return m;
 }
 
-bool migration_wants_zookeeper(const Migration *m, const MrResource *resource) {
-        return m->is_active ? m->phase != MIGRATION_REMOVING_ZOOKEEPER
-                            : cluster_has_zookeeper(resource);
+bool migration_wants_zookeeper(const Migration *m) {
+        return m->is_active ? m->phase != MIGRATION_REMOVING_ZOOKEEPER : m->has_zookeeper;
 }
 
-bool migration_wants_controllers(const Migration *m, const MrResource *resource) {
-        return m->is_active ? m->phase <= MIGRATION_REVERTING_BROKERS
-                            : !cluster_has_zookeeper(resource);
+bool migration_wants_controllers(const Migration *m) {
+        return m->is_active ? m->phase <= MIGRATION_REVERTING_BROKERS : !m->has_zookeeper;
 }

@@ -5,25 +5,9 @@
  * settings of the nodes overrule a record that does not fit them. */
 
 #include "fact-table.h"
-#include "procedure.h"
+#include "plugins/common/nodes/work.h"
 
 #define MIGRATION_FLAG "zookeeper.metadata.migration.enable"
-
-typedef enum MigrationPhase {
-        MIGRATION_CHECKING,
-        MIGRATION_STARTING_CONTROLLERS,
-        MIGRATION_COPYING,
-        MIGRATION_SWITCHING_BROKERS,
-        MIGRATION_AWAITING_APPROVAL,
-        /* There is no way back from these two. */
-        MIGRATION_FINALIZING,
-        MIGRATION_REMOVING_ZOOKEEPER,
-        /* The rollback. */
-        MIGRATION_REVERTING_BROKERS,
-        MIGRATION_REMOVING_CONTROLLERS,
-        MIGRATION_RESTORING_BROKERS,
-        MIGRATION_NONE,
-} MigrationPhase;
 
 /* Where a broker or controller expects the metadata. */
 typedef enum MetadataMode {
@@ -38,6 +22,7 @@ typedef struct Migration {
         MigrationPhase phase;
         MigrationPhase recorded; /* MIGRATION_NONE without a readable record */
         bool is_active;          /* the phase decides how nodes are configured */
+        bool has_zookeeper;      /* outside a migration: the spec's ZooKeeper is in use */
         const char *version;     /* of Kafka: the spec's, or the one that a migration keeps */
         const char *cluster_id;  /* Kafka's own; may be NULL */
 
@@ -53,12 +38,11 @@ typedef struct MigrationRecord {
         const MrTree *metadata; /* {KIND: {NAME: DIGEST}}, as listed before the phase began */
 } MigrationRecord;
 
-extern const MrProcedureKind migration_kind;
 extern const MrFactField migration_record_fields[];
 
 Migration migration_of(const MrResource *resource, const MrFacts *facts, MrArena *arena);
-bool migration_wants_zookeeper(const Migration *migration, const MrResource *resource);
-bool migration_wants_controllers(const Migration *migration, const MrResource *resource);
+bool migration_wants_zookeeper(const Migration *migration);
+bool migration_wants_controllers(const Migration *migration);
 /* Whether the user asks to remove the controllers again. */
 bool migration_is_abandoned(const MrResource *resource);
 MetadataMode migration_mode(const MrTree *settings);

@@ -13,7 +13,7 @@ static MrStrings with_old_certificate(const KafkaCluster *cluster, const KafkaNo
         MrStrings open = inherited_open(cluster, node), names = {};
         MrArena *arena = cluster->arena;
 
-        for (size_t i = 0; !cluster->is_frozen && i < open.n; i++) {
+        for (size_t i = 0; !cluster->is_adopting && i < open.n; i++) {
                 const Listener *listener = inherited_listener(cluster, open.items[i]);
                 if (mr_ends_with(inherited_protocol(arena, &node->inherited, open.items[i]),
                                  "SSL") &&

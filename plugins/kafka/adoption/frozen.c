@@ -38,11 +38,11 @@ void frozen_report(const KafkaCluster *cluster, MrParts *parts) {
 }
 
 bool frozen_has_control_plane(const KafkaCluster *cluster) {
-        return cluster->is_frozen && !cluster->is_kraft && !cluster->spec->inherited;
+        return cluster->is_adopting && !cluster->is_kraft && !cluster->spec->inherited;
 }
 
 bool frozen_may_format(const KafkaCluster *cluster, const KafkaNode *node) {
-        if (!cluster->is_frozen || !node->entry)
+        if (!cluster->is_adopting || !node->entry)
                 return true;
         for (size_t i = 0; i < storage_volumes(node->storage); i++) {
                 MrClaimFact claim = mr_claim_fact(cluster->facts, kafka_claim(cluster, node, i));

@@ -76,10 +76,11 @@ static void record_found(const KafkaCluster *cluster, MrTree *status) {
 void inherited_keep_overrides(const KafkaCluster *cluster, MrDesired *out) {
         if (!cluster->spec->inherited)
                 return;
-        if (cluster->is_frozen)
+        if (cluster->is_adopting)
                 record_found(cluster, out->status);
         for (size_t i = 0; i < mr_tree_size(recorded(cluster)); i++)
-                if (cluster->is_frozen || is_unchanged(cluster, mr_tree_key(recorded(cluster), i)))
+                if (cluster->is_adopting ||
+                    is_unchanged(cluster, mr_tree_key(recorded(cluster), i)))
                         record(cluster, mr_tree_key(recorded(cluster), i), out->status);
         for (size_t i = 0; i < mr_parts_size(out->parts); i++) {
                 MrPart *part = mr_parts_edit(out->parts, i);

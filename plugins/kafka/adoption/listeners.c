@@ -139,7 +139,7 @@ static bool is_open(const KafkaCluster *cluster, const KafkaNode *node, const ch
         bool is_internal =
                 mr_streq(name, inherited_between_brokers(arena, options)) ||
                 mr_streq(name, normal(arena, mr_pairs_get(options, OPTION_CONTROL_PLANE)));
-        return node->is_broker && (cluster->is_frozen || inherited_listener(cluster, name) ||
+        return node->is_broker && (cluster->is_adopting || inherited_listener(cluster, name) ||
                                    (is_internal && cluster->traffic < TRAFFIC_OWN));
 }
 

@@ -75,7 +75,7 @@ static void ask(const KafkaCluster *cluster, const Retention *option, MrParts *p
 }
 
 void frozen_guard_retention(const KafkaCluster *cluster, MrDesired *out) {
-        if (!cluster->is_frozen)
+        if (!cluster->is_adopting)
                 return;
         for (size_t i = 0; retention_at(i); i++)
                 ask(cluster, retention_at(i), out->parts);

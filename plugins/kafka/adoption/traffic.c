@@ -56,12 +56,14 @@ bool inherited_is_secured(const KafkaCluster *cluster) {
 }
 
 static const char *securing_waits(const KafkaCluster *cluster) {
-        if (cluster->is_frozen)
-                return "the adoption has finished";
+        const char *forbidden = kafka_forbidden(cluster, traffic_work.changes);
+
+        if (forbidden)
+                return forbidden;
         for (size_t i = 0; i < cluster->n_nodes; i++)
                 if (cluster->nodes[i].entry && cluster->nodes[i].entry->address)
                         return mr_arena_strf(cluster->arena,
-                                             "%s, which millrace cannot restart, has left",
+                                             "%s, which millrace cannot restart, must leave first",
                                              cluster->nodes[i].name);
         return NULL;
 }
@@ -107,8 +109,15 @@ int inherited_settle_traffic(KafkaCluster *cluster, MrError *err) {
                 return mr_fail(err, MR_INVALID, "spec.inherited.internalTraffic",
                                "the nodes use mutual TLS and cannot go back; set it to mtls again");
         cluster->traffic = next_stage(cluster, stages, is_asked && !waits);
+        if (is_asked && !waits && !inherited_is_secured(cluster))
+                (void) kafka_declare(cluster, &traffic_work,
+                                     cluster->traffic > TRAFFIC_INHERITED ? cluster->traffic - 1
+                                                                          : 0);
+        else if (!is_asked && stages.least <= stages.most && stages.most > TRAFFIC_INHERITED)
+                kafka_declare(cluster, &traffic_work, stages.most - 1)->activity =
+                        "the nodes restart to go back to their old listeners";
         if (waits)
-                kafka_block(cluster, REASON, "the move to mutual TLS waits until %s", waits);
+                kafka_block(cluster, REASON, "the move to mutual TLS waits: %s", waits);
         else if (is_asked && !inherited_is_secured(cluster) && cluster->traffic > TRAFFIC_INHERITED)
                 kafka_note(cluster, REASON,
                            "the nodes move to mutual TLS: roll %d of %d, which ends when all nodes "

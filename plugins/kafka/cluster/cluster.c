@@ -7,10 +7,13 @@
 
 #include "claim-fact.h"
 #include "ids.h"
+#include "plugins/common/nodes/ensemble-tls.h"
+#include "plugins/common/nodes/ensemble.h"
 #include "plugins/common/version-choice.h"
 #include "plugins/kafka/adoption/inherited.h"
 #include "plugins/kafka/migration/migration.h"
 #include "sdk/adoption.h"
+#include "sdk/stored.h"
 
 const char *kafka_group(const KafkaCluster *cluster) {
         return mr_arena_strf(cluster->arena, "%s-kafka", cluster->resource->name);
@@ -101,6 +104,33 @@ const char *kafka_id_text(const KafkaCluster *cluster, int64_t id) {
         return mr_arena_strf(cluster->arena, "%" PRId64, id);
 }
 
+const char *kafka_forbidden(const KafkaCluster *cluster, unsigned changes) {
+        return mr_forbidden(cluster->facts, mr_work_declared(cluster->parts), changes);
+}
+
+MrUnderWay *kafka_declare(const KafkaCluster *cluster, const MrWork *work, size_t stage) {
+        return mr_work_declare(cluster->parts, cluster->resource, work, stage);
+}
+
+/* The work that the cluster's own settings depend on. The rest is declared where it is derived. */
+static void declare_work(const KafkaCluster *cluster) {
+        const MrResource *resource = cluster->resource;
+
+        if (cluster->migration.is_active)
+                (void) kafka_declare(cluster, &migration_work, cluster->migration.phase);
+        if (mr_procedure_data(cluster->facts, &moves_work.kind))
+                (void) kafka_declare(cluster, &moves_work, BATCH_PLANNING);
+        if (cluster->is_kraft || resource->is_deleted)
+                return;
+        EnsemblePlan plan = ensemble_plan(resource, cluster->facts);
+        if (plan.is_changing || (plan.is_paused && plan.size != plan.asked))
+                (void) kafka_declare(cluster, &ensemble_size_work, 0);
+        EnsembleTls tls = ensemble_tls(resource, cluster->facts, cluster->arena);
+        if (tls.is_changing)
+                (void) kafka_declare(cluster, &ensemble_tls_work,
+                                     tls.stage > ENSEMBLE_PLAIN ? tls.stage - 1 : 0);
+}
+
 bool kafka_may_lack_topics(const KafkaCluster *cluster) {
         return is_early(cluster, cluster->view, FIRST_METADATA_SEC);
 }
@@ -139,8 +169,7 @@ static void note_mode(KafkaCluster *cluster) {
                 kafka_note(cluster, "Migration",
                            "metadata.annotations.\"" KRAFT_ANNOTATION "\": %s has no effect: the "
                            "cluster %s",
-                           kraft,
-                           cluster->is_kraft ? "has no spec.zookeeper" : "stays with ZooKeeper");
+                           kraft, cluster->is_kraft ? "runs on KRaft" : "stays with ZooKeeper");
 }
 
 static int settle_mode(KafkaCluster *cluster, MrError *err) {
@@ -209,19 +238,20 @@ int kafka_cluster_make(const MrResource *resource, const KafkaSpec *spec, const 
                 .facts = facts,
                 .parts = parts,
                 .arena = arena,
-                .version = kafka_version_wanted(
-                        migration.version, migration.is_active || cluster_has_zookeeper(resource),
-                        resource, facts),
+                .version = kafka_version_wanted(migration.version,
+                                                migration.is_active || migration.has_zookeeper,
+                                                resource, facts),
                 .migration = migration,
-                .is_frozen = mr_adoption_phase(facts) != MR_ADOPTION_NONE,
+                .is_adopting = mr_adoption_phase(facts) != MR_ADOPTION_NONE,
                 .traffic = TRAFFIC_OWN,
                 .replication_listener = LISTENER_REPLICATION,
                 .control_listener = LISTENER_CONTROL,
                 .holders = holders_find(resource->name, facts, arena),
-                .is_kraft = migration_wants_controllers(&migration, resource),
+                .is_kraft = migration_wants_controllers(&migration),
         };
 
         read_views(&cluster);
+        declare_work(&cluster);
         int r = resource->is_deleted ? 0 : settle_mode(&cluster, err);
         if (r >= 0)
                 r = kafka_nodes_make(&cluster, err);

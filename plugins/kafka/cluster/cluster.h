@@ -95,7 +95,7 @@ typedef struct KafkaCluster {
         const ClusterView *migration_view; /* from the controllers, during a migration */
         const SeenQuorum *quorum;
         Migration migration;
-        bool is_frozen; /* an adoption is under way, so nothing irreversible may happen */
+        bool is_adopting; /* its nodes may be foreign; kafka_forbidden() says what must wait */
         Traffic traffic;
         const char *replication_listener, *control_listener; /* the names of millrace's own */
         MrPairs inherited;                                   /* the options of an adopted broker */
@@ -126,6 +126,10 @@ void kafka_add_note(KafkaCluster *cluster, bool blocks, const char *reason, cons
 #define kafka_note(cluster, ...) kafka_add_note((cluster), false, __VA_ARGS__)
 /* See mr_parts_block(). */
 #define kafka_block(cluster, ...) kafka_add_note((cluster), true, __VA_ARGS__)
+/* mr_forbidden() for this cluster. */
+const char *kafka_forbidden(const KafkaCluster *cluster, unsigned changes);
+/* mr_work_declare() for it. */
+MrUnderWay *kafka_declare(const KafkaCluster *cluster, const MrWork *work, size_t stage);
 /* Whether a view without partitions may come from a broker that does not know them yet. */
 bool kafka_may_lack_topics(const KafkaCluster *cluster);
 /* Partitions on a broker; -1 while that is not known. */

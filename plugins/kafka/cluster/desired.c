@@ -274,7 +274,7 @@ static int check_name(const MrResource *resource, MrError *err) {
 }
 
 static void add_settings(const KafkaCluster *cluster, const LogFile *log, MrParts *parts) {
-        if (cluster->is_frozen) {
+        if (kafka_forbidden(cluster, MR_CHANGE_SETTINGS)) {
                 kafka_add_members(cluster, parts);
                 return frozen_report(cluster, parts);
         }
@@ -375,10 +375,9 @@ int kafka_desire(const MrResource *resource, const KafkaSpec *spec, const MrFact
         dynamic_convert(&cluster, ret);
         kafka_serving(&cluster, ret);
         kafka_findings(&cluster, ret->parts);
-        if (!cluster.is_frozen) {
-                migration_desire(&cluster, ret);
+        migration_desire(&cluster, ret);
+        if (!cluster.is_adopting)
                 moves_desire(&cluster, ret);
-        }
         kafka_status(&cluster, ret->status);
         overrides_record(&cluster, ret->status);
         losses_state(&cluster, ret->parts);

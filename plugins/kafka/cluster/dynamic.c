@@ -44,27 +44,40 @@ bool dynamic_is_reached(const KafkaCluster *cluster) {
 static const char *conversion_waits(const KafkaCluster *cluster, const MrHealth *health) {
         if (!cluster->is_kraft)
                 return "the cluster uses ZooKeeper; migrate it to KRaft first";
-        if (cluster->is_frozen)
-                return "the adoption ends first";
+        const char *forbidden = kafka_forbidden(cluster, dynamic_quorum_work.changes);
+        if (forbidden)
+                return forbidden;
         if (!inherited_is_secured(cluster))
                 return SECURE_FIRST;
         if (!kafka_version_is_at_least(cluster->version, 4, 1))
                 return "that needs Kafka 4.1 or newer; raise spec.kafka.version";
-        if (!mr_streq(kafka_version_now(cluster), cluster->version->name))
-                return "the upgrade of Kafka ends first";
         const KafkaMetadata *metadata = kafka_metadata(kafka_metadata_now(cluster));
         if (metadata && metadata->level < kafka_metadata("3.9-IV0")->level)
                 return "that needs spec.kafka.metadataVersion 3.9 or newer";
+        (void) kafka_declare(cluster, &dynamic_quorum_work, DYNAMIC_CONVERTING);
         /* The leader must have heard the directory id of every voter. */
         for (size_t i = 0; i < cluster->n_nodes; i++)
                 if (!health->items[i].is_ready)
                         return mr_arena_strf(cluster->arena, "%s is not ready",
                                              cluster->nodes[i].name);
-        return NULL;
+        return mr_work_pause(&dynamic_quorum_work, cluster->resource);
+}
+
+static bool runs_with_static_voters(const KafkaCluster *cluster) {
+        for (size_t i = 0; inherited_is_secured(cluster) && i < cluster->n_nodes; i++) {
+                const MrNodeFact *fact = mr_facts_node(cluster->facts, cluster->nodes[i].name);
+                if (fact && mr_tree_get(fact->settings, OPTION_VOTERS))
+                        return true;
+        }
+        return false;
 }
 
 void dynamic_convert(const KafkaCluster *cluster, MrDesired *out) {
-        if (!is_asked(cluster->resource) || cluster->is_dynamic || cluster->resource->is_deleted)
+        if (!is_asked(cluster->resource) || cluster->resource->is_deleted)
+                return;
+        if (cluster->is_dynamic && runs_with_static_voters(cluster))
+                (void) kafka_declare(cluster, &dynamic_quorum_work, DYNAMIC_ROLLING);
+        if (cluster->is_dynamic)
                 return;
         const char *waits = conversion_waits(cluster, &out->health);
         if (waits)

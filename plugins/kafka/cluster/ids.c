@@ -274,7 +274,7 @@ static bool admit(KafkaCluster *cluster, const KafkaNode *node, const char *all,
         if (exists(cluster, node))
                 return !holder_yields_to(cluster->holders,
                                          holders_get(cluster->holders, node->name));
-        if (cluster->is_frozen && kafka_is_adopted(cluster, node))
+        if (cluster->is_adopting && kafka_is_adopted(cluster, node))
                 return true;
         const char *common = is_moving(cluster, node) ? NULL
                              : has_run(cluster, node) ? all

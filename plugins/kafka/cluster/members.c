@@ -17,7 +17,7 @@ static void add_setting(const KafkaCluster *cluster, const char *scope, const ch
                         const char *value, MrParts *parts) {
         kafka_add_setting(cluster->raw_view,
                           (KafkaSetting){scope, key, value, .may_be_unlisted = true,
-                                         .repairs = cluster->is_frozen},
+                                         .repairs = cluster->is_adopting},
                           parts);
 }
 
@@ -191,15 +191,38 @@ static void repair_votes(const KafkaCluster *cluster, MrParts *parts) {
                 (void) add_vote(cluster, parts);
 }
 
-void kafka_add_members(const KafkaCluster *cluster, MrParts *parts) {
-        if (!cluster->is_kraft || cluster->migration.is_active || cluster->resource->is_deleted ||
-            cluster->view->error)
+/* An even number of voters is half a step, so a pause waits for an odd one. The vote of a lost disk
+ * moves in the same two halves, and goes on. */
+static void change_voters(const KafkaCluster *cluster, MrParts *parts) {
+        const char *paused = mr_work_pause(&voters_work, cluster->resource);
+        size_t n_voters = mr_tree_size(view_tree(cluster->view->votes, ""));
+        bool adds = false, removes = false;
+
+        for (size_t i = 0; i < cluster->n_nodes; i++) {
+                const KafkaNode *node = &cluster->nodes[i];
+                adds |= node->is_controller && node->joins && !node->kept_because &&
+                        !kafka_vote_of(cluster, node->id);
+                removes |= node->leaves && kafka_vote_of(cluster, node->id);
+        }
+        if (adds || removes)
+                (void) kafka_declare(cluster, &voters_work, adds ? VOTERS_ADDING : VOTERS_REMOVING);
+        if (take_lost_vote(cluster, parts) || take_vanished_vote(cluster, parts))
                 return;
-        if (cluster->is_frozen)
-                return repair_votes(cluster, parts);
-        if (cluster->is_dynamic && !take_lost_vote(cluster, parts) &&
-            !take_vanished_vote(cluster, parts) && !add_vote(cluster, parts))
+        if (paused && (adds || removes) && n_voters % 2 == 1)
+                mr_parts_block(parts, "ProcedureWaits", "the voters do not change: %s", paused);
+        else if (!add_vote(cluster, parts))
                 take_vote(cluster, parts);
+}
+
+void kafka_add_members(const KafkaCluster *cluster, MrParts *parts) {
+        if (!cluster->is_kraft || cluster->resource->is_deleted || cluster->view->error)
+                return;
+        if (cluster->is_adopting)
+                return repair_votes(cluster, parts);
+        if (kafka_forbidden(cluster, voters_work.changes))
+                return;
+        if (cluster->is_dynamic)
+                change_voters(cluster, parts);
         kafka_unregister_brokers(cluster, parts);
         unregister_controllers(cluster, parts);
 }

@@ -279,7 +279,7 @@ static bool may_be_made(KafkaCluster *cluster, KafkaNode *node, const char *vote
 
         if (!node->is_controller)
                 return true;
-        if (cluster->is_frozen && kafka_is_adopted(cluster, node)) {
+        if (cluster->is_adopting && kafka_is_adopted(cluster, node)) {
                 node->joins = rejoins(cluster, node);
                 return true;
         }

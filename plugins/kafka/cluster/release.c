@@ -45,7 +45,7 @@ static const MrNodeFact *first_of_another(const KafkaCluster *cluster) {
         for (size_t i = 0; i < cluster->n_nodes; i++) {
                 const MrNodeFact *fact = mr_facts_node(cluster->facts, cluster->nodes[i].name);
                 if (fact && fact->state != MR_NODE_ABSENT &&
-                    (fact->applied || (cluster->is_frozen && fact->version) ||
+                    (fact->applied || (cluster->is_adopting && fact->version) ||
                      fact->state == MR_NODE_UNKNOWN) &&
                     !mr_streq(fact->version, cluster->version->name))
                         return fact;
@@ -71,7 +71,7 @@ static void told_protocols(const KafkaCluster *cluster, const char **ret_highest
                 const MrNodeFact *fact = mr_facts_node(cluster->facts, cluster->nodes[i].name);
                 const char *told = fact ? mr_tree_get_string(fact->applied, PROTOCOL) : NULL;
                 /* A foreign broker has no settings, but reports its options. */
-                if (!told && cluster->is_frozen)
+                if (!told && cluster->is_adopting)
                         told = mr_tree_get_string(
                                 view_tree(cluster->raw_view->configs, ID_KEY(cluster->nodes[i].id)),
                                 PROTOCOL);
@@ -109,7 +109,8 @@ static int check_protocol(KafkaCluster *cluster, MrError *err) {
                                "that",
                                highest);
         cluster->protocol = lowest && compare(lowest, wanted) < 0 &&
-                                            (cluster->is_frozen || !is_rolled_out(cluster))
+                                            (kafka_forbidden(cluster, MR_CHANGE_VERSION) ||
+                                             !is_rolled_out(cluster))
                                     ? highest
                                     : wanted;
         return 0;
@@ -185,8 +186,9 @@ static const struct Feature {
 
 /* Kafka refuses a level that any registered broker lacks, even a broker removed long ago. */
 static bool may_be_raised(const KafkaCluster *cluster) {
-        return cluster->is_kraft && !cluster->migration.is_active && level_seen(cluster) >= 0 &&
-               is_rolled_out(cluster) && !is_any_coming_up(cluster) && !kafka_has_gone(cluster);
+        return cluster->is_kraft && !kafka_forbidden(cluster, MR_CHANGE_VERSION) &&
+               level_seen(cluster) >= 0 && is_rolled_out(cluster) && !is_any_coming_up(cluster) &&
+               !kafka_has_gone(cluster);
 }
 
 static void raise(const KafkaCluster *cluster, const char *name, int64_t level, MrParts *parts) {
@@ -213,6 +215,10 @@ void kafka_add_metadata(const KafkaCluster *cluster, MrParts *parts) {
 
         if (!may_be_raised(cluster))
                 return;
+        const char *paused = mr_work_pause(&upgrade_work, cluster->resource);
+        if (wanted && metadata < wanted->level && paused)
+                return mr_parts_block(parts, "ProcedureWaits",
+                                      "the metadata version does not rise: %s", paused);
         if (wanted && metadata < wanted->level)
                 raise(cluster, METADATA_FEATURE, wanted->level, parts);
         for (size_t i = 0; i < MR_ELEMENTS(features); i++)
@@ -249,6 +255,31 @@ static int check_old(KafkaCluster *cluster, MrError *err) {
         return 0;
 }
 
+static bool is_format_behind(const KafkaCluster *cluster) {
+        const KafkaMetadata *wanted =
+                kafka_metadata(cluster->is_kraft ? cluster->metadata_version : cluster->protocol);
+
+        if (!wanted || cluster->is_kraft)
+                return wanted && level_seen(cluster) >= 0 && level_seen(cluster) < wanted->level;
+        for (size_t i = 0; i < cluster->n_nodes; i++) {
+                const MrNodeFact *fact = mr_facts_node(cluster->facts, cluster->nodes[i].name);
+                const char *runs = fact ? mr_tree_get_string(fact->settings, PROTOCOL) : NULL;
+                if (runs && (!kafka_metadata(runs) || kafka_metadata(runs)->level < wanted->level))
+                        return true;
+        }
+        return false;
+}
+
+/* A node that cannot be seen tells no version. */
+static void declare_upgrade(const KafkaCluster *cluster) {
+        if (kafka_forbidden(cluster, upgrade_work.changes))
+                return;
+        if (!mr_streq(kafka_version_now(cluster), cluster->version->name))
+                (void) kafka_declare(cluster, &upgrade_work, UPGRADE_ROLLING);
+        else if (is_format_behind(cluster))
+                (void) kafka_declare(cluster, &upgrade_work, UPGRADE_RAISING);
+}
+
 int kafka_release_check(KafkaCluster *cluster, MrError *err) {
         if (cluster->resource->is_deleted) {
                 cluster->protocol = cluster->version->protocol;
@@ -263,5 +294,8 @@ int kafka_release_check(KafkaCluster *cluster, MrError *err) {
                 cluster->metadata_version = cluster->version->metadata_version;
                 return check_protocol(cluster, err);
         }
-        return cluster->is_kraft ? check_metadata(cluster, err) : check_protocol(cluster, err);
+        r = cluster->is_kraft ? check_metadata(cluster, err) : check_protocol(cluster, err);
+        if (r >= 0)
+                declare_upgrade(cluster);
+        return r;
 }

@@ -34,8 +34,6 @@ const char *migration_obstacle_of_adopted(const KafkaCluster *cluster) {
                                ? "millrace has no login to the external ensemble; let the brokers "
                                  "use it without TLS and ACLs"
                                : NULL;
-        if (ensemble_tls(resource, cluster->facts, cluster->arena).is_changing)
-                return "ZooKeeper's change of TLS ends first";
         if (has_acls && !mr_streq(mr_tree_get_string(config, "skipACL"), "yes"))
                 return "ZooKeeper's ACLs would shut out the controllers; set "
                        "spec.zookeeper.config.skipACL to \"yes\", which opens all znodes to "

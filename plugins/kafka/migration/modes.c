@@ -16,7 +16,10 @@ int migration_admit(const MrResource *resource, MrError *err) {
         const char *state =
                 mr_tree_string(mr_tree_find(resource->tree, "status.kafkaMetadataState", false));
 
-        return state && mr_matches(state, "(Pre)?KRaft") && cluster_has_zookeeper(resource)
+        /* A finish leaves the request to migrate in place. */
+        return state && mr_matches(state, "(Pre)?KRaft") && cluster_has_zookeeper(resource) &&
+                               !mr_streq(mr_pairs_get(&resource->annotations, KRAFT_ANNOTATION),
+                                         "migration")
                        ? refuse_old_spec(err)
                        : 0;
 }
@@ -25,13 +28,13 @@ static int check_migrating(KafkaCluster *cluster, MrError *err) {
         const char *asked = cluster->spec->kafka->version;
 
         if (!cluster->spec->zookeeper && !inherited_ensemble_is_external(cluster->resource) &&
-            migration_wants_zookeeper(&cluster->migration, cluster->resource))
+            migration_wants_zookeeper(&cluster->migration))
                 return mr_fail(err, MR_INVALID, "spec.zookeeper",
                                "the migration still needs ZooKeeper; keep spec.zookeeper until "
                                "status.kafkaMetadataState is KRaft");
         if (asked && !mr_streq(asked, cluster->version->name))
-                kafka_block(cluster, "ProcedureWaits",
-                            "the change to Kafka %s waits until the migration has ended", asked);
+                kafka_block(cluster, "ProcedureWaits", "the change to Kafka %s waits: %s", asked,
+                            kafka_forbidden(cluster, upgrade_work.changes));
         return 0;
 }
 
@@ -78,8 +81,7 @@ int migration_select_nodes(KafkaCluster *cluster, MrError *err) {
         bool is_new = !m->is_active && !m->zookeeper_node && !m->zookeeper_claim && !m->unseen_node;
         size_t n = 0;
 
-        if (!migration_wants_zookeeper(&cluster->migration, cluster->resource) ||
-            cluster->resource->is_deleted)
+        if (!migration_wants_zookeeper(&cluster->migration) || cluster->resource->is_deleted)
                 return 0;
         for (size_t i = 0; i < cluster->n_nodes; i++) {
                 const KafkaNode *node = &cluster->nodes[i];

@@ -8,6 +8,7 @@
 #include "plugins/kafka/health/probe.h"
 #include "sdk/stored.h"
 
+#define PROTOCOL "inter.broker.protocol.version"
 #define ARMED_KEY "mayMigrate"
 /* A rollback must not wait long for a broker that the migration has broken. */
 #define PATIENCE_SEC 120
@@ -17,7 +18,7 @@ typedef struct Run {
         const KafkaCluster *cluster;
         const Migration *migration;
         MrDesired *out;
-        MrProcedure *procedure;
+        MrRun driven;
         MigrationRecord *record;
         const char *asked; /* the annotation, or "" */
 } Run;
@@ -34,12 +35,6 @@ MrProbe *migration_add_probe(const KafkaCluster *cluster, const char *name, MrDe
         probe->exporter = NULL;
         out->probes = (MrProbes){items, out->probes.n + 1};
         return probe;
-}
-
-/* Marks a wait that only a user can end. */
-static const char *ask_user(const Run *run, const char *text) {
-        run->procedure->is_blocked = true;
-        return text;
 }
 
 /* --- checks; each returns what it waits for, or NULL */
@@ -92,19 +87,9 @@ static const char *await_reverted(const Run *run) {
 
 /* --- changes of the phase */
 
-static const char *enter(const Run *run, MigrationPhase next) {
-        if (run->procedure->request == MR_PROCEDURE_PAUSE)
-                return ask_user(run,
-                                "it is paused; remove the annotation " MR_PROCEDURE_ANNOTATION);
-        if (next == MIGRATION_NONE)
-                run->procedure->kind = NULL;
-        mr_procedure_enter(run->procedure, next == MIGRATION_NONE ? 0 : next, run->cluster->facts);
-        return NULL;
-}
-
 /* A rollback begins even if nothing can be listed, because that may be its reason. It removes the
  * controllers unchecked only if they have nothing to lose, or if the user says so. */
-static const char *after_failed_listing(const Run *run, MigrationPhase next, const char *why) {
+static const char *after_failed_listing(const Run *run, size_t next, const char *why) {
         const KafkaCluster *cluster = run->cluster;
 
         if (next != MIGRATION_REMOVING_CONTROLLERS)
@@ -114,24 +99,26 @@ static const char *after_failed_listing(const Run *run, MigrationPhase next, con
         return migration_ask_to_go_back(cluster, why, run->out);
 }
 
-/* Enters the phase if the metadata is as before, and records it for the next comparison. */
-static const char *compare_and_enter(const Run *run, MigrationPhase next) {
-        MetadataList listed = metadata_list(run->cluster, run->out);
-        const char *waits = listed.waits;
-        bool turns_back = next == MIGRATION_REVERTING_BROKERS;
+/* The metadata must be as before the phase. It is recorded for the next comparison. */
+static const char *compare_metadata(MrRun *driven, size_t next) {
+        const Run *run = driven->own;
+        MigrationPhase phase = run->migration->phase;
 
-        if (waits && !listed.error)
-                return waits;
-        if (waits)
-                return after_failed_listing(run, next, waits) ?: enter(run, next);
+        if (phase == MIGRATION_REMOVING_ZOOKEEPER || phase == MIGRATION_REMOVING_CONTROLLERS ||
+            (phase == MIGRATION_REVERTING_BROKERS && next == MIGRATION_COPYING))
+                return NULL;
+        MetadataList listed = metadata_list(run->cluster, run->out);
+        if (listed.waits)
+                return listed.error ? after_failed_listing(run, next, listed.waits) : listed.waits;
         if (next <= MIGRATION_COPYING && listed.moving)
                 return mr_arena_strf(run->cluster->arena, "the reassignment of %s ends first",
                                      listed.moving);
-        waits = turns_back ? NULL
-                           : metadata_compare(run->cluster, run->record->metadata, listed.digests);
-        waits = waits ? ask_user(run, waits) : enter(run, next);
+        const char *waits =
+                next == MIGRATION_REVERTING_BROKERS
+                        ? NULL
+                        : metadata_compare(run->cluster, run->record->metadata, listed.digests);
         if (waits)
-                return waits;
+                return mr_run_block(driven, waits);
         /* The wait for the user is no step, and may take weeks. */
         run->record->metadata = mr_parts_own(
                 run->out->parts,
@@ -139,7 +126,10 @@ static const char *compare_and_enter(const Run *run, MigrationPhase next) {
         return NULL;
 }
 
-static const char *check(const Run *run) {
+/* --- the phases */
+
+static const char *check(MrRun *driven) {
+        const Run *run = driven->own;
         const KafkaCluster *cluster = run->cluster;
         const char *id = cluster->view->cluster_id,
                    *waits = await_nodes(run, MODE_ZOOKEEPER) ?: znodes_reset(cluster, run->out);
@@ -148,34 +138,26 @@ static const char *check(const Run *run) {
                 return waits ?: "the brokers report no valid cluster id";
         run->record->cluster_id = id;
         run->record->kafka_version = cluster->version->name;
-        return compare_and_enter(run, MIGRATION_STARTING_CONTROLLERS);
+        return NULL;
 }
 
-static const char *start_controllers(const Run *run) {
-        return await_nodes(run, MODE_ZOOKEEPER) ?: compare_and_enter(run, MIGRATION_COPYING);
+static const char *start_controllers(MrRun *driven) {
+        return await_nodes(driven->own, MODE_ZOOKEEPER);
 }
 
-static const char *copy(const Run *run) {
-        const char *waits =
-                await_nodes(run, MODE_BOTH) ?: znodes_await_copy(run->cluster, run->out);
+static const char *copy(MrRun *driven) {
+        const Run *run = driven->own;
 
-        return waits ?: compare_and_enter(run, MIGRATION_SWITCHING_BROKERS);
+        return await_nodes(run, MODE_BOTH) ?: znodes_await_copy(run->cluster, run->out);
 }
 
-static const char *switch_brokers(const Run *run) {
-        return await_nodes(run, MODE_KRAFT) ?: compare_and_enter(run, MIGRATION_AWAITING_APPROVAL);
+static const char *await_kraft(MrRun *driven) {
+        return await_nodes(driven->own, MODE_KRAFT);
 }
 
-static const char *await_approval(const Run *run) {
-        if (!mr_streq(run->asked, "enabled"))
-                return ask_user(run,
-                                "the brokers run on KRaft; set the annotation " KRAFT_ANNOTATION
-                                " to enabled, which cannot be undone, or to rollback");
-        return await_nodes(run, MODE_KRAFT) ?: compare_and_enter(run, MIGRATION_FINALIZING);
-}
-
-static const char *finalize(const Run *run) {
-        return await_nodes(run, MODE_KRAFT) ?: compare_and_enter(run, MIGRATION_REMOVING_ZOOKEEPER);
+static const char *ask_to_finish(MrRun *driven _unused_) {
+        return "the brokers run on KRaft; set the annotation " KRAFT_ANNOTATION
+               " to enabled, which cannot be undone, or to rollback";
 }
 
 static void release_node(const Run *run, const char *node) {
@@ -189,7 +171,8 @@ static void release_node(const Run *run, const char *node) {
 }
 
 /* Without its record, a migration is in this phase as soon as the last controller starts. */
-static const char *remove_zookeeper(const Run *run) {
+static const char *remove_zookeeper(MrRun *driven) {
+        const Run *run = driven->own;
         const KafkaCluster *cluster = run->cluster;
         const char *waits = NULL;
         const MrNodeFact *fact;
@@ -204,21 +187,22 @@ static const char *remove_zookeeper(const Run *run) {
                         release_node(run, fact->node);
                         waits = mr_arena_strf(cluster->arena, "%s still exists", fact->node);
                 }
-        return waits ?: enter(run, MIGRATION_NONE);
+        return waits;
 }
 
-static const char *revert_brokers(const Run *run) {
+static const char *revert_brokers(MrRun *driven) {
+        const Run *run = driven->own;
         const char *waits = await_reverted(run);
 
         if (waits)
                 return waits;
         if (migration_is_abandoned(run->cluster->resource))
-                return znodes_await_copy(run->cluster, run->out)
-                               ?: compare_and_enter(run, MIGRATION_REMOVING_CONTROLLERS);
+                return znodes_await_copy(run->cluster, run->out);
         if (mr_streq(run->asked, "migration") && kafka_controllers(run->cluster) > 0)
-                return enter(run, MIGRATION_COPYING);
-        return ask_user(run, "the brokers use ZooKeeper again; set the annotation " KRAFT_ANNOTATION
-                             " to disabled to remove the controllers, or to migration");
+                return mr_run_go(driven, MIGRATION_COPYING);
+        return mr_run_block(driven,
+                            "the brokers use ZooKeeper again; set the annotation " KRAFT_ANNOTATION
+                            " to disabled to remove the controllers, or to migration");
 }
 
 /* A broker that stops before it has heard of the new controller asks the removed ones for leave,
@@ -242,7 +226,8 @@ static const char *await_new_controller(const Run *run) {
 }
 
 /* The cluster has no controller meanwhile, so the znodes follow at once. */
-static const char *remove_controllers(const Run *run) {
+static const char *remove_controllers(MrRun *driven) {
+        const Run *run = driven->own;
         const KafkaCluster *cluster = run->cluster;
         const char *waits = NULL;
 
@@ -254,56 +239,49 @@ static const char *remove_controllers(const Run *run) {
                 if (leftover->was_controller || !mr_node_told(fact))
                         waits = mr_arena_strf(cluster->arena, "%s still exists", leftover->name);
         }
-        waits = waits ?: znodes_reset(cluster, run->out);
-        waits = waits ?: await_new_controller(run);
-        return waits ?: enter(run, MIGRATION_RESTORING_BROKERS);
+        return waits ?: znodes_reset(cluster, run->out) ?: await_new_controller(run);
 }
 
 /* A controller that was slow to die may have claimed ZooKeeper once more. */
-static const char *restore_brokers(const Run *run) {
-        const char *waits =
-                znodes_reset(run->cluster, run->out) ?: await_nodes(run, MODE_ZOOKEEPER);
+static const char *restore_brokers(MrRun *driven) {
+        const Run *run = driven->own;
 
-        return waits ?: compare_and_enter(run, MIGRATION_NONE);
+        return znodes_reset(run->cluster, run->out) ?: await_nodes(run, MODE_ZOOKEEPER);
 }
 
-static const struct {
-        const char *(*advance)(const Run *run);
-        const char *activity;
-} steps[] = {
-        [MIGRATION_CHECKING] = {check, "checking the cluster for the migration"},
-        [MIGRATION_STARTING_CONTROLLERS] = {start_controllers, "starting the controllers"},
-        [MIGRATION_COPYING] = {copy, "connecting the brokers to the controllers"},
-        [MIGRATION_SWITCHING_BROKERS] = {switch_brokers, "switching the brokers to KRaft"},
-        [MIGRATION_AWAITING_APPROVAL] = {await_approval, "checking the migrated cluster"},
-        [MIGRATION_FINALIZING] = {finalize, "disconnecting the controllers from ZooKeeper"},
-        [MIGRATION_REMOVING_ZOOKEEPER] = {remove_zookeeper, "removing ZooKeeper"},
-        [MIGRATION_REVERTING_BROKERS] = {revert_brokers, "switching the brokers back to ZooKeeper"},
-        [MIGRATION_REMOVING_CONTROLLERS] = {remove_controllers, "removing the controllers"},
-        [MIGRATION_RESTORING_BROKERS] = {restore_brokers,
-                                         "disconnecting the brokers from the controllers"},
+static const char *(*const stages[])(MrRun *driven) = {
+        [MIGRATION_CHECKING] = check,
+        [MIGRATION_STARTING_CONTROLLERS] = start_controllers,
+        [MIGRATION_COPYING] = copy,
+        [MIGRATION_SWITCHING_BROKERS] = await_kraft,
+        [MIGRATION_AWAITING_APPROVAL] = await_kraft,
+        [MIGRATION_FINALIZING] = await_kraft,
+        [MIGRATION_REMOVING_ZOOKEEPER] = remove_zookeeper,
+        [MIGRATION_REVERTING_BROKERS] = revert_brokers,
+        [MIGRATION_REMOVING_CONTROLLERS] = remove_controllers,
+        [MIGRATION_RESTORING_BROKERS] = restore_brokers,
 };
 
-/* An old file may say "disabled". As in Strimzi, that does not undo a migration that is complete.
- */
-static bool turns_back(const Run *run) {
-        return mr_streq(run->asked, "rollback") || run->procedure->request == MR_PROCEDURE_CANCEL ||
-               (mr_streq(run->asked, "disabled") &&
-                run->migration->phase != MIGRATION_AWAITING_APPROVAL);
-}
+static const MrDriver driver = {&migration_work, stages, compare_metadata, ask_to_finish};
 
-static const char *advance(const Run *run) {
+/* Strimzi's annotation also finishes and undoes. An old file may say "disabled". As in Strimzi,
+ * that does not undo a migration that is complete. */
+static const char *advance(Run *run) {
         const Migration *m = run->migration;
+        MrRun *driven = &run->driven;
 
+        driven->finishes |= mr_streq(run->asked, "enabled");
+        driven->undoes |=
+                mr_streq(run->asked, "rollback") ||
+                (mr_streq(run->asked, "disabled") && m->phase != MIGRATION_AWAITING_APPROVAL);
         if (m->unseen_node)
                 return mr_arena_strf(run->cluster->arena, "the host of %s is offline",
                                      m->unseen_node);
-        if (m->phase <= MIGRATION_AWAITING_APPROVAL && turns_back(run))
-                return compare_and_enter(run, MIGRATION_REVERTING_BROKERS);
-        if (m->phase < MIGRATION_SWITCHING_BROKERS && !mr_streq(run->asked, "migration"))
-                return ask_user(run, "set the annotation " KRAFT_ANNOTATION
-                                     " to migration to go on, or to disabled to go back");
-        return steps[m->phase].advance(run);
+        if (m->phase < MIGRATION_SWITCHING_BROKERS && !driven->undoes &&
+            !mr_streq(run->asked, "migration"))
+                return mr_run_block(driven, "set the annotation " KRAFT_ANNOTATION
+                                            " to migration to go on, or to disabled to go back");
+        return mr_run_stage(driven);
 }
 
 /* --- the beginning */
@@ -321,14 +299,8 @@ static const char *obstacle_of_brokers(const KafkaCluster *cluster) {
         MrStrings ids = {};
 
         for (size_t i = 0; i < cluster->n_nodes; i++) {
-                const MrNodeFact *fact = mr_facts_node(cluster->facts, cluster->nodes[i].name);
                 if (cluster->nodes[i].kept_because)
                         return "the scale-down ends first";
-                if (fact &&
-                    (!is_current(cluster, mr_tree_get_string(fact->settings,
-                                                             "inter.broker.protocol.version")) ||
-                     (fact->version && !mr_streq(fact->version, cluster->version->name))))
-                        return "the upgrade of Kafka ends first";
                 mr_strings_add(cluster->arena, &ids, kafka_id_text(cluster, cluster->nodes[i].id));
         }
         /* The controllers would wait for that broker for ever. */
@@ -343,7 +315,6 @@ static const char *obstacle_of_brokers(const KafkaCluster *cluster) {
 
 static const char *find_obstacle(const Run *run) {
         const KafkaCluster *cluster = run->cluster;
-        const MrTree *record = mr_facts_stored(cluster->facts, MR_PROCEDURE_KEY);
 
         if (kafka_version_is_old(cluster->version))
                 return "a migration needs Kafka 3.8 or newer; upgrade to 3.9.1 first";
@@ -354,8 +325,8 @@ static const char *find_obstacle(const Run *run) {
         if (!cluster->spec->kafka->version)
                 return "the default version differs without ZooKeeper; set spec.kafka.version";
         if (!is_current(cluster, cluster->spec->kafka->metadata_version) ||
-            !is_current(cluster, mr_pairs_get(&cluster->spec->kafka->config,
-                                              "inter.broker.protocol.version")))
+            !is_current(cluster, mr_pairs_get(&cluster->spec->kafka->config, PROTOCOL)
+                                         ?: mr_pairs_get(&cluster->inherited, PROTOCOL)))
                 return "inter.broker.protocol.version and spec.kafka.metadataVersion must match "
                        "the Kafka version; raise or remove them";
         if (authorization_needs_zookeeper(cluster))
@@ -365,13 +336,7 @@ static const char *find_obstacle(const Run *run) {
                         cluster->arena,
                         "storage %s has outdated metadata of an earlier controller; delete it",
                         run->migration->kraft_claim);
-        if (migration_is_abandoned(cluster->resource))
-                return "it is cancelled; remove the annotation " MR_PROCEDURE_ANNOTATION;
-        if (record && run->migration->recorded == MIGRATION_NONE)
-                return "the procedure in status.procedure ends first";
-        if (ensemble_plan(cluster->resource, cluster->facts).is_changing)
-                return "ZooKeeper changes its size first";
-        return migration_obstacle_of_adopted(cluster) ?: obstacle_of_brokers(cluster);
+        return mr_run_obstacle(&run->driven) ?: migration_obstacle_of_adopted(cluster) ?: obstacle_of_brokers(cluster);
 }
 
 /* Earlier versions stored the request without acting on it, and an upgrade must restart no node. */
@@ -415,52 +380,45 @@ static bool may_begin(const Run *run, bool is_new) {
         return !obstacle;
 }
 
-static void set_data(const Run *run, MigrationRecord record) {
-        run->procedure->data =
-                mr_parts_own(run->out->parts,
-                             mr_fact_write(migration_record_fields, &record, mr_tree_new_map()));
-}
-
-/* Records the first phase, or the one that the nodes are in. */
-static void record_phase(const Run *run) {
-        const KafkaCluster *cluster = run->cluster;
-        MrProcedure *procedure = run->procedure;
-
-        procedure->kind = &migration_kind;
-        set_data(run, (MigrationRecord){run->migration->cluster_id, cluster->version->name});
-        mr_procedure_enter(procedure,
-                           run->migration->is_active ? run->migration->phase : MIGRATION_CHECKING,
-                           cluster->facts);
-        procedure->activity = steps[procedure->phase].activity;
+/* The core has the record meanwhile. */
+static void wait_for_adoption(const Run *run) {
+        if (!run->cluster->is_kraft && mr_streq(run->asked, "migration"))
+                mr_parts_block(run->out->parts, MIGRATION_REASON,
+                               "the cluster stays with ZooKeeper: %s",
+                               mr_run_obstacle(&run->driven));
 }
 
 void migration_desire(const KafkaCluster *cluster, MrDesired *out) {
         const Migration *m = &cluster->migration;
+        const MrResource *resource = cluster->resource;
         MrProcedure *procedure = &out->procedure;
-        MigrationRecord record = {};
-        Run run = {cluster, m,
-                   out,     procedure,
-                   &record, mr_pairs_get(&cluster->resource->annotations, KRAFT_ANNOTATION) ?: ""};
+        MigrationRecord record = {m->cluster_id, cluster->version->name};
+        Run run = {cluster, m, out, .record = &record,
+                   mr_pairs_get(&resource->annotations, KRAFT_ANNOTATION) ?: ""};
+        const char *waits = NULL;
 
-        if (cluster->resource->is_deleted)
+        if (resource->is_deleted)
                 return;
+        run.driven = mr_run_make(&driver, resource, cluster->facts, out->parts, procedure, &run);
+        if (cluster->is_adopting)
+                return wait_for_adoption(&run);
         if (m->recorded != MIGRATION_NONE)
-                *procedure = mr_procedure_read(&migration_kind, cluster->resource, cluster->facts,
+                *procedure = mr_procedure_read(&migration_work.kind, resource, cluster->facts,
                                                out->parts);
         bool is_new = !cluster->is_kraft && is_request_new(&run);
-        if (!m->is_active && !may_begin(&run, is_new)) {
-                procedure->kind = NULL;
-                return;
-        }
+        if (!m->is_active && !may_begin(&run, is_new))
+                return mr_run_enter(&run.driven, MR_STAGE_END);
         migration_probe_controllers(cluster, out);
-        if (!procedure->kind || m->phase != m->recorded)
-                return record_phase(&run);
-        mr_fact_read(migration_record_fields, procedure->data, &record);
-        record.metadata = metadata_without_own_changes(cluster, record.metadata, procedure->since);
-        const char *waits = advance(&run), *activity = steps[procedure->phase].activity;
-        set_data(&run, record);
-        procedure->activity =
-                waits ? mr_arena_strf(cluster->arena, "%s: %s", activity, waits) : activity;
-        if (procedure->is_blocked)
-                mr_parts_block(out->parts, MIGRATION_REASON, "the migration waits: %s", waits);
+        /* The record follows the nodes. */
+        if (!procedure->kind || m->phase != m->recorded) {
+                mr_run_enter(&run.driven, m->is_active ? m->phase : MIGRATION_CHECKING);
+        } else {
+                mr_fact_read(migration_record_fields, procedure->data, &record);
+                record.metadata =
+                        metadata_without_own_changes(cluster, record.metadata, procedure->since);
+                waits = advance(&run);
+        }
+        procedure->data = mr_parts_own(
+                out->parts, mr_fact_write(migration_record_fields, &record, mr_tree_new_map()));
+        mr_run_report(&run.driven, waits);
 }

@@ -27,10 +27,6 @@
 #define RESTART_SEC 120
 #define REORDER_SEC 30
 
-static void enter(Mover *mover, BatchPhase phase) {
-        mr_procedure_enter(mover->procedure, phase, mover->cluster->facts);
-}
-
 static int64_t phase_sec(const Mover *mover) {
         return mr_facts_now(mover->cluster->facts) - mover->procedure->since;
 }
@@ -185,7 +181,7 @@ const char *batch_begin(Mover *mover) {
         const char *left_out = batch_size(mover) == 0 ? disk_batch_record(mover) : NULL;
         if (batch_size(mover) > 0 || batch_is_of_disks(mover)) {
                 throttle_adapt(mover);
-                enter(mover, BATCH_THROTTLING);
+                mr_run_enter(&mover->run, BATCH_THROTTLING);
                 return NULL;
         }
         if (left_out)
@@ -246,14 +242,17 @@ static void reassign(const Mover *mover, Move move, bool cancels) {
                     cancels ? NULL : text_of(mover, move.to));
 }
 
-static void throttle(Mover *mover) {
+const char *batch_throttle(MrRun *run) {
+        Mover *mover = run->own;
+
         if (!throttle_set(mover))
-                return;
+                return MR_RUN_BUSY;
         mover->record->batch.is_seen = true;
-        enter(mover, BATCH_MOVING);
+        return NULL;
 }
 
-static void follow_moves(Mover *mover) {
+const char *batch_follow(MrRun *run) {
+        Mover *mover = run->own;
         size_t n = disk_batch_follow(mover, false);
 
         for (size_t i = 0; i < batch_size(mover); i++) {
@@ -265,7 +264,7 @@ static void follow_moves(Mover *mover) {
                 n++;
         }
         if (n == 0)
-                return enter(mover, BATCH_CLEANING);
+                return NULL;
         throttle_adapt(mover);
         (void) throttle_set(mover);
         limits_watch(mover);
@@ -273,6 +272,7 @@ static void follow_moves(Mover *mover) {
         mover->procedure->activity =
                 mr_arena_strf(mover->cluster->arena, "moving partitions %s%s%s",
                               limits_rate_text(mover), but ? ", but " : "", but ?: "");
+        return MR_RUN_BUSY;
 }
 
 /* Cancelling deletes the new replicas, which may be the only ones with all records by now. */
@@ -286,7 +286,8 @@ static bool can_go_back(const Mover *mover, Move move) {
         return n > 0 && (n == state->in_sync.n || n == move.from.n || (int64_t) n >= minimum);
 }
 
-static void cancel_moves(Mover *mover) {
+const char *batch_cancel(MrRun *run) {
+        Mover *mover = run->own;
         size_t n = 0;
 
         mover->procedure->activity = "cancelling the moves of partitions";
@@ -306,8 +307,7 @@ static void cancel_moves(Mover *mover) {
                                 " are in sync",
                                 move.partition->topic, move.partition->index);
         }
-        if (n == 0)
-                enter(mover, BATCH_CLEANING);
+        return n == 0 ? NULL : MR_RUN_BUSY;
 }
 
 /* Kafka's list during a move, or after its cancel: the target comes first. */
@@ -352,7 +352,8 @@ static bool restore_orders(const Mover *mover) {
         return is_done;
 }
 
-static void clean(Mover *mover) {
+const char *batch_clean(MrRun *run) {
+        Mover *mover = run->own;
         MrProcedure *procedure = mover->procedure;
         int64_t sec = mover->record->batch.is_seen ? SETTLE_SEC : UNSEEN_SEC;
         bool is_ordered = restore_orders(mover);
@@ -362,14 +363,14 @@ static void clean(Mover *mover) {
         /* The clock may have been set back. */
         if (!throttle_remove(mover) || mover->elects || !is_ordered ||
             (phase_sec(mover) >= 0 && phase_sec(mover) < sec))
-                return;
+                return MR_RUN_BUSY;
         mover->record->moved = mr_number(procedure->bytes_done);
         lowered_keep(mover);
         mover->record->batch = (BatchRecord){};
-        enter(mover, BATCH_PLANNING);
+        return NULL;
 }
 
-static void count_progress(const Mover *mover) {
+void batch_count(const Mover *mover) {
         MrProcedure *procedure = mover->procedure;
         int64_t copied = disk_batch_count(mover);
 
@@ -390,19 +391,7 @@ static void count_progress(const Mover *mover) {
                 procedure->bytes_per_sec = copied / phase_sec(mover);
 }
 
-void batch_continue(Mover *mover, bool cancels) {
-        size_t phase = mover->procedure->phase;
-
-        count_progress(mover);
-        if (phase == BATCH_CLEANING)
-                clean(mover);
-        else if (phase == BATCH_CANCELLING)
-                cancel_moves(mover);
-        else if (cancels || !room_suffices(mover) ||
-                 (phase == BATCH_THROTTLING && (mover->unready || throttle_is_held(mover))))
-                enter(mover, BATCH_CANCELLING);
-        else if (phase == BATCH_MOVING)
-                follow_moves(mover);
-        else
-                throttle(mover);
+bool batch_fails(Mover *mover) {
+        return !room_suffices(mover) || (mover->procedure->phase == BATCH_THROTTLING &&
+                                         (mover->unready || throttle_is_held(mover)));
 }

@@ -18,6 +18,8 @@ typedef struct Mover {
         int64_t rate; /* the purpose's own limit in bytes per second; 0: that of the cluster */
         int64_t moves_per_broker; /* of large replicas in a batch; 0: five */
         bool elects;              /* it waits for elections; a batch does not end before them */
+        MrRun run;                /* `own` is the Mover */
+        struct Job *jobs;         /* see moves.h */
 } Mover;
 
 /* One move of the current batch. */
@@ -29,9 +31,15 @@ typedef struct Move {
 
 /* Begins a batch with some of the planned partitions. If none can move now, returns why. */
 const char *batch_begin(Mover *mover);
-/* Adds the steps of the current phase, or enters the next. Moves what is copied from `bytes_left`
- * of the procedure to `bytes_done`. */
-void batch_continue(Mover *mover, bool cancels);
+/* Moves what is copied from `bytes_left` of the procedure to `bytes_done`. */
+void batch_count(const Mover *mover);
+/* Whether the batch must turn back, although it is still wanted. */
+bool batch_fails(Mover *mover);
+/* The phases of a batch; see MrDriver. */
+const char *batch_throttle(MrRun *run);
+const char *batch_follow(MrRun *run);
+const char *batch_cancel(MrRun *run);
+const char *batch_clean(MrRun *run);
 size_t batch_size(const Mover *mover);
 Move batch_move(const Mover *mover, size_t i);
 /* Whether the spec has dropped this broker, or a request empties it. */

@@ -175,9 +175,8 @@ static const char *try_purpose(const Purpose *purpose, Job *job) {
                 return job->obstacle;
         if (job->waits)
                 return job->waits;
-        if (mover->procedure->request == MR_PROCEDURE_PAUSE)
-                return "it is paused; remove the annotation " MR_PROCEDURE_ANNOTATION;
-        const char *waits = batch_begin(mover);
+        const char *waits =
+                mr_work_pause(&moves_work, job->cluster->resource) ?: batch_begin(mover);
         if (!waits && !is_current(mover, purpose)) {
                 mover->record->purpose = purpose->name;
                 mover->record->moved = (MrNumber){};
@@ -185,13 +184,15 @@ static const char *try_purpose(const Purpose *purpose, Job *job) {
         return waits;
 }
 
-static void begin_batch(Mover *mover, Job *jobs) {
+static const char *begin_batch(MrRun *run) {
+        Mover *mover = run->own;
+        Job *jobs = mover->jobs;
         MrProcedure *procedure = mover->procedure;
         const char *waits = "";
 
         if (!lowered_restore(mover)) {
                 procedure->activity = "restoring min.insync.replicas after a move";
-                return;
+                return MR_RUN_BUSY;
         }
         procedure->is_blocked = true;
         for (size_t i = 0; waits && i < N_PURPOSES; i++) {
@@ -210,6 +211,7 @@ static void begin_batch(Mover *mover, Job *jobs) {
                                               purposes[i]->name, waits)
                               : "moving partitions";
         }
+        return MR_RUN_BUSY;
 }
 
 /* --- the procedure */
@@ -227,13 +229,36 @@ static bool keeps_batch(const Purpose *purpose, const Job *job) {
                 if (is_unfinished(job->mover, move) && !purpose->keeps(job, move))
                         return false;
         }
-        return job->mover->procedure->request != MR_PROCEDURE_CANCEL &&
-               disk_batch_keeps(job->mover, job->is_wanted);
+        return disk_batch_keeps(job->mover, job->is_wanted);
 }
 
-static void advance(Mover *mover, Job *jobs) {
-        MrProcedure *procedure = mover->procedure;
+static const char *(*const stages[])(MrRun *run) = {
+        [BATCH_PLANNING] = begin_batch, [BATCH_THROTTLING] = batch_throttle,
+        [BATCH_MOVING] = batch_follow,  [BATCH_CANCELLING] = batch_cancel,
+        [BATCH_CLEANING] = batch_clean,
+};
+
+static const MrDriver driver = {&moves_work, stages};
+
+/* A batch also turns back when its purpose no longer wants it, and when it cannot succeed. */
+static void judge_batch(Mover *mover) {
+        size_t phase = mover->procedure->phase;
         bool is_kept = false;
+
+        mover->procedure->activity = "moving partitions";
+        for (size_t i = 0; i < N_PURPOSES; i++)
+                if (mover->jobs[i].has_batch) {
+                        count_bytes(purposes[i], &mover->jobs[i]);
+                        is_kept = keeps_batch(purposes[i], &mover->jobs[i]);
+                }
+        mover->elects = phase == BATCH_CLEANING && elections_end_batch(mover);
+        batch_count(mover);
+        if (moves_work.stages[phase].back != phase)
+                mover->run.undoes = mover->run.undoes || !is_kept || batch_fails(mover);
+}
+
+static void advance(Mover *mover) {
+        MrProcedure *procedure = mover->procedure;
 
         /* The view of an earlier preview may have the partitions, but not the volumes. */
         if (!mover->layout.partitions ||
@@ -242,38 +267,34 @@ static void advance(Mover *mover, Job *jobs) {
                 procedure->lacks_view = !mover->cluster->view->error;
                 return;
         }
-        if (procedure->phase == BATCH_PLANNING)
-                return begin_batch(mover, jobs);
-        procedure->activity = "moving partitions";
-        for (size_t i = 0; i < N_PURPOSES; i++)
-                if (jobs[i].has_batch) {
-                        count_bytes(purposes[i], &jobs[i]);
-                        is_kept = keeps_batch(purposes[i], &jobs[i]);
-                }
-        mover->elects = procedure->phase == BATCH_CLEANING && elections_end_batch(mover);
-        batch_continue(mover, !is_kept);
+        if (procedure->phase != BATCH_PLANNING)
+                judge_batch(mover);
+        (void) mr_run_stage(&mover->run);
 }
 
-static void begin_or_end(const Mover *mover, bool is_wanted) {
+/* Returns why it may not begin, or NULL. */
+static const char *begin_or_end(Mover *mover, bool is_wanted) {
         MrProcedure *procedure = mover->procedure;
 
-        if (!procedure->kind && !procedure->foreign && is_wanted && !mover->cluster->view->error) {
-                procedure->kind = &moves_kind;
-                mr_procedure_enter(procedure, BATCH_PLANNING, mover->cluster->facts);
+        if (procedure->kind == &moves_work.kind) {
+                if (procedure->phase == BATCH_PLANNING && !is_wanted && !lowered_remain(mover))
+                        mr_run_enter(&mover->run, MR_STAGE_END);
+                return NULL;
         }
-        if (procedure->kind == &moves_kind && procedure->phase == BATCH_PLANNING && !is_wanted &&
-            !lowered_remain(mover))
-                procedure->kind = NULL;
+        const char *obstacle = is_wanted ? mr_run_obstacle(&mover->run) : NULL;
+        if (is_wanted && !obstacle && !procedure->kind && !procedure->foreign &&
+            !mover->cluster->view->error)
+                mr_run_enter(&mover->run, BATCH_PLANNING);
+        return obstacle;
 }
 
-static void open_notes(const Purpose *purpose, Job *job) {
+static void open_notes(const Purpose *purpose, Job *job, const char *obstacle) {
         MrProcedure *procedure = job->mover->procedure;
 
-        if (job->is_wanted && procedure->kind && procedure->kind != &moves_kind)
-                mr_parts_warn(job->mover->parts, "ProcedureWaits",
-                              "the %s waits until the procedure %s has ended", purpose->name,
-                              procedure->kind->name);
-        if (procedure->kind != &moves_kind)
+        if (job->is_wanted && obstacle)
+                mr_parts_warn(job->mover->parts, "ProcedureWaits", "the %s waits: %s",
+                              purpose->name, obstacle);
+        if (procedure->kind != &moves_work.kind)
                 job->is_wanted = false;
         else if (job->is_wanted)
                 (void) MR_NEED(job->cluster->arena, job->mover->record->notes, purpose->name);
@@ -284,27 +305,29 @@ static void open_notes(const Purpose *purpose, Job *job) {
 void moves_desire(const KafkaCluster *cluster, MrDesired *out) {
         MrProcedure *procedure = &out->procedure;
         MovesRecord record = {};
-        Mover mover = {cluster, procedure, out->parts, &record};
         Job jobs[N_PURPOSES];
+        Mover mover = {cluster, procedure, out->parts, &record, .jobs = jobs};
         bool is_wanted = false;
 
         if (cluster->resource->is_deleted)
                 return;
+        mover.run = mr_run_make(&driver, cluster->resource, cluster->facts, out->parts, procedure,
+                                &mover);
         limits_warn(cluster, out->parts);
         /* A procedure of another kind may have the record, or have just ended. */
         if (!procedure->data)
-                *procedure = mr_procedure_read(&moves_kind, cluster->resource, cluster->facts,
+                *procedure = mr_procedure_read(&moves_work.kind, cluster->resource, cluster->facts,
                                                out->parts);
-        if (procedure->kind == &moves_kind)
+        if (procedure->kind == &moves_work.kind)
                 record = moves_record_read(procedure->data, cluster->arena);
         bool has_layout = layout_read(cluster, &mover.layout);
         for (size_t i = 0; i < N_PURPOSES; i++) {
                 jobs[i] = (Job){cluster, &mover, out};
-                jobs[i].has_batch = procedure->kind == &moves_kind &&
+                jobs[i].has_batch = procedure->kind == &moves_work.kind &&
                                     procedure->phase != BATCH_PLANNING &&
                                     is_current(&mover, purposes[i]);
                 jobs[i].is_wanted = purposes[i]->wants(&jobs[i]);
-                if (jobs[i].is_wanted && procedure->request == MR_PROCEDURE_CANCEL) {
+                if (jobs[i].is_wanted && mover.run.undoes) {
                         jobs[i].is_wanted = false;
                         mr_parts_block(out->parts, "ProcedureWaits",
                                        "the %s is cancelled; to continue, remove the "
@@ -315,15 +338,15 @@ void moves_desire(const KafkaCluster *cluster, MrDesired *out) {
         }
         if (has_layout)
                 mover.unready = find_unready(&mover, &out->health) ?: cordon_unlifted(cluster);
-        begin_or_end(&mover, is_wanted);
+        const char *obstacle = begin_or_end(&mover, is_wanted);
         for (size_t i = 0; i < N_PURPOSES; i++)
-                open_notes(purposes[i], &jobs[i]);
+                open_notes(purposes[i], &jobs[i], obstacle);
         /* Notes move while others are added. */
         for (size_t i = 0; i < N_PURPOSES; i++)
                 jobs[i].notes = jobs[i].is_wanted ? MR_FIND(record.notes, purposes[i]->name) : NULL;
-        if (procedure->kind == &moves_kind) {
+        if (procedure->kind == &moves_work.kind) {
                 mr_strings_add(cluster->arena, &kafka_probe(out)->also, "replicas");
-                advance(&mover, jobs);
+                advance(&mover);
                 if (has_layout && procedure->phase == BATCH_CANCELLING)
                         disk_batch_note_cancel(&mover, out->status);
         }
@@ -331,6 +354,6 @@ void moves_desire(const KafkaCluster *cluster, MrDesired *out) {
         for (size_t i = 0; i < N_PURPOSES; i++)
                 if (purposes[i]->report)
                         purposes[i]->report(&jobs[i]);
-        if (procedure->kind == &moves_kind)
+        if (procedure->kind == &moves_work.kind)
                 procedure->data = mr_parts_own(out->parts, moves_record_tree(&record));
 }

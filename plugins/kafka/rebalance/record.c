@@ -1,16 +1,5 @@
 #include "record.h"
 
-static const MrPhase phases[] = {
-        [BATCH_PLANNING] = {"Planning"},
-        [BATCH_THROTTLING] = {"Throttling", .locks = true},
-        [BATCH_MOVING] = {"Moving", .locks = true},
-        [BATCH_CANCELLING] = {"Cancelling", .locks = true},
-        [BATCH_CLEANING] = {"Cleaning"},
-        {},
-};
-
-const MrProcedureKind moves_kind = {"Moves", 1, phases};
-
 static const MrFactField move_fields[] = {
         MR_FACT("topic", MoveRecord, topic),
         MR_FACT("partition", MoveRecord, partition),
@@ -86,7 +75,7 @@ MovesRecord moves_record_read(const MrTree *data, MrArena *arena) {
 }
 
 MovesRecord moves_record_stored(const MrFacts *facts, MrArena *arena) {
-        return moves_record_read(mr_procedure_data(facts, &moves_kind), arena);
+        return moves_record_read(mr_procedure_data(facts, &moves_work.kind), arena);
 }
 
 MrTree *moves_record_tree(const MovesRecord *record) {

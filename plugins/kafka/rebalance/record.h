@@ -3,16 +3,9 @@
 /* The data of the procedure that moves replicas. Released versions have stored the keys in
  * record.c, so they never change. */
 
+#include "plugins/common/nodes/work.h"
 #include "plugins/kafka/cluster/view.h"
 #include "sdk/stored.h"
-
-typedef enum BatchPhase {
-        BATCH_PLANNING, /* there is no batch */
-        BATCH_THROTTLING,
-        BATCH_MOVING,
-        BATCH_CANCELLING,
-        BATCH_CLEANING,
-} BatchPhase;
 
 typedef struct MoveRecord {
         const char *topic;
@@ -77,8 +70,6 @@ typedef struct MovesRecord {
         MrNumber rate_since;
         MrNumber moved; /* bytes of earlier batches */
 } MovesRecord;
-
-extern const MrProcedureKind moves_kind;
 
 /* It borrows from `data`, which may be NULL. */
 MovesRecord moves_record_read(const MrTree *data, MrArena *arena);

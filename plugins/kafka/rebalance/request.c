@@ -128,7 +128,8 @@ static MrTaskReport *read_task(const Job *job, const MrResource *resource) {
                 enter(task, RUNNING, NULL, NULL);
         if (is_in(task, RUNNING) && job->mover->procedure->request == MR_PROCEDURE_CANCEL)
                 enter(task, STOPPED, NULL,
-                      "the Kafka had the annotation " MR_PROCEDURE_ANNOTATION "=cancel" REFRESH);
+                      "the Kafka's annotation " MR_PROCEDURE_ANNOTATION
+                      " has cancelled it" REFRESH);
         return task;
 }
 
@@ -304,7 +305,8 @@ static const char *message_of(const Job *job, const MrTaskReport *task) {
                 return mr_arena_strf(arena, "the KafkaRebalance %s goes first",
                                      first->resource->name);
         if (job->mover->procedure->request == MR_PROCEDURE_CANCEL)
-                return "the Kafka has the annotation " MR_PROCEDURE_ANNOTATION "=cancel; remove it";
+                return "the Kafka's annotation " MR_PROCEDURE_ANNOTATION
+                       " cancels all moves; remove it";
         if (is_in(task, PENDING))
                 return "it is planned once all nodes are ready and no partition moves";
         return mr_arena_strf(

@@ -34,7 +34,7 @@ static bool has_procedure(const ReplicasChange *change, const MovesRecord *recor
 
         /* Nothing may move during other work, such as a migration. */
         if (mr_facts_stored(change->facts, MR_PROCEDURE_KEY) &&
-            !mr_procedure_data(change->facts, &moves_kind))
+            !mr_procedure_data(change->facts, &moves_work.kind))
                 return true;
         return change->policy->kafka && !mr_facts_remembered(change->facts, MR_PROCEDURE_UNSAVED) &&
                (!notes.unready ||

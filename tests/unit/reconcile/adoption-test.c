@@ -8,9 +8,9 @@
 
 #include <cmocka.h>
 
-#include "model/adoption-kind.h"
+#include "model/core-work.h"
 #include "model/facts.h"
-#include "reconcile/adoption/private.h"
+#include "reconcile/transfer/adoption/private.h"
 #include "sdk/unready.h"
 
 /* The phase began at the time 100. `json` describes the only node. If its platform knows why it is
@@ -39,7 +39,7 @@ static MrAdoptionPhase phase_after(MrAdoptionPhase phase, const char *json, bool
         facts_add_node(facts, "a", node);
         mr_strings_add(desire->arena, &adoption.nodes, "a");
         desire->procedure =
-                (MrProcedure){.kind = &adoption_kind, .phase = adoption.phase, .since = 100};
+                (MrProcedure){.kind = &adoption_work.kind, .phase = adoption.phase, .since = 100};
         adoption_advance(&adoption);
         if (says)
                 assert_non_null(strstr(adoption.waits ?: "", says));

@@ -11,7 +11,7 @@
 #include "model/facts.h"
 #include "model/manifests.h"
 #include "reconcile/secrets/secrets.h"
-#include "reconcile/take-over/private.h"
+#include "reconcile/transfer/take-over/private.h"
 
 /* The node "a" runs version 1. */
 static bool ends_way_back(Step step, const char *wanted_version, const char *uid) {

@@ -1,6 +1,7 @@
 #pragma once
 
-#include "reconcile/take-over/take-over.h"
+#include "model/core-work.h"
+#include "reconcile/transfer/take-over/take-over.h"
 #include "sdk/str.h"
 #include "sdk/take-over.h"
 
@@ -42,7 +43,7 @@ bool transfer_is_reversible(const MrResource *resource);
 /* take-over.c */
 bool transfer_records(const Transfer *transfer, const char *kind);
 /* Begins or continues a procedure. Returns the wait of its steps, or NULL. */
-const char *transfer_enter(Transfer *transfer, const MrProcedureKind *kind, size_t phase,
+const char *transfer_enter(Transfer *transfer, const MrWork *work, size_t phase,
                            const char *activity);
 /* Adds a step on the object that `target` names. */
 void transfer_add(Transfer *transfer, Step step, MrManifest target, MrTransfer what);

@@ -4,11 +4,6 @@
 #include "private.h"
 #include "sdk/adoption.h"
 
-enum { PREPARING, CLAIMING };
-
-static const MrPhase phases[] = {[PREPARING] = {"Preparing"}, [CLAIMING] = {"Claiming"}, {}};
-static const MrProcedureKind kind = {MR_TAKE_OVER_PROCEDURE, 1, phases};
-
 /* --- checks */
 
 /* All that can be mended while the other operator runs the cluster, or NULL. */
@@ -121,13 +116,13 @@ static bool needs_annotation(const Transfer *transfer) {
 static size_t current_phase(const Transfer *transfer) {
         for (size_t i = 0; i < transfer->foreign.n_objects; i++)
                 if (!transfer->foreign.objects[i].is_last)
-                        return PREPARING;
-        return needs_annotation(transfer) ? PREPARING : CLAIMING;
+                        return TAKE_OVER_PREPARING;
+        return needs_annotation(transfer) ? TAKE_OVER_PREPARING : TAKE_OVER_CLAIMING;
 }
 
 static void add_steps(Transfer *transfer, const char *waits) {
         const char *last_waits =
-                waits || current_phase(transfer) == CLAIMING
+                waits || current_phase(transfer) == TAKE_OVER_CLAIMING
                         ? waits
                         : plan_wait(transfer->out->plan,
                                     (Wait){WAIT_STEP, "Phase",
@@ -161,7 +156,8 @@ static void run(Transfer *transfer) {
                                              "; objects left: %zu",
                                              transfer->foreign.n_objects);
 
-        add_steps(transfer, transfer_enter(transfer, &kind, current_phase(transfer), activity));
+        add_steps(transfer,
+                  transfer_enter(transfer, &take_over_work, current_phase(transfer), activity));
 }
 
 void transfer_forward(Transfer *transfer, const Desire *usual, const MrError *failure) {

@@ -3,7 +3,7 @@
 #include "private.h"
 #include "reconcile/entities.h"
 #include "reconcile/order/gates.h"
-#include "reconcile/take-over/take-over.h"
+#include "reconcile/transfer/take-over/take-over.h"
 #include "sdk/claim-fact.h"
 #include "sdk/environment.h"
 #include "sdk/interim.h"

@@ -20,35 +20,30 @@ static const MrTree *record_of_operand(const Transfer *transfer) {
                        : transfer->record;
 }
 
-const char *transfer_enter(Transfer *transfer, const MrProcedureKind *kind, size_t phase,
+const char *transfer_enter(Transfer *transfer, const MrWork *work, size_t phase,
                            const char *activity) {
+        const MrResource *resource = transfer->resource;
         Desire *out = transfer->out;
-        MrProcedure next = {};
+        MrProcedure *next = &out->procedure;
+        MrDriver driver = {work};
+        MrRun run = mr_run_make(&driver, resource, transfer->facts, out->parts, next, NULL);
 
-        if (transfer_records(transfer, kind->name))
-                next = mr_procedure_read(kind, transfer->resource, transfer->facts, out->parts);
+        *next = transfer_records(transfer, work->kind.name)
+                        ? mr_procedure_read(&work->kind, resource, transfer->facts, out->parts)
+                        : (MrProcedure){};
         /* Only the status knows that a token is used, and the other operator overwrites it. */
-        if (next.kind && transfer->own_node &&
-            mr_pairs_get(&transfer->resource->annotations, MR_APPROVE_ANNOTATION))
+        if (next->kind && transfer->own_node &&
+            mr_pairs_get(&resource->annotations, MR_APPROVE_ANNOTATION))
                 mr_strings_add(out->arena, &out->answered, MR_APPROVE_ANNOTATION);
-        if (!next.kind && !next.foreign) {
-                next = (MrProcedure){kind, .data = mr_parts_own(out->parts, mr_tree_new_map())};
-                if (record_of_operand(transfer))
-                        mr_tree_set(next.data, INTERRUPTED,
-                                    mr_tree_copy(record_of_operand(transfer)));
-        }
-        if (next.since == 0 || next.phase != phase)
-                mr_procedure_enter(&next, phase, transfer->facts);
-        next.activity = activity;
-        out->procedure = next;
-        out->state = (DesireState){kind->name, activity};
-        if (!next.foreign && next.request == MR_PROCEDURE_RUN)
-                return NULL;
-        return plan_wait(
-                out->plan,
-                (Wait){WAIT_HOLD, "Paused",
-                       .message = next.foreign ? "another version has begun status.procedure"
-                                               : "remove the annotation " MR_PROCEDURE_ANNOTATION});
+        if (!next->foreign && (!next->kind || next->phase != phase))
+                mr_run_enter(&run, phase);
+        if (next->kind && record_of_operand(transfer) && !mr_tree_get(next->data, INTERRUPTED))
+                mr_tree_set(next->data, INTERRUPTED, mr_tree_copy(record_of_operand(transfer)));
+        next->activity = activity;
+        out->state = (DesireState){work->kind.name, activity};
+        const char *waits = next->foreign ? "another version has begun status.procedure"
+                                          : mr_work_pause(work, resource);
+        return plan_wait(out->plan, (Wait){WAIT_HOLD, "Paused", .message = waits});
 }
 
 static void add_step(Transfer *transfer, Step step, MrManifest target, MrTree *take_body) {
@@ -108,11 +103,26 @@ static bool replaces_operands(const Transfer *transfer, Desire *usual) {
                 return true;
         if (!mr_streq(transfer->request, MR_TAKE_OVER_UNDO))
                 return false;
-        const char *waits = transfer_back_waits(transfer, usual->parts);
+        const char *waits = work_request_waits(&hand_back_work, transfer->resource)
+                                    ?: mr_forbidden(transfer->facts, mr_work_declared(usual->parts), hand_back_work.changes)
+                                    ?: transfer_back_waits(transfer, usual->parts);
         if (waits)
                 mr_parts_block(usual->parts, "TakeOverWaits",
                                "millrace does not hand it back yet: %s", waits);
         return !waits;
+}
+
+/* An undo turns either direction around. */
+static const char *request_of(const Transfer *transfer) {
+        const MrPairs *annotations = &transfer->resource->annotations;
+        const char *request = mr_pairs_get(annotations, MR_TAKE_OVER_ANNOTATION);
+
+        if (mr_work_request(&take_over_work, transfer->resource) != MR_WORK_UNDO ||
+            !(transfer->is_foreign || has_record(transfer)))
+                return request;
+        if (mr_streq(request, MR_TAKE_OVER_UNDO))
+                return transfer->is_foreign ? request : NULL;
+        return mr_take_over_request(request, "undo", has_record(transfer));
 }
 
 Desire *take_over_desire(const MrResource *resource, const MrFacts *facts,
@@ -123,12 +133,11 @@ Desire *take_over_desire(const MrResource *resource, const MrFacts *facts,
         Transfer transfer = {resource,
                              facts,
                              observed,
-                             .request =
-                                     mr_pairs_get(&resource->annotations, MR_TAKE_OVER_ANNOTATION),
                              .is_foreign = take_over_is_foreign(resource, facts),
                              .own_node = transfer_own_node(resource, facts),
                              .record = record};
 
+        transfer.request = request_of(&transfer);
         if (!replaces_operands(&transfer, usual))
                 return NULL;
         Desire *out = transfer.out = desire_new_unchanged(resource, facts);

@@ -1,8 +1,9 @@
 #pragma once
 
-#include "reconcile/adoption/adoption.h"
+#include "reconcile/transfer/adoption/adoption.h"
 #include "sdk/adoption.h"
 #include "sdk/str.h"
+#include "sdk/work.h"
 
 /* One pass of the procedure. Steps follow the saved record, not the next one. */
 typedef struct Adoption {
@@ -23,6 +24,7 @@ typedef struct Adoption {
         const char *waits;       /* what the phase waits for, beside its steps; or NULL */
         const char *no_way_back; /* adoption_no_way_back() of the nodes that should go back */
         bool has_failed;         /* the operands have, so only processes are known */
+        MrRun run;
 } Adoption;
 
 /* Keys of the record's data. */

@@ -1,9 +1,9 @@
 /* Decides whether a resource is being adopted, and gathers what its phases and steps depend on. */
 
-#include "model/adoption-kind.h"
 #include "model/annotations.h"
+#include "model/core-work.h"
 #include "private.h"
-#include "reconcile/take-over/take-over.h"
+#include "reconcile/transfer/take-over/take-over.h"
 #include "sdk/environment.h"
 #include "sdk/owner.h"
 
@@ -63,7 +63,8 @@ static void run(Adoption *adoption) {
         Desire *out = adoption->out;
         MrProcedure *next = &out->procedure;
 
-        *next = mr_procedure_read(&adoption_kind, adoption->resource, adoption->facts, out->parts);
+        *next = mr_procedure_read(&adoption_work.kind, adoption->resource, adoption->facts,
+                                  out->parts);
         const char *node = mr_tree_get_string(next->data, DATA_NODE);
         adoption->node = node ? mr_arena_strdup(out->arena, node) : NULL;
         if (adoption->has_failed || next->foreign)
@@ -78,7 +79,11 @@ bool adoption_desire(const MrResource *resource, const MrFacts *facts, bool has_
             (resource->is_deleted && !adoption_precedes_deletion(resource, facts)))
                 return false;
         const MrAdoption *work = mr_parts_adoption((*desire)->parts);
-        const char *request = mr_pairs_get(&resource->annotations, MR_TAKE_OVER_ANNOTATION) ?: "";
+        const char *asked = mr_pairs_get(&resource->annotations, MR_TAKE_OVER_ANNOTATION),
+                   *verb = mr_pairs_get(&resource->annotations, MR_PROCEDURE_ANNOTATION),
+                   *request = mr_take_over_request(asked, verb,
+                                                   mr_adoption_phase(facts) != MR_ADOPTION_NONE)
+                                      ?: "";
         Adoption *adoption = mr_arena_new_array((*desire)->arena, Adoption, 1);
         /* An operator that wakes up takes its Secrets back, so a restarted daemon has no keys. Only
          * the platform's steps can end that failure. */
@@ -99,7 +104,8 @@ bool adoption_desire(const MrResource *resource, const MrFacts *facts, bool has_
         if (!work->observed || (adoption->has_failed && !has_unsupervised_node(adoption)))
                 return false;
         if (!is_adopting(work, facts) && adoption->nodes.n == 0) {
-                if (mr_streq(request, MR_TAKE_OVER_FINISH))
+                if (mr_streq(asked, MR_TAKE_OVER_FINISH) ||
+                    (mr_streq(asked, MR_TAKE_OVER_START) && mr_streq(verb, "finish")))
                         mr_strings_add((*desire)->arena, &(*desire)->answered,
                                        MR_TAKE_OVER_ANNOTATION);
                 return false;

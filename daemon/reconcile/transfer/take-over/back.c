@@ -5,11 +5,6 @@
 #include "reconcile/order/gates.h"
 #include "sdk/alias.h"
 
-enum { STOPPING, RETURNING };
-
-static const MrPhase phases[] = {[STOPPING] = {"Stopping"}, [RETURNING] = {"Returning"}, {}};
-static const MrProcedureKind kind = {MR_HAND_BACK_PROCEDURE, 1, phases};
-
 #define NODES_STOP "all nodes stop, and lose any ephemeral data"
 #define GOES_BACK "the cluster goes back to " MR_FOREIGN_OPERATOR
 
@@ -73,8 +68,8 @@ static const char *who_ends_first(const Transfer *transfer, const MrManifest *fo
 }
 
 static void stop(Transfer *transfer) {
-        const char *waits =
-                transfer_enter(transfer, &kind, STOPPING, GOES_BACK " once its nodes have stopped");
+        const char *waits = transfer_enter(transfer, &hand_back_work, HAND_BACK_STOPPING,
+                                           GOES_BACK " once its nodes have stopped");
         const MrManifest *found;
 
         for (size_t i = 0; (found = next_own(transfer, &i));) {
@@ -94,7 +89,7 @@ static bool return_services(Transfer *transfer) {
         for (size_t i = 0; !transfer->is_foreign && (found = next_own(transfer, &i));) {
                 if (!found->is_way)
                         continue;
-                const char *waits = transfer_enter(transfer, &kind, RETURNING,
+                const char *waits = transfer_enter(transfer, &hand_back_work, HAND_BACK_RETURNING,
                                                    "its nodes have stopped, and " GOES_BACK);
                 transfer_add(transfer, (Step){MR_VERB_UPDATE, .reason = GOES_BACK, .waits = waits},
                              *found, MR_TRANSFER_RETURN);

@@ -1,8 +1,8 @@
 /* Derives the next phase from the user's request and from what exists, so a lost or old record
  * does no harm. */
 
-#include "model/adoption-kind.h"
 #include "model/annotations.h"
+#include "model/core-work.h"
 #include "model/facts-unready.h"
 #include "private.h"
 #include "reconcile/readiness.h"
@@ -48,14 +48,17 @@ static void block(Adoption *adoption, const char *reason, const char *format, ..
         mr_parts_block(out->parts, reason, "%s", message);
 }
 
-static void enter(Adoption *adoption, MrAdoptionPhase phase) {
-        MrProcedure *next = &adoption->out->procedure;
+/* These belong to one phase, or to the turn of one node. */
+static const char *forget_node(MrRun *run, size_t next _unused_) {
+        mr_tree_remove(run->procedure->data, DATA_NODE);
+        mr_tree_remove(run->procedure->data, DATA_TAKEN);
+        mr_tree_remove(run->procedure->data, DATA_FAILURE);
+        return NULL;
+}
 
-        next->kind = phase == MR_ADOPTION_NONE ? NULL : &adoption_kind;
-        mr_procedure_enter(next, phase, adoption->facts);
-        mr_tree_remove(next->data, DATA_NODE);
-        mr_tree_remove(next->data, DATA_TAKEN);
-        mr_tree_remove(next->data, DATA_FAILURE);
+static void enter(Adoption *adoption, MrAdoptionPhase phase) {
+        (void) forget_node(&adoption->run, phase);
+        mr_run_enter(&adoption->run, phase == MR_ADOPTION_NONE ? MR_STAGE_END : phase);
 }
 
 static bool has_steps(const Adoption *adoption, MrAdoptionPhase phase) {
@@ -65,9 +68,10 @@ static bool has_steps(const Adoption *adoption, MrAdoptionPhase phase) {
         return false;
 }
 
-static void enter_when_done(Adoption *adoption, MrAdoptionPhase phase) {
-        if (!adoption->unknown && !has_steps(adoption, adoption->phase))
-                enter(adoption, phase);
+static const char *await_steps(MrRun *run) {
+        const Adoption *adoption = run->own;
+
+        return adoption->unknown || has_steps(adoption, adoption->phase) ? MR_RUN_BUSY : NULL;
 }
 
 static const char *why_halted(const Adoption *adoption) {
@@ -78,7 +82,7 @@ static const char *why_halted(const Adoption *adoption) {
                 mr_buf_printf(&text, "; %s", adoption->frozen);
         for (size_t i = 0; i < problems->n; i++)
                 mr_buf_printf(&text, "; %s", problems->items[i]);
-        if (adoption->out->procedure.request != MR_PROCEDURE_RUN)
+        if (mr_work_pause(&adoption_work, adoption->resource))
                 mr_buf_printf(&text,
                               "; remove the annotation " MR_PROCEDURE_ANNOTATION
                               ", or go back with %s",
@@ -110,7 +114,10 @@ static void note_nodes(const Adoption *adoption, MrTree *data) {
                 mr_tree_append(list, mr_tree_new_string(adoption->nodes.items[i]));
 }
 
-static void begin(Adoption *adoption) {
+static const char *begin(MrRun *run) {
+        Adoption *adoption = run->own;
+        const char *halted = adoption->halted ?: work_request_waits(&adoption_work, run->resource);
+
         if (adoption->n_returned < adoption->nodes.n)
                 enter(adoption, MR_ADOPTION_PREPARING);
         else if (is_asked(adoption, MR_TAKE_OVER_UNDO) &&
@@ -121,14 +128,15 @@ static void begin(Adoption *adoption) {
                  resource_is_adopting(adoption->resource))
                 adoption->out->state =
                         (DesireState){MR_ADOPTION_PROCEDURE, "the adoption has ended"};
-        else if (!is_asked(adoption, MR_TAKE_OVER_START))
+        else if (!is_asked(adoption, MR_TAKE_OVER_START) &&
+                 mr_work_request(&adoption_work, run->resource) != MR_WORK_UNDO)
                 block(adoption, "NotAdopted", "millrace does not run this cluster; %s adopts it",
                       command(adoption, MR_TAKE_OVER_START));
-        else if (!adoption->unknown && adoption->halted)
-                block(adoption, "AdoptionWaits", "the adoption does not begin: %s",
-                      adoption->halted);
+        else if (!adoption->unknown && halted)
+                block(adoption, "AdoptionWaits", "the adoption does not begin: %s", halted);
         else if (!adoption->unknown)
                 enter(adoption, MR_ADOPTION_PREPARING);
+        return MR_RUN_BUSY;
 }
 
 /* --- forward */
@@ -214,8 +222,8 @@ static bool follow_node(Adoption *adoption) {
         return false;
 }
 
-/* Each phase returns what it waits for, or NULL. */
-static const char *move(Adoption *adoption) {
+static const char *move(MrRun *run) {
+        Adoption *adoption = run->own;
         const char *unready = who_is_not_ready(adoption, 0);
 
         if (!adoption->halted && !is_asked(adoption, MR_TAKE_OVER_START "|" MR_TAKE_OVER_FINISH))
@@ -225,41 +233,43 @@ static const char *move(Adoption *adoption) {
                 block(adoption, "AdoptionWaits", "the adoption takes no further node: %s",
                       adoption->halted);
         if (adoption->node && !follow_node(adoption))
-                return unready;
+                return unready ?: MR_RUN_BUSY;
         if (adoption->node)
                 enter(adoption, MR_ADOPTION_MOVING);
         /* The order depends on who leads, which only a healthy cluster tells. */
         if (unready || adoption->halted)
-                return unready;
+                return unready ?: MR_RUN_BUSY;
         if (adoption->n_taken == adoption->nodes.n)
-                enter_when_done(adoption, MR_ADOPTION_SETTLING);
-        else
-                mr_tree_set_string(adoption->out->procedure.data, DATA_NODE,
-                                   adoption_next_node(adoption, MR_FOREIGN_RUNS));
-        return NULL;
+                return await_steps(run) ?: mr_run_go(run, MR_ADOPTION_SETTLING);
+        mr_tree_set_string(run->procedure->data, DATA_NODE,
+                           adoption_next_node(adoption, MR_FOREIGN_RUNS));
+        return MR_RUN_BUSY;
 }
 
-static const char *await_finish(Adoption *adoption) {
-        const char *waits = adoption->frozen ?: adoption->work->finish_waits,
-                   *unready = who_is_not_ready(adoption, 0);
+static const char *ask_to_finish(MrRun *run) {
+        Adoption *adoption = run->own;
 
-        if (is_undo_held(adoption))
-                return NULL;
-        if (!is_asked(adoption, MR_TAKE_OVER_FINISH))
+        if (!is_undo_held(adoption))
                 block(adoption, "AdoptionOpen",
                       "millrace runs all nodes, and makes no irreversible change yet; %s ends the "
                       "adoption, and %s goes back",
                       command(adoption, MR_TAKE_OVER_FINISH), command(adoption, MR_TAKE_OVER_UNDO));
-        else if (waits)
+        return NULL;
+}
+
+static const char *check_finish(MrRun *run) {
+        Adoption *adoption = run->own;
+        const char *waits = adoption->frozen ?: adoption->work->finish_waits;
+
+        if (waits)
                 block(adoption, "AdoptionWaits", "the adoption does not finish yet: %s", waits);
-        else if (!unready)
-                enter_when_done(adoption, MR_ADOPTION_FINISHING);
-        return unready;
+        return who_is_not_ready(adoption, 0) ?: waits ? MR_RUN_BUSY : await_steps(run);
 }
 
 /* --- back */
 
-static const char *await_retry(Adoption *adoption) {
+static const char *await_retry(MrRun *run) {
+        Adoption *adoption = run->own;
         Desire *out = adoption->out;
         const char *failure = mr_arena_strf(
                 out->arena, "%s failed under millrace: %s", adoption->node ?: "a node",
@@ -275,22 +285,19 @@ static const char *await_retry(Adoption *adoption) {
                 block(adoption, "AdoptionFailed",
                       "%s. It is handed back. Correct the cause, or go back with %s; %s", failure,
                       command(adoption, MR_TAKE_OVER_UNDO), waits);
-        else
-                enter(adoption, MR_ADOPTION_MOVING);
-        return NULL;
+        return waits ? MR_RUN_BUSY : NULL;
 }
 
 /* The cluster may be unhealthy for good, so it waits only for nodes that have just come back. */
-static const char *go_back(Adoption *adoption) {
+static const char *go_back(MrRun *run) {
+        Adoption *adoption = run->own;
         int64_t began = adoption->out->procedure.since,
                 recently = mr_facts_now(adoption->facts) - READY_PATIENCE_SEC;
         const char *unready = who_is_not_ready(adoption, began > recently ? began : recently);
 
         if (is_asked(adoption, MR_TAKE_OVER_START))
                 enter(adoption, MR_ADOPTION_PREPARING);
-        else if (adoption->n_returned == adoption->nodes.n && !unready)
-                enter_when_done(adoption, MR_ADOPTION_RELEASING);
-        return unready;
+        return unready ?: adoption->n_returned < adoption->nodes.n ? MR_RUN_BUSY : await_steps(run);
 }
 
 /* --- all phases */
@@ -312,9 +319,9 @@ static MrAdoptionPhase interrupt(const Adoption *adoption) {
         if (adoption->no_way_back &&
             (phase == MR_ADOPTION_RETURNING || phase == MR_ADOPTION_FAILED))
                 return MR_ADOPTION_MOVING;
-        if (is_asked(adoption, MR_TAKE_OVER_UNDO) && !adoption->no_way_back)
+        if (adoption->run.undoes)
                 return phase == MR_ADOPTION_PREPARING && are_all_back ? MR_ADOPTION_RELEASING
-                                                                      : MR_ADOPTION_RETURNING;
+                                                                      : phase;
         /* The same, and it was undone since. */
         if (!adoption->unknown && adoption->nodes.n == 0 &&
             has_steps(adoption, MR_ADOPTION_PREPARING))
@@ -325,42 +332,27 @@ static MrAdoptionPhase interrupt(const Adoption *adoption) {
         return phase;
 }
 
-static const char *run_phase(Adoption *adoption) {
-        switch (adoption->phase) {
-        case MR_ADOPTION_NONE:
-                begin(adoption);
-                break;
-        case MR_ADOPTION_PREPARING:
-                enter_when_done(adoption, MR_ADOPTION_MOVING);
-                break;
-        case MR_ADOPTION_MOVING:
-                return move(adoption);
-        case MR_ADOPTION_SETTLING:
-                enter_when_done(adoption, MR_ADOPTION_ADOPTED);
-                break;
-        case MR_ADOPTION_ADOPTED:
-                return await_finish(adoption);
-        case MR_ADOPTION_FAILED:
-                return await_retry(adoption);
-        case MR_ADOPTION_RETURNING:
-                return go_back(adoption);
-        case MR_ADOPTION_FINISHING:
-        case MR_ADOPTION_RELEASING:
-                enter_when_done(adoption, MR_ADOPTION_NONE);
-        }
-        return NULL;
-}
+static const char *(*const stages[])(MrRun *run) = {
+        [MR_ADOPTION_NONE] = begin,
+        [MR_ADOPTION_PREPARING] = await_steps,
+        [MR_ADOPTION_MOVING] = move,
+        [MR_ADOPTION_SETTLING] = await_steps,
+        [MR_ADOPTION_ADOPTED] = check_finish,
+        [MR_ADOPTION_FINISHING] = await_steps,
+        [MR_ADOPTION_FAILED] = await_retry,
+        [MR_ADOPTION_RETURNING] = go_back,
+        [MR_ADOPTION_RELEASING] = await_steps,
+};
+
+static const MrDriver driver = {&adoption_work, stages, forget_node, ask_to_finish};
 
 static const char *describe(const Adoption *adoption) {
         const MrProcedure *next = &adoption->out->procedure;
         MrAdoptionPhase phase = next->kind ? (MrAdoptionPhase) next->phase : adoption->phase;
+        const char *activity = adoption_work.stages[phase ?: MR_ADOPTION_PREPARING].activity;
 
-        if (phase == MR_ADOPTION_NONE || phase == MR_ADOPTION_PREPARING)
-                return "the adoption is being prepared";
-        if (phase == MR_ADOPTION_FINISHING)
-                return "the adoption is being finished";
-        if (phase == MR_ADOPTION_RELEASING)
-                return "all nodes are back, and millrace removes its objects";
+        if (activity)
+                return activity;
         bool returns = phase == MR_ADOPTION_RETURNING;
         /* The node whose turn it is counts once it is ready. */
         size_t n_adopted =
@@ -379,6 +371,10 @@ void adoption_advance(Adoption *adoption) {
                 is_asked(adoption, MR_TAKE_OVER_UNDO) || adoption->phase == MR_ADOPTION_RETURNING;
 
         adoption->no_way_back = adoption_no_way_back(adoption, undoes ? NULL : adoption->node);
+        adoption->run = mr_run_make(&driver, adoption->resource, adoption->facts,
+                                    adoption->out->parts, next, adoption);
+        adoption->run.finishes = is_asked(adoption, MR_TAKE_OVER_FINISH);
+        adoption->run.undoes = is_asked(adoption, MR_TAKE_OVER_UNDO) && !adoption->no_way_back;
         MrAdoptionPhase phase = interrupt(adoption);
         next->data = next->data ?: mr_parts_own(adoption->out->parts, mr_tree_new_map());
         adoption->frozen = adoption_check_spec(adoption, next->data);
@@ -389,7 +385,11 @@ void adoption_advance(Adoption *adoption) {
         if (phase != adoption->phase)
                 enter(adoption, phase);
         else
-                waits = run_phase(adoption);
+                waits = mr_run_stage(&adoption->run);
         adoption->waits = adoption->unknown ?: waits;
         next->activity = describe(adoption);
+        if (next->kind)
+                mr_work_declare(adoption->out->parts, adoption->resource, &adoption_work,
+                                next->phase)
+                        ->no_way_back = adoption_no_way_back(adoption, NULL);
 }

@@ -1,0 +1,25 @@
+#pragma once
+
+/* The core's own kinds of long work, and what the core needs to run and show any kind. */
+
+#include "sdk/adoption.h"
+#include "sdk/work.h"
+
+enum { TAKE_OVER_PREPARING, TAKE_OVER_CLAIMING };
+enum { HAND_BACK_STOPPING, HAND_BACK_RETURNING };
+enum { CA_KEY_TRUSTING, CA_KEY_AWAITING_CLIENTS, CA_KEY_REISSUING };
+
+/* The phases of an adoption are those of MrAdoptionPhase. */
+extern const MrWork adoption_work, take_over_work, hand_back_work, ca_key_work;
+
+typedef struct WorkList {
+        MrArena *arena;
+        MrUnderWay *first;
+} WorkList;
+
+WorkList *work_of_parts(const MrParts *parts);
+/* A kind of a plugin that knows only procedure.h is converted, with memory from the arena. */
+const MrWork *work_of_kind(const MrProcedureKind *kind, MrArena *arena);
+bool work_needs_finish(const MrWork *work);
+/* Why the annotation keeps the work from beginning, or NULL. */
+const char *work_request_waits(const MrWork *work, const MrResource *resource);

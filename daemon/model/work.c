@@ -1,0 +1,68 @@
+/* Which long work is under way, what it forbids, and what the user asks of it. */
+
+#include "core-work.h"
+#include "str.h"
+
+#define REMOVE_IT "remove the annotation " MR_PROCEDURE_ANNOTATION
+
+/* An unknown value was surely not meant to let the work go on. */
+MrWorkRequest mr_work_request(const MrWork *work, const MrResource *resource) {
+        const char *value = mr_pairs_get(&resource->annotations, MR_PROCEDURE_ANNOTATION);
+
+        if (!value)
+                return MR_WORK_GO;
+        if (mr_streq(value, "cancel"))
+                return work->cancel;
+        if (mr_streq(value, "finish"))
+                return MR_WORK_FINISH;
+        return mr_streq(value, "undo") ? MR_WORK_UNDO : MR_WORK_PAUSE;
+}
+
+const char *mr_work_pause(const MrWork *work, const MrResource *resource) {
+        return mr_work_request(work, resource) == MR_WORK_PAUSE ? "it is paused; " REMOVE_IT : NULL;
+}
+
+/* Each plugin has its own copy of the tables that they share, so the name tells them apart. */
+MrUnderWay *mr_work_declare(const MrParts *parts, const MrResource *resource, const MrWork *work,
+                            size_t stage) {
+        WorkList *list = work_of_parts(parts);
+        MrUnderWay **at = &list->first;
+
+        while (*at && !mr_streq((*at)->work->kind.name, work->kind.name))
+                at = &(*at)->next;
+        if (!*at)
+                *at = mr_arena_new_array(list->arena, MrUnderWay, 1);
+        (*at)->work = work;
+        (*at)->stage = stage;
+        (*at)->request = mr_work_request(work, resource);
+        return *at;
+}
+
+const MrUnderWay *mr_work_declared(const MrParts *parts) {
+        return work_of_parts(parts)->first;
+}
+
+const char *mr_forbidden(const MrFacts *facts, const MrUnderWay *list, unsigned changes) {
+        if (mr_adoption_phase(facts) != MR_ADOPTION_NONE && adoption_work.forbids & changes)
+                return adoption_work.reason;
+        for (; list; list = list->next)
+                if (list->work->forbids & changes)
+                        return list->work->reason;
+        return NULL;
+}
+
+bool work_needs_finish(const MrWork *work) {
+        for (const MrStage *stage = work->stages; stage->name; stage++)
+                if (stage->flags & MR_STAGE_NEEDS_FINISH)
+                        return true;
+        return false;
+}
+
+/* A finish that is left from other work would take this one past its point of no return. */
+const char *work_request_waits(const MrWork *work, const MrResource *resource) {
+        MrWorkRequest request = mr_work_request(work, resource);
+
+        if (request == MR_WORK_FINISH && work_needs_finish(work))
+                return "a finish was asked for too early; " REMOVE_IT;
+        return request == MR_WORK_UNDO ? "it is cancelled; " REMOVE_IT : NULL;
+}

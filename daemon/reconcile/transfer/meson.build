@@ -1,0 +1,4 @@
+core_sources += files('transfer.c')
+
+subdir('adoption')
+subdir('take-over')

@@ -1,0 +1,39 @@
+#pragma once
+
+/* The long work of a Kafka cluster. Both operands read these tables. */
+
+#include "sdk/work.h"
+
+typedef enum MigrationPhase {
+        MIGRATION_CHECKING,
+        MIGRATION_STARTING_CONTROLLERS,
+        MIGRATION_COPYING,
+        MIGRATION_SWITCHING_BROKERS,
+        MIGRATION_AWAITING_APPROVAL,
+        /* There is no way back from these two. */
+        MIGRATION_FINALIZING,
+        MIGRATION_REMOVING_ZOOKEEPER,
+        /* The rollback. */
+        MIGRATION_REVERTING_BROKERS,
+        MIGRATION_REMOVING_CONTROLLERS,
+        MIGRATION_RESTORING_BROKERS,
+        MIGRATION_NONE,
+} MigrationPhase;
+
+typedef enum BatchPhase {
+        BATCH_PLANNING, /* there is no batch */
+        BATCH_THROTTLING,
+        BATCH_MOVING,
+        BATCH_CANCELLING,
+        BATCH_CLEANING,
+} BatchPhase;
+
+enum { UPGRADE_ROLLING, UPGRADE_RAISING };
+enum { DYNAMIC_CONVERTING, DYNAMIC_ROLLING };
+enum { VOTERS_ADDING, VOTERS_REMOVING };
+
+/* These two have a record. */
+extern const MrWork migration_work, moves_work;
+extern const MrWork upgrade_work, voters_work, dynamic_quorum_work, ensemble_size_work;
+/* Each has one phase for each of its three rolls. */
+extern const MrWork traffic_work, ensemble_tls_work;

@@ -21,7 +21,3 @@ orders_write() {
         done
 }
 orders_are() { same "$1" "$(client "timeout 120 kcat -C -q -e -o beginning -b $bootstrap -t orders | wc -l")"; } # NUMBER
-
-manual_runs() { # WHERE PREFIX...
-        "$MILLRACE_REPOSITORY/tests/stack/manual.py" "$1" "$MILLRACE_REPOSITORY/packaging/doc/recovery.md" -- "${@:2}"
-}

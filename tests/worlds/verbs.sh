@@ -23,6 +23,12 @@ must() { check "$@" || bail "it depends on that check"; } # NAME CMD...
 on_hosts() { [[ $world == *host* ]]; }
 has_zookeeper() { [ "$quorum" = zookeeper ]; }
 explain() { millctl describe kafka my-cluster; processes; daemon_log | tail -n 15; }
+# Runs the commands that a page of the manual marks with "checked: MARK", and compares what they print.
+follow_manual() ( # PAGE MARK
+        shell=(env -C "$scratch" "scratch=$scratch" bash -c)
+        if on_hosts; then shell=("$MILLRACE_REPOSITORY/tests/stack/host" exec h1 sh -c); else export -f millctl; fi
+        "$MILLRACE_REPOSITORY/tests/stack/manual.py" "$2" "$MILLRACE_REPOSITORY/packaging/doc/$1.md" -- "${shell[@]}"
+)
 
 # --- resources
 

@@ -84,6 +84,19 @@ static void told_protocols(const KafkaCluster *cluster, const char **ret_highest
         }
 }
 
+/* A pause must hold the protocol itself, because some restarts go on despite it. */
+static bool holds_protocol(KafkaCluster *cluster) {
+        const char *paused = mr_work_pause(&upgrade_work, cluster->resource);
+
+        if (kafka_forbidden(cluster, MR_CHANGE_VERSION) || !is_rolled_out(cluster))
+                return true;
+        if (!paused)
+                return false;
+        (void) kafka_declare(cluster, &upgrade_work, UPGRADE_RAISING);
+        kafka_block(cluster, "ProcedureWaits", "the protocol does not rise: %s", paused);
+        return true;
+}
+
 /* Old brokers cannot replicate from a broker with a newer protocol. So all keep their protocol
  * until all run the new release, even if the spec sets the new one. A second roll then raises it
  * (https://kafka.apache.org/39/documentation.html#upgrade_3_9_0). */
@@ -108,11 +121,8 @@ static int check_protocol(KafkaCluster *cluster, MrError *err) {
                                "the brokers have written with protocol %s already; use at least "
                                "that",
                                highest);
-        cluster->protocol = lowest && compare(lowest, wanted) < 0 &&
-                                            (kafka_forbidden(cluster, MR_CHANGE_VERSION) ||
-                                             !is_rolled_out(cluster))
-                                    ? highest
-                                    : wanted;
+        cluster->protocol =
+                lowest && compare(lowest, wanted) < 0 && holds_protocol(cluster) ? highest : wanted;
         return 0;
 }
 
@@ -270,11 +280,20 @@ static bool is_format_behind(const KafkaCluster *cluster) {
         return false;
 }
 
-/* A node that cannot be seen tells no version. */
+/* A node that is stopped or cannot be seen tells no version. */
+static bool is_any_on_another(const KafkaCluster *cluster) {
+        for (size_t i = 0; i < cluster->n_nodes; i++) {
+                const MrNodeFact *fact = mr_facts_node(cluster->facts, cluster->nodes[i].name);
+                if (fact && fact->version && !mr_streq(fact->version, cluster->version->name))
+                        return true;
+        }
+        return false;
+}
+
 static void declare_upgrade(const KafkaCluster *cluster) {
         if (kafka_forbidden(cluster, upgrade_work.changes))
                 return;
-        if (!mr_streq(kafka_version_now(cluster), cluster->version->name))
+        if (is_any_on_another(cluster))
                 (void) kafka_declare(cluster, &upgrade_work, UPGRADE_ROLLING);
         else if (is_format_behind(cluster))
                 (void) kafka_declare(cluster, &upgrade_work, UPGRADE_RAISING);

@@ -9,10 +9,14 @@
 #include <cmocka.h>
 
 #include "operand-fixture.h"
+#include "sdk/work.h"
 #include "str.h"
 
-#define ZOOKEEPER_CLUSTER(version, config)                                                         \
-        "apiVersion: kafka.strimzi.io/v1beta2\nkind: Kafka\nmetadata: {name: c}\n"                 \
+#define ZOOKEEPER_CLUSTER(version, config) ANNOTATED("", version, config)
+#define PAUSED_CLUSTER(version) ANNOTATED("millrace.io/procedure: pause", version, "")
+#define ANNOTATED(annotations, version, config)                                                    \
+        "apiVersion: kafka.strimzi.io/v1beta2\nkind: Kafka\nmetadata: {name: c, annotations: "     \
+        "{" annotations "}}\n"                                                                     \
         "spec: {kafka: {version: " version ", replicas: 2, " LISTENERS ", config: {" config        \
         "}, storage: {type: persistent-claim, size: 1Gi}}, zookeeper: {replicas: 1, "              \
         "storage: {type: persistent-claim, size: 1Gi}}}\n"
@@ -183,6 +187,30 @@ static void metadata_wait_until_who_left_is_not_registered(void **state _unused_
         }
 }
 
+static void a_pause_keeps_the_protocol_of_the_old_release(void **state _unused_) {
+        _cleanup_(world_freep) World *world = world_of(PAUSED_CLUSTER("3.9.1"));
+
+        world_see_nodes(world,
+                        "{\"c-kafka-0\": " TOLD("3.9.1", SPOKE("3.8")) ", \"c-kafka-1\": " TOLD(
+                                "3.9.1", SPOKE("3.8")) "}");
+        _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
+        assert_string_equal(setting_of(parts, "c-kafka-0", PROTOCOL), "3.8");
+        assert_true(is_warned(parts, "ProcedureWaits", "the protocol does not rise"));
+        assert_string_equal(mr_work_declared(parts)->work->kind.name, "Upgrade");
+}
+
+static void a_stopped_broker_does_not_hide_an_upgrade(void **state _unused_) {
+        _cleanup_(world_freep) World *world = world_of(PAUSED_CLUSTER("3.9.1"));
+
+        world_see_nodes(world,
+                        "{\"c-kafka-0\": {\"state\": \"stopped\", \"owner\": \"default/c\", "
+                        "\"role\": \"kafka\", \"applied\": {" SPOKE(
+                                "3.9") "}}, \"c-kafka-1\": " TOLD("3.9.0", SPOKE("3.9")) "}");
+        _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
+        assert_non_null(mr_work_declared(parts));
+        assert_string_equal(mr_work_declared(parts)->work->kind.name, "Upgrade");
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(the_protocol_is_that_of_the_release),
@@ -196,6 +224,8 @@ int main(void) {
                 cmocka_unit_test(metadata_follows_when_every_node_runs_the_release),
                 cmocka_unit_test(metadata_wait_until_who_left_is_not_registered),
                 cmocka_unit_test(a_release_may_stand_for_its_metadata_version),
+                cmocka_unit_test(a_pause_keeps_the_protocol_of_the_old_release),
+                cmocka_unit_test(a_stopped_broker_does_not_hide_an_upgrade),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -5,6 +5,7 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdlib.h>
 
 #include <cmocka.h>
 
@@ -292,6 +293,30 @@ static void a_recent_socket_diverts_a_new_node_and_no_existing_one(void **state 
         assert_null(sim->violation);
 }
 
+#define PAUSE "metadata: {annotations: {millrace.io/procedure: pause}}"
+
+static void hosts_may_reboot_during_a_paused_upgrade(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = cluster_on(3, &three);
+
+        sim_patch(sim, "Kafka", "c", PAUSE "\nspec: {kafka: {version: 4.4.0}}");
+        sim_run(sim, 60 * SIM_SEC);
+        assert_has(sim_plan(sim, "Kafka", "c"), "the upgrade of Kafka is paused");
+        assert_true(sim_user_may_stop(sim, sim->machines[0]));
+        assert_safe(sim);
+}
+
+static void hosts_may_reboot_during_a_paused_change_of_voters(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = cluster_on(5, &(Spec){SEPARATE, 3, 3});
+
+        sim_patch(sim, "Kafka", "c", PAUSE);
+        apply_pool(sim, "a", "controller", 5, 0);
+        sim_run(sim, 60 * SIM_SEC);
+        assert_int_equal(sim_quorum_size(sim), 3);
+        assert_status_has(sim, "the voters do not change");
+        assert_true(sim_user_may_stop(sim, sim->machines[0]));
+        assert_safe(sim);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(random_reboots_never_overlap),
@@ -310,7 +335,10 @@ int main(void) {
                 cmocka_unit_test(zookeeper_does_not_count_for_the_majority_of_controllers),
                 cmocka_unit_test(a_host_with_a_majority_is_never_ok_but_does_not_inhibit),
                 cmocka_unit_test(no_host_is_ok_to_stop_while_others_have_yet_to_restart),
+                cmocka_unit_test(hosts_may_reboot_during_a_paused_upgrade),
+                cmocka_unit_test(hosts_may_reboot_during_a_paused_change_of_voters),
         };
 
+        cmocka_set_test_filter(getenv("MILLRACE_SIM_TEST"));
         return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -10,11 +10,16 @@
 /* Enough for the reboot of a host. */
 #define DISTANT_SEC 600
 
+static bool needs_repair(const PlanInput *input, const char *node) {
+        return mr_facts_node(input->facts, node)->state != MR_NODE_RUNNING ||
+               gates_is_urgent(input, node);
+}
+
 static MrPace pace_of(const PlanInput *input, const char *node) {
         const MrRoll *roll = input->health ? input->health->roll : NULL;
         const MrNodeFact *fact = mr_facts_node(input->facts, node);
 
-        if (!roll || fact->state != MR_NODE_RUNNING || gates_is_urgent(input, node))
+        if (!roll || needs_repair(input, node))
                 return (MrPace){};
         if (input->restarts && mr_pairs_get(input->restarts, node))
                 return roll->paces[MR_ROLL_REQUEST];
@@ -24,15 +29,15 @@ static MrPace pace_of(const PlanInput *input, const char *node) {
 
 Delay pace_window(const PlanInput *input, Plan *plan, const char *node, bool follows_spec) {
         const MrWork *paused = work_holds_rolls(input->parts);
-        const MrNodeHealth *health = gates_health(input, node);
         MrPace pace = pace_of(input, node);
 
         /* A repair goes on, and so does a restart that a user has asked for. */
-        if (paused && follows_spec && (!health || health->is_ready))
+        if (paused && follows_spec && !needs_repair(input, node))
                 return (Delay){
                         plan_waitf(plan, (Wait){WAIT_HOLD, "ProcedurePaused"},
                                    "%s is paused; remove the annotation " MR_PROCEDURE_ANNOTATION,
-                                   paused->title)};
+                                   paused->title),
+                        INT64_MAX};
         if (pace.closed_sec == 0)
                 return (Delay){};
         plan_set_recheck(plan, pace.closed_sec);

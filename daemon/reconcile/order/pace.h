@@ -4,14 +4,14 @@
 
 #include "reconcile/plan.h"
 
-/* A wait for time alone. Both members are zero if there is none. */
+/* A wait for time, or for the end of a pause. Both members are zero if there is none. */
 typedef struct Delay {
         const char *waits;
         int64_t sec;
 } Delay;
 
-/* These take a node that is up and has to restart. Neither delays the repair of a node. */
-/* Paused work also closes the window. */
+/* These take a node that is up and has to restart. Neither delays the repair of a node.
+ * Paused work also closes the window. */
 Delay pace_window(const PlanInput *input, Plan *plan, const char *node, bool follows_spec);
 Delay pace_pause(const PlanInput *input, Plan *plan, const char *node);
 /* Whether the node may restart together with those of `batch`, if it could do so alone. */

@@ -51,6 +51,11 @@ static const char *waits_of_controller(const KafkaCluster *cluster, const KafkaN
 
         if (view_leader(cluster->quorum) < 0)
                 return "the controllers have no leader yet";
+        /* It gets no vote during a pause, and must not hold up restarts and reboots for that. */
+        if (node->joins && !kafka_may_vote(cluster, node->id) &&
+            MR_FIND(cluster->view->observers, ID_KEY(node->id)) &&
+            mr_work_pause(&voters_work, cluster->resource))
+                return NULL;
         /* A joining controller is unready too: the quorum is smaller than planned until it votes.
          */
         if (!MR_FIND(cluster->quorum->voters, ID_KEY(node->id)))

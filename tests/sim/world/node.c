@@ -276,6 +276,7 @@ static void begin_start(Sim *sim, SimNode *node) {
         mr_tree_free(node->running);
         node->running = sim->kafka && unit ? mr_tree_copy(unit) : mr_tree_new_map();
         mr_tree_set_string(node->running, "fingerprint", mr_tree_get_string(unit, "fingerprint"));
+        mr_tree_set_string(node->running, "version", mr_tree_get_string(unit, "version"));
         if (mr_tree_get(unit, "settings"))
                 mr_tree_set(node->running, "settings", mr_tree_copy(mr_tree_get(unit, "settings")));
         set_state(sim, node, SIM_STARTING);

@@ -131,6 +131,28 @@ static void a_hand_back_removes_the_aliases_after_the_nodes(void **state _unused
         assert_goes_back_with("{}", false, "update c-nodes;");
 }
 
+static void an_undo_ends_a_hand_back_whose_request_is_removed(void **state _unused_) {
+        _cleanup_(mr_tree_freep) MrTree *host = mr_json_parse("{\"foreign\": {}}");
+        _cleanup_(mr_manifests_freep) MrManifests *observed = mr_manifests_new();
+        _cleanup_(facts_freep) MrFacts *facts = facts_new(0, "kubernetes");
+        _cleanup_(desire_freep) Desire *usual = desire_new();
+        MrResource resource = {.kind = &(MrKind){.name = "Kafka", .group = "kafka.strimzi.io"},
+                               .ns = "ns",
+                               .name = "c"};
+
+        facts_set_host(facts, host);
+        facts_remember(facts, MR_PROCEDURE_KEY,
+                       "{\"kind\": \"HandBack\", \"version\": 1, \"phase\": \"Stopping\", "
+                       "\"since\": 1, \"data\": {}}");
+        see(observed, (MrManifest){.kind = "StatefulSet", .name = "c-0", .lingers = true});
+        mr_pairs_set(usual->arena, &resource.annotations, MR_PROCEDURE_ANNOTATION, "undo");
+        _cleanup_(desire_freep) Desire *desire =
+                take_over_desire(&resource, facts, observed, usual, NULL);
+        assert_non_null(desire);
+        assert_int_equal(plan_size(desire->plan), 0);
+        assert_null(desire->procedure.kind);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(only_a_restart_into_another_version_is_irreversible),
@@ -140,6 +162,7 @@ int main(void) {
                 cmocka_unit_test(removing_a_node_or_a_claim_is_irreversible),
                 cmocka_unit_test(a_hand_back_stops_the_quorum_after_the_brokers),
                 cmocka_unit_test(a_hand_back_removes_the_aliases_after_the_nodes),
+                cmocka_unit_test(an_undo_ends_a_hand_back_whose_request_is_removed),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -120,8 +120,9 @@ static const char *request_of(const Transfer *transfer) {
         if (mr_work_request(&take_over_work, transfer->resource) != MR_WORK_UNDO ||
             !(transfer->is_foreign || has_record(transfer)))
                 return request;
-        if (mr_streq(request, MR_TAKE_OVER_UNDO))
-                return transfer->is_foreign ? request : NULL;
+        if (request ? mr_streq(request, MR_TAKE_OVER_UNDO)
+                    : transfer_records(transfer, MR_HAND_BACK_PROCEDURE))
+                return transfer->is_foreign ? MR_TAKE_OVER_UNDO : NULL;
         return mr_take_over_request(request, "undo", has_record(transfer));
 }
 

@@ -5,6 +5,10 @@
 #include "sdk/adoption.h"
 #include "sdk/work.h"
 
+/* A forgotten pause must not let a certificate expire. It ends this long after a renewal,
+ * and this long before the end of a replaced CA. */
+#define WORK_PAUSE_DAYS 7
+
 enum { TAKE_OVER_PREPARING, TAKE_OVER_CLAIMING };
 enum { HAND_BACK_STOPPING, HAND_BACK_RETURNING };
 enum { CA_KEY_TRUSTING, CA_KEY_AWAITING_CLIENTS, CA_KEY_REISSUING };
@@ -15,6 +19,7 @@ extern const MrWork adoption_work, take_over_work, hand_back_work, ca_key_work;
 typedef struct WorkList {
         MrArena *arena;
         MrUnderWay *first;
+        bool must_roll; /* a certificate would expire, so no pause holds a restart */
 } WorkList;
 
 WorkList *work_of_parts(const MrParts *parts);

@@ -226,6 +226,7 @@ int desire_fill(const DesireInput *input, Desire *desire, MrError *err) {
         desire_record_procedure(desire);
         entities_lower(&loading, desire->wanted, desire->found);
         settle_health(&loading, &desire->health);
+        work_limit_pause(&loading);
         add_unready(facts, desire->arena, &desire->health);
         desire->owner = mr_owner_key(desire->arena, &document->resource);
         return 0;
@@ -282,7 +283,7 @@ int desire_make(const Registry *registry, const MrPlatformOps *platform, const D
                                 err);
 
         if (r >= 0)
-                work_answer(&document->resource, facts, *ret);
+                work_answer(&document->resource, *ret);
         return r;
 }
 

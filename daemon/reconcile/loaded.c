@@ -10,6 +10,8 @@
 #include "sdk/adoption.h"
 #include "str.h"
 
+#define OVERDUE_SHARE 20
+
 typedef enum Shown {
         SHOWN_UNKNOWN,
         SHOWN_OTHER,
@@ -191,16 +193,16 @@ bool loaded_is_late(const Loading *loading, const char *name) {
         return false;
 }
 
-/* When the file's wanted certificate expires; 0 if unknown. */
-static int64_t end_of(const Loading *loading, const MrFile *file) {
+/* The file's wanted certificate; all zero if unknown. */
+static CertificateBrief brief_of(const Loading *loading, const MrFile *file) {
         const char *content;
 
         if (reference_text(file->content, loading->wanted, loading->facts, loading->arena, &content,
                            NULL) != 0)
-                return 0;
+                return (CertificateBrief){};
         CertificateBriefs briefs = certificate_memo_briefs(facts_certificate_memo(loading->facts),
                                                            content, loading->arena);
-        return briefs.n > 0 ? briefs.items[0].not_after : 0;
+        return briefs.n > 0 ? briefs.items[0] : (CertificateBrief){};
 }
 
 static bool shows_what_ended(const Loading *loading, const MrFile *file) {
@@ -219,7 +221,26 @@ bool loaded_outlives(const Loading *loading, const char *node) {
         PART_EACH (part, loading->parts, MR_PART_FILE)
                 if (mr_streq(part->file.node, node) && part->file.shows == MR_SHOWS_CERTIFICATE &&
                     shows_what_ended(loading, &part->file) &&
-                    end_of(loading, &part->file) > mr_facts_now(loading->facts))
+                    brief_of(loading, &part->file).not_after > mr_facts_now(loading->facts))
+                        return true;
+        return false;
+}
+
+/* Most ports are not probed, so the start of the process tells which certificate it has. */
+static bool is_overdue(const Loading *loading, const MrFile *file, int64_t sec) {
+        const MrNodeFact *fact = mr_facts_node(loading->facts, file->node);
+        CertificateBrief brief = brief_of(loading, file);
+        int64_t share = (brief.not_after - brief.not_before) / OVERDUE_SHARE;
+
+        return is_up(fact) && fact->since > 0 && fact->since < brief.not_before &&
+               (file->effect == MR_EFFECT_RESTART || !is_written(loading, file)) &&
+               mr_facts_now(loading->facts) - brief.not_before > (share < sec ? share : sec);
+}
+
+bool loaded_is_overdue(const Loading *loading, int64_t sec) {
+        PART_EACH (part, loading->parts, MR_PART_FILE)
+                if (part->file.shows == MR_SHOWS_CERTIFICATE &&
+                    is_overdue(loading, &part->file, sec))
                         return true;
         return false;
 }

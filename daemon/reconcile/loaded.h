@@ -30,3 +30,6 @@ bool loaded_shows_other(const Loading *loading, const MrFile *file);
 /* Whether the node presents an expired certificate that a restart would replace with a valid
  * one. */
 bool loaded_outlives(const Loading *loading, const char *node);
+/* Whether a node has lacked its renewed certificate for `sec` seconds, or for a twentieth of that
+ * certificate's life. */
+bool loaded_is_overdue(const Loading *loading, int64_t sec);

@@ -1,7 +1,7 @@
 #include "work.h"
 
 #include "model/core-work.h"
-#include "sdk/stored.h"
+#include "model/facts.h"
 #include "sdk/str.h"
 
 static const MrStage *stage_of(const MrUnderWay *entry) {
@@ -12,15 +12,18 @@ static const char *no_way_back(const MrUnderWay *entry) {
         return stage_of(entry)->no_way_back ?: entry->no_way_back;
 }
 
-/* Work with a record may have ended since it was declared. */
-static bool lasts(const MrUnderWay *entry, const Desire *desire) {
+static bool has_record(const MrUnderWay *entry, const Desire *desire) {
         const MrProcedureKind *kind = desire->procedure.kind;
 
-        return entry->work->kind.version == 0 ||
-               (kind && mr_streq(kind->name, entry->work->kind.name));
+        return kind && mr_streq(kind->name, entry->work->kind.name);
 }
 
-void work_answer(const MrResource *resource, const MrFacts *facts, Desire *desire) {
+/* Work with a record may have ended since it was declared. */
+static bool lasts(const MrUnderWay *entry, const Desire *desire) {
+        return entry->work->kind.version == 0 || has_record(entry, desire);
+}
+
+void work_answer(const MrResource *resource, Desire *desire) {
         const MrProcedure *procedure = &desire->procedure;
 
         if (procedure->kind)
@@ -33,17 +36,38 @@ void work_answer(const MrResource *resource, const MrFacts *facts, Desire *desir
                                       "%s goes on despite the annotation " MR_PROCEDURE_ANNOTATION
                                       ": %s",
                                       at->work->title, no_way_back(at));
-        if (!resource->kind->about_kind && !procedure->kind &&
-            !mr_facts_stored(facts, MR_PROCEDURE_KEY) &&
-            mr_work_request(&adoption_work, resource) == MR_WORK_FINISH)
-                mr_strings_add(desire->arena, &desire->answered, MR_PROCEDURE_ANNOTATION);
 }
 
-const MrWork *work_holds_rolls(const MrParts *parts) {
-        for (const MrUnderWay *at = parts ? mr_work_declared(parts) : NULL; at; at = at->next)
+bool work_is_finishing(const Desire *desire) {
+        for (const MrUnderWay *at = mr_work_declared(desire->parts); at; at = at->next)
+                if (at->request == MR_WORK_FINISH && work_needs_finish(at->work) &&
+                    stage_of(at)->no_way_back)
+                        return true;
+        return false;
+}
+
+static const MrWork *find_paused_roll(const MrParts *parts) {
+        for (const MrUnderWay *at = mr_work_declared(parts); at; at = at->next)
                 if (at->request == MR_WORK_PAUSE && stage_of(at)->flags & MR_STAGE_ROLLS)
                         return at->work;
         return NULL;
+}
+
+void work_limit_pause(const Loading *loading) {
+        const MrWork *paused = find_paused_roll(loading->parts);
+        WorkList *list = work_of_parts(loading->parts);
+
+        if (paused && loaded_is_overdue(loading, WORK_PAUSE_DAYS * facts_day(loading->facts)))
+                list->must_roll = true;
+        if (paused && list->must_roll)
+                mr_parts_warn(loading->parts, "CertificateRenewal",
+                              "the nodes restart although %s is paused, because their "
+                              "certificates would expire",
+                              paused->title);
+}
+
+const MrWork *work_holds_rolls(const MrParts *parts) {
+        return parts && !work_of_parts(parts)->must_roll ? find_paused_roll(parts) : NULL;
 }
 
 /* --- the description */
@@ -115,8 +139,7 @@ MrTree *work_describe(const Desire *desire) {
                         continue;
                 list = list ?: mr_tree_new_list();
                 describe(at,
-                         at->work->kind.version == 0 ? at->activity
-                                                     : progress ?: desire->procedure.activity,
+                         !has_record(at, desire) ? at->activity : progress ?: desire->procedure.activity,
                          mr_tree_append(list, mr_tree_new_map()));
         }
         return list;

@@ -299,6 +299,38 @@ static void a_held_node_that_must_restart_for_it_waits(void **state _unused_) {
         assert_int_not_equal(sim_node(sim, "c-p-1")->pid, pid);
 }
 
+/* Like pass(), for a cluster that never comes to rest. */
+static void pass_days(Sim *sim, int n) {
+        for (int i = 0; i < n; i += 3) {
+                sim->now += 3 * DAY;
+                sim_tls_check(sim);
+                sim_run(sim, 40 * SIM_SEC);
+                assert_well(sim);
+        }
+}
+
+static void pause_an_upgrade_for_five_weeks(const char *yaml) {
+        _cleanup_(sim_freep) Sim *sim = begin(yaml);
+        _cleanup_free_ char *before = processes(sim, "kafka");
+
+        sim_patch(sim, "Kafka", "c",
+                  "metadata: {annotations: {millrace.io/procedure: pause}}\n"
+                  "spec: {kafka: {version: 4.4.0}}");
+        pass_days(sim, 15);
+        _cleanup_free_ char *meanwhile = processes(sim, "kafka");
+        assert_string_equal(meanwhile, before);
+        pass_days(sim, 21);
+}
+
+#define THIRTY_DAYS(policy)                                                                        \
+        "  clusterCa: {validityDays: 30, renewalDays: 15, certificateExpirationPolicy: " policy    \
+        "}\n"
+
+static void a_forgotten_pause_lets_no_certificate_expire(void **state _unused_) {
+        pause_an_upgrade_for_five_weeks(WITHOUT_ZOOKEEPER(THIRTY_DAYS("renew-certificate")));
+        pause_an_upgrade_for_five_weeks(WITHOUT_ZOOKEEPER(THIRTY_DAYS("replace-key")));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(short_lives_renewed_with_zookeeper),
@@ -315,6 +347,7 @@ int main(void) {
                 cmocka_unit_test(a_held_broker_reloads_its_certificate),
                 cmocka_unit_test(a_held_node_that_must_restart_for_it_waits),
                 cmocka_unit_test(so_does_a_masked_broker),
+                cmocka_unit_test(a_forgotten_pause_lets_no_certificate_expire),
         };
 
         cmocka_set_test_filter(getenv("MILLRACE_SIM_TEST"));

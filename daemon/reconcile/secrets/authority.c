@@ -11,8 +11,6 @@
 #include "secrets.h"
 #include "str.h"
 
-#define PAUSE_ENDS_DAYS 7
-
 static const char *public_secret(const Loading *loading, const char *name) {
         return mr_arena_strf(loading->arena, "%s-cert", name);
 }
@@ -160,14 +158,13 @@ static void read_grace(const Loading *loading, const char *former, const Signing
         authority->grace_ends = end > now ? end : 0;
 }
 
-/* A forgotten pause must not let the former certificate expire. */
 static bool is_paused(const Loading *loading, const char *former, const Authority *authority) {
         const CertificateBrief *brief = authority_brief(loading, former);
         const MrResource *owner = authority->trust ? authority->trust->tags.owner : NULL;
 
         return owner && brief && mr_work_pause(&ca_key_work, owner) &&
                brief->not_after - mr_facts_now(loading->facts) >
-                       PAUSE_ENDS_DAYS * facts_day(loading->facts);
+                       WORK_PAUSE_DAYS * facts_day(loading->facts);
 }
 
 /* Chooses the signer during a key replacement. If the former key is lost, the present key signs new
@@ -318,8 +315,12 @@ void authority_declare(const Loading *loading, const Authority *authority) {
                 entry->activity =
                         mr_arena_strf(loading->arena, "the new key of %s does not sign yet: %s",
                                       authority->name, authority->waits);
-        if (entry->request == MR_WORK_PAUSE && !is_paused_now)
-                entry->request = MR_WORK_GO;
+        if (entry->request != MR_WORK_PAUSE || is_paused_now)
+                return;
+        entry->request = MR_WORK_GO;
+        /* Other paused work would hold the same restarts. */
+        if (authority->waits)
+                work_of_parts(loading->parts)->must_roll = true;
 }
 
 bool authority_has_ended(const Loading *loading, const CertificateBrief *brief) {

@@ -16,4 +16,5 @@ unit_tests += [
   'reconcile/secrets/secrets',
   'reconcile/settings',
   'reconcile/take-over',
+  'reconcile/work',
 ]

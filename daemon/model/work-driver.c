@@ -29,8 +29,8 @@ const char *mr_run_obstacle(const MrRun *run) {
                 work_request_waits(work, run->resource)
                         ?: mr_forbidden(run->facts, mr_work_declared(run->parts), work->changes);
 
-        /* A resource has only one record. Its kind may be unknown here. */
-        if (!why && record && !mr_streq(mr_tree_get_string(record, "kind"), work->kind.name))
+        /* A resource has only one record. Its kind or its version may be unknown here. */
+        if (!why && record && run->procedure->kind != &work->kind)
                 return "the procedure in status.procedure ends first";
         return why;
 }

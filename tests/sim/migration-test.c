@@ -504,6 +504,48 @@ static void a_crash_while_the_controllers_go_does_not_block_the_next_try(void **
         reach(sim, ASK("migration"), "KRaftPostMigration");
 }
 
+#define FINISH "metadata: {annotations: {millrace.io/procedure: finish}}"
+
+/* A tool that keeps the resource as it is in Git sets the annotation again and again. */
+static void a_finish_that_is_left_in_git_does_not_finish_a_migration(void **state) {
+        patch(*state, ASK("migration"));
+        for (int i = 0; i < 30; i++) {
+                patch(*state, FINISH);
+                sim_run(*state, 2 * SIM_SEC);
+        }
+        assert_true(is_in(*state, "ZooKeeper"));
+        assert_waits(*state, "a finish was asked for too early");
+}
+
+static void a_finished_migration_gets_its_controller_back_with_the_old_spec(void **state) {
+        Sim *sim = *state;
+
+        reach(sim, ASK("migration"), "KRaftPostMigration");
+        patch(sim, FINISH);
+        assert_settled(sim, "KRaft");
+        _cleanup_resource_ StoreResource stored = {};
+        assert_int_equal(store_get(sim->store, "Kafka", "default", "c", &stored, NULL), 0);
+        assert_null(mr_tree_get(mr_tree_find(stored.tree, "metadata.annotations", false),
+                                "millrace.io/procedure"));
+        sim_stop(sim);
+        sim_node_remove(sim, "c-controller-2");
+        mr_tree_remove(sim->instances, "c-controller-2");
+        sim_start(sim);
+        sim_run(sim, 60 * SIM_SEC);
+        assert_settled(sim, "KRaft");
+}
+
+static void the_migration_of_a_later_version_keeps_its_record(void **state) {
+        MrTree *status = sim_status(*state, "Kafka", "c");
+
+        mr_tree_set(status, "procedure",
+                    mr_json_parse("{\"kind\": \"Migration\", \"version\": 2, \"phase\": \"New\"}"));
+        set_status(*state, status);
+        patch(*state, ASK("migration"));
+        assert_waits(*state, "cannot continue status.procedure");
+        assert_true(is_in(*state, "New"));
+}
+
 static void live_a_day(uint64_t seed) {
         static const char *const wishes[] = {ASK("migration"), ASK("migration"), ASK("rollback"),
                                              ASK("disabled"), ASK("null")};
@@ -581,6 +623,9 @@ int main(void) {
                 WITH_POOLS(unfit_specs_start_no_migration),
                 WITH_POOLS(no_node_changes_until_the_api_server_has_the_phase),
                 cmocka_unit_test(random_requests_and_faults_end_in_kraft),
+                WITH_POOLS(a_finish_that_is_left_in_git_does_not_finish_a_migration),
+                WITH_POOLS(a_finished_migration_gets_its_controller_back_with_the_old_spec),
+                WITH_POOLS(the_migration_of_a_later_version_keeps_its_record),
         };
 
         cmocka_set_test_filter(getenv("MILLRACE_SIM_TEST"));

@@ -24,12 +24,22 @@ const char *cluster_key(MrArena *arena, const MrResource *resource) {
         return mr_owner_key(arena, resource);
 }
 
+/* A finish leaves the request to migrate in place. As in Strimzi, the status then decides. */
+static bool is_switched_to_kraft(const MrResource *resource) {
+        const char *asked = mr_pairs_get(&resource->annotations, KRAFT_ANNOTATION),
+                   *state = mr_tree_get_string(mr_tree_get(resource->tree, "status"),
+                                               "kafkaMetadataState");
+
+        return mr_streq(asked, "enabled") ||
+               (mr_streq(asked, "migration") && mr_streq(state, "KRaft"));
+}
+
 bool cluster_has_zookeeper(const MrResource *resource) {
         const MrTree *section = mr_tree_find(resource->tree, "spec.zookeeper", false);
 
         return ((section && mr_tree_type(section) == MR_TREE_MAP) ||
                 inherited_ensemble_is_external(resource)) &&
-               !mr_streq(mr_pairs_get(&resource->annotations, KRAFT_ANNOTATION), "enabled");
+               !is_switched_to_kraft(resource);
 }
 
 /* Adds the names of the claims that a storage spec gives a node. */

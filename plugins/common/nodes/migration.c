@@ -164,7 +164,7 @@ Migration migration_of(const MrResource *resource, const MrFacts *facts, MrArena
         read_record(&m, resource, facts, arena);
         m.phase = find_phase(&m, resource);
         m.is_active = m.phase != MIGRATION_NONE && m.phase != MIGRATION_CHECKING;
-        /* A finish leaves the request to migrate in place. */
+        /* The status may not show the finish yet, or may come from a backup. */
         m.has_zookeeper =
                 cluster_has_zookeeper(resource) &&
                 !(m.controllers[MODE_KRAFT] &&

@@ -1,5 +1,6 @@
 #include "work.h"
 
+#include "crypto/certificate.h"
 #include "model/core-work.h"
 #include "model/facts.h"
 #include "sdk/str.h"
@@ -57,7 +58,8 @@ void work_limit_pause(const Loading *loading) {
         const MrWork *paused = find_paused_roll(loading->parts);
         WorkList *list = work_of_parts(loading->parts);
 
-        if (paused && loaded_is_overdue(loading, WORK_PAUSE_DAYS * facts_day(loading->facts)))
+        if (paused && loaded_is_overdue(loading, certificate_days_sec(WORK_PAUSE_DAYS,
+                                                                      facts_day(loading->facts))))
                 list->must_roll = true;
         if (paused && list->must_roll)
                 mr_parts_warn(loading->parts, "CertificateRenewal",

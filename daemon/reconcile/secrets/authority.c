@@ -164,7 +164,7 @@ static bool is_paused(const Loading *loading, const char *former, const Authorit
 
         return owner && brief && mr_work_pause(&ca_key_work, owner) &&
                brief->not_after - mr_facts_now(loading->facts) >
-                       WORK_PAUSE_DAYS * facts_day(loading->facts);
+                       certificate_days_sec(WORK_PAUSE_DAYS, facts_day(loading->facts));
 }
 
 /* Chooses the signer during a key replacement. If the former key is lost, the present key signs new

@@ -118,6 +118,7 @@ int verb_resume(Ctl *ctl);
 int verb_rebalance(Ctl *ctl);
 int verb_list(Ctl *ctl);
 int verb_recover_quorum(Ctl *ctl);
+int verb_recovery_step(Ctl *ctl);
 int verb_start_empty(Ctl *ctl);
 int verb_delete_data(Ctl *ctl);
 int verb_renew(Ctl *ctl);

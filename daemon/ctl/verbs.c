@@ -230,6 +230,9 @@ static const Verb former[] = {
         {"recover", "namespace lose-data user timeout dry-run", "CLUSTER",
          "the former name of recover-quorum; --lose-data stands for --yes", NULL,
          verb_recover_quorum},
+        /* No former name, but no user needs it either. */
+        {"recovery-step", "namespace", "CLUSTER STEP [WORD]",
+         "what recover-quorum runs in the daemon's pod", NULL, verb_recovery_step},
         {},
 };
 

@@ -66,9 +66,7 @@ if on_hosts; then
         check "the start by systemd has not formatted the empty disk" lacks 'dual-1/.*meta.properties' -- h1 find /var/lib/millrace-data
         CHECK_LINES=80 must "the manual's commands recover the quorum" follow_manual recovery majority
 else
-        check "millctl recover names the runbook for pods" recover_says "in recovery.md"
-        cp "$MILLRACE_REPOSITORY/packaging/ssh/millrace-recover" "$scratch/"
-        CHECK_LINES=120 must "the manual's runbook recovers the quorum" follow_manual recovery pods-majority
+        CHECK_LINES=120 must "the manual's commands recover the quorum" follow_manual recovery pods-majority
 fi
 must "the cluster settles after the recovery" settles
 check "the status and the disks have the voters' ids from before the loss" eval 'records_disks && same "$voters" "$(recorded)"'

@@ -1,38 +1,48 @@
 /* The recovered metadata still lists the lost brokers as in sync. If one of them became a leader,
  * the survivors would truncate their logs to its empty one. So the survivors must lead first. */
 
+#include <string.h>
+
 #include "ctl/kafka/kafka.h"
 #include "ctl/recover/recover.h"
 
-static bool is_listed(const MrTree *cluster, const RecoveryNode *node) {
-        TREE_EACH_IN (broker, cluster, "brokers")
-                if (mr_streq(NUMBER_KEY(mr_tree_get_int(broker, "broker_id", -1)), node->id))
-                        return true;
-        return false;
-}
-
-static int brokers_check(const Recovery *recovery, Admin *admin, MrError *err) {
-        _cleanup_(mr_tree_freep) MrTree *cluster = NULL;
+static int brokers_check(Admin *admin, const char *survivors, MrError *err) {
+        _cleanup_(mr_tree_freep) MrTree *cluster = NULL, *missing = mr_tree_new_map();
+        _cleanup_free_ char *ids = mr_strdup(survivors);
 
         int r = admin_call(admin, (KafkaRequest){KAFKA_DESCRIBE_CLUSTER, KAFKA_ANY}, &cluster, err);
         if (r < 0)
                 return r;
-        RECOVERY_EACH (node, recovery)
-                if (recovery_is_broker(node) && is_listed(cluster, node) == node->is_lost)
-                        return mr_fail(err, MR_TRANSIENT, NULL, "%s is %s an active broker",
-                                       node->name, node->is_lost ? "still" : "not yet");
-        return 0;
+        for (char *rest = ids; rest;)
+                mr_tree_set_bool(missing, strsep(&rest, ","), true);
+        TREE_EACH_IN (broker, cluster, "brokers") {
+                const char *id = NUMBER_KEY(mr_tree_get_int(broker, "broker_id", -1));
+                if (!mr_tree_get(missing, id))
+                        return mr_fail(err, MR_TRANSIENT, NULL, "node %s is still an active broker",
+                                       id);
+                mr_tree_remove(missing, id);
+        }
+        if (mr_tree_size(missing) == 0)
+                return 0;
+        return mr_fail(err, MR_TRANSIENT, NULL, "node %s is not yet an active broker",
+                       mr_tree_key(missing, 0));
 }
 
-static void result_print(const Admin *admin) {
+static void line_add(MrTree *answer, char *take_line) {
+        mr_tree_append(mr_tree_need_list(answer, "lines"), mr_tree_new_string(take_line));
+        free(take_line);
+}
+
+static void result_add(const Admin *admin, MrTree *answer) {
         TREE_EACH (row, admin->rows)
-                fprintf(admin->ctl->out, "%s:%" PRId64 ": its new leader may lack some messages\n",
-                        mr_tree_get_string(row, "topic"), mr_tree_get_int(row, "partition", 0));
+                line_add(answer, mr_strf("%s:%" PRId64 ": its new leader may lack some messages",
+                                         mr_tree_get_string(row, "topic"),
+                                         mr_tree_get_int(row, "partition", 0)));
         TREE_EACH (problem, admin->problems)
-                fprintf(admin->ctl->out, "No survivor can lead %s\n", mr_tree_string(problem));
+                line_add(answer, mr_strf("No survivor can lead %s", mr_tree_string(problem)));
 }
 
-int recovery_elect(Recovery *recovery, MrError *err) {
+int recovery_elect(const Recovery *recovery, const char *survivors, MrTree *answer, MrError *err) {
         Ctl *ctl = recovery->ctl;
         const char *ns = ctl->options.ns;
         Admin admin = {.ctl = ctl,
@@ -45,11 +55,11 @@ int recovery_elect(Recovery *recovery, MrError *err) {
         mr_tree_append(mr_tree_need_list(admin.options, "unclean"), mr_tree_new_string(""));
         int r = admin_connect(&admin, err);
         if (r >= 0)
-                r = brokers_check(recovery, &admin, err);
+                r = brokers_check(&admin, survivors, err);
         if (r >= 0)
                 r = admin_topics_elect(&admin, err);
         if (r >= 0)
-                result_print(&admin);
+                result_add(&admin, answer);
         admin_done(&admin);
         ctl->options.ns = ns;
         return r;

@@ -7,15 +7,15 @@
 #include "ctl/table.h"
 #include "kafka/trees.h"
 
-static int64_t number_of(const RecoveryNode *node, const char *key) {
-        const char *text = mr_tree_get_string(node->disk, key);
+static int64_t number_of(const MrTree *disk, const char *key) {
+        const char *text = mr_tree_get_string(disk, key);
         int64_t number;
 
         return text && mr_parse_int(text, &number) == 0 ? number : 0;
 }
 
-static bool has_log(const RecoveryNode *node) {
-        return number_of(node, "offset") > 0;
+bool recovery_has_log(const MrTree *disk) {
+        return number_of(disk, "offset") > 0;
 }
 
 bool recovery_is_broker(const RecoveryNode *node) {
@@ -24,15 +24,16 @@ bool recovery_is_broker(const RecoveryNode *node) {
 
 /* Raft's order: a longer log of an older epoch ends with records that were never committed. */
 static bool is_newer(const RecoveryNode *a, const RecoveryNode *b) {
-        const char *key = number_of(a, "epoch") != number_of(b, "epoch") ? "epoch" : "offset";
+        const char *key =
+                number_of(a->disk, "epoch") != number_of(b->disk, "epoch") ? "epoch" : "offset";
 
-        return number_of(a, key) > number_of(b, key);
+        return number_of(a->disk, key) > number_of(b->disk, key);
 }
 
 static int best_choose(Recovery *recovery, MrError *err) {
         RECOVERY_EACH (node, recovery) {
                 const RecoveryNode *best = recovery->best;
-                if (!has_log(node))
+                if (!recovery_has_log(node->disk))
                         continue;
                 if (best && !mr_streq(mr_tree_get_string(node->disk, "cluster"),
                                       mr_tree_get_string(best->disk, "cluster")))
@@ -65,7 +66,7 @@ int recovery_decide(Recovery *recovery, MrError *err) {
                 _cleanup_free_ char *key = mr_strf("voter.%s", node->id);
                 node->vote = mr_tree_get_string(log, key);
                 node->is_lost =
-                        !has_log(node) ||
+                        !recovery_has_log(node->disk) ||
                         (!mr_is_empty(node->vote) &&
                          !mr_streq(node->vote, mr_tree_get_string(node->disk, "directory")));
                 recovery->n_lost_voters += node->vote && node->is_lost;
@@ -103,14 +104,18 @@ void recovery_print(const Recovery *recovery) {
         RECOVERY_EACH (node, recovery) {
                 table_add(&table, node->name);
                 table_add(&table, node->vote ? "yes" : "no");
-                table_add(&table, has_log(node) ? NUMBER_KEY(number_of(node, "epoch")) : "-");
-                table_add(&table, has_log(node) ? NUMBER_KEY(number_of(node, "offset")) : "-");
+                table_add(&table, recovery_has_log(node->disk)
+                                          ? NUMBER_KEY(number_of(node->disk, "epoch"))
+                                          : "-");
+                table_add(&table, recovery_has_log(node->disk)
+                                          ? NUMBER_KEY(number_of(node->disk, "offset"))
+                                          : "-");
                 table_add(&table, action_of(recovery, node));
                 loses_broker |= node->is_lost && recovery_is_broker(node);
         }
         table_print(&table, recovery->ctl->out);
         table_done(&table);
-        time_text(number_of(recovery->best, "time"), time);
+        time_text(number_of(recovery->best->disk, "time"), time);
         fprintf(recovery->ctl->out,
                 "The log of %s ends at %s. Later changes of topics, users and settings are lost.\n",
                 recovery->best->name, time);

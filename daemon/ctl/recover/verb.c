@@ -7,16 +7,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/clock.h"
-#include "ctl/ctl-api.h"
 #include "ctl/recover/recover.h"
 #include "kafka/trees.h"
-
-#define SCRIPT "/usr/libexec/millrace/millrace-recover"
-/* Stored holds have this text, so it keeps the former name of the verb. */
-#define REASON "millctl recover has not finished"
-#define NOT_FOUND 127
-#define TIMEOUT_SEC 600
 
 static void recovery_done(Recovery *recovery) {
         for (size_t i = 0; i < recovery->n; i++) {
@@ -25,77 +17,40 @@ static void recovery_done(Recovery *recovery) {
         }
         free(recovery->nodes);
         mr_tree_free(recovery->described);
+        free(recovery->context);
+        free(recovery->daemon_ns);
+        free(recovery->daemon_pod);
 }
 
 /* With an `input`, the command also gets the node's directory id. `out` may be NULL. */
-static int script_run(const Recovery *recovery, RecoveryNode *node, const char *command, int input,
+static int script_run(Recovery *recovery, RecoveryNode *node, const char *command, int input,
                       MrBuf *out, MrError *err) {
-        const char *ns = api_namespace(recovery->ctl);
-        _cleanup_free_ char *instance =
-                mr_streq(ns, "default") ? mr_strdup(node->name) : mr_strf("%s_%s", ns, node->name);
-        const char *words[] = {
-                SCRIPT, "--instance", instance, command, input >= 0 ? node->vote : NULL, NULL};
-
-        int r = login_run(&node->login, words, input, out, err);
-        if (r <= 0)
-                return r;
-        return mr_fail(err, MR_INVALID, NULL,
-                       "the step '%s' failed for %s for the reason above; %s and run this command "
-                       "again",
-                       command, node->name,
-                       r == NOT_FOUND ? "run 'millctl host upgrade'" : "correct it");
-}
-
-static int describe(const Recovery *recovery, MrTree **ret, MrError *err) {
-        _cleanup_free_ char *target = api_own_target(api_namespace(recovery->ctl), "kafkas",
-                                                     recovery->cluster, "describe");
-
-        return api_get(recovery->ctl, target, ret, err);
+        return recovery->platform->run(
+                recovery, node,
+                (RecoveryCommand){command, input >= 0 ? node->vote : NULL, input, out}, err);
 }
 
 /* --- reading the disks */
 
-static int login_find(Ctl *ctl, const MrTree *hosts, RecoveryNode *node, MrError *err) {
-        const MrTree *host = node->host ? mr_tree_get(hosts, node->host) : NULL;
-        _cleanup_(mr_tree_freep) MrTree *facts = NULL;
-
-        if (mr_tree_size(hosts) == 0 || host_is_local(host)) {
-                node->login.is_here = true;
-                return 0;
-        }
-        if (host && host_answers(host))
-                return host_log_in(ctl, host, NULL, &node->login, &facts, err);
-        return mr_fail(err, MR_INVALID, NULL,
-                       "the host of %s does not answer, and may have the newest log; bring it "
-                       "back, or give it up with 'millctl host replace'",
-                       node->name);
-}
-
-static int node_add(Recovery *recovery, const MrTree *described, const MrTree *hosts,
-                    const MrTree *holds, MrError *err) {
+static int node_add(Recovery *recovery, const MrTree *described, MrError *err) {
+        const MrTree *holds = mr_tree_get(recovery->described, "holds");
         const char *name = mr_tree_get_string(described, "name"), *dash = strrchr(name, '-'),
                    *hold = mr_tree_get_string(mr_tree_element(holds, "node", name), "reason");
         RecoveryNode *node = &recovery->nodes[recovery->n++];
 
-        *node = (RecoveryNode){.name = name,
+        *node = (RecoveryNode){.described = described,
+                               .name = name,
                                .id = dash ? dash + 1 : name,
-                               .host = mr_tree_get_string(described, "host"),
                                .is_controller = mr_tree_get_bool(described, "votes", false),
-                               .is_held = mr_streq(hold, REASON)};
-        if (hold && !node->is_held)
-                return mr_fail(err, MR_INVALID, NULL,
-                               "%s is held, and a recovery needs every node; run 'millctl release "
-                               "%s'",
-                               name, name);
-        return login_find(recovery->ctl, hosts, node, err);
+                               .is_held = mr_streq(hold, RECOVERY_REASON)};
+        if (!hold || node->is_held)
+                return 0;
+        return mr_fail(err, MR_INVALID, NULL,
+                       "%s is held, and a recovery needs every node; run 'millctl release %s'",
+                       name, name);
 }
 
 static int cluster_check(const Recovery *recovery, MrError *err) {
-        if (!mr_streq(mr_tree_get_string(recovery->described, "platform"), "rhel-baremetal"))
-                return mr_fail(err, MR_INVALID, NULL,
-                               "%s runs in pods; follow \"A lost majority of controllers in pods\" "
-                               "in recovery.md of the manual",
-                               recovery->cluster);
         if (tree_count(recovery->described, "nodes") == 0)
                 return mr_fail(err, MR_TRANSIENT, NULL,
                                "millraced does not know the nodes of %s yet; see 'millctl plan'",
@@ -110,22 +65,18 @@ static int cluster_check(const Recovery *recovery, MrError *err) {
 }
 
 static int nodes_find(Recovery *recovery, MrError *err) {
-        _cleanup_free_ char *target =
-                api_own_target(api_namespace(recovery->ctl), "holds", NULL, NULL);
-        _cleanup_(mr_tree_freep) MrTree *hosts = NULL, *holds = NULL;
+        int r = recovery_find_daemon(recovery, err);
 
-        int r = describe(recovery, &recovery->described, err);
         if (r >= 0)
                 r = cluster_check(recovery, err);
-        if (r >= 0)
-                r = hosts_list(recovery->ctl, &hosts, err);
-        if (r >= 0)
-                r = api_get(recovery->ctl, target, &holds, err);
+        recovery->platform = mr_streq(host_text(recovery->described, "platform"), "rhel-baremetal")
+                                     ? &recovery_on_hosts
+                                     : &recovery_in_pods;
         recovery->nodes = mr_new(RecoveryNode, tree_count(recovery->described, "nodes") + 1);
         TREE_EACH_IN (node, recovery->described, "nodes")
                 if (r >= 0)
-                        r = node_add(recovery, node, hosts, mr_tree_get(holds, "items"), err);
-        return r;
+                        r = node_add(recovery, node, err);
+        return r < 0 ? r : recovery->platform->open(recovery, err);
 }
 
 /* The temporary controllers of an interrupted run would keep the logs growing. */
@@ -148,41 +99,16 @@ static int disks_read(Recovery *recovery, MrError *err) {
 
 /* Repeats `attempt`, and prints each new reason for which it fails. */
 static int await(Recovery *recovery, int (*attempt)(Recovery *, MrError *), MrError *err) {
-        int64_t asked = recovery->ctl->options.timeout_sec;
-        const uint64_t start = now_usec();
-        _cleanup_free_ char *last = NULL;
+        _cleanup_(recovery_wait_done) RecoveryWait wait = {};
 
-        for (;; sleep(1)) {
+        for (;;) {
                 _cleanup_error_ MrError why = MR_ERROR_INIT;
                 if (attempt(recovery, &why) >= 0)
                         return 0;
-                if ((int64_t) ((now_usec() - start) / 1000000) >= (asked < 0 ? TIMEOUT_SEC : asked))
-                        return mr_fail(err, MR_TRANSIENT, NULL,
-                                       "the recovery has not finished: %s; run this command again",
-                                       why.message);
-                if (!mr_streq(last, why.message))
-                        fprintf(recovery->ctl->out, "Waiting: %s\n", why.message);
-                (void) fflush(recovery->ctl->out);
-                free(last);
-                last = mr_strdup(why.message);
+                int r = recovery_wait(recovery, &wait, why.message, err);
+                if (r < 0)
+                        return r;
         }
-}
-
-/* "POST" renews the node, "PUT" holds it, and "DELETE" releases it. */
-static int node_request(Ctl *ctl, const char *method, const RecoveryNode *node, MrError *err) {
-        bool renews = mr_streq(method, "POST");
-        _cleanup_free_ char *target =
-                api_own_target(api_namespace(ctl), renews ? "renewals" : "holds",
-                               renews ? NULL : node->name, NULL);
-        _cleanup_(mr_tree_freep) MrTree *body = mr_tree_new_map();
-        _cleanup_reply_ ApiReply reply = {};
-
-        mr_tree_set_string(body, "node", renews ? node->name : NULL);
-        mr_tree_set_string(body, "reason", REASON);
-        if (renews)
-                mr_tree_set_bool(body, "loseData", true);
-        return api_call(ctl, method, target, "application/json",
-                        mr_streq(method, "DELETE") ? NULL : body, &reply, err);
 }
 
 /* The daemon gives a renewed controller its claims and files. It refuses a node that has them. Any
@@ -192,8 +118,8 @@ static int storage_provide(Recovery *recovery, MrError *err) {
 
         RECOVERY_EACH (node, recovery)
                 if (node->is_lost && !node->is_held)
-                        (void) node_request(recovery->ctl, "POST", node, NULL);
-        int r = describe(recovery, &now, err);
+                        (void) !recovery_step(recovery, "renew", node->name, NULL, NULL);
+        int r = recovery_step(recovery, "describe", NULL, &now, err);
         RECOVERY_EACH (node, recovery) {
                 const MrTree *step = mr_tree_element(mr_tree_get(now, "steps"), "node", node->name);
                 const char *verb = mr_tree_get_string(step, "verb");
@@ -214,7 +140,7 @@ static int lost_nodes_stop(Recovery *recovery, MrError *err) {
                 if (r < 0 || !node->is_lost)
                         continue;
                 node->is_held = true;
-                r = node_request(recovery->ctl, "PUT", node, err);
+                r = recovery_step(recovery, "hold", node->name, NULL, err);
                 if (r >= 0)
                         r = script_run(recovery, node, "stop", -1, NULL, err);
         }
@@ -230,7 +156,7 @@ static int held_nodes_start(Recovery *recovery, bool are_lost, MrError *err) {
                 if (node->is_controller || !node->is_lost)
                         r = script_run(recovery, node, "start", -1, NULL, err);
                 if (r >= 0)
-                        r = node_request(recovery->ctl, "DELETE", node, err);
+                        r = recovery_step(recovery, "release", node->name, NULL, err);
         }
         return r;
 }
@@ -266,6 +192,19 @@ static int log_copy(Recovery *recovery, MrError *err) {
         return r;
 }
 
+static int survivors_elect(Recovery *recovery, MrError *err) {
+        _cleanup_(mr_tree_freep) MrTree *answer = NULL;
+        _cleanup_buf_ MrBuf ids = {};
+
+        RECOVERY_EACH (node, recovery)
+                if (recovery_is_broker(node) && !node->is_lost)
+                        mr_buf_printf(&ids, "%s%s", ids.size > 0 ? "," : "", node->id);
+        int r = recovery_step(recovery, "elect", mr_buf_text(&ids), &answer, err);
+        TREE_EACH_IN (line, answer, "lines")
+                fprintf(recovery->ctl->out, "%s\n", mr_tree_string(line));
+        return r;
+}
+
 static int leaders_move(Recovery *recovery, MrError *err) {
         bool has_lost = false, has_survivor = false;
 
@@ -275,11 +214,11 @@ static int leaders_move(Recovery *recovery, MrError *err) {
         }
         if (!has_lost || !has_survivor)
                 return 0;
-        fputs("Running temporary controllers (units millrace-recover-*) until the surviving "
-              "brokers lead.\n",
-              recovery->ctl->out);
+        fprintf(recovery->ctl->out,
+                "Running temporary controllers (%s) until the surviving brokers lead.\n",
+                recovery->platform->voters);
         int r = lost_voters_run(recovery, "vote", -1, err);
-        return r < 0 ? r : await(recovery, recovery_elect, err);
+        return r < 0 ? r : await(recovery, survivors_elect, err);
 }
 
 static int restore(Recovery *recovery, MrError *err) {

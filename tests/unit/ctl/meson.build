@@ -13,6 +13,7 @@ unit_tests += [
   'ctl/ctl-hosts',
   'ctl/ctl-resources',
   'ctl/options',
+  'ctl/recover/pod',
   'ctl/recover/recover',
   'ctl/table',
 ]

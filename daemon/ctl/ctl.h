@@ -111,6 +111,7 @@ int verb_kafka(Ctl *ctl);
 int verb_kubeconfig(Ctl *ctl);
 int verb_logs(Ctl *ctl);
 int verb_plan(Ctl *ctl);
+int verb_procedure(Ctl *ctl);
 int verb_release(Ctl *ctl);
 int verb_annotate(Ctl *ctl);
 int verb_pause(Ctl *ctl);

@@ -19,7 +19,9 @@ bool option_is_listed(const char *names, const char *name) {
 }
 
 bool option_is_taken(const char *names, const char *name) {
-        return option_is_listed(names, name) ||
+        _cleanup_free_ char *former = mr_strf("(%s)", name);
+
+        return option_is_listed(names, name) || option_is_listed(names, former) ||
                (mr_streq(name, "yes") && option_is_listed(names, "dry-run"));
 }
 

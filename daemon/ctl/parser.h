@@ -42,7 +42,7 @@ int command_line_parse(const Syntax *syntax, char **words, size_t n, CommandLine
 void command_line_done(CommandLine *line);
 
 /* Whether a command with these `names` takes the option. All take --help. All with --dry-run take
- * --yes, but only those that need it list it. */
+ * --yes, but only those that need it list it. A name in parentheses is taken, but not listed. */
 bool option_is_taken(const char *names, const char *name);
 /* Whether its help and completion show the option. */
 bool option_is_listed(const char *names, const char *name);

@@ -74,12 +74,22 @@ static const Verb changes[] = {
          "With a resource, it withdraws those of all its nodes, and its approvals.\n"
          "With tokens, it withdraws only those.\n",
          verb_withdraw},
-        {"migrate", "namespace dry-run finalize rollback timeout", "kafka NAME",
+        {"migrate", "namespace dry-run (finalize) (rollback) timeout", "kafka NAME",
          "move a cluster from ZooKeeper to KRaft",
          "It adds a pool of controllers, switches the brokers to KRaft, and prints the resources "
          "to\n"
-         "keep. It stops before the last step. Run it again with --finalize or --rollback.\n",
+         "keep. It stops before the last step. 'millctl procedure' finishes or undoes it.\n",
          verb_migrate},
+        {"procedure", "namespace no-wait timeout dry-run", "[COMMAND] KIND NAME",
+         "show, pause, resume, finish or undo long work, such as moves or a migration",
+         "status   show its phases, its way back and what it holds up; the default\n"
+         "pause    let the current batch, phase or node end, and start nothing further\n"
+         "resume   go on after a pause or an undo, or retry a failed adoption\n"
+         "finish   take the last step of a migration or an adoption; this cannot be undone\n"
+         "undo     cancel moves, or take back a migration, an adoption or a take-over\n"
+         "Each applies to all long work of the cluster, and follows it. The exit code is 1 if the\n"
+         "work needs your help, and 3 after a timeout.\n",
+         verb_procedure},
         {"delete", "filename namespace no-wait timeout dry-run", "-f FILE|DIR|-… | KIND NAME…",
          "delete resources; storage stays unless the spec says otherwise", NULL, verb_delete},
         {},
@@ -91,9 +101,11 @@ static const Verb maintenance[] = {
         {"hold", "namespace reason", "NODE", "stop managing a node during maintenance", NULL,
          verb_hold},
         {"release", "namespace", "NODE", "end a hold", NULL, verb_release},
-        {"pause", "namespace", "KIND NAME…", "leave resources and their nodes as they are", NULL,
+        {"pause", "namespace", "KIND NAME…", "leave resources and their nodes as they are",
+         "Repairs stop too. 'millctl procedure pause' pauses only long work, such as moves.\n",
          verb_pause},
-        {"resume", "namespace", "KIND NAME…", "end a pause", NULL, verb_resume},
+        {"resume", "namespace", "KIND NAME…", "end a pause",
+         "It does not end that of 'millctl procedure pause'.\n", verb_resume},
         {"move", "namespace dry-run", "NODE HOST", "move a node to another host",
          "It waits until everything the node has is in sync on other nodes. It then deletes the\n"
          "node's data and starts it empty on HOST. Naming its present host cancels a move.\n",
@@ -133,11 +145,10 @@ static const Verb setup[] = {
          "inspect [HOST…]        print its resources, what will differ and what blocks; reads "
          "only\n"
          "start -f FILE | NAME   move its nodes to millrace one by one, or retry a failed one\n"
-         "undo NAME              move them back\n"
-         "finish NAME            give up the way back, and allow upgrades and scaling\n"
          "consent SERVICE…       as root on its host: let millrace read and take it. start does\n"
          "                       this itself where it can log in\n"
          "revoke SERVICE…        take that consent back\n"
+         "After start, 'millctl procedure' finishes or undoes the adoption.\n"
          "The exit code is 1 if something blocks or a node fails, and 3 after a timeout.\n",
          verb_adopt},
         {"crd", "", "[KIND…]",

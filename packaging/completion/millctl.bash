@@ -121,9 +121,16 @@ _millctl() {
                         mapfile -t -O ${#COMPREPLY[@]} COMPREPLY < <(compgen -W "$(millctl "${global[@]}" completion kinds 2>/dev/null)" -- "$cur")
                 fi
                 ;;
+        procedure)
+                case ${#words[@]} in
+                0) mapfile -t COMPREPLY < <(compgen -W "status pause resume finish undo" -- "$cur") ;;
+                1) _millctl_words kinds ;;
+                2) _millctl_words names "${words[1]}" ;;
+                esac
+                ;;
         adopt)
                 case ${words[0]:-}:${#words[@]} in
-                :0) mapfile -t COMPREPLY < <(compgen -W "inspect start undo finish consent revoke" -- "$cur") ;;
+                :0) mapfile -t COMPREPLY < <(compgen -W "inspect start consent revoke" -- "$cur") ;;
                 inspect:*) _millctl_words names hosts ;;
                 consent:* | revoke:*) ;;
                 *:1) _millctl_words names kafkas ;;

@@ -56,4 +56,7 @@ offers "options of consume" "--from --follow" kafka consume orders --f
 only "commands of a noun" "delete describe" kafka -c one groups de
 only "options of a kafka command" "--to --topic" kafka groups reset g --t
 only "values of its options" "earliest latest" kafka groups reset g --to ""
-only "adopt completes its commands" "inspect start undo finish consent revoke" adopt ""
+only "adopt completes its commands" "inspect start consent revoke" adopt ""
+only "procedure completes its commands" "status pause resume finish undo" procedure ""
+only "procedure completes a kind after its command" "kafkaconnects" procedure pause kafkaconnects
+only "migrate offers no former option" "" migrate --f

@@ -161,9 +161,9 @@ static bool refuses_deletion(Call *call, const MrTree *object) {
                     MR_ADOPTION_NONE)
                 return false;
         call_fail(call, 403,
-                  "%s is being adopted; first run 'millctl adopt undo %s' or 'millctl adopt finish "
-                  "%s'",
-                  name, name, name);
+                  "%s is being adopted; first end that with 'millctl procedure undo' or 'millctl "
+                  "procedure finish'",
+                  name);
         return true;
 }
 

@@ -3,7 +3,7 @@
 /* `millctl adopt`. It writes resources and sets an annotation. The daemon moves the nodes. */
 
 #include "ctl/adopt/translate/translate.h"
-#include "ctl/ctl-api.h"
+#include "ctl/follower.h"
 #include "kafka/trees.h"
 
 #define ADOPT_CLUSTER_LABEL "metadata.labels[\"strimzi.io/cluster\"]"
@@ -69,6 +69,13 @@ int adopt_give_consents(Ctl *ctl, const MrTree *kafka, const Inspection *inspect
 bool adopt_is_ordinary(const MrTree *kafka);
 /* Sets the annotation, and prints the progress until that step has ended. */
 int adopt_request(Ctl *ctl, const char *name, const char *step, MrError *err) _must_check_;
+/* Approves a new attempt while `may_retry` says that the failure is older than the command. A later
+ * failure is an error. */
+int adopt_handle_failure(const Follower *kafka, bool *may_retry, MrError *err) _must_check_;
+/* What only the user can end, or NULL. */
+const char *adopt_obstacle(const MrTree *kafka);
+void adopt_print_end(Ctl *ctl, const char *name, const char *step);
+/* The released forms of `millctl procedure undo` and `finish`. */
 int adopt_undo(Ctl *ctl, const char *name, MrError *err) _must_check_;
 int adopt_finish(Ctl *ctl, const char *name, MrError *err) _must_check_;
 

@@ -1,12 +1,11 @@
 /* millctl adopt: checks the command line, and runs one of its commands. */
 
-#include <errno.h>
-
 #include "adopt.h"
 
 static const char *find_misuse(const Options *options, const char *command, const char *name) {
         if (!mr_matches(command, "inspect|start|undo|finish|consent|revoke"))
-                return "use inspect, start, undo, finish, consent or revoke";
+                return "use inspect, start, consent or revoke; 'millctl procedure' finishes or "
+                       "undoes an adoption";
         if (options->keep_groups && !mr_matches(command, "start|consent"))
                 return "only 'adopt start' and 'adopt consent' take --keep-groups";
         if (options->n_files > 0 && !mr_streq(command, "start"))
@@ -55,6 +54,5 @@ int verb_adopt(Ctl *ctl) {
         if (r >= 0)
                 return options->dry_run && !mr_streq(command, "inspect") ? ctl_end_preview(ctl)
                                                                          : CTL_OK;
-        (void) ctl_fail(ctl, &err);
-        return r == -ETIME ? CTL_TIMEOUT : CTL_FAILED;
+        return follower_fail(ctl, r, &err);
 }

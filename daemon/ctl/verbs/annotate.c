@@ -2,8 +2,9 @@
 
 #include <string.h>
 
-#include "ctl/ctl-api.h"
+#include "ctl/follower.h"
 #include "ctl/names.h"
+#include "ctl/procedures.h"
 #include "model/annotations.h"
 #include "sdk/alloc.h"
 
@@ -17,14 +18,31 @@ static int check_kind(const Name *name, MrError *err) {
                        name->kind->name, name->name);
 }
 
+/* A user who pauses or resumes a cluster may have meant its procedure. */
+static void mention_procedure(Ctl *ctl, const Name *name, const MrTree *resource, bool pauses) {
+        const char *asked = mr_tree_get_string(
+                mr_tree_find(resource, "metadata.annotations", false), MR_PROCEDURE_ANNOTATION);
+        _cleanup_free_ char *command =
+                procedures_command(ctl, pauses ? "pause" : "resume", name->kind->name, name->name);
+
+        if (pauses && mr_tree_find(resource, "status.procedure", false))
+                fprintf(ctl->errors,
+                        "warning: this also stops repairs of %s; %s pauses only its procedure\n",
+                        name->name, command);
+        else if (!pauses && mr_streq(asked, "pause"))
+                fprintf(ctl->errors, "warning: the procedures of %s stay paused until %s\n",
+                        name->name, command);
+}
+
 static int annotate(Ctl *ctl, const Name *name, const char *key, const char *value, MrError *err) {
         _cleanup_free_ char *target = api_target(name->kind, api_namespace(ctl), name->name);
-        _cleanup_(mr_tree_freep) MrTree *patch = mr_tree_new_map();
+        _cleanup_(mr_tree_freep) MrTree *patch = patch_annotate(NULL, key, value);
         _cleanup_reply_ ApiReply reply = {};
-        MrTree *annotations = mr_tree_need_map(mr_tree_need_map(patch, "metadata"), "annotations");
 
-        mr_tree_set(annotations, key, mr_tree_new_string(value));
-        return api_call(ctl, "PATCH", target, "application/merge-patch+json", patch, &reply, err);
+        int r = api_call(ctl, "PATCH", target, "application/merge-patch+json", patch, &reply, err);
+        if (r >= 0 && mr_streq(key, ANNOTATION_PAUSE))
+                mention_procedure(ctl, name, reply.body, value && !mr_streq(value, "false"));
+        return r;
 }
 
 static int annotate_all(Ctl *ctl, const char *key, const char *value, const char *what) {

@@ -11,12 +11,12 @@
 #include "ctl/host/hosts.h"
 #include "ctl/names.h"
 #include "ctl/nodes.h"
+#include "ctl/procedures.h"
 #include "ctl/table.h"
 #include "ctl/verbs/approvals.h"
 #include "ctl/verdicts.h"
 #include "model/conditions.h"
 #include "reconcile/report/summary.h"
-#include "sdk/adoption.h"
 #include "sdk/alloc.h"
 #include "sdk/quantity.h"
 #include "sdk/str.h"
@@ -198,14 +198,6 @@ static void print_verdict(Ctl *ctl, const MrKind *kind, const MrTree *status) {
                         message ? ": " : "", message ?: "");
 }
 
-static void print_adoption(Ctl *ctl, const MrTree *record) {
-        const char *message = mr_tree_string(mr_tree_find(record, "progress.message", false));
-
-        if (mr_adoption_phase_of(record) != MR_ADOPTION_NONE)
-                fprintf(ctl->out, "%s adoption    %s%s%s\n", branch(ctl)->line,
-                        mr_tree_get_string(record, "phase"), message ? ": " : "", message ?: "");
-}
-
 static void print_head(Ctl *ctl, const MrKind *kind, const MrTree *answer) {
         const MrTree *ready = condition(mr_tree_get(answer, "status"), "Ready"),
                      *paused = condition(mr_tree_get(answer, "status"), "ReconciliationPaused");
@@ -219,7 +211,6 @@ static void print_head(Ctl *ctl, const MrKind *kind, const MrTree *answer) {
                 kind->is_global ? "" : "/", mr_tree_get_string(answer, "name"));
         print_state(ctl, mr_tree_get(answer, "status"));
         print_verdict(ctl, kind, mr_tree_get(answer, "status"));
-        print_adoption(ctl, mr_tree_find(answer, "status.procedure", false));
         if (message && !mr_streq(value, "True"))
                 fprintf(ctl->out, "%s reason      %s\n", branch(ctl)->line, message);
         if (mr_streq(mr_tree_get_string(paused, "status"), "True"))
@@ -336,6 +327,8 @@ static void print_all(Ctl *ctl, const MrKind *kind, const MrTree *answer) {
 
         print_head(ctl, kind, answer);
         print_listeners(ctl, status);
+        _cleanup_free_ char *indent = mr_strf("%s ", branch(ctl)->line);
+        procedures_print(ctl, answer, indent);
         _cleanup_(mr_tree_freep) MrTree *nodes = nodes_of(answer);
         print_nodes(ctl, nodes, mr_tree_get(answer, "steps"));
         print_kept(ctl, mr_tree_get(answer, "kept"));

@@ -1,33 +1,27 @@
 /* millctl migrate: edits the resources of a cluster that leaves ZooKeeper, and follows the daemon's
  * work. Every step can be repeated. Only the resources go to standard output. */
 
-#include <errno.h>
-#include <unistd.h>
+#include "ctl/verbs/migrate.h"
 
-#include "base/clock.h"
-#include "ctl/ctl-api.h"
 #include "ctl/names.h"
+#include "ctl/procedures.h"
 #include "sdk/alloc.h"
+#include "sdk/annotation.h"
 #include "sdk/str.h"
 
 #define CLUSTER_LABEL "strimzi.io/cluster"
 #define KRAFT "strimzi.io/kraft"
-#define POLL_USEC 1000000
 /* The metadata log has segments of 1 GiB. */
 #define CONTROLLER_DISK "5Gi"
 
 typedef struct Migrate {
         Ctl *ctl;
+        Follower *kafka;
         const MrKind *pool_kind;
-        const char *name;
-        char *target;
-        MrTree *kafka, *pools; /* all pools of the namespace */
-        uint64_t deadline;
+        MrTree *pools; /* all of the namespace */
 } Migrate;
 
 static void migrate_done(Migrate *m) {
-        free(m->target);
-        mr_tree_free(m->kafka);
         mr_tree_free(m->pools);
 }
 
@@ -35,8 +29,8 @@ static const char *text_at(const MrTree *tree, const char *path) {
         return mr_tree_string(mr_tree_find(tree, path, false));
 }
 
-static const char *state_of(const Migrate *m) {
-        return text_at(m->kafka, "status.kafkaMetadataState") ?: "unknown";
+static const char *state_of(const Follower *kafka) {
+        return follower_text(kafka, "status.kafkaMetadataState") ?: "unknown";
 }
 
 static void carry(MrTree *to, const MrTree *from, const char *key) {
@@ -44,13 +38,14 @@ static void carry(MrTree *to, const MrTree *from, const char *key) {
                 mr_tree_set(to, key, mr_tree_copy(mr_tree_get(from, key)));
 }
 
-static int load(Migrate *m, MrError *err) {
-        _cleanup_free_ char *target = api_target(m->pool_kind, api_namespace(m->ctl), NULL);
+static int load_pools(Migrate *m, MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *list = NULL;
 
-        int r = api_get(m->ctl, m->target, &m->kafka, err);
-        if (r >= 0)
-                r = api_get(m->ctl, target, &list, err);
+        int r = ctl_kind(m->ctl, "KafkaNodePool", &m->pool_kind, err);
+        if (r < 0)
+                return r;
+        _cleanup_free_ char *target = api_target(m->pool_kind, api_namespace(m->ctl), NULL);
+        r = api_get(m->ctl, target, &list, err);
         if (r >= 0)
                 m->pools = mr_tree_copy(mr_tree_need_list(list, "items"));
         return r;
@@ -59,7 +54,7 @@ static int load(Migrate *m, MrError *err) {
 /* --- the resources */
 
 static bool is_own(const Migrate *m, const MrTree *pool) {
-        return mr_streq(text_at(pool, "metadata.labels[\"" CLUSTER_LABEL "\"]"), m->name);
+        return mr_streq(text_at(pool, "metadata.labels[\"" CLUSTER_LABEL "\"]"), m->kafka->name);
 }
 
 static bool has_role(const Migrate *m, const char *role) {
@@ -85,23 +80,23 @@ static MrTree *add_pool(Migrate *m, const char *name, const char *role, const Mr
                *metadata = mr_tree_need_map(pool, "metadata"),
                *spec = mr_tree_need_map(pool, "spec");
 
-        carry(pool, m->kafka, "apiVersion");
+        carry(pool, m->kafka->tree, "apiVersion");
         mr_tree_set_string(pool, "kind", m->pool_kind->name);
         mr_tree_set_string(metadata, "name", name);
         mr_tree_set_string(metadata, "namespace", api_namespace(m->ctl));
-        mr_tree_set_string(mr_tree_need_map(metadata, "labels"), CLUSTER_LABEL, m->name);
+        mr_tree_set_string(mr_tree_need_map(metadata, "labels"), CLUSTER_LABEL, m->kafka->name);
         mr_tree_append(mr_tree_need_list(spec, "roles"), mr_tree_new_string(role));
         carry(spec, like, "replicas");
         return spec;
 }
 
-static bool is_adopted(const Migrate *m) {
-        return mr_tree_find(m->kafka, "spec.inherited.zookeeper", false);
+static bool is_adopted(const Follower *kafka) {
+        return mr_tree_find(kafka->tree, "spec.inherited.zookeeper", false);
 }
 
 static void propose_controllers(Migrate *m) {
-        const MrTree *zookeeper = mr_tree_find(m->kafka, "spec.zookeeper", false);
-        _cleanup_free_ char *other = mr_strf("%s-controller", m->name);
+        const MrTree *zookeeper = mr_tree_find(m->kafka->tree, "spec.zookeeper", false);
+        _cleanup_free_ char *other = mr_strf("%s-controller", m->kafka->name);
         MrTree *spec = add_pool(m, is_taken(m, "controller") ? other : "controller", "controller",
                                 zookeeper),
                *storage = mr_tree_need_map(spec, "storage");
@@ -111,7 +106,7 @@ static void propose_controllers(Migrate *m) {
         if (!zookeeper)
                 mr_tree_set_int(spec, "replicas", 3);
         /* The properties of an adopted ensemble name files that only its members can read. */
-        if (is_adopted(m) && mr_tree_get(spec, "jvmOptions"))
+        if (is_adopted(m->kafka) && mr_tree_get(spec, "jvmOptions"))
                 mr_tree_remove(mr_tree_get(spec, "jvmOptions"), "javaSystemProperties");
         mr_tree_set_string(storage, "type", "persistent-claim");
         mr_tree_set_string(storage, "size", CONTROLLER_DISK);
@@ -120,7 +115,7 @@ static void propose_controllers(Migrate *m) {
 }
 
 static int propose_pools(Migrate *m, MrError *err) {
-        const MrTree *server = mr_tree_find(m->kafka, "spec.kafka", false);
+        const MrTree *server = mr_tree_find(m->kafka->tree, "spec.kafka", false);
 
         if (!has_role(m, "broker") && is_taken(m, "kafka"))
                 return mr_fail(
@@ -153,6 +148,14 @@ static void print_resource(Ctl *ctl, const MrTree *object) {
         ctl_print(ctl, &text);
 }
 
+static void print_resources(const Migrate *m) {
+        for (size_t i = 0; i < mr_tree_size(m->pools); i++)
+                if (is_own(m, mr_tree_at(m->pools, i)))
+                        print_resource(m->ctl, mr_tree_at(m->pools, i));
+        print_resource(m->ctl, m->kafka->tree);
+        (void) fflush(m->ctl->out);
+}
+
 static int create_pool(const Migrate *m, const MrTree *pool, MrError *err) {
         _cleanup_free_ char *target = api_target(m->pool_kind, api_namespace(m->ctl), NULL),
                             *title = kind_title(m->pool_kind, text_at(pool, "metadata.name"));
@@ -164,24 +167,31 @@ static int create_pool(const Migrate *m, const MrTree *pool, MrError *err) {
         return r;
 }
 
-/* A merge patch. NULL removes the annotation. */
-static MrTree *annotated(const char *value) {
-        MrTree *patch = mr_tree_new_map();
+/* A patch that sets strimzi.io/kraft, and removes that request of `millctl procedure`. */
+static MrTree *annotated(const Follower *kafka, const char *value, const char *ended_request) {
+        MrTree *patch = patch_annotate(NULL, KRAFT, value);
 
-        mr_tree_set(mr_tree_need_map(mr_tree_need_map(patch, "metadata"), "annotations"), KRAFT,
-                    mr_tree_new_string(value));
+        if (mr_streq(follower_annotation(kafka, MR_PROCEDURE_ANNOTATION), ended_request))
+                patch_annotate(patch, MR_PROCEDURE_ANNOTATION, NULL);
         return patch;
 }
 
-static int change(Migrate *m, MrTree *take_patch, MrError *err) {
-        _cleanup_(mr_tree_freep) MrTree *patch = take_patch;
-        _cleanup_reply_ ApiReply reply = {};
+/* Without the annotation, an old file with spec.zookeeper is refused instead of half ignored. */
+static MrTree *without_zookeeper(const Follower *kafka) {
+        MrTree *patch = annotated(kafka, NULL, "finish"), *spec = mr_tree_need_map(patch, "spec"),
+               *server = mr_tree_need_map(spec, "kafka");
 
-        m->kafka = mr_tree_merge_patch(m->kafka, patch);
-        return m->ctl->options.dry_run
-                       ? 0
-                       : api_call(m->ctl, "PATCH", m->target, "application/merge-patch+json", patch,
-                                  &reply, err);
+        mr_tree_set(spec, "zookeeper", NULL);
+        if (is_adopted(kafka))
+                mr_tree_set(mr_tree_need_map(spec, "inherited"), "zookeeper", NULL);
+        mr_tree_set(server, "replicas", NULL);
+        mr_tree_set(server, "storage", NULL);
+        if (mr_tree_find(kafka->tree, "spec.kafka.config", false)) {
+                mr_tree_set(mr_tree_need_map(server, "config"), "inter.broker.protocol.version",
+                            NULL);
+                mr_tree_set(mr_tree_need_map(server, "config"), "log.message.format.version", NULL);
+        }
+        return patch;
 }
 
 /* --- following the daemon */
@@ -199,45 +209,26 @@ static const char *news_of(const MrTree *kafka) {
         return text ?: text_at(kafka, "status.procedure.progress.message");
 }
 
-/* Waits until the field matches. The daemon may restart meanwhile. */
-static int follow(Migrate *m, const char *path, const char *pattern, MrError *err) {
-        _cleanup_free_ char *shown = NULL;
+/* `userdata` is a field's path and a pattern. */
+static int judge(Follower *kafka, void *userdata, MrError *err _unused_) {
+        const MrPair *goal = userdata;
 
-        while (!m->ctl->options.dry_run &&
-               !mr_matches(text_at(m->kafka, path) ?: "none", pattern)) {
-                _cleanup_error_ MrError why = MR_ERROR_INIT;
-                MrTree *kafka = NULL;
-                if (now_usec() > m->deadline) {
-                        (void) mr_fail(err, MR_TRANSIENT, NULL,
-                                       "timed out in the state %s; the daemon goes on, and the "
-                                       "same command follows it again",
-                                       state_of(m));
-                        return -ETIME;
-                }
-                (void) usleep(POLL_USEC);
-                int r = api_get(m->ctl, m->target, &kafka, &why);
-                if (r < 0 && why.kind != MR_TRANSIENT) {
-                        mr_error_move(err, &why);
-                        return r;
-                }
-                if (r >= 0) {
-                        mr_tree_free(m->kafka);
-                        m->kafka = kafka;
-                }
-                const char *news = r < 0 ? why.message : news_of(kafka);
-                if (!news || mr_streq(news, shown))
-                        continue;
-                fprintf(m->ctl->errors, "%s: %s\n", state_of(m), news);
-                free(shown);
-                shown = mr_strdup(news);
-        }
+        if (mr_matches(follower_text(kafka, goal->key) ?: "none", goal->value))
+                return 1;
+        follower_report(kafka, state_of(kafka), news_of(kafka->tree));
         return 0;
 }
 
-static int reach(Migrate *m, const char *annotation, const char *state, MrError *err) {
-        int r = change(m, annotated(annotation), err);
+static int follow(Follower *kafka, const char *path, const char *pattern, MrError *err) {
+        return kafka->ctl->options.dry_run
+                       ? 0
+                       : follower_run(kafka, judge, &(MrPair){path, pattern}, err);
+}
 
-        return r < 0 ? r : follow(m, "status.kafkaMetadataState", state, err);
+static int reach(Follower *kafka, const char *annotation, const char *state, MrError *err) {
+        int r = follower_patch(kafka, patch_annotate(NULL, KRAFT, annotation), err);
+
+        return r < 0 ? r : follow(kafka, "status.kafkaMetadataState", state, err);
 }
 
 /* The Kafka comes first: if a file owns it, nothing is created. */
@@ -247,81 +238,108 @@ static int begin(Migrate *m, MrError *err) {
         int r = propose_pools(m, err);
         if (r < 0)
                 return r;
-        MrTree *patch = annotated("migration");
+        MrTree *patch = annotated(m->kafka, "migration", "undo");
         /* Without ZooKeeper the default would be Kafka 4. */
-        if (!text_at(m->kafka, "spec.kafka.version"))
+        if (!follower_text(m->kafka, "spec.kafka.version"))
                 mr_tree_set_string(mr_tree_need_map(mr_tree_need_map(patch, "spec"), "kafka"),
-                                   "version", text_at(m->kafka, "status.kafkaVersion"));
-        r = change(m, patch, err);
+                                   "version", follower_text(m->kafka, "status.kafkaVersion"));
+        r = follower_patch(m->kafka, patch, err);
         for (; r >= 0 && !m->ctl->options.dry_run && n < mr_tree_size(m->pools); n++)
                 r = create_pool(m, mr_tree_at(m->pools, n), err);
-        return r < 0 ? r : follow(m, "status.procedure.phase", "AwaitingApproval", err);
+        return r < 0 ? r : follow(m->kafka, "status.procedure.phase", "AwaitingApproval", err);
 }
 
-static int roll_back(Migrate *m, MrError *err) {
-        int r = mr_streq(state_of(m), "ZooKeeper") ? 0 : change(m, annotated("rollback"), err);
+static int roll_back(Follower *kafka, MrError *err) {
+        int r = 0;
 
-        if (r >= 0 && !mr_streq(state_of(m), "ZooKeeper"))
-                r = follow(m, "status.procedure.phase",
-                           "(Reverting|Restoring)Brokers|RemovingControllers|none", err);
-        return r < 0 ? r : reach(m, "disabled", "ZooKeeper", err);
-}
-
-/* Without the annotation, an old file with spec.zookeeper is refused instead of half ignored. */
-static int finalize(Migrate *m, MrError *err) {
-        int r = reach(m, "enabled", "KRaft", err);
-        if (r < 0 || !mr_streq(state_of(m), "KRaft"))
-                return r;
-        MrTree *patch = annotated(NULL), *spec = mr_tree_need_map(patch, "spec"),
-               *server = mr_tree_need_map(spec, "kafka");
-        mr_tree_set(spec, "zookeeper", NULL);
-        if (is_adopted(m))
-                mr_tree_set(mr_tree_need_map(spec, "inherited"), "zookeeper", NULL);
-        mr_tree_set(server, "replicas", NULL);
-        mr_tree_set(server, "storage", NULL);
-        if (mr_tree_find(m->kafka, "spec.kafka.config", false)) {
-                mr_tree_set(mr_tree_need_map(server, "config"), "inter.broker.protocol.version",
-                            NULL);
-                mr_tree_set(mr_tree_need_map(server, "config"), "log.message.format.version", NULL);
+        if (!mr_streq(state_of(kafka), "ZooKeeper")) {
+                r = follower_patch(kafka, patch_annotate(NULL, KRAFT, "rollback"), err);
+                if (r >= 0)
+                        r = follow(kafka, "status.procedure.phase",
+                                   "(Reverting|Restoring)Brokers|RemovingControllers|none", err);
         }
-        return change(m, patch, err);
+        return r < 0 ? r : reach(kafka, "disabled", "ZooKeeper", err);
 }
+
+static int finalize(Follower *kafka, MrError *err) {
+        int r = reach(kafka, "enabled", "KRaft", err);
+
+        if (r < 0 || !mr_streq(state_of(kafka), "KRaft"))
+                return r;
+        return follower_patch(kafka, without_zookeeper(kafka), err);
+}
+
+/* --- after `millctl procedure` */
+
+bool migrate_has_remains(const Follower *kafka) {
+        return mr_matches(state_of(kafka), "(Pre)?KRaft") &&
+               (mr_tree_find(kafka->tree, "spec.zookeeper", false) || is_adopted(kafka));
+}
+
+int migrate_clean_up(Follower *kafka, bool may_write, MrError *err) {
+        _cleanup_(migrate_done) Migrate m = {kafka->ctl, kafka};
+
+        int r = follow(kafka, "status.kafkaMetadataState", "KRaft", err);
+        if (r >= 0)
+                r = load_pools(&m, err);
+        if (r < 0)
+                return r;
+        _cleanup_(mr_tree_freep) MrTree *patch = without_zookeeper(kafka);
+        if (may_write)
+                r = follower_patch(kafka, TAKE(patch), err);
+        else
+                kafka->tree = mr_tree_merge_patch(kafka->tree, patch);
+        if (r >= 0)
+                print_resources(&m);
+        return r;
+}
+
+/* An undo that stayed would stop all later moves, and its removal would migrate again. */
+int migrate_withdraw(Follower *kafka, MrError *err) {
+        return follower_patch(kafka, annotated(kafka, "disabled", "undo"), err);
+}
+
+/* --- the command */
 
 static int run(Migrate *m, MrError *err) {
         const Options *options = &m->ctl->options;
-        bool is_final = mr_matches(state_of(m), "(Pre)?KRaft");
+        Follower *kafka = m->kafka;
+        bool is_final = mr_matches(state_of(kafka), "(Pre)?KRaft");
 
-        if (mr_streq(state_of(m), "unknown"))
+        if (mr_streq(state_of(kafka), "unknown"))
                 return mr_fail(err, MR_INVALID, NULL,
-                               "%s does not run yet; see 'millctl describe kafka %s'", m->name,
-                               m->name);
-        if (is_final && !options->finalize)
+                               "%s does not run yet; see 'millctl describe kafka %s'", kafka->name,
+                               kafka->name);
+        if (is_final && !options->finalize) {
+                _cleanup_free_ char *finish =
+                        procedures_command(m->ctl, "finish", "kafka", kafka->name);
+                bool has_remains = migrate_has_remains(kafka);
                 return mr_fail(err, MR_INVALID, NULL,
-                               "%s runs on KRaft, and there is no way back; --finalize prints its "
-                               "resources",
-                               m->name);
+                               "%s runs on KRaft, and there is no way back%s%s", kafka->name,
+                               has_remains ? "; to get its resources, run " : "",
+                               has_remains ? finish : "");
+        }
         if (!options->finalize)
-                return options->rollback ? roll_back(m, err) : begin(m, err);
-        if (!is_final && !mr_streq(text_at(m->kafka, "status.procedure.phase"), "AwaitingApproval"))
+                return options->rollback ? roll_back(kafka, err) : begin(m, err);
+        if (!is_final &&
+            !mr_streq(follower_text(kafka, "status.procedure.phase"), "AwaitingApproval"))
                 return mr_fail(err, MR_INVALID, NULL,
                                "the brokers do not all run on KRaft yet; run 'millctl migrate "
                                "kafka %s' first",
-                               m->name);
-        return finalize(m, err);
+                               kafka->name);
+        return finalize(kafka, err);
 }
 
-static const char *last_words(const Options *options) {
-        if (options->rollback)
-                return "The cluster uses ZooKeeper. Delete the pool of controllers, or keep it for "
-                       "another try.";
-        return options->finalize ? "The cluster runs on KRaft. Keep the printed resources in place "
-                                   "of your old ones."
-                                 : "The brokers run on KRaft. Test your clients, then run this "
-                                   "command with --finalize or --rollback.";
+static void print_end(Ctl *ctl, const char *name) {
+        if (ctl->options.rollback || ctl->options.finalize) {
+                fputs(ctl->options.rollback ? MIGRATE_UNDONE : MIGRATE_FINISHED, ctl->errors);
+                return;
+        }
+        fputs("The brokers run on KRaft. ", ctl->errors);
+        procedures_print_choice(ctl, "kafka", name, ctl->errors);
 }
 
 int verb_migrate(Ctl *ctl) {
-        _cleanup_(migrate_done) Migrate m = {.ctl = ctl, .deadline = UINT64_MAX};
         _cleanup_error_ MrError err = MR_ERROR_INIT;
         _cleanup_names_ Names names = {};
 
@@ -331,26 +349,19 @@ int verb_migrate(Ctl *ctl) {
                 return ctl_misused(ctl, "name one cluster: millctl migrate kafka my-cluster");
         if (ctl->options.finalize && ctl->options.rollback)
                 return ctl_misused(ctl, "use either --finalize or --rollback");
-        if (ctl->options.timeout_sec >= 0)
-                m.deadline = now_usec() + (uint64_t) ctl->options.timeout_sec * 1000000;
-        m.name = names.items[0].name;
-        m.target = api_target(names.items[0].kind, api_namespace(ctl), m.name);
-        int r = ctl_kind(ctl, "KafkaNodePool", &m.pool_kind, &err);
+        _cleanup_(follower_done) Follower kafka =
+                follower_make(ctl, names.items[0].kind, names.items[0].name, ctl->errors);
+        _cleanup_(migrate_done) Migrate m = {ctl, &kafka};
+        int r = follower_read(&kafka, &err);
         if (r >= 0)
-                r = load(&m, &err);
+                r = load_pools(&m, &err);
         if (r >= 0)
                 r = run(&m, &err);
-        if (r < 0) {
-                (void) ctl_fail(ctl, &err);
-                return r == -ETIME ? CTL_TIMEOUT : CTL_FAILED;
-        }
-        for (size_t i = 0; i < mr_tree_size(m.pools); i++)
-                if (is_own(&m, mr_tree_at(m.pools, i)))
-                        print_resource(ctl, mr_tree_at(m.pools, i));
-        print_resource(ctl, m.kafka);
+        if (r < 0)
+                return follower_fail(ctl, r, &err);
+        print_resources(&m);
         if (ctl->options.dry_run)
                 return ctl_end_preview(ctl);
-        (void) fflush(ctl->out);
-        fprintf(ctl->errors, "%s\n", last_words(&ctl->options));
+        print_end(ctl, kafka.name);
         return CTL_OK;
 }

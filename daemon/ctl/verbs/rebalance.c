@@ -2,62 +2,53 @@
 
 #include <errno.h>
 #include <inttypes.h>
-#include <unistd.h>
 
 #include "base/clock.h"
-#include "ctl/ctl-api.h"
+#include "ctl/follower.h"
 #include "ctl/table.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 
 #define ACTION "strimzi.io/rebalance"
 #define MAKER "app.kubernetes.io/created-by"
-#define POLL_USEC 300000
+#define TAKEN_USEC 3000000U
 
 typedef struct Command {
         Ctl *ctl;
-        const MrKind *kind;
         const char *cluster;
-        char *name, *target;
-        MrTree *object; /* as last read; NULL: it does not exist */
+        Follower task; /* without a tree if it does not exist */
+        uint64_t started;
 } Command;
 
 static void command_done(Command *command) {
-        free(command->name);
-        free(command->target);
-        mr_tree_free(command->object);
+        follower_done(&command->task);
 }
 
 static const char *text_at(const Command *command, const char *path) {
-        return mr_tree_string(mr_tree_find(command->object, path, false));
+        return follower_text(&command->task, path);
 }
 
 static bool is_in(const Command *command, const char *state) {
         return mr_streq(text_at(command, "status.state"), state);
 }
 
-static int read_object(Command *command, MrError *err) {
-        command->object = mr_tree_free(command->object);
-        return api_get(command->ctl, command->target, &command->object, err);
-}
-
 static int open_command(Command *command, MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *cluster = NULL;
         Ctl *ctl = command->ctl;
-        const MrKind *kafka = NULL;
+        const MrKind *kafka = NULL, *kind = NULL;
 
         int r = ctl_kind(ctl, "Kafka", &kafka, err);
         if (r >= 0)
-                r = ctl_kind(ctl, "KafkaRebalance", &command->kind, err);
+                r = ctl_kind(ctl, "KafkaRebalance", &kind, err);
         if (r < 0)
                 return r;
         _cleanup_free_ char *target = api_target(kafka, api_namespace(ctl), command->cluster);
         r = api_get(ctl, target, &cluster, err);
         if (r < 0)
                 return r;
-        command->name = mr_strf("%s-rebalance", command->cluster);
-        command->target = api_target(command->kind, api_namespace(ctl), command->name);
-        r = read_object(command, err);
+        _cleanup_free_ char *name = mr_strf("%s-rebalance", command->cluster);
+        command->task = follower_make(ctl, kind, name, ctl->errors);
+        r = follower_read(&command->task, err);
         if (r == -ENOENT) {
                 mr_error_done(err);
                 return 0;
@@ -66,7 +57,7 @@ static int open_command(Command *command, MrError *err) {
                 return mr_fail(err, MR_INVALID, NULL,
                                "this command did not make the KafkaRebalance %s; use its "
                                "annotation " ACTION ", or delete it",
-                               command->name);
+                               command->task.name);
         return r;
 }
 
@@ -93,7 +84,7 @@ static MrTree *spec_of(const char *mode, const Options *options) {
 }
 
 static int create(const Command *command, const MrTree *spec, MrError *err) {
-        const MrKind *kind = command->kind;
+        const MrKind *kind = command->task.kind;
         _cleanup_free_ char *target = api_target(kind, api_namespace(command->ctl), NULL),
                             *version = mr_strf("%s/%s", kind->group, kind->versions[0]);
         _cleanup_(mr_tree_freep) MrTree *object = mr_tree_new_map();
@@ -103,7 +94,7 @@ static int create(const Command *command, const MrTree *spec, MrError *err) {
 
         mr_tree_set_string(object, "apiVersion", version);
         mr_tree_set_string(object, "kind", kind->name);
-        mr_tree_set_string(metadata, "name", command->name);
+        mr_tree_set_string(metadata, "name", command->task.name);
         mr_tree_set_string(labels, kind->owner_label, command->cluster);
         mr_tree_set_string(labels, MAKER, "millctl");
         mr_tree_set(object, "spec", mr_tree_merge_patch(mr_tree_new_map(), spec));
@@ -111,12 +102,10 @@ static int create(const Command *command, const MrTree *spec, MrError *err) {
 }
 
 /* With a spec, it asks for a proposal. */
-static int ask(const Command *command, const char *action, const MrTree *spec, MrError *err) {
-        _cleanup_(mr_tree_freep) MrTree *patch = mr_tree_new_map();
-        _cleanup_reply_ ApiReply reply = {};
+static int ask(Command *command, const char *action, const MrTree *spec, MrError *err) {
         bool runs = is_in(command, "Rebalancing"), is_pending = is_in(command, "PendingProposal");
 
-        if (spec && !command->object)
+        if (spec && !command->task.tree)
                 return create(command, spec, err);
         if (spec && runs)
                 return mr_fail(
@@ -129,50 +118,31 @@ static int ask(const Command *command, const char *action, const MrTree *spec, M
                 return mr_fail(err, MR_INVALID, NULL,
                                "the proposal is not ready yet; see why with 'millctl describe "
                                "kafkarebalance %s', and approve it when it is",
-                               command->name);
+                               command->task.name);
         if (!spec && !runs && !is_pending && !is_in(command, "ProposalReady"))
                 return mr_fail(err, MR_INVALID, NULL,
                                "there is no proposal to %s; make one with 'millctl rebalance %s'",
                                action, command->cluster);
+        MrTree *patch = patch_annotate(NULL, ACTION, spec ? "refresh" : action);
         if (spec)
                 mr_tree_set(patch, "spec", mr_tree_copy(spec));
-        mr_tree_set_string(mr_tree_need_map(mr_tree_need_map(patch, "metadata"), "annotations"),
-                           ACTION, spec ? "refresh" : action);
-        return api_call(command->ctl, "PATCH", command->target, "application/merge-patch+json",
-                        patch, &reply, err);
+        return follower_patch(&command->task, patch, err);
 }
 
-/* Prints the progress until the daemon has nothing more to do. Returns an exit code. */
-static int follow(Command *command) {
-        Ctl *ctl = command->ctl;
-        uint64_t started = now_usec();
-        _cleanup_free_ char *shown = NULL;
+/* It ends when the daemon has nothing more to do. */
+static int judge(Follower *task, void *userdata, MrError *err _unused_) {
+        const Command *command = userdata;
 
-        do {
-                _cleanup_error_ MrError err = MR_ERROR_INIT;
-                (void) usleep(POLL_USEC);
-                if (read_object(command, &err) < 0 && err.kind != MR_TRANSIENT)
-                        return ctl_fail(ctl, &err);
-                bool is_seen = text_at(command, "status.state") &&
-                               !text_at(command, "metadata.annotations[\"" ACTION "\"]"),
-                     is_busy = is_in(command, "PendingProposal") || is_in(command, "Rebalancing");
-                if (is_seen && !is_busy)
-                        return CTL_OK;
-                const char *text = is_busy ? text_at(command, "status.conditions[Ready].message")
-                                           : err.message;
-                if (!text && now_usec() - started > 10 * (uint64_t) POLL_USEC)
-                        text = "the cluster has not taken the request yet; see 'millctl describe "
-                               "kafka'";
-                if (text && !mr_streq(text, shown)) {
-                        fprintf(ctl->errors, "%s: %s\n", command->name, text);
-                        free(shown);
-                        shown = mr_strdup(text);
-                }
-        } while (ctl->options.timeout_sec < 0 ||
-                 (now_usec() - started) / 1000000 < (uint64_t) ctl->options.timeout_sec);
-        (void) ctl_fail_text(ctl,
-                             "timed out, but the request stands; see 'millctl get kafkarebalance'");
-        return CTL_TIMEOUT;
+        if (is_in(command, "PendingProposal") || is_in(command, "Rebalancing"))
+                follower_report(task, task->name,
+                                text_at(command, "status.conditions[Ready].message"));
+        else if (text_at(command, "status.state") && !follower_annotation(task, ACTION))
+                return 1;
+        else if (now_usec() - command->started > TAKEN_USEC)
+                follower_report(task, task->name,
+                                "the cluster has not taken the request yet; see 'millctl describe "
+                                "kafka'");
+        return 0;
 }
 
 static void print_load(const MrTree *load, FILE *out) {
@@ -200,7 +170,7 @@ static void print_load(const MrTree *load, FILE *out) {
 }
 
 static void print_proposal(const Command *command) {
-        const MrTree *status = mr_tree_get(command->object, "status"),
+        const MrTree *status = mr_tree_get(command->task.tree, "status"),
                      *result = mr_tree_get(status, "optimizationResult");
         FILE *out = command->ctl->out;
 
@@ -234,20 +204,22 @@ int verb_rebalance(Ctl *ctl) {
                 return ctl_misused(ctl,
                                    "name a cluster, and then at most one of full, disks, leaders, "
                                    "add-brokers ID…, remove-brokers ID…, approve and stop");
-        _cleanup_(command_done) Command command = {ctl, .cluster = options->arguments[0]};
+        _cleanup_(command_done)
+                Command command = {ctl, options->arguments[0], .started = now_usec()};
         if (open_command(&command, &err) < 0 || ask(&command, word, spec, &err) < 0)
                 return ctl_fail(ctl, &err);
-        int code = follow(&command);
-        if (code != CTL_OK)
-                return code;
+        int r = follower_run(&command.task, judge, &command, &err);
+        if (r < 0)
+                return follower_fail(ctl, r, &err);
         if (is_in(&command, "ProposalReady")) {
                 print_proposal(&command);
                 return spec ? CTL_OK : ctl_fail_text(ctl, "further moves remain; approve them too");
         }
         if (!is_in(&command, "Ready") && !mr_streq(word, "stop"))
-                return ctl_fail_text(ctl, "%s: %s", command.name,
+                return ctl_fail_text(ctl, "%s: %s", command.task.name,
                                      text_at(&command, "status.conditions[Ready].message")
                                              ?: "it failed");
-        fprintf(ctl->out, "%s %s\n", command.name, is_in(&command, "Ready") ? "done" : "stopped");
+        fprintf(ctl->out, "%s %s\n", command.task.name,
+                is_in(&command, "Ready") ? "done" : "stopped");
         return CTL_OK;
 }

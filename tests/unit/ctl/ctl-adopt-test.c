@@ -114,7 +114,7 @@ static void steps_in_the_wrong_order_are_refused(void **state) {
         expect(fixture, "adopt start c --timeout 0s", CTL_TIMEOUT, "the daemon goes on");
         assert_says(fixture->out, "0 of 1");
         set_status(fixture, PHASE("Adopted"));
-        expect(fixture, "adopt start c", CTL_OK, "millctl adopt finish c");
+        expect(fixture, "adopt start c", CTL_OK, "millctl procedure finish kafka c");
         set_status(fixture, PHASE("Finishing"));
         expect(fixture, "adopt undo c", CTL_FAILED, "only before 'finish'");
         set_status(fixture, "clusterId: a");
@@ -147,8 +147,8 @@ static void a_cluster_and_its_pools_cannot_be_deleted_in_an_adoption(void **stat
         CtlFixture *fixture = started(*state);
 
         set_status(fixture, PHASE("Adopted"));
-        expect(fixture, "delete kafka c", CTL_FAILED, "millctl adopt undo c");
-        expect(fixture, "delete knp kafka", CTL_FAILED, "millctl adopt undo c");
+        expect(fixture, "delete kafka c", CTL_FAILED, "millctl procedure undo");
+        expect(fixture, "delete knp kafka", CTL_FAILED, "millctl procedure undo");
         set_status(fixture, "");
         expect(fixture, "delete -f @/c.yaml", CTL_OK, "deleted");
 }

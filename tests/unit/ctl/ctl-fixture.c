@@ -22,6 +22,7 @@
 #include "base/file.h"
 #include "ctl/ctl-api.h"
 #include "sdk/alloc.h"
+#include "sdk/annotation.h"
 #include "sdk/str.h"
 
 #define ARGUMENTS_MAX 16
@@ -30,7 +31,7 @@
 typedef struct Server {
         Store *store;
         const Registry *registry;
-        const char *folder;
+        CtlFixture *fixture;
         int n_describes, n_readings;
 } Server;
 
@@ -76,11 +77,40 @@ static const char described[] =
         " events: [{time: 1, type: Normal, reason: Started, node: c-kafka-0, message: started, "
         "count: 3}]}";
 
+/* Returns -ENOENT if the test has no such file. */
+static int describe_from_file(const Server *server, const char *name, MrTree **ret) {
+        _cleanup_resource_ StoreResource stored = {};
+        _cleanup_(mr_tree_freep) MrTree *list = NULL;
+        _cleanup_buf_ MrBuf text = {};
+
+        if (!server->store || store_get(server->store, "Kafka", "default", name, &stored, NULL) < 0)
+                return -ENOENT;
+        const char *asked = mr_tree_get_string(
+                mr_tree_find(stored.tree, "metadata.annotations", false), MR_PROCEDURE_ANNOTATION);
+        _cleanup_free_ char *file = mr_strf("on-%s", asked ?: "none"),
+                            *path = mr_strf("%s/%s", server->fixture->folder, file);
+        if (read_file_capped(path, MR_DOCUMENT_MAX, &text, NULL) < 0)
+                return -ENOENT;
+        if (mr_yaml_read(text.data, text.size, NULL, &list, NULL, NULL) < 0)
+                return -EINVAL;
+        const char *rest = strstr(mr_buf_text(&text), "\n---\n");
+        if (rest)
+                put(server->fixture, file, rest + strlen("\n---\n"));
+        *ret = mr_tree_copy(mr_tree_at(list, 0));
+        const MrTree *status = mr_tree_get(*ret, "status");
+        return status ? store_update_status(server->store, "Kafka", "default", name, status, 0,
+                                            NULL)
+                      : 0;
+}
+
 static int describe(Engine *engine, const char *kind _unused_, const char *ns _unused_,
                     const char *name, MrTree **ret, MrError *err _unused_) {
         Server *server = (void *) engine;
         _cleanup_(mr_tree_freep) MrTree *list = NULL;
 
+        int r = describe_from_file(server, name, ret);
+        if (r != -ENOENT)
+                return r;
         if (mr_yaml_read(described, strlen(described), NULL, &list, NULL, NULL) < 0)
                 return -EINVAL;
         *ret = mr_tree_copy(mr_tree_at(list, 0));
@@ -237,7 +267,7 @@ static int approve(Engine *engine, const char *kind, const char *ns, const char 
 /* The host answers with the test's file "inspected". */
 static int inspect(void *userdata, const char *host _unused_, MrAnswered done, void *done_userdata,
                    MrError *err) {
-        _cleanup_free_ char *path = mr_strf("%s/inspected", ((Server *) userdata)->folder);
+        _cleanup_free_ char *path = mr_strf("%s/inspected", ((Server *) userdata)->fixture->folder);
         _cleanup_(mr_tree_freep) MrTree *list = NULL;
         _cleanup_buf_ MrBuf text = {};
 
@@ -264,7 +294,7 @@ static void serve(CtlFixture *fixture, int ready_fd) {
                                    .restart = restart};
         static const StoreSecretValue values[] = {{"user.key", "KEY", 3}, {"user.crt", "CERT", 4}};
         Ctl kinds = {.errors = stderr};
-        Server server = {.folder = fixture->folder};
+        Server server = {.fixture = fixture};
         sd_event *event = NULL;
         HttpServer *http = NULL;
         Api *api = NULL;

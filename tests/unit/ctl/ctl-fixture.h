@@ -4,7 +4,10 @@
  * with an empty store. Some names have a fate: "refused" is not admitted, "odd" with a warning,
  * "soon" becomes ready after four describes, and "stuck" is never gone. Describing a Kafka
  * "cramped" gives it the status of a migration without room, and describing a topic "gone" puts it
- * into the Kafka c. Describing "c-rebalance" makes its proposal pending. `state` is cmocka's. */
+ * into the Kafka c. Describing "c-rebalance" makes its proposal pending. `state` is cmocka's.
+ *
+ * The test's file "on-VALUE" has the descriptions of a Kafka whose millrace.io/procedure has that
+ * value, or "none". Each is given once and its status stored, but the last one stays. */
 
 #include <sys/types.h>
 

@@ -89,7 +89,8 @@ static void assert_has_options(const char *help, const char *names) {
 
         for (char *name = strtok(copy, " "); name; name = strtok(NULL, " ")) {
                 _cleanup_free_ char *option = mr_strf(" --%s ", name);
-                assert_says(help, option);
+                if (*name != '(')
+                        assert_says(help, option);
         }
 }
 

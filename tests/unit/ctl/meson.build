@@ -11,6 +11,7 @@ unit_tests += [
   'ctl/ctl-data',
   'ctl/ctl-edit',
   'ctl/ctl-hosts',
+  'ctl/ctl-procedure',
   'ctl/ctl-resources',
   'ctl/options',
   'ctl/recover/pod',

@@ -7,8 +7,10 @@ import { clientSettings, fileCommands } from "../../packaging/cockpit/model/clie
 import { curves } from "../../packaging/cockpit/model/curves.js";
 import { diskUse } from "../../packaging/cockpit/model/disks.js";
 import { lossesOf } from "../../packaging/cockpit/model/losses.js";
+import { choices } from "../../packaging/cockpit/model/procedures.js";
 import { newCluster, newTopic, whatFits } from "../../packaging/cockpit/model/proposals.js";
 import { clusterVerdict, interruptions, rolesOf, topicVerdict } from "../../packaging/cockpit/model/verdict.js";
+import { longWork } from "../../packaging/cockpit/views/procedures.js";
 
 const metadata = { name: "a", labels: { "strimzi.io/cluster": "k" } };
 const nodes = ["k-a-0", "k-a-1", "k-a-b-2", "a-kafka-0"].map(name => ({ name }));
@@ -115,6 +117,35 @@ test("other clients get the CA of the brokers, which the user's Secret lacks", (
   const user = { metadata: { name: "u", namespace: "n" }, status: { secret: "s" } };
   assert.equal(fileCommands({ metadata }, user),
     "millctl secret get s -n n -o ./u\nmillctl secret get a-cluster-ca-cert -n n -o ./ca");
+});
+
+test("long work offers only the verbs that can work", () => {
+  const verbs = (asked, ...procedures) => choices(procedures, asked).map(({ verb, value }) => `${verb}=${value}`).join(" ");
+  const upgrade = { kind: "Upgrade", noWayBack: "set the version back" };
+  assert.equal(verbs(undefined), "");
+  assert.equal(verbs(undefined, upgrade), "Pause=pause");
+  assert.equal(verbs(undefined, upgrade, { kind: "Moves" }), "Pause=pause Undo=undo");
+  assert.equal(verbs("pause", { kind: "Migration", needsFinish: true }), "Resume=null Undo=undo");
+  assert.equal(verbs(undefined, { kind: "Adoption", needsFinish: true, awaitsFinish: true }), "Finish=finish Undo=undo");
+  assert.equal(verbs("finish", { kind: "Migration", noWayBack: "too late" }), "Pause=pause");
+  assert.equal(verbs("undo", { kind: "Migration", isUndoing: true }), "Resume=null");
+  assert.equal(verbs("cancel"), "Resume=null");
+});
+
+test("the questions before a finish and an undo say what is lost", () => {
+  const [finish, undo] = choices([{ kind: "Migration", awaitsFinish: true }]);
+  assert.match(finish.text, /cannot be undone.*removes ZooKeeper/);
+  assert.match(undo.text, /data of the controllers is deleted/);
+});
+
+test("the card of long work marks the phase, and shows the way back and what waits", () => {
+  const all = content => [content].flat(Infinity).filter(Boolean).flatMap(one => [one, ...all(one.children ?? [])]);
+  const procedure = { title: "the upgrade", phase: "B", phases: ["A", "B"], noWayBack: "too late", holdsUp: ["x", "y"] };
+  const pieces = all(longWork({ metadata }, { procedures: [procedure] }));
+  assert.deepEqual(pieces.filter(one => one.props?.["aria-current"]).map(one => one.children), [["B"]]);
+  assert.equal(pieces.filter(one => !one.tag).join("|"),
+    "Long work|The upgrade|In progress|A|B|No undo|Too late|Holds up|X, y|Pause");
+  assert.ok(!longWork({ metadata }, {}));
 });
 
 test("the question before a restart says what clients lose", () => {

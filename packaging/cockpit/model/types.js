@@ -17,7 +17,7 @@
  * @typedef {object} Resource
  * @property {string} kind
  * @property {{ name: string, namespace?: string, uid: string, resourceVersion: string, generation: number,
- *   labels?: Record<string, string>, deletionTimestamp?: string }} metadata
+ *   labels?: Record<string, string>, annotations?: Record<string, string>, deletionTimestamp?: string }} metadata
  * @property {Record<string, any>} [spec]
  * @property {Status} [status]
  */
@@ -39,7 +39,23 @@
  */
 
 /**
+ * @typedef {object} Procedure
+ * @property {string} kind
+ * @property {string} title
+ * @property {string} phase
+ * @property {string[]} phases
+ * @property {string} [message]
+ * @property {boolean} [isPaused]
+ * @property {boolean} [isUndoing]
+ * @property {boolean} [needsFinish]
+ * @property {boolean} [awaitsFinish]
+ * @property {string} [noWayBack]
+ * @property {string[]} [holdsUp]
+ */
+
+/**
  * @typedef {object} Description
+ * @property {Procedure[]} [procedures]
  * @property {ClusterNode[]} nodes
  * @property {PlanLine[]} summary
  * @property {ClusterEvent[]} events

@@ -1,4 +1,4 @@
-// The first tab: approvals, warnings, nodes, plan, traffic, events and how to connect.
+// The first tab: approvals, warnings, long work, nodes, plan, traffic, events and how to connect.
 
 import { h } from "../lib/dom.js";
 import { time } from "../lib/format.js";
@@ -9,6 +9,7 @@ import { button, card, loaded, note, notice, state } from "../widgets/parts.js";
 import { approvals } from "./approvals.js";
 import { nodeMap } from "./nodes.js";
 import { pendingPlan } from "./plan.js";
+import { longWork } from "./procedures.js";
 import { rebalances } from "./rebalances.js";
 import { clusterTraffic } from "./traffic.js";
 
@@ -65,6 +66,7 @@ export const overview = cluster => loaded(description(cluster), data => [
   approvals(cluster, data),
   warningsOf(data.status).filter(({ reason }) => reason !== "ApprovalNeeded")
     .map(({ reason, message }) => notice("warn", reason ?? "Warning", message)),
+  longWork(cluster, data),
   nodeMap(cluster, data.nodes),
   pendingPlan(cluster, data),
   cluster.kind === "Kafka" && [rebalances(cluster), clusterTraffic(cluster)],

@@ -1,5 +1,6 @@
 #!/bin/bash
 # `millctl adopt` on one host: a broker with SCRAM over TLS, JKS stores and a JAAS file is inspected, handed back and adopted.
+# `millctl procedure` steers it. hosts/adopt has the released `adopt undo` and `adopt finish`.
 # patience: 1200
 . "$(dirname "$0")/../stack/lib.sh"
 . "$(dirname "$0")/own-units-lib.sh"
@@ -7,6 +8,7 @@
 ctl() { on h1 millctl "$@"; }
 slowly() { "$@" || { sleep 3; false; }; }
 refuses() { local said && ! said=$("${@:2}" 2>&1) && contains "$1" <<<"$said"; } # TEXT CMD...
+procedure() { ctl procedure "$1" kafka my-cluster "${@:2}"; } # VERB OPTION...
 client() { ctl kafka -b h1:9092 "$@"; }
 stores=$MILLRACE_REPOSITORY/tests/golden/stores
 
@@ -47,12 +49,13 @@ check "start --yes accepts that retention, and fails if the node does" refuses "
         ctl adopt start -f /root/wrong.yaml --yes --timeout 8m
 check "start moves the node with a corrected file" ctl adopt start -f /root/kafka.yaml --timeout 8m || bail "the node has not moved"
 check "describe shows who runs it" eval 'ctl describe kafka my-cluster | contains "run by       millrace"'
+check "describe marks the phase" eval 'ctl describe kafka my-cluster | contains "Settling, [Adopted], Finishing"'
 check "the request survives an apply" eval 'ctl apply -f /root/kafka.yaml && ctl get kafka my-cluster -o yaml | contains "take-over: start"'
-check "the cluster cannot be deleted meanwhile" refuses "millctl adopt undo" ctl delete -f /root/kafka.yaml
+check "the cluster cannot be deleted meanwhile" refuses "millctl procedure undo" ctl delete -f /root/kafka.yaml
 check "the topic is imported" wait_for 120 "the topic" slowly ctl get kafkatopic orders
 
-check "undo hands the node back" ctl adopt undo my-cluster --timeout 8m
-check "finish is refused after undo" refuses "must succeed first" ctl adopt finish my-cluster
+check "undo hands the node back" procedure undo --timeout 8m
+check "finish is refused after undo" refuses "no procedure" procedure finish
 pid=$(on h1 systemctl show -P MainPID kafka)
 check "the imported topic's resource is deleted" ctl delete kafkatopic orders --timeout 1m
 check "the other resources are deleted" ctl delete -f /root/kafka.yaml --timeout 1m
@@ -63,8 +66,12 @@ on h1 install -m 0644 /root/kafka.yaml /etc/millrace/resources.d/
 check "the resources come from a file" wait_for 60 "the Kafka" slowly ctl get kafka my-cluster
 check "the annotation alone takes no service" eval 'ctl annotate kafka my-cluster millrace.io/take-over=start &&
         wait_for 60 "the refusal" eval "ctl get kafka my-cluster -o yaml | contains \"has not consented\""'
-check "start moves the node of a file's cluster" ctl adopt start my-cluster --timeout 8m
-check "finish ends that adoption" ctl adopt finish my-cluster --timeout 3m
-check "the annotation is removed" wait_for 60 "its removal" slowly lacks take-over -- ctl get kafka my-cluster -o yaml
-check "undo is refused after finish" refuses "only before" ctl adopt undo my-cluster
+check "start is requested for a file's cluster" ctl adopt start my-cluster --no-wait
+check "pause holds that adoption" wait_for 60 "the pause" slowly procedure pause --timeout 3m
+check "describe shows the pause" eval 'ctl describe kafka my-cluster | contains "the adoption, paused"'
+check "finish is refused before the node has moved" refuses "cannot finish yet" procedure finish
+check "resume moves the node" procedure resume --timeout 8m
+check "finish ends that adoption" procedure finish --timeout 3m
+check "the annotation is removed" wait_for 60 "its removal" slowly lacks "procedure: finish" -- ctl get kafka my-cluster -o yaml
+check "undo is refused after finish" refuses "cannot be undone" procedure undo
 check "no password is in the journal" lacks hush -- on h1 journalctl -q

@@ -39,7 +39,7 @@ must "it shrinks to three" scale 3
 check "Kafka lists three brokers" same 3 "$(broker_count "$bootstrap")"
 stage "three brokers"
 
-check_fails "the last step cannot come first" ctl migrate kafka my-cluster --finalize
+check_fails "the last step cannot come first" ctl procedure finish kafka my-cluster
 check_fails "the command is interrupted" ctl migrate kafka my-cluster --timeout 2s
 for phase in CopyingMetadata SwitchingBrokers; do
         must "the daemon reaches $phase" wait_for 600 "$phase" has procedure.phase $phase
@@ -63,7 +63,7 @@ check "ZooKeeper is gone" lacks zookeeper -- units
 check "its claims stay" h1 test -d /var/lib/millrace-data/data-my-cluster-zookeeper-0
 check "they can be discarded" ctl discard my-cluster-zookeeper-0
 check "the old file is refused" contains "cannot go back" < <(apply 2>&1)
-check_fails "so is a rollback" ctl migrate kafka my-cluster --rollback
+check_fails "so is a rollback" ctl procedure undo kafka my-cluster
 calm "the cluster is unharmed"
 check "no node has restarted" kept_running "$before"
 stage "second migration"

@@ -31,16 +31,18 @@ const MrAnnotation core_annotations[] = {
          .doc = "[pauses](changes.md#leaving-things-alone) all changes to it, as `millctl pause` "
                 "does"},
         {MR_PROCEDURE_ANNOTATION, .on = MR_ON_CLUSTERS,
-         .doc = "`pause`, `finish` or `undo` for its long work, as `millctl procedure` does. "
+         .doc = "`pause`, `finish` or `undo` for its [long work](changes.md#long-work), as "
+                "`millctl procedure` does. "
                 "Remove it to go on"},
         {ANNOTATION_CONFIRM, .on = MR_ON_CLUSTERS | MR_ON_TENANTS,
          .doc = "confirms or declines a deletion that waits, when many resources are deleted at "
                 "once"},
         {MR_TAKE_OVER_ANNOTATION, .on = MR_ON_CLUSTERS,
-         .doc = "moves a cluster from Strimzi. `inspect` only checks it. `start` and `finish` "
-                "[adopt it while it runs](strimzi.md#adopting-a-running-cluster). `stopped` [takes "
+         .doc = "moves a cluster from Strimzi. `inspect` only checks it. `start` "
+                "[adopts it while it runs](strimzi.md#adopting-a-running-cluster). `stopped` "
+                "[takes "
                 "it over](strimzi.md#taking-over-a-stopped-cluster) once its pods are gone. `undo` "
-                "gives it back. On hosts, `millctl adopt` sets `start`, `finish` and `undo`"},
+                "gives it back. On hosts, `millctl adopt start` sets it"},
         {MR_REVERSIBLE_ANNOTATION, .use = MR_ANNOTATION_OWN,
          .doc = "says that a cluster can still [go back to Strimzi](strimzi.md#going-back). "
                 "millrace removes it before another release, metadata version, feature level "

@@ -156,8 +156,8 @@ static const char *await_kraft(MrRun *driven) {
 }
 
 static const char *ask_to_finish(MrRun *driven _unused_) {
-        return "the brokers run on KRaft; set the annotation " KRAFT_ANNOTATION
-               " to enabled, which cannot be undone, or to rollback";
+        return "the brokers run on KRaft; set the annotation " MR_PROCEDURE_ANNOTATION
+               " to finish, which cannot be undone, or to undo";
 }
 
 static void release_node(const Run *run, const char *node) {

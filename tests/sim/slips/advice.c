@@ -15,7 +15,7 @@ static const struct {
         {"millctl undelete ", "undelete"},
         {"millctl restart ", "restart"},
         {"millctl review", "accept"},
-        {"millctl adopt finish ", "finish"},
+        {"millctl procedure finish kafka ", "finish"},
         {"restart the broker", "restart"},
         {"on its pod restarts it", "restart"},
         {"millctl approve kafka c ", "approve Kafka/c"},

@@ -1,6 +1,8 @@
 /* Derives the next phase from the user's request and from what exists, so a lost or old record
  * does no harm. */
 
+#include <ctype.h>
+
 #include "model/annotations.h"
 #include "model/core-work.h"
 #include "model/facts-unready.h"
@@ -22,14 +24,19 @@ static bool is_asked(const Adoption *adoption, const char *requests) {
 static const char *command(const Adoption *adoption, const char *request) {
         const MrResource *resource = adoption->resource;
         MrArena *arena = adoption->out->arena;
+        bool starts = mr_streq(request, MR_TAKE_OVER_START),
+             has_ns = !mr_streq(resource->ns, "default");
 
         if (mr_environment(adoption->facts)->has_services)
-                return mr_arena_strf(arena, "the annotation " MR_TAKE_OVER_ANNOTATION "=%s",
+                return mr_arena_strf(arena, "the annotation %s=%s",
+                                     starts ? MR_TAKE_OVER_ANNOTATION : MR_PROCEDURE_ANNOTATION,
                                      request);
-        return mr_streq(resource->ns, "default")
-                       ? mr_arena_strf(arena, "'millctl adopt %s %s'", request, resource->name)
-                       : mr_arena_strf(arena, "'millctl adopt %s %s -n %s'", request,
-                                       resource->name, resource->ns);
+        char *kind = mr_arena_strf(arena, "%s ", resource->kind->name);
+        for (char *c = kind; *c; c++)
+                *c = (char) tolower((unsigned char) *c);
+        return mr_arena_strf(arena, "'millctl %s %s %s%s%s%s'", starts ? "adopt" : "procedure",
+                             request, starts ? "" : kind, resource->name, has_ns ? " -n " : "",
+                             has_ns ? resource->ns : "");
 }
 
 /* Only the user can help. */

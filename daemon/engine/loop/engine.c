@@ -139,8 +139,10 @@ void engine_platform_changed(void *userdata, const char *ns, const char *name) {
         Engine *engine = userdata;
 
         observer_changed(engine->observer);
-        /* Data may have been purged, and its cluster is no longer there to ask. */
-        if (!ns && mr_tree_size(observer_environment(engine->observer)->aside) > 0)
+        /* Data may have been purged, and its cluster is no longer there to ask. Without resources
+         * nobody asks either, and the first one would be planned with the old observation. */
+        if (!ns && (mr_tree_size(observer_environment(engine->observer)->aside) > 0 ||
+                    cache_resources(engine->cache)->n == 0))
                 observer_want(engine->observer);
         workqueue_add_all(engine->queue, ns, name, WORK_OBSERVE, "the platform reported a change");
         tenants_platform_changed(engine->tenants, ns, name);

@@ -29,14 +29,14 @@ mirror_of() { # ALIAS
 }
 workers_spec() {
         local text=org.apache.kafka.connect.storage.StringConverter
-        resource ConfigMap in "data: {lines: \"$(printf '%s\\n' {1..100})\"}" v1
-        resource KafkaConnect "c, annotations: {strimzi.io/use-connector-resources: 'true'}" "spec: {version: 4.3.1, replicas: 2, $heap, $(group c),
+        object ConfigMap in "data: {lines: \"$(printf '%s\\n' {1..100})\"}" v1
+        object KafkaConnect "c, annotations: {strimzi.io/use-connector-resources: 'true'}" "spec: {version: 4.3.1, replicas: 2, $heap, $(group c),
   bootstrapServers: '$kafka:9092', config: {$light, key.converter: $text, value.converter: $text, scheduled.rebalance.max.delay.ms: 0},
   build: {output: {type: docker, image: localhost/built}, plugins: [{name: none, artifacts: [{type: jar, url: 'https://localhost/none.jar'}]}]},
   template: {pod: {volumes: [{name: in, configMap: {name: in}}]}, connectContainer: {volumeMounts: [{name: in, mountPath: /mnt/in}]}}}"
         connector one "class: $source_class, config: {file: /mnt/in/lines, topic: one}"
         connector two "class: $source_class, config: {file: /mnt/in/lines, topic: two}"
-        resource KafkaMirrorMaker2 m "spec: {replicas: 1, $heap, mirrors: [$(mirror_of old), $(mirror_of new)],
+        object KafkaMirrorMaker2 m "spec: {replicas: 1, $heap, mirrors: [$(mirror_of old), $(mirror_of new)],
   target: {alias: b, bootstrapServers: '$kafka:9092', $(group m), config: {$light}}}"
 }
 strimzi_workers() { python3 -B "$MILLRACE_REPOSITORY/tests/cluster/strimzi_workers.py" "$adopted" v1 "$image"; }

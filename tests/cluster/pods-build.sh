@@ -53,19 +53,19 @@ tools_make() (
 
 providers='config.providers: "secrets,env", config.providers.secrets.class: io.strimzi.kafka.KubernetesSecretConfigProvider'
 connect() { # NAME FIELDS
-        resource KafkaConnect "$1, annotations: {strimzi.io/use-connector-resources: 'true'}" "spec: {replicas: 1, $2, $heap, $(group "$1"),
+        object KafkaConnect "$1, annotations: {strimzi.io/use-connector-resources: 'true'}" "spec: {replicas: 1, $2, $heap, $(group "$1"),
   bootstrapServers: 'a-kafka-bootstrap:9092', externalConfiguration: {volumes: [{name: in, configMap: {name: in}}]},
   config: {$light, $providers, config.providers.env.class: io.strimzi.kafka.EnvVarConfigProvider,
     value.converter: org.apache.kafka.connect.storage.StringConverter}}"
 }
 connector() { # NAME CLUSTER CLASS TOPIC
-        resource KafkaConnector "$1, labels: {strimzi.io/cluster: $2}" \
+        object KafkaConnector "$1, labels: {strimzi.io/cluster: $2}" \
                 "spec: {class: $3, config: {topic: '$4', file: /opt/kafka/external-configuration/in/lines}}"
 }
 resources() {
-        resource ConfigMap in "data: {lines: \"$(printf '%s\\n' {1..100})\"}" v1
-        resource Secret open "stringData: {topic: lines}" v1
-        resource Secret closed "stringData: {topic: other}" v1
+        object ConfigMap in "data: {lines: \"$(printf '%s\\n' {1..100})\"}" v1
+        object Secret open "stringData: {topic: lines}" v1
+        object Secret closed "stringData: {topic: other}" v1
         secured_kafka a 4.3.1 | sed "s|config: {|&${providers/,env/}, example.option: '\${secrets:open:topic}', |"
         connect c "version: 4.3.1, build: {plugins: [{name: built, artifacts: [{type: jar, url: 'http://files.invalid/built.jar'}]}],
     output: {type: docker, image: '$registry/kafka:built', additionalBuildOptions: [--insecure, --insecure-pull]}},

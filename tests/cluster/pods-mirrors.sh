@@ -37,7 +37,7 @@ hand_over() { # SECRET of the host
 # One worker on each node. Both get tasks, because the mirror has two connectors.
 mirror_spec() {
         local often='offset.lag.max: 0, refresh.topics.interval.seconds: 2, refresh.groups.interval.seconds: 2'
-        resource KafkaMirrorMaker2 m "spec: {version: 4.3.1, replicas: 2, $heap,
+        object KafkaMirrorMaker2 m "spec: {version: 4.3.1, replicas: 2, $heap,
   target: {alias: b, bootstrapServers: '$bootstrap:9092', $(group m), config: {$light}},
   template: {pod: {hostAliases: [{ip: $host_address, hostnames: [h1]}], affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution:
     [{topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {strimzi.io/kind: KafkaMirrorMaker2}}}]}}}},

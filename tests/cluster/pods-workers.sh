@@ -40,7 +40,7 @@ check "the last worker has all tasks" flows 102
 check "nothing is left to do" wait_for 30 "an empty plan" nothing_planned
 check "the cluster is deleted with its pods" eval 'kubectl delete kafkaconnect c && wait_for 60 "the pod to go" is_gone pod/c-connect-0-0'
 
-resource KafkaMirrorMaker2 m "spec: {version: 4.3.1, replicas: 1, $heap, target: {alias: b, $(by_mtls a), $(group m), config: {$light}},
+object KafkaMirrorMaker2 m "spec: {version: 4.3.1, replicas: 1, $heap, target: {alias: b, $(by_mtls a), $(group m), config: {$light}},
   mirrors: [{source: {alias: a, $(by_scram a)}, topicsPattern: lines,
     sourceConnector: {config: {replication.factor: 1, offset-syncs.topic.replication.factor: 1, sync.topic.acls.enabled: false}}}]}" |
         kubectl apply -f - >/dev/null

@@ -14,7 +14,7 @@ private=http://me:s3cr%40t@127.0.0.1:8000/private
 res() { ctl "$@"; }
 
 build() { # ARTIFACTS [FIELDS]
-        resource KafkaConnect c "spec: {version: 4.3.1, replicas: 1, bootstrapServers: 'a-kafka-bootstrap:9092', $heap, $(group c),${2:+ $2,}
+        object KafkaConnect c "spec: {version: 4.3.1, replicas: 1, bootstrapServers: 'a-kafka-bootstrap:9092', $heap, $(group c),${2:+ $2,}
   config: {$light}${1:+, build: {plugins: [{name: files, artifacts: [$1]\}]\}}}" | ctl apply -f -
 }
 plugins() { h1 curl -sf http://h1:8083/connector-plugins; }

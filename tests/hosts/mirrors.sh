@@ -22,7 +22,7 @@ has_offset() { same "$1" "$(ctl kafka -c b groups describe readers -o json | jq 
 
 often='offset.lag.max: 0, refresh.topics.interval.seconds: 2, refresh.groups.interval.seconds: 2'
 mirror_spec() { # SOURCE-CLIENT
-        resource KafkaMirrorMaker2 m "spec: {version: 4.3.1, replicas: 1, $heap,
+        object KafkaMirrorMaker2 m "spec: {version: 4.3.1, replicas: 1, $heap,
   target: {alias: b, $(by_mtls b), $(group m), config: {$light}},
   mirrors: [{source: {alias: a, $1}, topicsPattern: orders, groupsPattern: readers,
     sourceConnector: {config: {$often, replication.factor: 1, offset-syncs.topic.replication.factor: 1, sync.topic.acls.enabled: false}},
@@ -54,7 +54,7 @@ test_mirror() {
 
 test_first_mirror() {
         produce old 1 50
-        resource KafkaMirrorMaker old "spec: {replicas: 1, $heap, include: old, producer: {$(by_mtls b)},
+        object KafkaMirrorMaker old "spec: {replicas: 1, $heap, include: old, producer: {$(by_mtls b)},
   consumer: {$(by_scram a), groupId: old, config: {auto.offset.reset: earliest}}}" kafka.strimzi.io/v1beta2 | ctl apply -f - >/dev/null
         check "the first MirrorMaker is ready" settles_as kafkamirrormaker/old
         check "it copies a topic" copied old 50

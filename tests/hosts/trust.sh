@@ -21,7 +21,7 @@ make_certificates() (
 secret() { # NAME KEY=FILE...
         local pair data=
         for pair in "${@:2}"; do data+="${pair%=*}: $(base64 -w0 "$pki/${pair#*=}"), "; done
-        resource Secret "$1" "data: {$data}" v1
+        object Secret "$1" "data: {$data}" v1
 }
 apply_cluster() {
         {
@@ -31,13 +31,13 @@ apply_cluster() {
                 secret my-cluster-clients-ca-cert ca.crt=chain.crt ca2.crt=partner.crt
                 secret own crt=member.crt key=member.key
                 secret member crt=member.crt key=member.key
-                resource KafkaNodePool "dual, labels: {strimzi.io/cluster: my-cluster}" \
+                object KafkaNodePool "dual, labels: {strimzi.io/cluster: my-cluster}" \
                         "spec: {replicas: 1, roles: [controller, broker], $heap, storage: {type: persistent-claim, size: 1Gi}}"
-                resource Kafka my-cluster "spec: {clusterCa: {generateCertificateAuthority: false}, clientsCa: {generateCertificateAuthority: false},
+                object Kafka my-cluster "spec: {clusterCa: {generateCertificateAuthority: false}, clientsCa: {generateCertificateAuthority: false},
   kafka: {version: 4.3.1, config: {offsets.topic.replication.factor: 1, offsets.topic.num.partitions: 1, log.cleaner.dedupe.buffer.size: 4194304},
     listeners: [{name: tls, port: 9093, type: internal, tls: true, authentication: {type: tls}},
       {name: own, port: 9094, type: internal, tls: true, configuration: {brokerCertChainAndKey: {secretName: own, certificate: crt, key: key}}}]}}"
-                resource KafkaConnect c "spec: {version: 4.3.1, replicas: 1, bootstrapServers: 'my-cluster-kafka-bootstrap:9093', $(trusts my-cluster),
+                object KafkaConnect c "spec: {version: 4.3.1, replicas: 1, bootstrapServers: 'my-cluster-kafka-bootstrap:9093', $(trusts my-cluster),
   authentication: {type: tls, certificateAndKey: {secretName: member, certificate: crt, key: key}}, $heap, $(group c), config: {$light}}"
         } | ctl apply -f -
 }

@@ -44,7 +44,7 @@ test_closed() {
         check "another host reaches Kafka" on h2 kcat -L -m 20 -b h1:9092
         check "but not the REST port" fails on h2 curl -s -m 3 http://h1:8083/
         check "a worker sees no broker's files" same c-connect-0 "$(h1 ls "/proc/$(property "$(worker 0)" MainPID)/root/etc/millrace/nodes")"
-        resource KafkaConnect twin "spec: {replicas: 1, bootstrapServers: 'a-kafka-bootstrap.default.svc:9092', groupId: c}" | ctl apply -f - >/dev/null
+        object KafkaConnect twin "spec: {replicas: 1, bootstrapServers: 'a-kafka-bootstrap.default.svc:9092', groupId: c}" | ctl apply -f - >/dev/null
         check "a second cluster with the same group is refused" gets kafkaconnect/twin \
                 'any(.status.conditions[]?; .message // "" | contains("the KafkaConnect c already uses c"))'
         check "it has no worker, and can be deleted" eval 'is_state connect@twin-connect-0.service inactive && ctl delete kafkaconnect twin'
@@ -53,7 +53,7 @@ test_closed() {
 test_changes() {
         local before placeholder='${strimzisecrets:default/second:file}'
         mark
-        { resource Secret second "stringData: {file: more}" v1; file_connect "$version" 2 "$(by_scram a)" "my.file: '$placeholder'"; } | ctl apply -f - >/dev/null
+        { object Secret second "stringData: {file: more}" v1; file_connect "$version" 2 "$(by_scram a)" "my.file: '$placeholder'"; } | ctl apply -f - >/dev/null
         check "a change to SCRAM restarts one worker at a time" rolls
         check "the tasks go on" flows 101
         check "a sink names a Secret as in Strimzi" create second "{\"connector.class\": \"FileStreamSink\", \"topics\": \"lines\", \"file\": \"$placeholder\"}"
@@ -64,7 +64,7 @@ test_changes() {
         check "a killed worker comes back" wait_for 60 "the worker" started_anew "$(worker 0)" "$before"
         check "and the tasks go on" flows 102
         mark
-        { resource Secret own "stringData: {password: another-password}" v1
+        { object Secret own "stringData: {password: another-password}" v1
           tenant KafkaUser a-scram "authentication: {type: scram-sha-512, password: {valueFrom: {secretKeyRef: {name: own, key: password}}}}" | sed 's/my-cluster/a/'
         } | ctl apply -f - >/dev/null
         check "a new password restarts one worker at a time" rolls
@@ -83,7 +83,7 @@ test_bridge() {
         javac -proc:none -cp "$libs/*" -d "$scratch/classes" "$MILLRACE_REPOSITORY/tests/stack/Bridge.java" && jar cf "$libs/bridge.jar" -C "$scratch/classes" .
         printf '%s\n' "- software: kafka-bridge" "  version: 1.0.0" "  directory: /opt/bridge" >>"$(root_of h1)/etc/millrace/hostd.yaml"
         h1 systemctl reload-or-restart millrace-hostd
-        resource KafkaBridge b "spec: {$(by_mtls a), $heap, http: {port: 8090}}" | ctl apply -f - >/dev/null
+        object KafkaBridge b "spec: {$(by_mtls a), $heap, http: {port: 8090}}" | ctl apply -f - >/dev/null
         check "a stand-in for the bridge runs from its distribution" settles_as kafkabridge/b
         check "another host lists topics at the address in its status" eval \
                 'on h2 curl -sf "$(ctl get kafkabridge b -o json | jq -r .status.url)/topics" | contains lines'

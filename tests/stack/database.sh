@@ -4,7 +4,7 @@
 
 postgres() { h1 runuser -u postgres -- "$(echo /usr/lib/postgresql/*/bin/"$1")" "${@:2}"; } # PROGRAM ARGUMENT...
 sql() { postgres psql -h /tmp -qc "$1"; }
-password() { resource Secret db "stringData: {password: $1}" v1 | res apply -f -; }
+password() { object Secret db "stringData: {password: $1}" v1 | res apply -f -; }
 has_changes() { same "$1" "$(consume shop.public.orders | jq -r 'select(.) | .op + ((.after // .before).id | tostring)' | uniq | xargs)"; }
 gets_changes() { wait_for 60 "the changes" has_changes "$1"; }
 

@@ -5,7 +5,7 @@ heap='jvmOptions: {-Xms: 64m, -Xmx: 256m, -XX: {TieredStopAtLevel: 1, UseSerialG
 light='config.storage.replication.factor: 1, offset.storage.replication.factor: 1, status.storage.replication.factor: 1,
   offset.storage.partitions: 1, status.storage.partitions: 1, offset.flush.interval.ms: 1000, plugin.discovery: service_load'
 
-resource() { echo "---
+object() { echo "---
 {apiVersion: ${4:-kafka.strimzi.io/v1}, kind: $1, metadata: {name: $2}, $3}"; } # KIND NAME MEMBERS [VERSION]
 
 # One node with the listeners 9092, 9094 (mTLS) and 9095 (SCRAM over TLS), and the users NAME-tls and NAME-scram.
@@ -15,7 +15,7 @@ secured_kafka() { # NAME VERSION
                 tenant KafkaUser "$1-tls" "authentication: {type: tls}"
                 tenant KafkaUser "$1-scram" "authentication: {type: scram-sha-512}"
         } | sed "s/cluster: my-cluster/cluster: $1/"
-        resource Kafka "$1" "spec: {entityOperator: {userOperator: {}}, kafka: {version: $2,
+        object Kafka "$1" "spec: {entityOperator: {userOperator: {}}, kafka: {version: $2,
   config: {offsets.topic.replication.factor: 1, offsets.topic.num.partitions: 1, group.initial.rebalance.delay.ms: 0},
   listeners: [{name: plain, port: 9092, type: internal, tls: false},
     {name: mtls, port: 9094, type: internal, tls: true, authentication: {type: tls}},
@@ -39,9 +39,9 @@ settles_as() { # KIND/NAME
 # Connect "c" of the Kafka "a". Its workers have the file /opt/kafka/external-configuration/in/lines, the variable TOPIC, and the
 # file /mnt/where/file.
 file_connect() { # VERSION REPLICAS CLIENT [OPTIONS]
-        resource ConfigMap in "data: {lines: \"$(printf '%s\\n' {1..100})\"}" v1
-        resource Secret where "stringData: {topic: lines, file: out}" v1
-        resource KafkaConnect c "spec: {version: $1, replicas: $2, $3, $heap, $(group c),
+        object ConfigMap in "data: {lines: \"$(printf '%s\\n' {1..100})\"}" v1
+        object Secret where "stringData: {topic: lines, file: out}" v1
+        object KafkaConnect c "spec: {version: $1, replicas: $2, $3, $heap, $(group c),
   config: {$light, ${4:+$4,} key.converter: org.apache.kafka.connect.storage.StringConverter,
     value.converter: org.apache.kafka.connect.storage.StringConverter},
   externalConfiguration: {volumes: [{name: in, configMap: {name: in}}],

@@ -38,6 +38,9 @@ cluster_tenants() {
         resource KafkaTopic orders "partitions: 2, replicas: 1, config: {retention.ms: 7200000, min.cleanable.dirty.ratio: '0.50'}"
 }
 
+# One node with the listeners plain, mtls and scram, and a user for each of the last two.
+cluster_secured() { . "$worlds/connect.sh" && secured_kafka my-cluster "$release"; }
+
 # The pool "dual", whose claims outlast it.
 cluster_combined() { # NUMBER [FIELDS-OF-KAFKA]
         pool dual "$1" "controller, broker" "type: persistent-claim, size: 1Gi"

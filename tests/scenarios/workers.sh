@@ -1,0 +1,94 @@
+# Connect's workers: credentials, mounts and variables, a roll, a group that is taken, and a mirror. On a host, also the closed REST
+# port, a crash, a new password and a bridge.
+# worlds: one-host installed
+# needs: secured
+# leaves: cluster
+. "$worlds/connect.sh"
+
+last=100
+placeholder='${strimzisecrets:default/second:file}'
+
+# A pod could read the Secret of that option only with Strimzi's provider.
+connect() { # CLIENT
+        object Secret second "stringData: {file: more}" v1
+        file_connect "$release" 2 "$("$1" my-cluster)" "$(on_hosts && echo "my.file: '$placeholder'")" |
+                sed 's|{name: c}|{name: c, annotations: {strimzi.io/use-connector-resources: "true"}}|'
+}
+own_password() {
+        object Secret own "stringData: {password: another-password}" v1
+        resource KafkaUser my-cluster-scram "authentication: {type: scram-sha-512, password: {valueFrom: {secretKeyRef: {name: own, key: password}}}}"
+}
+has_all() { same "$(seq -s ' ' "$last")" "$("$@" | sort -un | xargs)"; } # CMD...
+gets_all() { wait_for 60 "$last lines" has_all "$@"; }                   # CMD...
+has_last() { written out | grep -x "$last"; }
+flows() { echo $((++last)) >"$scratch/line" && kcat -P -t lines -l "$scratch/line" && wait_for 60 "line $last" has_last; }
+
+one_at_a_time() {
+        h1 journalctl -u 'connect@c-*' --since "@$mark" --no-pager -o cat | sed -n 's/^\(Stopping\|Started\) connect@c-connect-\(.\).*/\1 \2/p' |
+                xargs | tee /dev/stderr | grep -xE 'Stopping (.) Started \1 Stopping (.) Started \2'
+}
+rolls() { # CMD...: applies what it prints
+        local before=$(workers)
+        ! on_hosts || mark
+        apply "$@" && wait_for 120 "new workers" has_restarted "$before" && settles_as kafkaconnect/c && { ! on_hosts || one_at_a_time; }
+}
+
+test_on_a_host() {
+        local before node=/etc/millrace/nodes/c-connect-0
+        check "the status has the address and the number of the workers" has kafkaconnect/c '.status.url == "http://h1:8083" and .status.replicas == 2'
+        check "the workers' host reaches the REST port" h1 curl -sf http://h1:8083/
+        check "a machine that reaches Kafka does not reach the REST port" eval 'kcat -L -m 20 && ! client curl -s -m 3 http://h1:8083/'
+        check "a worker sees no broker's files" prints c-connect-0 h1 ls "/proc/$(property connect@c-connect-0 MainPID)/root/etc/millrace/nodes"
+        check "no option, argument or log has the workers' password" lacks -F -e "$(secret my-cluster-scram password)" -- \
+                h1 sh -c "cat $node/connect.properties $node/launch $node/manifest.json && journalctl -u 'connect@*' -u millraced"
+
+        before=$(workers)
+        check "a sink writes to the file that a Secret names" eval \
+                'put_connector second "class: FileStreamSink, config: {topics: lines, file: \"$placeholder\"}" && gets_all written more'
+        check "a Secret that the workers' options name needs no further roll" still_run "$before"
+        before=$(property connect@c-connect-0 MainPID)
+        check "a killed worker comes back" eval 'signal_node KILL c-connect-0 && wait_for 60 "the worker" started_anew connect@c-connect-0 "$before"'
+        check "the tasks go on after a worker was killed" flows
+        check "a new password restarts one worker at a time" rolls own_password
+        check "the tasks go on with the new password" flows
+        must "the second sink is deleted" res delete kafkaconnector second
+}
+
+test_bridge() {
+        local libs=$(root_of h1)/opt/bridge/libs
+        mkdir -p "$libs" && cp "$MILLRACE_TEST_CACHE/dist/kafka-$release/libs"/{kafka-clients,slf4j-api}-[0-9]*.jar "$libs"
+        javac -proc:none -cp "$libs/*" -d "$scratch/classes" "$worlds/../stack/Bridge.java" && jar cf "$libs/bridge.jar" -C "$scratch/classes" .
+        configure hostd "- software: kafka-bridge" "  version: 1.0.0" "  directory: /opt/bridge" >/dev/null
+        apply object KafkaBridge b "spec: {$(by_mtls my-cluster), $heap, http: {port: 8090}}" >/dev/null
+        must "a stand-in for the bridge runs from its distribution" settles_as kafkabridge/b
+        check "another machine lists topics at the address in the bridge's status" \
+                contains lines < <(client curl -sf "$(field kafkabridge/b .status.url)/topics")
+        must "the bridge is deleted" res delete kafkabridge b
+}
+
+must "two workers join over mTLS" eval 'apply connect by_mtls && settles_as kafkaconnect/c'
+check "a source names a variable and a mounted ConfigMap" put_connector source \
+        'class: FileStreamSource, config: {topic: "${strimzienv:TOPIC}", file: /opt/kafka/external-configuration/in/lines}'
+check "a sink names a mounted Secret" put_connector sink 'class: FileStreamSink, config: {topics: lines, file: "${strimzidir:/mnt/where:file}"}'
+must "lines go from the source's file to the sink's" gets_all written out
+check "running workers leave nothing to do" settles
+
+apply object KafkaConnect twin "spec: {version: $release, replicas: 1, bootstrapServers: 'my-cluster-kafka-bootstrap.default.svc:9092', $(group twin | sed s/twin/c/)}" >/dev/null
+check "a second KafkaConnect with the same group is refused" says kafkaconnect/twin "the KafkaConnect c already uses c"
+check "a refused KafkaConnect has no worker, and can be deleted" eval '! worker_exists twin-connect-0 && res delete kafkaconnect twin'
+
+must "a change from mTLS to SCRAM restarts both workers" rolls connect by_scram
+check "the tasks go on with SCRAM" flows
+! on_hosts || test_on_a_host
+check "a scale-down removes the second worker" eval 'res scale kafkaconnect c --replicas 1 && worker_goes c-connect-1'
+check "the last worker takes over the tasks" flows
+check "a scale-down of workers leaves nothing to do" settles
+must "a deleted KafkaConnect takes its worker with it" eval 'res delete kafkaconnect c && worker_goes c-connect-0'
+must "connectors without workers are deleted" res delete kafkaconnector source sink
+
+apply object KafkaMirrorMaker2 m "spec: {version: $release, replicas: 1, $heap, target: {alias: b, $(by_mtls my-cluster), $(group m), config: {$light}},
+  mirrors: [{source: {alias: a, $(by_scram my-cluster)}, topicsPattern: lines, sourceConnector: {config: {$single_copies}}}]}" >/dev/null
+check "MirrorMaker 2 copies a topic within one Kafka" eval 'settles_as kafkamirrormaker2/m && gets_all read_all a.lines'
+must "the mirror is deleted" eval 'res delete kafkamirrormaker2 m && worker_goes m-mirrormaker2-0'
+! on_hosts || test_bridge
+connect_end

@@ -91,10 +91,9 @@ MrTree *sim_host_observe(Sim *sim) {
                 sim_host_observe_instance(sim, mr_tree_key(sim->instances, i), instances);
         mr_tree_set(answer, "claims", mr_tree_copy(sim->claims));
         sim_disk_add_facts(sim, answer);
-        if (sim->kafka) {
-                sim_origins_observe(sim, answer);
+        sim_origins_observe(sim, answer);
+        if (sim->kafka)
                 sim_aside_observe(sim, answer);
-        }
         return answer;
 }
 
@@ -375,7 +374,7 @@ void sim_host_carry_out(Sim *sim, const MrTree *step) {
         if (sim->n_machines == 0)
                 sim_note(sim, "%s %s %s", op, on ? on : "",
                          text(step, "name") ? text(step, "name") : "");
-        if (sim->kafka && (sim_origins_step(sim, step) || sim_aside_step(sim, step)))
+        if (sim_origins_step(sim, step) || (sim->kafka && sim_aside_step(sim, step)))
                 return;
         for (HostOp i = 0; i < _HOST_OP_MAX; i++)
                 if (operations[i] && mr_streq(host_op_name(i), op)) {

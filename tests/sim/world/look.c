@@ -24,11 +24,12 @@ struct Look {
 };
 
 static bool has_credentials(const MrProbe *probe, const MrFacts *facts) {
+        if (mr_streq(probe->protocol, "tls") || !probe->authority)
+                return true;
         _cleanup_free_ char *key = mr_strf("%s.key", probe->secret_prefix);
 
-        return mr_streq(probe->protocol, "tls") ||
-               (mr_facts_secret(facts, probe->secret, key) &&
-                mr_facts_secret(facts, probe->authority, probe->authority_key));
+        return mr_facts_secret(facts, probe->secret, key) &&
+               mr_facts_secret(facts, probe->authority, probe->authority_key);
 }
 
 static void look_end(Sim *sim _unused_, void *data) {

@@ -6,7 +6,8 @@
  *      znodes: {PATH: {data, version}}
  *      topics: {NAME: DIGEST}
  *      final: true     a controller has run without the flag
- *      lag: N          records that ZooKeeper lacks */
+ *      lag: N          records that ZooKeeper lacks
+ *      origins: {}     turns on messages/origins.h */
 
 #include "sim.h"
 

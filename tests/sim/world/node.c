@@ -150,7 +150,7 @@ static bool has_quorum(Sim *sim, const SimNode *node) {
                 return sim_hosts_is_well(sim, node);
         if (node->is_isolated || (has_zookeeper && !is_zookeeper(node)))
                 return !node->is_isolated;
-        if (sim->has_server_lists)
+        if (sim->has_server_lists && has_zookeeper)
                 return sim_ensemble_admits(sim, node);
         for (size_t i = 0; i < sim->n_nodes && !leader; i++)
                 if (votes(sim, sim->nodes[i]) && sim->nodes[i]->has_caught_up)
@@ -372,7 +372,9 @@ const char *sim_node_spared(Sim *sim, const SimNode *node) {
                 return NULL;
         for (size_t i = 0; i < sim->n_nodes; i++) {
                 const SimNode *other = sim->nodes[i];
-                if (other == node || sim_ensemble_waits(sim, other))
+                /* An emptied broker that was stopped is about to be removed. */
+                if (other == node || sim_ensemble_waits(sim, other) ||
+                    (other->is_drained && other->state == SIM_DOWN && !other->by_us))
                         continue;
                 if (other->by_us && other->unwell_since > 0 && !is_held(sim, other))
                         return "another node has not come back from our restart";

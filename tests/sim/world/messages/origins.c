@@ -4,6 +4,7 @@
 
 #include "private.h"
 #include "sim/world/machines.h"
+#include "sim/world/migration.h"
 
 #define FOUNDER(id) id "@h1.example.com:920" id ":ZGlyZWN0b3J5LW9mLW5" id "ZA"
 #define FOUNDERS "--initial-controllers=" FOUNDER("0") "," FOUNDER("1") "," FOUNDER("2")
@@ -16,28 +17,43 @@ static bool is(const MrTree *origin, const char *flag) {
         return mr_tree_get_bool(origin, flag, false);
 }
 
+/* NULL in a world that has neither messages nor migrations. */
+static MrTree *all_origins(const Sim *sim) {
+        return sim->kafka ? sim->kafka->origins : mr_tree_get(sim->migration, "origins");
+}
+
 static MrTree *origin_of(const Sim *sim, const char *node) {
-        return sim->kafka && node ? mr_tree_get(sim->kafka->origins, node) : NULL;
+        return node ? mr_tree_get(all_origins(sim), node) : NULL;
+}
+
+static bool is_well(Sim *sim, const SimNode *node) {
+        return sim->kafka ? sim_hosts_is_well(sim, node) : node->unwell_since == 0;
+}
+
+static void add_disk(Sim *sim, MrTree *origin, const char *claim) {
+        /* The metadata version is old, so that millrace has a reason to raise it. */
+        mr_tree_set(origin, "arguments",
+                    mr_json_parse("[\"-t=" SIM_ORIGIN_CLUSTER_ID "\", \"-r=3.8\"]"));
+        if (!strstr(text(origin, "properties"), "quorum.voters"))
+                mr_tree_append(mr_tree_get(origin, "arguments"), mr_tree_new_string(FOUNDERS));
+        mr_tree_set_int(origin, "disk", (int64_t) sim->kafka->disks.n);
+        disk_new(sim->kafka, claim, false);
 }
 
 void sim_origin_add(Sim *sim, const char *node, const char *version, const char *properties) {
         _cleanup_free_ char *directory = mr_strf("/srv/%s", node),
                             *claim = mr_strf("data-%s", node),
                             *service = mr_strf("%s.service", node);
-        MrTree *origin = mr_tree_need_map(sim->kafka->origins, node);
+        MrTree *origin = mr_tree_need_map(all_origins(sim), node);
 
         mr_tree_set_string(origin, "service", service);
         mr_tree_set_string(origin, "version", version);
         mr_tree_set_string(origin, "properties", properties);
         mr_tree_set_string(origin, "directory", directory);
-        /* The metadata version is old, so that millrace has a reason to raise it. */
-        mr_tree_set(origin, "arguments",
-                    mr_json_parse("[\"-t=" SIM_ORIGIN_CLUSTER_ID "\", \"-r=3.8\"]"));
-        if (!strstr(properties, "quorum.voters"))
-                mr_tree_append(mr_tree_get(origin, "arguments"), mr_tree_new_string(FOUNDERS));
-        mr_tree_set_int(origin, "disk", (int64_t) sim->kafka->disks.n);
-        disk_new(sim->kafka, claim, false);
-        sim_need_node(sim, node, "kafka")->machine = sim->n_machines > 0 ? sim->machines[0] : NULL;
+        if (sim->kafka)
+                add_disk(sim, origin, claim);
+        sim_need_node(sim, node, strstr(node, "-zookeeper-") ? "zookeeper" : "kafka")->machine =
+                sim->n_machines > 0 ? sim->machines[0] : NULL;
         sim_node_start(sim, sim_node(sim, node));
 }
 
@@ -67,16 +83,18 @@ bool sim_origin_has_vanished(const Sim *sim, const char *node) {
 size_t sim_origins_count(const Sim *sim, const char *flag) {
         size_t n = 0;
 
-        TREE_EACH (origin, sim->kafka->origins)
+        TREE_EACH (origin, all_origins(sim))
                 n += is(origin, flag);
         return n;
 }
 
 void sim_origins_observe(Sim *sim, MrTree *answer) {
+        if (!all_origins(sim))
+                return;
         MrTree *all = mr_tree_need_map(mr_tree_get(answer, "host"), "origins");
 
-        TREE_EACH (origin, sim->kafka->origins) {
-                const char *name = mr_tree_key(sim->kafka->origins, origin_at);
+        TREE_EACH (origin, all_origins(sim)) {
+                const char *name = mr_tree_key(all_origins(sim), origin_at);
                 if (!is(origin, "recorded"))
                         continue;
                 MrTree *out = mr_tree_set(all, name, mr_tree_copy(origin));
@@ -101,7 +119,8 @@ const char *sim_origins_refusal(const Sim *sim, const MrTree *step) {
 
         if (!mr_streq(text(step, "op"), "origin.prepare") ||
             (origin && mr_streq(text(step, "service"), text(origin, "service")) &&
-             mr_streq(text(step, "cluster_id"), SIM_ORIGIN_CLUSTER_ID) &&
+             mr_streq(text(step, "cluster_id"),
+                      sim->kafka ? SIM_ORIGIN_CLUSTER_ID : SIM_CLUSTER_ID) &&
              mr_streq(text(volume, "directory"), text(origin, "directory"))))
                 return NULL;
         return "the service does not run this node";
@@ -118,9 +137,9 @@ static void prepare(MrTree *origin, const MrTree *step) {
 
 /* A fault counts only if it came before the view that decided the stop. */
 static void stop(Sim *sim, SimNode *node) {
-        for (size_t i = 0; sim_hosts_is_well(sim, node) && i < sim->n_nodes; i++) {
+        for (size_t i = 0; is_well(sim, node) && i < sim->n_nodes; i++) {
                 const SimNode *other = sim->nodes[i];
-                if (!sim_hosts_is_well(sim, other) && other->unwell_since > 0 &&
+                if (!is_well(sim, other) && other->unwell_since > 0 &&
                     (other->by_us || other->unwell_since < sim->batch_seen_usec))
                         sim_violated(sim, "%s is stopped while %s is not in sync", node->instance,
                                      other->instance);
@@ -181,7 +200,8 @@ bool sim_origins_step(Sim *sim, const MrTree *step) {
         MrTree *origin = origin_of(sim, name);
 
         if (mr_starts_with(op, "origin.")) {
-                model_changed(sim->kafka, "%s %s", op, name);
+                if (sim->kafka)
+                        model_changed(sim->kafka, "%s %s", op, name);
                 if (mr_streq(op, "origin.prepare"))
                         prepare(origin, step);
                 else

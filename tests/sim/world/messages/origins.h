@@ -1,7 +1,8 @@
 #pragma once
 
 /* Nodes in a user's own units on the first host, and what its hostd does to adopt them. Every step
- * of the host is checked against the rules of an adoption. */
+ * of the host is checked against the rules of an adoption. A world with migrations can have them
+ * too, and only it has ZooKeeper servers among them. */
 
 #include "kafka.h"
 

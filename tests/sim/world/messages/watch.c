@@ -24,6 +24,10 @@ void sim_watch_free(SimWatch *watch) {
         free(watch);
 }
 
+void sim_watch_allow_hand_back(SimWatch *watch) {
+        mr_tree_need_map(watch->host, "foreign");
+}
+
 MrTree *sim_watch_object(const MrManifest *manifest) {
         MrTree *object = NULL;
 

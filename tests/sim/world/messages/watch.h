@@ -9,6 +9,9 @@ typedef struct SimWatch SimWatch;
 
 SimWatch *sim_watch_new(const MrPlatformOps *ops);
 void sim_watch_free(SimWatch *watch);
+/* The platform says that Strimzi could run here. So a hand-back stops the nodes; its later steps
+ * are not imitated. */
+void sim_watch_allow_hand_back(SimWatch *watch);
 /* The object that an apply of the manifest sends. */
 MrTree *sim_watch_object(const MrManifest *manifest);
 /* `kind` is that of a manifest. `sent` is the body whose write gave the object, or NULL. */

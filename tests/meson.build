@@ -49,7 +49,8 @@ foreach suite, paths : {'unit': unit_tests, 'golden': golden_tests, 'sim': sim_t
     program = executable('test_' + suite + '_' + name, suite / path + '-test.c',
       kwargs: suite == 'sim' ? sim_build : test_build,
       override_options: suite == 'golden' ? [] : ['optimization=0'])
-    test(name, program, suite: name in simulates_weeks ? 'sim-long' : suite, kwargs: test_run)
+    test(name, program, suite: name in simulates_weeks ? 'sim-long' : suite,
+      kwargs: test_run + (name == 'pairs' ? {'timeout': 400} : {}))
   endforeach
 endforeach
 

@@ -36,6 +36,7 @@ sim_tests += [
   'outages',
   'overrides',
   'owners',
+  'pairs',
   'preview',
   'preview-losses',
   'rebalance',
@@ -69,4 +70,4 @@ subdir('slips')
 subdir('world')
 
 # These simulate hours or weeks. Under sanitizers they take as long as all other test programs.
-simulates_weeks = ['authorities', 'empty', 'ensemble', 'factors', 'fleet', 'full_disks', 'going_on', 'ids', 'machines', 'majority', 'migration', 'moves', 'outages', 'rebalance', 'reboots', 'renewals', 'rolls', 'rotation', 'scale_down', 'second_checks', 'shapes', 'slips', 'volumes', 'votes']
+simulates_weeks = ['authorities', 'empty', 'ensemble', 'factors', 'fleet', 'full_disks', 'going_on', 'ids', 'machines', 'majority', 'migration', 'moves', 'outages', 'pairs', 'rebalance', 'reboots', 'renewals', 'rolls', 'rotation', 'scale_down', 'second_checks', 'shapes', 'slips', 'volumes', 'votes']

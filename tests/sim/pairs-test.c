@@ -1,0 +1,305 @@
+/* Each two kinds of long work meet, in both orders, and each kind is paused and undone.
+ * MILLRACE_SIM_TEST='Upgrade, then Moves' plays one case. With MILLRACE_SIM_SEED set, a failure
+ * prints its events. MILLRACE_QUICK plays only those in `quick`. */
+
+#include "approvals.h"
+#include "pairs-kinds.h"
+
+#define N_WORKS MR_ELEMENTS(works)
+#define HOLD_SEC 12
+
+/* The work of the row is under way, and a user asks for that of the column.
+ *
+ *      W   The second waits for the first.
+ *      B   Both wait, and the user is told to ask for the second only after the first.
+ *      N   It waits because it needs what the first brings about. `holdsUp` does not list that.
+ *      .   Both go on.
+ *      ,   The second waits only while a node is not ready, or is due to restart.
+ *
+ * These are not played, because no world has Strimzi. Moves and a hand-back have a test of their
+ * own.
+ *
+ *      w   The second waits.
+ *      s   Both go on.
+ *
+ * These cannot meet:
+ *
+ *      f   The second begins with a cluster that millrace does not run, and the first needs one
+ *          that it runs.
+ *      k   One needs ZooKeeper, and the other KRaft.
+ *      d   Voters change only in a quorum that is dynamic already.
+ *      t   The first begins only when the traffic is secured.
+ *      p   One exists only on hosts, and the other only on Kubernetes. */
+static const char *const matrix[N_WORKS] = {
+        /*                   Mo Mi Ad TO HB Up Vo DQ ST ZS ZT CA */
+        /* Moves         */ "-  W  f  f  w  .  .  .  .  .  .  .",
+        /* Migration     */ "W  -  f  f  w  W  W  k  t  W  t  .",
+        /* Adoption      */ "W  W  -  w  w  B  W  W  W  W  W  W",
+        /* TakeOver      */ "w  w  w  -  w  w  w  w  p  w  p  w",
+        /* HandBack      */ "w  w  w  w  -  w  w  w  p  w  p  w",
+        /* Upgrade       */ ".  W  f  f  s  -  .  W  .  .  .  .",
+        /* Voters        */ ",  k  f  f  s  .  -  d  t  k  k  .",
+        /* DynamicQuorum */ ".  k  f  f  s  .  .  -  t  k  k  .",
+        /* SecureTraffic */ ".  W  f  p  p  .  N  W  -  .  .  .",
+        /* ZooKeeperSize */ ".  W  f  f  s  .  k  k  .  -  .  .",
+        /* ZooKeeperTls  */ ",  W  f  p  p  .  k  k  .  .  -  .",
+        /* CaKey         */ ".  .  f  f  s  .  .  .  .  .  .  -",
+};
+
+static const char quick[] = "Moves, then (Migration|HandBack)|Migration, then (Moves|Upgrade)|"
+                            "Adoption, then (Moves|Migration)|Upgrade, then DynamicQuorum|"
+                            "(Moves|Migration|Adoption|Upgrade|Voters|CaKey) is paused|"
+                            "(Moves|Adoption|Upgrade) is undone|a leftover undo .*";
+
+typedef struct Case {
+        const Work *first, *second;
+        char name[64];
+        Sim *sim;
+} Case;
+
+static char cell(const Work *first, const Work *second) {
+        return matrix[first - works][3 * (second - works)];
+}
+
+/* Returns a cluster in which the first work is held in its middle. */
+static Sim *begin(Case *c) {
+        const Traits traits = c->first->needs | c->second->needs;
+        Sim *sim = c->sim = cluster_new(traits);
+
+        if (traits & ADOPTED && c->first != &works[ADOPTION]) {
+                adopt(sim);
+                complete(sim, &works[ADOPTION]);
+                settle(sim);
+        }
+        hold(sim, c->first, true);
+        c->first->ask(sim);
+        reach(sim, c->first, UNDER_WAY);
+        return sim;
+}
+
+/* A text that the user has not read before must have these words. */
+static void expect_told(Sim *sim, const MrTree *before, const char *words) {
+        _cleanup_(mr_tree_freep) MrTree *texts = read_texts(sim);
+        _cleanup_free_ char *pattern = mr_strf(".*(%s).*", words),
+                            *what = mr_strf("nothing new says \"%s\"", words);
+        bool is_there = false;
+
+        for (size_t i = 0; i < mr_tree_size(texts); i++)
+                is_there |= !mr_tree_get(before, mr_tree_key(texts, i)) &&
+                            mr_matches(mr_tree_key(texts, i), pattern);
+        expect(sim, is_there, what);
+}
+
+/* --- pairs */
+
+/* Whether the second begins before the first has ended, or the time has. */
+static bool overtakes(const Case *c, uint64_t sec, bool finishes) {
+        Sim *sim = c->sim;
+
+        for (const uint64_t limit = sim->now + sec * SIM_SEC;
+             sim->now < limit && !sim->violation && c->first->stage(sim) != DONE;
+             sim_run(sim, TICK)) {
+                if (c->second->stage(sim) != NOT_BEGUN)
+                        return true;
+                if (finishes && c->first->stage(sim) == AWAITS_FINISH) {
+                        request(sim, "finish");
+                        finishes = false;
+                }
+        }
+        return false;
+}
+
+/* A migration ends with a static quorum, whose voters cannot change. */
+static void leave_static_quorum(Sim *sim) {
+        patch(sim,
+              "metadata: {annotations: {millrace.io/quorum: dynamic, strimzi.io/kraft: null}}\n"
+              "spec: {zookeeper: null, kafka: {version: 4.3.1}}");
+}
+
+static void play_pair(void **state) {
+        Case *c = *state;
+        const char expected = cell(c->first, c->second);
+        const bool waits = strchr("WBN", expected);
+        Sim *sim = begin(c);
+        _cleanup_(mr_tree_freep) MrTree *before = read_texts(sim);
+
+        c->second->ask(sim);
+        bool has_begun = overtakes(c, HOLD_SEC, false);
+        expect(sim, c->first->stage(sim) != DONE, "the first is not held in its middle");
+        if (waits && !has_begun)
+                expect_told(sim, before, c->first->words);
+        if (expected == 'B') {
+                expect_told(sim, before, "set spec.kafka.version to that until");
+                patch(sim, "spec: {kafka: {version: 4.3.1}}");
+                complete(sim, c->first);
+                c->second->ask(sim);
+        }
+        hold(sim, c->first, false);
+        has_begun = has_begun || overtakes(c, PATIENCE_SEC, true);
+        expect(sim, expected == ',' || has_begun != waits,
+               waits ? "the second does not wait" : "the second waits");
+        complete(sim, c->first);
+        if (c->first == &works[MIGRATION] && c->second == &works[VOTING])
+                leave_static_quorum(sim);
+        /* An adoption does not record which brokers the spec has had. */
+        if (c->first == &works[ADOPTION] && c->second == &works[MOVES]) {
+                sim_run(sim, HOLD_SEC * SIM_SEC);
+                expect(sim, sim_approve(sim, "Kafka", "c", "EmptyBroker"), "no approval is listed");
+        }
+        complete(sim, c->second);
+        settle(sim);
+}
+
+static void a_hand_back_stops_no_node_until_the_moves_have_ended(void **state) {
+        Case *c = *state;
+        Sim *sim = begin(c);
+        const SimProcess *broker = process_find(sim->kafka, "c-main-0");
+        _cleanup_(mr_tree_freep) MrTree *before = read_texts(sim);
+
+        annotate(sim, "millrace.io/take-over", "undo");
+        sim_run(sim, HOLD_SEC * SIM_SEC);
+        expect_told(sim, before, c->first->words);
+        hold_copies(sim, false);
+        for (int i = 0; i < PATIENCE_SEC && !broker->has_ended; i++) {
+                (void) sim_approve(sim, "Kafka", "c", "HandBack");
+                sim_run(sim, SIM_SEC);
+        }
+        expect(sim, broker->has_ended, "the hand-back does not begin");
+        expect(sim, stage_of_moves(sim) == DONE, "the hand-back does not wait");
+}
+
+/* --- verbs */
+
+static void expect_described(Sim *sim, const Work *work) {
+        _cleanup_(mr_tree_freep) MrTree *answer = sim_describe(sim, "Kafka", "c");
+        const MrTree *entry =
+                mr_tree_element(mr_tree_get(answer, "procedures"), "kind", work->name);
+
+        expect(sim, mr_tree_get_bool(entry, "isPaused", false), "it is not described as paused");
+        for (const Work *other = works; other < works + N_WORKS; other++) {
+                _cleanup_free_ char *what = mr_strf("holdsUp is wrong about %s", other->name);
+                if (strchr("WBw.,s", cell(work, other)))
+                        expect(sim,
+                               mr_tree_has_string(mr_tree_get(entry, "holdsUp"), other->as_held) ==
+                                       !!strchr("WBw", cell(work, other)),
+                               what);
+        }
+}
+
+/* Each kind would reach its end, or its last step, in less than this pause. */
+static void play_pause(void **state) {
+        Case *c = *state;
+        Sim *sim = begin(c);
+
+        request(sim, "pause");
+        hold(sim, c->first, false);
+        sim_run(sim, 60 * SIM_SEC);
+        expect(sim, c->first->stage(sim) == UNDER_WAY, "it goes on despite the pause");
+        for (size_t i = 0; i < sim->n_nodes; i++)
+                expect(sim, sim->nodes[i]->unwell_since == 0, "the pause leaves a node down");
+        expect_described(sim, c->first);
+        request(sim, "null");
+        complete(sim, c->first);
+        settle(sim);
+}
+
+/* Work without a record has no undo. The user edits the spec, as the warning says. */
+static void play_undo(void **state) {
+        Case *c = *state;
+        Sim *sim = begin(c);
+        _cleanup_(mr_tree_freep) MrTree *before = read_texts(sim);
+
+        request(sim, "undo");
+        if (c->first <= &works[HAND_BACK]) {
+                reach(sim, c->first, NOT_BEGUN);
+                sim_run(sim, 60 * SIM_SEC);
+                expect(sim, c->first->stage(sim) == NOT_BEGUN, "it begins again");
+                request(sim, "null");
+                c->first->ask(sim);
+        } else {
+                sim_run(sim, 5 * SIM_SEC);
+                expect_told(sim, before, "goes on despite the annotation");
+        }
+        hold(sim, c->first, false);
+        complete(sim, c->first);
+        settle(sim);
+}
+
+static void a_leftover_finish_does_not_finish_a_later_migration(void **state) {
+        Case *c = *state;
+        Sim *sim = begin(c);
+
+        complete(sim, &works[ADOPTION]);
+        migrate(sim);
+        reach(sim, &works[MIGRATION], AWAITS_FINISH);
+        sim_run(sim, 60 * SIM_SEC);
+        expect(sim, !mr_tree_get(sim->migration, "final"), "the migration has lost its way back");
+}
+
+static void a_leftover_undo_lets_an_upgrade_run_and_tells_why_moves_wait(void **state) {
+        Case *c = *state;
+        Sim *sim = begin(c);
+
+        request(sim, "undo");
+        reach(sim, &works[MIGRATION], NOT_BEGUN);
+        annotate(sim, "strimzi.io/kraft", "null");
+        sim_delete(sim, "KafkaNodePool", "controller");
+        upgrade(sim);
+        complete(sim, &works[UPGRADE]);
+        _cleanup_(mr_tree_freep) MrTree *before = read_texts(sim);
+        scale_down(sim);
+        sim_run(sim, HOLD_SEC * SIM_SEC);
+        expect_told(sim, before, "remove the annotation millrace.io/procedure");
+        request(sim, "null");
+        complete(sim, &works[MOVES]);
+        settle(sim);
+}
+
+/* --- the list */
+
+typedef struct Cases {
+        Case cases[N_WORKS * (N_WORKS + 2)];
+        struct CMUnitTest tests[N_WORKS * (N_WORKS + 2)];
+        size_t n;
+} Cases;
+
+static int free_world(void **state) {
+        Case *c = *state;
+
+        c->sim = sim_free(c->sim);
+        return 0;
+}
+
+static void add(Cases *all, CMUnitTestFunction play, size_t first, size_t second, char *take_name) {
+        _cleanup_free_ char *name = take_name;
+        Case *c = &all->cases[all->n];
+
+        if (getenv("MILLRACE_QUICK") && !mr_matches(name, quick))
+                return;
+        *c = (Case){&works[first], &works[second]};
+        (void) snprintf(c->name, sizeof(c->name), "%s", name);
+        all->tests[all->n++] = (struct CMUnitTest){c->name, play, NULL, free_world, c};
+}
+
+int main(void) {
+        Cases all = {};
+
+        for (size_t i = 0; i < N_WORKS; i++) {
+                if (!works[i].ask)
+                        continue;
+                add(&all, play_pause, i, i, mr_strf("%s is paused", works[i].name));
+                add(&all, play_undo, i, i, mr_strf("%s is undone", works[i].name));
+                for (size_t k = 0; k < N_WORKS; k++)
+                        if (strchr("WBN.,", cell(&works[i], &works[k])))
+                                add(&all, play_pair, i, k,
+                                    mr_strf("%s, then %s", works[i].name, works[k].name));
+        }
+        add(&all, a_hand_back_stops_no_node_until_the_moves_have_ended, MOVES, HAND_BACK,
+            mr_strdup("Moves, then HandBack"));
+        add(&all, a_leftover_finish_does_not_finish_a_later_migration, ADOPTION, MIGRATION,
+            mr_strdup("a leftover finish does not finish a later migration"));
+        add(&all, a_leftover_undo_lets_an_upgrade_run_and_tells_why_moves_wait, MIGRATION, MOVES,
+            mr_strdup("a leftover undo lets an upgrade run, and tells why moves wait"));
+        cmocka_set_test_filter(getenv("MILLRACE_SIM_TEST"));
+        return _cmocka_run_group_tests("pairs", all.tests, all.n, NULL, NULL);
+}

@@ -1,0 +1,91 @@
+#!/bin/bash
+# Release 0.3 begins a migration, a move and an adoption, each on a fresh host and under a counting producer. It is stopped in the
+# middle, and this version ends the work without a further restart. MILLRACE_STAGES="move adoption" chooses among them.
+# patience: 2400
+MILLRACE_VERSIONS=3.9.1
+. "$(dirname "$0")/../stack/lib.sh"
+. "$(dirname "$0")/../stack/cluster.sh"
+. "$(dirname "$0")/own-units-lib.sh"
+
+must() { check "$@" || { ctl describe kafka my-cluster | sed 's/^/# /'; bail "the next steps depend on that"; }; }
+has() { same "$2" "$(ctl get kafka my-cluster -o json | jq -r ".status.$1")"; } # PATH VALUE
+annotate() { ctl annotate kafka my-cluster "$1"; }
+produce() { KEYS=16 DELIVERY_TIMEOUT=900000 producer start h1 h1:9092 counted 5; }
+describes() { own describe | jq -e --arg kind "$1" 'any(.procedures[]; .kind == $kind)'; } # KIND
+# How often systemd has started each unit, in one line.
+starts() { # UNIT...
+        local unit
+        for unit; do h1 journalctl -q -o cat -u "$unit" | matching -c '^Started '; done | xargs
+}
+most_replicas() { h1 kcat -L -J -b h1:9092 -t "$1" | jq '[.topics[].partitions[].replicas | length] | max'; } # TOPIC
+
+two_brokers() {
+        local common='jvmOptions: {-Xms: 64m, -Xmx: 256m, -XX: {TieredStopAtLevel: 1}}, storage: {type: persistent-claim, size: 1Gi}'
+        ctl apply -f - <<<"{apiVersion: kafka.strimzi.io/v1beta2, kind: Kafka, metadata: {name: my-cluster}, spec: {
+                kafka: {version: 3.9.1, replicas: 2, listeners: [{name: plain, port: 9092, type: internal, tls: false}], $common},
+                zookeeper: {replicas: 1, $common}}}" && settled 300
+}
+
+# The condition must still hold when the earlier release has stopped.
+upgrade_when() { # KIND WHAT CONDITION
+        must "$2" wait_for 200 "that" eval "$3"
+        must "the earlier release is stopped there" eval "h1 systemctl stop millraced && $3"
+        cp "$package" "$(root_of h1)/var/tmp/this.deb"
+        must "this version is installed" h1 dpkg --force-confold -i /var/tmp/this.deb
+        must "its daemon starts" h1 systemctl start millraced
+        check "it describes the procedure" wait_for 30 "the procedure" describes "$1"
+}
+
+stage_migration() {
+        must "the cluster runs under load" eval 'two_brokers && ctl kafka topics create counted -p 2 -r 2 && produce'
+        check_fails "the migration begins, and millctl stops following it" ctl migrate kafka my-cluster --timeout 2s
+        must "the brokers begin to switch" wait_for 300 "that phase" has procedure.phase SwitchingBrokers
+        upgrade_when Migration "one broker has restarted for that" 'starts "$(kafka 0)" "$(kafka 1)" | grep -xE "2 3|3 2"'
+        must "the other broker follows" wait_for 300 "the last reversible step" has procedure.phase AwaitingApproval
+        must "the annotation finishes it" eval 'annotate millrace.io/procedure=finish && wait_for 300 KRaft has kafkaMetadataState KRaft'
+        must "ZooKeeper is removed" wait_for 100 "its end" lacks zookeeper -- units
+        check "each broker has restarted twice, the controller once, and ZooKeeper never" \
+                prints "3 3 2 1" starts "$(kafka 0)" "$(kafka 1)" kafka@my-cluster-controller-2.service "$(zookeeper 0)"
+}
+
+stage_move() {
+        must "the cluster runs under load" eval 'two_brokers && ctl kafka topics create counted large -p 2 -r 1 && produce'
+        must "each broker gets 20 MB" h1 sh -ec 'for p in 0 1; do seq -f %01000g 20000 | kcat -P -b h1:9092 -t large -p $p -X batch.size=50000; done'
+        must "a slow scale-down begins" eval 'annotate millrace.io/replication-throttle=20Ki && ctl scale kafka my-cluster --replicas 1'
+        upgrade_when Moves "a partition moves" 'prints 2 most_replicas large'
+        check "the partition still moves" prints 2 most_replicas large
+        must "the rate is raised" annotate millrace.io/replication-throttle=20Mi
+        must "the emptied broker is removed" wait_for 200 "its end" lacks kafka-1 -- units
+        check "no node has restarted" prints "1 1 1" starts "$(kafka 0)" "$(kafka 1)" "$(zookeeper 0)"
+        check "the large topic has every message" same 40000 "$(h1 kcat -C -q -e -b h1:9092 -t large | wc -l)"
+        check "no throttle remains" lacks throttled -- java_tool kafka.admin.ConfigCommand --bootstrap-server h1:9092 --describe --entity-type brokers
+}
+
+stage_adoption() {
+        set_up "Kafka in own units" eval 'own_install h1 3.9.1 && own_zookeeper h1 "" && own_broker h1 0 offsets.topic.replication.factor=1'
+        must "it runs" eval 'own_start h1 zookeeper kafka && wait_for 100 "the broker" prints 1 broker_count h1:9092'
+        must "it is under load" eval 'ctl kafka -b h1:9092 topics create counted -p 2 -r 1 && produce'
+        must "the adoption begins" h1 sh -c 'millctl adopt inspect >/root/kafka.yaml && millctl adopt start --no-wait -f /root/kafka.yaml'
+        upgrade_when Adoption "one node has its new unit" 'same 1 "$(units | wc -l)"'
+        must "the other node follows" wait_for 200 "the last reversible step" has procedure.phase Adopted
+        must "the annotation finishes it" eval 'annotate millrace.io/procedure=finish && wait_for 100 "the end" has procedure null'
+        check "each node has started once in its old unit, and once in its new one" prints "1 1 1 1" starts {kafka,zookeeper}{.service,'@*'}
+}
+
+earlier=$(MILLRACE_UPGRADE_FROM=1377447d "$MILLRACE_REPOSITORY/tests/stack/earlier")
+case $? in
+0) ;;
+77) echo "ok - an earlier package # SKIP no history here" && exit 0 ;;
+*) bail "the earlier package does not build" ;;
+esac
+package=${MILLRACE_PACKAGE:-$("$MILLRACE_REPOSITORY/packaging/build")} || bail "the package does not build"
+for stage in ${MILLRACE_STAGES:-migration move adoption}; do
+        check_prefix="$stage: "
+        MILLRACE_PACKAGE=$(echo "$earlier"/build/packages/millrace_*.deb) host_with_package h1
+        "stage_$stage"
+        before=$(all_pids)
+        calm "the cluster is ready"
+        check "nothing has restarted since" kept_running "$before"
+        check "no message has failed or is lost" eval 'producer stop h1 && producer report h1'
+        note "$(tail -n 1 "$scratch/check")"
+done

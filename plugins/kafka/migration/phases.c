@@ -380,9 +380,9 @@ static bool may_begin(const Run *run, bool is_new) {
         return !obstacle;
 }
 
-/* The core has the record meanwhile. */
+/* The core has the record meanwhile. A request that comes now must count as new afterwards. */
 static void wait_for_adoption(const Run *run) {
-        if (!run->cluster->is_kraft && mr_streq(run->asked, "migration"))
+        if (!run->cluster->is_kraft && is_request_new(run) && mr_streq(run->asked, "migration"))
                 mr_parts_block(run->out->parts, MIGRATION_REASON,
                                "the cluster stays with ZooKeeper: %s",
                                mr_run_obstacle(&run->driven));

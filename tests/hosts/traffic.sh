@@ -3,8 +3,9 @@
 # millctl top and the metrics show it, with a group that falls behind. The readings end when nobody asks.
 . "$(dirname "$0")/../stack/lib.sh"
 . "$(dirname "$0")/../stack/cluster.sh"
-KRAFT=yes
-. "$(dirname "$0")/../stack/knobs.sh"
+. "$(dirname "$0")/../stack/extras.sh"
+
+export KAFKA_VERSION=4.3.1 MILLRACE_VERSIONS=4.3.1
 
 cluster() {
         cat <<'END'
@@ -69,7 +70,7 @@ is_close() { # TOPIC
 }
 has_lost_data() { (($(ours "$1" size) * 2 < $(ours "$1" bytesWritten))); } # TOPIC
 
-set_up "the agent" extras_fetch
+set_up "the agent" extras_fetch extras
 host_with_package h1
 extras_use
 check "the cluster is applied" eval 'cluster | ctl apply -f -' || bail "there is no cluster"

@@ -71,7 +71,7 @@
       </dependencies>
     </profile>
     <profile>
-      <!-- What a cluster may have beside Kafka: tests/stack/knobs.sh takes it without what Kafka has. -->
+      <!-- What a cluster may have beside Kafka: tests/stack/extras.sh takes it without what Kafka has. -->
       <id>extras</id>
       <dependencies>
         <dependency>

@@ -1,0 +1,221 @@
+# Each knob of a cluster does what the plan says of it: a reload, a change in the running broker, a new limit, or a restart. A preview
+# shows for each knob alone that it needs a restart, and then they all share one. A load loses nothing meanwhile.
+# worlds: one-host
+# needs: nothing
+# leaves: nothing
+. "$worlds/../stack/extras.sh"
+
+spec=$scratch/spec.json
+broker=my-cluster-kafka-0 member=my-cluster-zookeeper-0
+unit=$(kafka 0)
+data=/var/lib/millrace-data/data-$broker/data
+# Kafka's own example of a plugin for tiered storage keeps segments in a directory.
+tiers=$MILLRACE_TEST_CACHE/dist/extras-tiers
+exporter='{type: "jmxPrometheusExporter", valueFrom: {configMapKeyRef: {name: "knobs", key: "metrics.yaml"}}}'
+external='{type: "external", valueFrom: {configMapKeyRef: {name: "knobs", key: "log.properties"}}}'
+
+log_properties() {
+        if has_zookeeper; then
+                printf 'log4j.%s\n' "rootLogger=INFO, CONSOLE" appender.CONSOLE=org.apache.log4j.ConsoleAppender \
+                        appender.CONSOLE.layout=org.apache.log4j.PatternLayout "appender.CONSOLE.layout.ConversionPattern=KNOB %p %m%n" logger.kafka.log=WARN
+        else
+                printf '%s\n' appender.console.{type=Console,name=STDOUT,layout.type=PatternLayout,"layout.pattern=KNOB %p %m%n"} \
+                        rootLogger.{level=INFO,appenderRefs=console,appenderRef.console.ref=STDOUT} logger.log.{name=kafka.log,level=WARN}
+        fi
+}
+first_spec() {
+        jq -n --arg log "$(log_properties)" --arg version "$release" --arg quorum "$quorum" '
+        def small: {"-Xms": "64m", "-Xmx": ., "-XX": {TieredStopAtLevel: 1}};
+        {replicas: 1, storage: {type: "persistent-claim", size: "1Gi", deleteClaim: true}} as $one |
+        {apiVersion: "v1", kind: "List", items: [
+                {apiVersion: "kafka.strimzi.io/v1", kind: "Kafka", metadata: {name: "my-cluster"}, spec: {kafka: {$version, jvmOptions: ("256m" | small),
+                        config: {"offsets.topic.replication.factor": 1, "default.replication.factor": 1},
+                        listeners: [{name: "plain", port: 9092, type: "internal", tls: false}]}}},
+                {apiVersion: "v1", kind: "ConfigMap", metadata: {name: "knobs"}, data: {"log.properties": $log,
+                        "metrics.yaml": "rules:\n- pattern: java.lang<type=Runtime><>Uptime\n  name: first_name\n"}}]} |
+        if $quorum == "zookeeper" then
+                .items[0] |= (.apiVersion += "beta2" | .spec.kafka += $one | .spec.zookeeper = $one + {jvmOptions: ("128m" | small)})
+        else
+                .items[0].spec.kafka.metadataVersion = "4.2" | .items += [{apiVersion: "kafka.strimzi.io/v1", kind: "KafkaNodePool",
+                        metadata: {name: "kafka", labels: {"strimzi.io/cluster": "my-cluster"}}, spec: ($one + {roles: ["controller", "broker"]})}]
+        end'
+}
+cluster_knobs() { cat "$spec"; }
+# In FILTER, k is spec.kafka, z is spec.zookeeper, and file(KEY) is in the ConfigMap.
+turned() { jq "def k: .items[0].spec.kafka; def z: .items[0].spec.zookeeper; def file(\$key): .items[1].data[\$key]; $1" "$spec"; } # FILTER
+turn() { turned "$1" >"$spec.new" && mv "$spec.new" "$spec" && apply cluster_knobs; }                                            # FILTER
+
+is_live() { # WHAT FILTER STEP...: the journal has these steps
+        local before=$(processes) step
+        mark
+        must "$1 changes, and the cluster settles" eval "turn ${2@Q} && settles"
+        for step in "${@:3}"; do check "$1: the journal has '$step'" step_logged "* $step"; done
+        check "$1 changes without a restart" still_run "$before"
+}
+plans_restart() { turned "$2" | ctl plan -o wide -f - | tee /dev/stderr | grep -E "^restart +$1: .*$3"; } # NODE FILTER REASON
+needs_restart() { check "$1 needs a restart of $2" plans_restart "${@:2}"; }                      # WHAT NODE FILTER REASON
+joins_roll() { needs_restart "$@"; shared+=" | $3"; }                                             # as needs_restart
+restarts_for() { # REASON CMD...
+        local before=$(processes_of kafka-0)
+        mark
+        "${@:2}" && wait_for 180 "a restart" has_restarted "$before" && settles && step_logged "* restart $broker: *$1*"
+}
+
+described() { kafka_tool kafka.admin.ConfigCommand --describe --entity-name 0 --entity-type "$@"; } # TYPE [OPTION]
+read_options() { described brokers --all >"$scratch/options"; }
+has_option() { grep -F " $1" "$scratch/options"; }
+levels_become() { wait_for 30 "the levels" has_levels "$@"; } # LOGGER=LEVEL...
+has_levels() { described broker-loggers >"$scratch/levels" && for level; do grep -F " $level" "$scratch/levels" || return; done; }
+logs() { wait_for 60 "a line" eval "h1 journalctl -q -o cat -u $unit --since @$mark | grep -cF ${1@Q}"; } # TEXT
+scrape() { h1 curl -sf "http://127.0.0.1:${1:-9404}/metrics"; }                                           # [PORT]
+serves() { wait_for 30 "the metric" outputs "$1" scrape "${2:-}"; }                                       # TEXT [PORT]
+byte_rates() { ctl kafka quotas list -o json | jq '.[].quotas.producer_byte_rate // empty'; }
+jmx() { h1 java -Xmx64m -XX:TieredStopAtLevel=1 "$MILLRACE_REPOSITORY/tests/stack/Jmx.java" service:jmx:rmi:///jndi/rmi://h1:9999/jmxrmi "$@"; }
+metadata_is() { # VERSION
+        status_is kafkaMetadataVersion "$1" && kafka_tool org.apache.kafka.tools.FeatureCommand describe | grep "metadata.version.*FinalizedVersionLevel: $1"
+}
+
+test_live() {
+        local listener=listener.name.plain-9092 steps
+        is_live "the unit" 'k.resources = {limits: {memory: "1536Mi", cpu: "1500m"}, requests: {memory: "256Mi", cpu: "500m"}}' \
+                "update unit $broker: *memory limit*live limit?"
+        check "the broker's unit has the limits and requests of the spec" same "1610612736 1.500000s 268435456 50" \
+                "$(for name in MemoryMax CPUQuotaPerSecUSec MemoryMin CPUWeight; do property "$unit" "$name"; done | xargs)"
+        check "the broker's drop-in has the memory limit" h1 grep -x MemoryMax=1610612736 "/etc/systemd/system/$unit.d/50-millrace.conf"
+        is_live "a set of dynamic options, quotas, peers and the time to stop" 'k.config["log.retention.ms"] = 7654321 |
+                k.listeners[0] += {configuration: {maxConnections: 77, maxConnectionCreationRate: 66}, networkPolicyPeers: [{ipBlock: {cidr: "10.77.0.0/24"}}]} |
+                k.quotas = {type: "kafka", producerByteRate: 50000000, controllerMutationRate: 2.5} | k.template.pod.terminationGracePeriodSeconds = 77' \
+                "update setting "{"broker/0/$listener.max.connection"{s,.creation.rate},"*log.retention.ms","quota/*producer_byte_rate"}": *alter?" \
+                "update unit $broker: stop timeout sec 300 → 77"
+        read_options
+        for option in log.retention.ms=7654321 "$listener.max.connection"{s=77,.creation.rate=66}; do
+                check "the running broker has $option" has_option "$option "
+        done
+        check "the cluster has the default quota of the spec" prints 50000000 byte_rates
+        check "the packet filter has the listener's peers" outputs 10.77.0.0/24 h1 nft list table inet millrace
+        check "systemd has the broker's time to stop" same "1min 17s" "$(property "$unit" TimeoutStopUSec)"
+        steps=$(metric steps_total)
+        is_live "a readiness probe" 'k.readinessProbe = {initialDelaySeconds: 99, timeoutSeconds: 9}'
+        check "a readiness probe causes no step, but a warning" eval 'same "$steps" "$(metric steps_total)" && warns spec.kafka.readinessProbe'
+}
+
+test_live_with_zookeeper() {
+        is_live "ZooKeeper's memory limit" 'z.resources.limits.memory = "1Gi"' "update unit $member: *memory limit*live limit?"
+        check "ZooKeeper's unit has its memory limit" same 1073741824 "$(property "$(zookeeper 0)" MemoryMax)"
+        is_live "an inline log level" 'k.logging = {type: "inline", loggers: {"log4j.logger.kafka.server": "DEBUG"}}' "update setting logger/0/kafka.server: *alter?"
+        check "the running broker logs at an inline level" eval 'levels_become kafka.server=DEBUG && logs " DEBUG "'
+        is_live "logging without the inline level" 'del(k.logging)' "update setting logger/0/kafka.server: *alter?"
+        check "a removed log level is back at its default" levels_become kafka.server=INFO
+}
+
+# log4j2 watches its file, so neither levels nor layouts need a restart.
+test_live_with_kraft() {
+        local reload="update file $broker/log4j2.properties: *reload?"
+        check "a new cluster has the metadata version of its spec" metadata_is 4.2-IV1
+        is_live "the metadata version" 'k.metadataVersion = "4.3"' "update setting feature/*metadata.version: *alter?"
+        check "the cluster has the raised metadata version" metadata_is 4.3-IV0
+        is_live "inline logging" 'k.logging = {type: "inline", loggers: {"logger.server.name": "kafka.server", "logger.server.level": "DEBUG",
+                "logger.nobody.name": "com.example.Nobody", "logger.nobody.level": "DEBUG"}}' "$reload"
+        check "the running broker logs at inline levels, also of an unknown logger" eval 'logs " DEBUG " && levels_become {kafka.server,com.example.Nobody}=DEBUG'
+        is_live "logging from a ConfigMap" "k.logging = $external" "$reload"
+        check "the running broker has the ConfigMap's level" levels_become kafka.log=WARN
+        check "a removed log level is not in force any more" lacks " kafka.server=DEBUG" -- cat "$scratch/levels"
+        is_live "the ConfigMap for logging" 'file("log.properties") |= (sub("=WARN"; "=ERROR") | sub("=INFO"; "=DEBUG") | sub("KNOB"; "TURNED"))' "$reload"
+        check "the running broker has the ConfigMap's new levels and layout" eval 'logs "TURNED DEBUG " && levels_become kafka.log=ERROR'
+        is_live "logging without a spec" 'del(k.logging)' "$reload"
+        check "the root logger is back at its default" levels_become root=INFO
+}
+
+plan_roll() {
+        joins_roll "a new heap" $broker 'k.jvmOptions["-Xmx"] = "272m"' "-Xmx256m → -Xmx272m"
+        joins_roll "a flag of the JVM" $broker 'k.jvmOptions["-XX"].UseSerialGC = true' ""
+        joins_roll "a system property" $broker 'k.jvmOptions.javaSystemProperties = [{name: "a.b", value: "c d"}]' ""
+        joins_roll "the log of the garbage collector" $broker 'k.jvmOptions.gcLoggingEnabled = true' ""
+        joins_roll "a rack" $broker 'k.rack.topologyKey = "topology.kubernetes.io/zone"' "broker.rack.*west"
+        joins_roll "a static option" $broker 'k.config["queued.max.requests"] = 321' queued.max.requests
+        joins_roll "the JMX exporter" $broker "k.metricsConfig = $exporter" "(javaagent|metric.reporters)"
+        joins_roll "the plugin for quotas" $broker 'k.quotas = {type: "strimzi", producerByteRate: 50000000, minAvailableBytesPerVolume: 1000000}' client.quota
+        if has_zookeeper; then
+                needs_restart "an unknown logger" $broker 'k.logging = {type: "inline", loggers: {"log4j.logger.com.example.Nobody": "DEBUG"}}' log4j.loggers
+                joins_roll "logging from a ConfigMap" $broker "k.logging = $external" ""
+                joins_roll "the JMX port" $broker 'k.jmxOptions = {}' jmxremote
+                # A preview lacks the restart for a password, because that waits for a new Secret.
+                shared+=' | k.jmxOptions.authentication.type = "password"'
+                joins_roll "a log level" $member 'z.logging = {type: "inline", loggers: {"zookeeper.root.logger": "WARN"}}' log4j.logger.root
+                joins_roll "the JMX exporter" $member "z.metricsConfig = $exporter" javaagent
+                joins_roll "a new heap" $member 'z.jvmOptions["-Xmx"] = "144m"' "-Xmx128m → -Xmx144m"
+                joins_roll "an option" $member 'z.config["autopurge.snapRetainCount"] = 5' snapRetainCount
+                joins_roll "the JMX port" $member 'z.jmxOptions = {}' jmxremote
+        else
+                joins_roll "tiered storage" $broker 'k.tieredStorage = {type: "custom", remoteStorageManager: {classPath: "'"$tiers"'/*",
+                        className: "org.apache.kafka.server.log.remote.storage.LocalTieredStorage", config: {dir: "'"$data"'/elsewhere"}}}' remote.log
+                shared+=' | k.config += {"remote.log.manager.task.interval.ms": 1000, "log.retention.check.interval.ms": 1000, "log.initial.task.delay.ms": 0}'
+        fi
+}
+
+test_roll() {
+        local before=$(processes) shared=.
+        plan_roll
+        must "millctl pause sets Strimzi's annotation" eval \
+                'ctl pause kafka my-cluster && is kafka/my-cluster ".metadata.annotations[\"strimzi.io/pause-reconciliation\"]" true'
+        must "all knobs that need a restart are turned" turn "$shared"
+        check "a paused cluster's plan waits" plan_says "is paused"
+        check "no node of a paused cluster restarts" eval 'two_rounds && still_run "$before"'
+        must "the broker restarts when the pause ends" restarts_for "" ctl resume kafka my-cluster
+        check "each node restarts once for all knobs" same "$(cut -d' ' -f1 <<<"$before")" "$(events | sed -n 's/^Normal Restarted \([^:]*\):.*/\1/p' | sort)"
+        for argument in -Xmx272m -XX:+UseSerialGC "-Da.b=c d"; do
+                check "the restarted JVM has $argument" outputs "$argument" command_line "$unit"
+        done
+        check "the garbage collector logs" logs "Using Serial"
+        read_options
+        for option in broker.rack=west queued.max.requests=321 client.quota.callback.class=io.strimzi.kafka.quotas.StaticQuotaCallback; do
+                check "the restarted broker has $option" has_option "$option "
+        done
+        check "Kafka's own quotas go when the plugin comes" prints_nothing byte_rates
+        check "the JMX exporter serves the ConfigMap's rule" serves first_name
+        is_live "a rule of the JMX exporter" 'file("metrics.yaml") |= sub("first"; "second")' "update file $broker/metrics.yaml: *reload?"
+        check "the JMX exporter serves a changed rule" serves second_name
+}
+
+test_rolled_with_zookeeper() {
+        check "ZooKeeper serves its metrics on a port of its own" serves second_name 9414
+        check "only the broker may read the JMX passwords" same "600 kafka" "$(h1 stat -c '%a %U' "/etc/millrace/nodes/$broker/jmxremote.password")"
+        h1 sh -c 'umask 077 && millctl secret get my-cluster-kafka-jmx -o /root/jmx' >/dev/null
+        check "JMX admits the Secret's user, but no wrong password and no anonymous client" prints "admitted refused refused" \
+                jmx "$(h1 cat /root/jmx/jmx-username):$(h1 cat /root/jmx/jmx-password)" me:wrong ""
+        check "the broker logs with the ConfigMap's layout" eval 'h1 journalctl -q -o cat -u "$unit" | grep -c "^KNOB INFO "'
+        is_live "a log level in a ConfigMap" 'file("log.properties") |= sub("=WARN"; "=ERROR")' "update setting logger/0/kafka.log: *alter?"
+        check "the running broker has the ConfigMap's new level" levels_become kafka.log=ERROR
+        needs_restart "a new layout in a ConfigMap" $broker 'file("log.properties") |= sub("KNOB"; "TURNED")' ConversionPattern
+}
+
+tiered() { h1 find "$data/elsewhere" -name '*.log'; }
+test_rolled_with_kraft() {
+        must "a topic with tiered storage takes four segments of messages" eval 'new_topic older 1 1 "remote.storage.enable: true,
+                segment.bytes: 1048576, local.retention.ms: 1000, file.delete.delay.ms: 1000" && fill older 4000'
+        check "older segments move to the plugin" wait_for 90 "the first segment to move" eval \
+                '[ "$(tiered | wc -l)" -ge 2 ] && h1 test ! -e "$data/kafka-log0/older-0/00000000000000000000.log"'
+        check "messages are read in order from both tiers" cmp <(seq -f %01000g 4000) <(read_all older)
+        check "a deleted topic's segments leave the plugin" eval 'delete_topics older && wait_for 90 "their end" prints_nothing tiered'
+        check "the metrics reporter needs a restart" restarts_for metric.reporters \
+                turn 'k.metricsConfig = {type: "strimziMetricsReporter", values: {allowList: ["kafka_server_socket.*"]}}'
+        check "the metrics reporter serves what its allowList names" serves kafka_server_socket_server_metrics_connection_count
+        check "the metrics reporter serves nothing else" lacks kafka_server_app_info -- scrape
+}
+
+set_up "the jars beside Kafka" extras_fetch extras
+has_zookeeper || set_up "a plugin for tiered storage" maven_once "$tiers" dependency:copy -Dartifact=org.apache.kafka:kafka-storage:4.3.1:jar:test
+configure hostd "labels: {topology.kubernetes.io/zone: west}" && extras_use
+first_spec >"$spec"
+cluster_up knobs
+# The load is Java's producer. librdkafka gives up when the only broker has just restarted, and does not know a topic or a batch.
+must "the load starts" eval 'REPLICATION=1 DELIVERY_TIMEOUT=900000 producer start h1 "$bootstrap" load 100'
+test_live
+"test_live_with_$quorum"
+test_roll
+"test_rolled_with_$quorum"
+check "manual-rolling-update restarts the broker" restarts_for "asked for: *manual-rolling-update" \
+        annotate kafka my-cluster strimzi.io/manual-rolling-update=once
+must "the load stops" producer stop h1
+check "no write of the load failed, and each acknowledged message can be read" producer report h1
+cluster_down cluster_knobs

@@ -98,15 +98,17 @@ check "millrace gives the node up when Strimzi wakes up" eval 'set_pause - && ge
 check "the adoption goes on after a new pause, also in a daemon that has lost its keys" eval 'reclaim_secrets && crash_without_state &&
         set_pause =true && confirm_pause && is_narrow && stop_node my-cluster-dual-5'
 check "Strimzi must confirm a pause that was gone for a moment" eval 'set_pause - && set_pause =true && confirm_again'
+steer() { kubectl annotate --overwrite kafka my-cluster "millrace.io/procedure$1"; } # =VALUE|-
 check "the cluster has a user in another namespace" add_remote_user
-check "undo stops no node while Strimzi does not answer" eval 'request kafka/my-cluster =undo && reports "no node goes back: Strimzi" && none_is_stopped'
+check "undo stops no node while Strimzi does not answer" eval 'steer =undo && reports "no node goes back: Strimzi" && none_is_stopped'
 check "undo lists a node again only after its StatefulSet is gone" eval 'confirm_again && is_withdrawn my-cluster-dual-5 &&
         lacks dual-5 -- cat "$scratch/listed" && wait_for 30 "its entry" prints "$all" listed'
 check "undo leaves nothing behind" eval 'reaches Returning && resume_in Releasing && ends && is_released &&
         wait_for 30 "the finalizer" prints_nothing kubectl -n apps get kafkauser remote -o "jsonpath={.metadata.finalizers[*]}" && kubectl -n apps delete kafkauser remote'
 check "the claims keep no owner that millrace gave them" prints_nothing kubectl get pvc -o 'jsonpath={..ownerReferences[*].kind}'
 
-check "millrace starts the other nodes when the pod set vanishes" eval 'request kafka/my-cluster =start && confirm_pause && reaches Moving &&
+check "an adoption that was undone does not begin again by itself" gets_event my-cluster AdoptionWaits "it is cancelled"
+check "millrace starts the other nodes when the pod set vanishes" eval 'steer - && confirm_pause && reaches Moving &&
         stop_node my-cluster-dual-0 && kubectl delete "$set" && kubectl delete pods --all && wait_for 30 "their StatefulSets" \
         prints "localhost/millrace/kafka:4.3.1 1001" kubectl get sts my-cluster-dual-5 -o "jsonpath={..containers[0].image} {..spec.securityContext.runAsUser}"'
 check "undo then stops no node, and names the way back" eval 'request kafka/my-cluster =undo && confirm_again &&
@@ -122,14 +124,14 @@ check "another adoption gets all nodes" eval 'request kafka/my-cluster =start &&
         stop_node my-cluster-dual-0 && stop_node my-cluster-dual-2 && stop_node my-cluster-dual-5' || bail "$(tail -n 20 "$scratch/log")"
 check "users are managed only after all nodes have moved" eval '! millctl --socket "$scratch/api.sock" get kafkauser ann && resume_in Settling && reaches Adopted &&
         wait_for 30 "the user" millctl --socket "$scratch/api.sock" get kafkauser ann'
-check "finish waits while Strimzi answers a change of its pod set" eval 'request kafka/my-cluster =finish && wait_for 30 "the test" probe && daemon_down &&
+check "finish waits while Strimzi answers a change of its pod set" eval 'steer =finish && wait_for 30 "the test" probe && daemon_down &&
         age_probe && answer && daemon_up && wait_for 30 "a new test" eval "probe | grep -vx 1" && reports "must ignore the cluster"'
 check "that wait ends when Strimzi stays silent" eval 'age_probe && wait_for 30 "its end" lacks "must ignore" -- adoption .'
 check "without the Role, the finish waits and keeps the pause" eval 'drop_rights && resume_in Finishing && reports "$missing" &&
         prints true annotation strimzi.io/pause-reconciliation'
 check "finish removes the pod set and the pause, and replaces the binding" eval 'bind_rights && ends 90 && binds millrace-machine-reader &&
         prints_nothing kubectl get strimzipodsets -o name && prints_nothing annotation strimzi.io/pause-reconciliation &&
-        wait_for 30 "the end of the request" prints_nothing annotation millrace.io/take-over'
+        wait_for 30 "the end of the request" eval "prints_nothing annotation millrace.io/take-over && prints_nothing annotation millrace.io/procedure"'
 check "the cluster can still go back, and does not count as new" eval 'reversible kafka/my-cluster | grep . &&
         wait_for 30 "its status" eval "kubectl get kafka my-cluster -o jsonpath={.status.conditions[*].type} | contains NodesReady" &&
         lacks Creating -- kubectl get kafka my-cluster -o "jsonpath={.status.conditions[*].reason}"'

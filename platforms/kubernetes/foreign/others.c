@@ -254,7 +254,7 @@ static bool has_request(const Watched *cluster, const MrTree *pods) {
         const char *request = watched_request(cluster);
 
         return mr_streq(request, MR_TAKE_OVER_STOPPED) || mr_streq(request, MR_TAKE_OVER_INSPECT) ||
-               mr_streq(request, MR_TAKE_OVER_START) ||
+               mr_streq(watched_annotation(cluster, MR_TAKE_OVER_ANNOTATION), MR_TAKE_OVER_START) ||
                (mr_streq(request, MR_TAKE_OVER_UNDO) && mr_tree_size(pods) == 0);
 }
 

@@ -209,7 +209,7 @@ static void warn_of_waking(const Adopting *adopting) {
                 adopting->lowering->out, "TwoOperators",
                 "the annotation " MR_PAUSE_ANNOTATION
                 "=true is gone, so millrace gives up each node that " MR_FOREIGN_OPERATOR
-                " starts; set it again, also in Git, or go back with " MR_TAKE_OVER_ANNOTATION
+                " starts; set it again, also in Git, or go back with " MR_PROCEDURE_ANNOTATION
                 "=" MR_TAKE_OVER_UNDO);
 }
 

@@ -78,6 +78,7 @@ void transfer_remove(Transfer *transfer, const MrManifest *found, const char *re
 }
 
 static void plan_transfer(Transfer *transfer, const Desire *usual, const MrError *failure) {
+        const char *cancelled = work_request_waits(&take_over_work, transfer->resource);
         Desire *out = transfer->out;
 
         if (mr_streq(transfer->request, MR_TAKE_OVER_UNDO))
@@ -91,6 +92,9 @@ static void plan_transfer(Transfer *transfer, const Desire *usual, const MrError
         else if (transfer->request &&
                  mr_matches(transfer->request, MR_TAKE_OVER_STOPPED "|" MR_TAKE_OVER_INSPECT))
                 transfer_forward(transfer, usual, failure);
+        else if (mr_streq(transfer->request, MR_TAKE_OVER_START) && cancelled)
+                mr_parts_block(out->parts, "AdoptionWaits", "the adoption does not begin: %s",
+                               cancelled);
         if (transfer->is_foreign && !out->procedure.kind)
                 transfer_watch_other(transfer);
 }
@@ -123,7 +127,8 @@ static const char *request_of(const Transfer *transfer) {
         if (request ? mr_streq(request, MR_TAKE_OVER_UNDO)
                     : transfer_records(transfer, MR_HAND_BACK_PROCEDURE))
                 return transfer->is_foreign ? MR_TAKE_OVER_UNDO : NULL;
-        return mr_take_over_request(request, "undo", has_record(transfer));
+        return has_record(transfer) || mr_streq(request, MR_TAKE_OVER_STOPPED) ? MR_TAKE_OVER_UNDO
+                                                                               : request;
 }
 
 Desire *take_over_desire(const MrResource *resource, const MrFacts *facts,

@@ -80,11 +80,11 @@ const char *mr_run_stage(MrRun *run) {
 
 void mr_run_report(const MrRun *run, const char *waits) {
         const MrWork *work = run->driver->work;
-        const char *activity = current(run)->activity;
+        const char *activity = current(run)->activity ?: current(run)->name;
 
         run->procedure->activity =
                 waits ? mr_arena_strf(mr_parts_arena(run->parts), "%s: %s", activity, waits)
                       : activity;
-        if (run->procedure->is_blocked)
+        if (run->procedure->is_blocked && waits)
                 mr_parts_block(run->parts, work->kind.name, "%s waits: %s", work->title, waits);
 }

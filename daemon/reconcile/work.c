@@ -108,7 +108,8 @@ static MrTree *changes_in_words(unsigned changes) {
                 "dynamic options",   "a change of operator"};
         MrTree *list = mr_tree_new_list();
 
-        _Static_assert((1U << MR_ELEMENTS(words)) - 1 == MR_CHANGE_ALL, "each change has a word");
+        _Static_assert(1U << (MR_ELEMENTS(words) - 1) == MR_CHANGE_SUPERVISOR,
+                       "each change has words");
         for (size_t i = 0; i < MR_ELEMENTS(words); i++)
                 if (changes & 1U << i)
                         mr_tree_append(list, mr_tree_new_string(words[i]));

@@ -19,7 +19,7 @@ typedef enum MrChange {
         MR_CHANGE_TRUST = 1 << 5,      /* CA keys, and the listeners between nodes */
         MR_CHANGE_SETTINGS = 1 << 6,   /* options that the running system stores */
         MR_CHANGE_SUPERVISOR = 1 << 7, /* who runs the nodes */
-        MR_CHANGE_ALL = (1 << 8) - 1,
+        MR_CHANGE_ALL = 0x7fffffff,    /* also those of later versions */
 } MrChange;
 
 /* The values of MR_PROCEDURE_ANNOTATION. */
@@ -41,7 +41,7 @@ typedef enum MrStageFlags {
 
 #define MR_STAGE_END SIZE_MAX
 
-/* A row of a table of phases. */
+/* A row of a table of phases. Always set `next`, and `back` or `no_way_back`: 0 is a phase. */
 typedef struct MrStage {
         const char *name;     /* NULL ends a table */
         const char *activity; /* may be NULL if the work has its own words */
@@ -54,8 +54,8 @@ typedef struct MrStage {
 } MrStage;
 
 typedef struct MrWork {
-        size_t struct_size;
-        MrProcedureKind kind; /* without phases. Version 0: it has no record */
+        size_t struct_size;   /* fields appended later are absent in older plugins */
+        MrProcedureKind kind; /* without phases; never copy it. Version 0: it has no record */
         const char *title;    /* "the migration" */
         const char *reason;   /* "the migration ends first" */
         const MrStage *stages;

@@ -30,7 +30,7 @@ violations() { # OLD NEW
         awk 'FNR == 1 {major[++file] = $1; minor[file] = $2; next}
                 file == 1 {old[$0]; known[$1]; next}
                 $0 in old {delete old[$0]; next}
-                $1 in known && $1 !~ /^Mr(Operand|Platform)Ops$/ {old[$0]; next}
+                $1 in known && $1 !~ /^Mr(OperandOps|PlatformOps|Work)$/ {old[$0]; next}
                 {added[$0]}
                 END {
                         if (major[2] > major[1]) exit

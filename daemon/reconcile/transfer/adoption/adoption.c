@@ -104,8 +104,7 @@ bool adoption_desire(const MrResource *resource, const MrFacts *facts, bool has_
         if (!work->observed || (adoption->has_failed && !has_unsupervised_node(adoption)))
                 return false;
         if (!is_adopting(work, facts) && adoption->nodes.n == 0) {
-                if (mr_streq(asked, MR_TAKE_OVER_FINISH) ||
-                    (mr_streq(asked, MR_TAKE_OVER_START) && mr_streq(verb, "finish")))
+                if (mr_streq(asked, MR_TAKE_OVER_FINISH))
                         mr_strings_add((*desire)->arena, &(*desire)->answered,
                                        MR_TAKE_OVER_ANNOTATION);
                 return false;
@@ -116,6 +115,9 @@ bool adoption_desire(const MrResource *resource, const MrFacts *facts, bool has_
         }
         adoption->out = *desire;
         adoption->out->adoption = adoption;
+        /* After the finish, it would ask for another adoption. */
+        if (adoption->phase == MR_ADOPTION_FINISHING && mr_streq(asked, MR_TAKE_OVER_START))
+                mr_strings_add((*desire)->arena, &(*desire)->answered, MR_TAKE_OVER_ANNOTATION);
         run(adoption);
         return true;
 }

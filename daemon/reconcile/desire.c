@@ -227,6 +227,7 @@ int desire_fill(const DesireInput *input, Desire *desire, MrError *err) {
         entities_lower(&loading, desire->wanted, desire->found);
         settle_health(&loading, &desire->health);
         work_limit_pause(&loading);
+        desire->lacks_handshake = loaded_is_any_unknown(&loading);
         add_unready(facts, desire->arena, &desire->health);
         desire->owner = mr_owner_key(desire->arena, &document->resource);
         return 0;

@@ -19,8 +19,9 @@ typedef struct Desire {
         MrManifests *found; /* what concerns this resource: copies */
         MrHealth health;
         MrProbes probes;
-        const char *owner; /* "Kafka/default/my-cluster"; see sdk/owner.h */
-        MrTree *status;    /* the operands' fields */
+        const char *owner;    /* "Kafka/default/my-cluster"; see sdk/owner.h */
+        MrTree *status;       /* the operands' fields */
+        bool lacks_handshake; /* see loaded_is_any_unknown() */
         /* As in MrDesired: */
         int64_t sweep_ms, recheck_sec;
         const char *condition;

@@ -186,6 +186,20 @@ bool loaded_shows_other(const Loading *loading, const MrFile *file) {
         return result;
 }
 
+bool loaded_is_any_unknown(const Loading *loading) {
+        bool is_late = false;
+
+        PART_EACH (part, loading->parts, MR_PART_FILE) {
+                const MrNodeFact *fact = mr_facts_node(loading->facts, part->file.node);
+                if (part->file.shows != MR_SHOWS_NOTHING &&
+                    part->file.effect != MR_EFFECT_RESTART && fact &&
+                    fact->state == MR_NODE_RUNNING &&
+                    shown(loading, &part->file, &is_late) == SHOWN_UNKNOWN)
+                        return true;
+        }
+        return false;
+}
+
 bool loaded_is_late(const Loading *loading, const char *name) {
         PART_EACH (part, loading->parts, MR_PART_FILE)
                 if (mr_streq(mr_below(name, part->file.node), part->file.name))

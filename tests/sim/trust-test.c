@@ -270,19 +270,39 @@ static void a_clients_ca_needs_no_key_to_be_trusted(void **state) {
         assert_string_equal(loaded(c, "clients-ca.crt"), "issuing");
 }
 
-static void brokers_keep_a_listener_pair_that_works(void **state) {
-        static const char file[] = "c-p-0/listener-tls-9093.pem";
-        Company *c = *state;
-        Pem good = pki_make(&c->pki, (PkiOrder){"good", &c->root, PKI_LEAF}),
-            old = pki_make(&c->pki, (PkiOrder){"old", &c->root, PKI_LEAF, -9, -2});
-
-        sim_apply(c->sim, pki_secret(&c->pki, "own", "crt", good.crt, "key", good.key));
+static void begin_with_listener_pair(Company *c, Pem pair) {
+        sim_apply(c->sim, pki_secret(&c->pki, "own", "crt", pair.crt, "key", pair.key));
         sim_apply(c->sim, WITHOUT_ZOOKEEPER(""));
         sim_patch(c->sim, "Kafka", "c",
                   "spec: {kafka: {listeners: [{name: tls, port: 9093, type: internal, tls: true, "
                   "configuration: {brokerCertChainAndKey: {secretName: own, certificate: crt, "
                   "key: key}}}]}}");
         sim_run(c->sim, 60 * SIM_SEC);
+}
+
+static void a_listener_pair_is_reloaded_soon_after_a_failed_handshake(void **state) {
+        Company *c = *state;
+        Pem next = pki_make(&c->pki, (PkiOrder){"next", &c->root, PKI_LEAF});
+
+        c->sim->handshakes_fail = true;
+        begin_with_listener_pair(c, pki_make(&c->pki, (PkiOrder){"first", &c->root, PKI_LEAF}));
+        sim_run(c->sim, 60 * SIM_SEC);
+        c->sim->handshakes_fail = false;
+        sim_run(c->sim, 70 * SIM_SEC);
+        sim_apply(c->sim, pki_secret(&c->pki, "own", "crt", next.crt, "key", next.key));
+        sim_run(c->sim, 120 * SIM_SEC);
+        const MrTree *loaded = sim_node(c->sim, "c-p-0")->loaded;
+        assert_string_equal(pki_names(&c->pki, mr_tree_get_string(loaded, "listener-tls-9093.pem")),
+                            "next");
+}
+
+static void brokers_keep_a_listener_pair_that_works(void **state) {
+        static const char file[] = "c-p-0/listener-tls-9093.pem";
+        Company *c = *state;
+        Pem good = pki_make(&c->pki, (PkiOrder){"good", &c->root, PKI_LEAF}),
+            old = pki_make(&c->pki, (PkiOrder){"old", &c->root, PKI_LEAF, -9, -2});
+
+        begin_with_listener_pair(c, good);
         const char *before = running(c);
         sim_apply(c->sim, pki_secret(&c->pki, "own", "crt", old.crt, "key", c->partner.key));
         sim_run(c->sim, 60 * SIM_SEC);
@@ -308,6 +328,7 @@ int main(void) {
                 TEST(a_cluster_without_a_bundle_trusts_the_first_of_each_key),
                 TEST(an_unusable_ca_reaches_no_node),
                 TEST(a_clients_ca_needs_no_key_to_be_trusted),
+                TEST(a_listener_pair_is_reloaded_soon_after_a_failed_handshake),
                 TEST(brokers_keep_a_listener_pair_that_works),
         };
 

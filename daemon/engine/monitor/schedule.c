@@ -94,7 +94,7 @@ void monitor_probe(Tracked *tracked, const Desire *desire, const Plan *plan, con
         const bool is_asked = since < tracked->probing->asked_usec;
         if (since < tracked->probing->ping_usec || age >= interval || is_asked)
                 views_look(tracked->probing->views, &desire->probes, desire->wanted, facts,
-                           interval == LOOK_SETTLED_USEC);
+                           interval == LOOK_SETTLED_USEC && !desire->lacks_handshake);
         if (views_are_looking(tracked->probing->views))
                 return;
         /* A look that fails at once causes no turn. */

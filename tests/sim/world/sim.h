@@ -160,7 +160,8 @@ struct Sim {
         int64_t resync_sec; /* 0: 30 */
         /* Who has to talk to each other must trust each other, whenever something changes. */
         bool checks_trust;
-        bool refuses_ended; /* nobody opens a connection to what shows an ended certificate */
+        bool handshakes_fail; /* those of the TLS probe */
+        bool refuses_ended;   /* nobody opens a connection to what shows an ended certificate */
         char *lazy_user;
         MrTree *makers;   /* "NS/SECRET" → the resource whose step made it */
         MrTree *verdicts; /* digest of a certificate and a bundle → until when it is trusted */

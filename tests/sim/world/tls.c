@@ -41,8 +41,12 @@ void sim_tls_reload(Sim *sim, SimNode *node) {
                 sim_tls_load(sim, node);
                 return;
         }
-        _cleanup_free_ char *path = mr_strf("%s/clients-ca.crt", node->instance);
-        mr_tree_set_string(node->loaded, "clients-ca.crt", mr_tree_get_string(sim->contents, path));
+        for (size_t i = 0; i < mr_tree_size(sim->contents); i++) {
+                const char *name = mr_below(mr_tree_key(sim->contents, i), node->instance);
+                if (name && mr_matches(name, "clients-ca\\.crt|listener-.*\\.pem"))
+                        mr_tree_set_string(node->loaded, name,
+                                           mr_tree_string(mr_tree_at(sim->contents, i)));
+        }
         sim_tls_check(sim);
 }
 
@@ -86,7 +90,7 @@ static MrTree *see_endpoint(Sim *sim, const SimNode *node, const char *endpoint)
                 certificate_memo_briefs(sim->memo, shown_at(node, endpoint), arena);
         MrTree *shown = mr_tree_new_map();
 
-        if (!sim_node_answers(node) || briefs.n == 0) {
+        if (!sim_node_answers(node) || briefs.n == 0 || sim->handshakes_fail) {
                 mr_tree_set_string(shown, "error", "connection refused");
                 return shown;
         }

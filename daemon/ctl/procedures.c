@@ -47,7 +47,12 @@ static void print_verbs(Ctl *ctl, const MrTree *description, const MrTree *proce
         _cleanup_free_ char *undo = procedures_command(ctl, "undo", kind, name),
                             *finish = procedures_command(ctl, "finish", kind, name);
 
-        if (mr_tree_get_bool(procedure, "awaitsFinish", false))
+        if (mr_tree_get_bool(procedure, "needsFinish", false) &&
+            mr_tree_get_bool(procedure, "isFinishAsked", false))
+                fprintf(ctl->out,
+                        "%s  finish    it is asked for, so the last step follows by itself\n",
+                        indent);
+        else if (mr_tree_get_bool(procedure, "awaitsFinish", false))
                 fprintf(ctl->out, "%s  finish    %s, which cannot be undone\n", indent, finish);
         else if (mr_tree_get_bool(procedure, "needsFinish", false))
                 fprintf(ctl->out, "%s  finish    it will wait for you before its last step\n",

@@ -64,5 +64,5 @@ const char *work_request_waits(const MrWork *work, const MrResource *resource) {
 
         if (request == MR_WORK_FINISH && work_needs_finish(work))
                 return "a finish was asked for too early; " REMOVE_IT;
-        return request == MR_WORK_UNDO ? "it is cancelled; " REMOVE_IT : NULL;
+        return request == MR_WORK_UNDO ? "it is cancelled; to begin it again, " REMOVE_IT : NULL;
 }

@@ -128,6 +128,7 @@ static void describe(const MrUnderWay *entry, const char *activity, MrTree *out)
         mr_tree_set_bool(out, "isUndoing", undoes(stage));
         mr_tree_set_bool(out, "needsFinish",
                          work_needs_finish(entry->work) && !undoes(stage) && !stage->no_way_back);
+        mr_tree_set_bool(out, "isFinishAsked", entry->request == MR_WORK_FINISH);
         mr_tree_set_bool(out, "awaitsFinish", stage->flags & MR_STAGE_NEEDS_FINISH);
         mr_tree_set_string(out, "noWayBack", no_way_back(entry));
         mr_tree_set(out, "holdsUp", changes_in_words(entry->work->forbids));

@@ -140,6 +140,8 @@ static void print_resource(Ctl *ctl, const MrTree *object) {
                 carry(metadata, mr_tree_get(object, "metadata"), keys[i]);
         mr_tree_remove(mr_tree_need_map(metadata, "annotations"),
                        "kubectl.kubernetes.io/last-applied-configuration");
+        /* In a file, it would steer later work. */
+        mr_tree_remove(mr_tree_get(metadata, "annotations"), MR_PROCEDURE_ANNOTATION);
         if (mr_tree_size(mr_tree_get(metadata, "annotations")) == 0)
                 mr_tree_remove(metadata, "annotations");
         mr_tree_remove(copy, "status");

@@ -75,6 +75,8 @@ static void describe_shows_the_phases_the_way_back_and_what_waits(void **state) 
                "|     now       in Rolling\n"
                "|     no undo   set the version back\n");
         expect(fixture, "procedure kafka c", CTL_OK, "\n  phases    A, [B], C\n");
+        put(fixture, "on-none", MIGRATION("B", "needsFinish: true, isFinishAsked: true"));
+        expect(fixture, "procedure kafka c", CTL_OK, "the last step follows by itself");
         put(fixture, "on-none", IDLE);
         expect(fixture, "procedure status kafka/c", CTL_OK, "No procedure of c is under way");
 }
@@ -204,6 +206,8 @@ static void a_second_finish_cleans_up_after_one_that_did_not_wait(void **state) 
 
         put(fixture, "on-finish", STATE("KRaft"));
         expect(fixture, "procedure finish kafka c --no-wait", CTL_OK, "finish is requested");
+        put(fixture, "on-pause", STATE("KRaft"));
+        expect(fixture, "annotate kafka c millrace.io/procedure=pause", CTL_OK, "annotated");
         expect(fixture, "procedure finish kafka c --dry-run", CTL_OK, "Nothing was changed");
         assert_is_clean(fixture->out);
         assert_true(resource_has(fixture, "zookeeper"));

@@ -75,7 +75,8 @@ static void describe_shows_the_phases_the_way_back_and_what_waits(void **state) 
                "|     now       in Rolling\n"
                "|     no undo   set the version back\n");
         expect(fixture, "procedure kafka c", CTL_OK, "\n  phases    A, [B], C\n");
-        put(fixture, "on-none", MIGRATION("B", "needsFinish: true, isFinishAsked: true"));
+        put(fixture, "on-none",
+            "kind: Kafka\nname: c\n" MIGRATION("B", "needsFinish: true, isFinishAsked: true"));
         expect(fixture, "procedure kafka c", CTL_OK, "the last step follows by itself");
         put(fixture, "on-none", IDLE);
         expect(fixture, "procedure status kafka/c", CTL_OK, "No procedure of c is under way");

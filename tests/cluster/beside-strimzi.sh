@@ -189,7 +189,13 @@ alerts() { wait_for 30 "the metric" eval "curl -sSf --unix-socket '$scratch/api.
 wakes() { kubectl delete "$binding" && strimzi wake v1 "$scratch"; }
 fails_on_binding() { { ! strimzi wake v1 "$scratch" 2>&1; } | contains roleRef; }
 
-check "the cluster is taken over again" takes_again
+# A write that is under way would put our label back after Strimzi's.
+claims_rest() {
+        local before
+        before=$(kubectl get pvc -o 'jsonpath={..resourceVersion}') && sleep 3 && prints "$before" kubectl get pvc -o 'jsonpath={..resourceVersion}'
+}
+
+check "the cluster is taken over again" eval 'takes_again && wait_for 30 "the last write of a claim" claims_rest'
 check "a Strimzi that fails on our binding raises the alert, and costs no node" eval 'fails_on_binding && alerts && has_nodes 3'
 check "the old request does not take the claims from a woken Strimzi" eval 'gets_event my-cluster TakeOverWaits "both operators" && prints_nothing labelled pvc'
 check "with an approval, the claims are taken again" eval 'approve kafka my-cluster && wait_for 30 "the users" is_managed kafkauser ann &&

@@ -47,7 +47,8 @@ static void check_described(int64_t version) {
                 "\"phases\": [\"Reading\", \"Copying\", \"Closing\"], \"message\": \"3 keys "
                 "left\", "
                 "\"isPaused\": true, \"isUndoing\": false, \"needsFinish\": false, "
-                "\"awaitsFinish\": false, \"holdsUp\": [\"a change of operator\"]}]");
+                "\"isFinishAsked\": false, \"awaitsFinish\": false, "
+                "\"holdsUp\": [\"a change of operator\"]}]");
 }
 
 static void the_kind_of_a_released_plugin_is_described(void **state _unused_) {

@@ -192,7 +192,7 @@ static void repair_votes(const KafkaCluster *cluster, MrParts *parts) {
 }
 
 /* An even number of voters is half a step, so a pause waits for an odd one. The vote of a lost disk
- * moves in the same two halves, and goes on. */
+ * moves in the same two halves. A pause holds the second only if the quorum was even before. */
 static void change_voters(const KafkaCluster *cluster, MrParts *parts) {
         const char *paused = mr_work_pause(&voters_work, cluster->resource);
         size_t n_voters = mr_tree_size(view_tree(cluster->view->votes, ""));

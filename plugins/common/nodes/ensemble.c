@@ -139,10 +139,10 @@ static const char *find_hold(EnsemblePlan *plan, const MrResource *resource, con
         if (mr_streq(storage, "ephemeral") && least(plan->size, plan->asked) < 3)
                 return "fewer than 3 members with ephemeral storage can lose their data in a "
                        "restart; set replicas back";
-        if (forbidden(facts))
-                return forbidden(facts);
-        plan->is_paused = mr_work_pause(&ensemble_size_work, resource);
-        return mr_work_pause(&ensemble_size_work, resource);
+        const char *other = forbidden(facts),
+                   *paused = mr_work_pause(&ensemble_size_work, resource);
+        plan->is_paused = paused && !other;
+        return other ?: paused;
 }
 
 EnsemblePlan ensemble_plan(const MrResource *resource, const MrFacts *facts) {

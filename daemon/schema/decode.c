@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "passed.h"
 #include "scalar.h"
 #include "str.h"
 #include "warn.h"
@@ -277,10 +278,13 @@ static int decode_field(Decoder *decoder, const MrField *fields, const MrField *
         mr_tree_path_key(&decoder->path, field->name);
         if (mr_tree_type(value) != MR_TREE_NULL) {
                 unsigned inherited = decoder->inherited;
+                bool is_passed = decoder->is_passed;
                 warn_flags(decoder, field, map, key_index(map, field->name));
+                decoder->is_passed = is_passed || field->flags & MR_PASSED;
                 decoder->inherited |= field->flags & MR_INHERITED;
                 r = decode_member(decoder, field, value, object + field->offset);
                 decoder->inherited = inherited;
+                decoder->is_passed = is_passed;
         } else if (field->flags & MR_REQUIRED)
                 r = fail_missing(decoder, fields, field, map);
         shorten(&decoder->path, before);

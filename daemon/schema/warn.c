@@ -123,9 +123,11 @@ static const MrField *nearest(const MrField *fields, const char *name) {
 
 static void warn_key(Decoder *decoder, const MrField *fields, const MrTree *map, size_t i) {
         const MrField *meant = nearest(fields, mr_tree_key(map, i));
+        const char *fate = decoder->is_passed ? "passed on to pods unchecked" : "ignored",
+                   *advice = decoder->is_passed ? "an API server refuses or drops it" : "remove it";
         _cleanup_free_ char *message =
-                meant ? mr_strf("unknown field, ignored; did you mean %s?", meant->name)
-                      : mr_strf("unknown field, ignored; remove it");
+                meant ? mr_strf("unknown field, %s; did you mean %s?", fate, meant->name)
+                      : mr_strf("unknown field, %s; %s", fate, advice);
 
         warn(decoder, "UnknownField", map, i, message);
 }

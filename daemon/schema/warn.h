@@ -13,6 +13,7 @@ typedef struct Decoder {
         unsigned inherited;       /* flags of the parent fields, already reported */
         const MrField **reported; /* rows already reported, so each gets one warning */
         size_t n_reported, allocated_reported;
+        bool is_passed; /* a parent field has MR_PASSED */
         bool is_strict; /* unknown fields are errors */
 } Decoder;
 

@@ -1,5 +1,7 @@
 #include "template-spec.h"
 
+#include "passed.h"
+
 /* The concern flag for rows that do not inherit one from their parent. */
 #define CONCERN 0
 
@@ -11,6 +13,8 @@
 #define FREE_LIST(n, d) MR_TREE(n, MrUnread, tree, .flags = MR_ONLY_LIST | CONCERN, .doc = (d))
 #define OBJECT(n, f, d) MR_OBJECT(n, MrUnread, object, MrUnread, f, .flags = CONCERN, .doc = (d))
 #define LIST(n, f, d) MR_LIST(n, MrUnread, list, MrUnread, f, .flags = CONCERN, .doc = (d))
+#define PASSED(n, f, d)                                                                            \
+        MR_LIST(n, MrUnread, list, MrUnread, f, .flags = MR_PASSED | CONCERN, .doc = (d))
 #define MODE(n, d) MR_INT(n, MrUnread, integer, .min = 0, .max = 0777, .doc = (d))
 
 static const MrField label_fields[] = {
@@ -109,6 +113,12 @@ static const MrField image_volume_fields[] = {
         {},
 };
 
+static const MrField projected_volume_fields[] = {
+        FREE_LIST("sources", "Tokens of the service account, Secrets, ConfigMaps and so on."),
+        MODE("defaultMode", "Permissions of files that name none."),
+        {},
+};
+
 #define FILE_SOURCES                                                                               \
         TEXT("name", "Name of the volume, to which mounts refer."),                                \
                 OBJECT("secret", secret_volume_fields, "Keys of a Secret as files."),              \
@@ -124,6 +134,7 @@ static const MrField volume_fields[] = {
                "A temporary directory that is deleted with the pod."),
         OBJECT("csi", driver_volume_fields, "An ephemeral volume from a CSI driver."),
         OBJECT("image", image_volume_fields, "Content of an image."),
+        OBJECT("projected", projected_volume_fields, "Several sources in one directory."),
         {},
 };
 
@@ -134,6 +145,7 @@ static const MrField worker_volume_fields[] = {
                "A temporary directory that is deleted with the pod."),
         DETAIL("csi", driver_volume_fields, MR_POD, "An ephemeral volume from a CSI driver."),
         DETAIL("image", image_volume_fields, MR_POD, "Content of an image."),
+        DETAIL("projected", projected_volume_fields, MR_POD, "Several sources in one directory."),
         {},
 };
 
@@ -156,8 +168,8 @@ static const MrEnum dns_policies[] = {
 #define CONCERN MR_POD
 #define POD_ROWS                                                                                   \
         METADATA,                                                                                  \
-                LIST("imagePullSecrets", local_reference_fields,                                   \
-                     "Secrets with credentials for fetching images."),                             \
+                PASSED("imagePullSecrets", local_reference_fields,                                 \
+                       "Secrets with credentials for fetching images."),                           \
                 FREE("securityContext", "Users, groups and privileges of the pod."),               \
                 MR_INT("terminationGracePeriodSeconds", MrUnread, integer, .min = 0,               \
                        .max = INT32_MAX, .unit = "seconds",                                        \
@@ -170,25 +182,28 @@ static const MrEnum dns_policies[] = {
                 TEXT("schedulerName", "The scheduler of the pod."),                                \
                 FREE_LIST("hostAliases", "Further lines of the pod's /etc/hosts."),                \
                 FLAG("enableServiceLinks", "Whether services become environment variables."),      \
+                FLAG("automountServiceAccountToken", "Whether the pod gets the token of its "      \
+                                                     "service account. By default it does if "     \
+                                                     "the spec uses it."),                         \
                 FLAG("hostUsers", "Whether the pod shares the user ids of its machine."),          \
                 MR_ENUM("dnsPolicy", MrUnread, word, dns_policies, .flags = CONCERN,               \
                         .doc = "How the pod resolves names."),                                     \
                 FREE("dnsConfig", "Name servers and search domains of the pod."),                  \
                 MR_BYTES("tmpDirSizeLimit", MrUnread, quantity, .flags = CONCERN, .unit = "bytes", \
                          .doc = "Size limit of the directory for temporary files.")
-#define VOLUMES LIST("volumes", volume_fields, "Further volumes, for mounting in containers.")
+#define VOLUMES PASSED("volumes", volume_fields, "Further volumes, for mounting in containers.")
 #define TEMPLATED_VOLUMES                                                                          \
-        LIST("templatedVolumes", templated_volume_fields,                                          \
-             "Further volumes whose names differ from node to node: {nodeId} and {nodePodName} "   \
-             "are "                                                                                \
-             "replaced.")
+        PASSED("templatedVolumes", templated_volume_fields,                                        \
+               "Further volumes whose names differ from node to node: {nodeId} and {nodePodName} " \
+               "are "                                                                              \
+               "replaced.")
 
 const MrField pod_template[] = {POD_ROWS, VOLUMES, {}};
 const MrField node_pod_template[] = {POD_ROWS, VOLUMES, TEMPLATED_VOLUMES, {}};
 
 const MrField worker_pod_template[] = {
         POD_ROWS,
-        MR_LIST("volumes", MrUnread, list, MrUnread, worker_volume_fields,
+        MR_LIST("volumes", MrUnread, list, MrUnread, worker_volume_fields, .flags = MR_PASSED,
                 .doc = "Further volumes. Those of Secrets and ConfigMaps work on hosts, too."),
         TEMPLATED_VOLUMES,
         {},
@@ -223,27 +238,27 @@ static const MrField mount_fields[] = {
 };
 
 const MrField container_template[] = {
-        LIST("env", variable_fields, "Environment variables of the container."),
+        PASSED("env", variable_fields, "Environment variables of the container."),
         FREE("securityContext", "User and privileges of the container."),
-        LIST("volumeMounts", mount_fields, "Where further volumes appear."),
+        PASSED("volumeMounts", mount_fields, "Where further volumes appear."),
         {},
 };
 
 const MrField node_container_template[] = {
-        LIST("env", variable_fields,
-             "Environment variables; on hosts only for ${strimzienv:NAME}."),
+        PASSED("env", variable_fields,
+               "Environment variables; on hosts only for ${strimzienv:NAME}."),
         MR_TREE("securityContext", MrUnread, tree, .flags = MR_ONLY_MAP | MR_POD,
                 .doc = "User and privileges of the container."),
-        MR_LIST("volumeMounts", MrUnread, list, MrUnread, mount_fields, .flags = MR_POD,
+        MR_LIST("volumeMounts", MrUnread, list, MrUnread, mount_fields, .flags = MR_PASSED | MR_POD,
                 .doc = "Where further volumes appear."),
         {},
 };
 
 const MrField worker_container_template[] = {
-        LIST("env", variable_fields, "Environment variables of the process."),
+        PASSED("env", variable_fields, "Environment variables of the process."),
         MR_TREE("securityContext", MrUnread, tree, .flags = MR_ONLY_MAP | MR_POD,
                 .doc = "User and privileges of the container."),
-        LIST("volumeMounts", mount_fields, "Where further volumes appear; on hosts below /mnt."),
+        PASSED("volumeMounts", mount_fields, "Where further volumes appear; on hosts below /mnt."),
         {},
 };
 

@@ -38,6 +38,15 @@ shows "Kaniko's options are accepted" $host build-option
 shows "Kaniko's options become Buildah's" kubernetes build-option 'buildah push .*--tls-verify=false' '!--insecure'
 shows "the launcher brings Strimzi's provider" kubernetes provider-jar MILLRACE_SUPPLY 'automountServiceAccountToken: true'
 shows "a pool's broker gets that provider and its token" kubernetes broker-classes MILLRACE_SUPPLY 'automountServiceAccountToken: true'
+shows "pods get the token that their spec names" kubernetes account-token 'automountServiceAccountToken: true' '!Token: false'
+shows "that token restarts no pod at an upgrade" kubernetes account-token 'fingerprint: "?e5d55024482b4c30'
+sed '$a\  template: {pod: {automountServiceAccountToken: false}}' tests/golden/java/account-token.yaml >"$scratch/declined.yaml"
+folder=$scratch shows "a template can decline that token" kubernetes declined 'automountServiceAccountToken: false'
+shows "a template can ask for the token and a projected volume" kubernetes pod-volumes 'Token: true' 'serviceAccountToken:' \
+        '!(projected|Token): unknown'
+shows "only what is left out of the pod is called ignored" kubernetes pod-volumes 'path: "?/srv/example' \
+        'hostPath: unknown field, passed on' 'workingDir: unknown field, ignored' '!/nowhere'
+verdict "the CRDs have no hostPath" "$(grep -rl hostPath packaging/kubernetes/crds)"
 shows "a broker's missing classes are named" $host broker-classes 'SecretConfigProvider, which' 'lacks; use org.apache.*EnvVarConfigProvider'
 shows "the default image has a registry and user 1000" kubernetes class-path 'image: "?docker.io/apache/kafka:' 'runAsUser: 1000' '!MILLRACE_SUPPLY'
 shows "Maven may use an http:// repository" kubernetes maven-http '<mirrorOf>artifacts</mirrorOf>'

@@ -1017,6 +1017,9 @@ spec:
                         description: Affinity and anti-affinity rules of the pod.
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
+                      automountServiceAccountToken:
+                        description: Whether the pod gets the token of its service account. By default it does if the spec uses it.
+                        type: boolean
                       dnsConfig:
                         description: Name servers and search domains of the pod.
                         type: object
@@ -1194,6 +1197,21 @@ spec:
                                 readOnly:
                                   description: Whether it is mounted for reading only.
                                   type: boolean
+                              type: object
+                            projected:
+                              description: Several sources in one directory.
+                              properties:
+                                defaultMode:
+                                  description: Permissions of files that name none.
+                                  format: int64
+                                  maximum: 511
+                                  minimum: 0
+                                  type: integer
+                                sources:
+                                  description: Tokens of the service account, Secrets, ConfigMaps and so on.
+                                  items:
+                                    x-kubernetes-preserve-unknown-fields: true
+                                  type: array
                               type: object
                             secret:
                               description: Keys of a Secret as files.
@@ -1502,6 +1520,9 @@ spec:
                         description: Affinity and anti-affinity rules of the pod.
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
+                      automountServiceAccountToken:
+                        description: Whether the pod gets the token of its service account. By default it does if the spec uses it.
+                        type: boolean
                       dnsConfig:
                         description: Name servers and search domains of the pod.
                         type: object
@@ -1766,6 +1787,21 @@ spec:
                                 readOnly:
                                   description: Whether it is mounted for reading only.
                                   type: boolean
+                              type: object
+                            projected:
+                              description: Several sources in one directory.
+                              properties:
+                                defaultMode:
+                                  description: Permissions of files that name none.
+                                  format: int64
+                                  maximum: 511
+                                  minimum: 0
+                                  type: integer
+                                sources:
+                                  description: Tokens of the service account, Secrets, ConfigMaps and so on.
+                                  items:
+                                    x-kubernetes-preserve-unknown-fields: true
+                                  type: array
                               type: object
                             secret:
                               description: Keys of a Secret as files.
@@ -3029,6 +3065,9 @@ spec:
                         description: Affinity and anti-affinity rules of the pod.
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
+                      automountServiceAccountToken:
+                        description: Whether the pod gets the token of its service account. By default it does if the spec uses it.
+                        type: boolean
                       dnsConfig:
                         description: Name servers and search domains of the pod.
                         type: object
@@ -3206,6 +3245,21 @@ spec:
                                 readOnly:
                                   description: Whether it is mounted for reading only.
                                   type: boolean
+                              type: object
+                            projected:
+                              description: Several sources in one directory.
+                              properties:
+                                defaultMode:
+                                  description: Permissions of files that name none.
+                                  format: int64
+                                  maximum: 511
+                                  minimum: 0
+                                  type: integer
+                                sources:
+                                  description: Tokens of the service account, Secrets, ConfigMaps and so on.
+                                  items:
+                                    x-kubernetes-preserve-unknown-fields: true
+                                  type: array
                               type: object
                             secret:
                               description: Keys of a Secret as files.
@@ -3514,6 +3568,9 @@ spec:
                         description: Affinity and anti-affinity rules of the pod.
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
+                      automountServiceAccountToken:
+                        description: Whether the pod gets the token of its service account. By default it does if the spec uses it.
+                        type: boolean
                       dnsConfig:
                         description: Name servers and search domains of the pod.
                         type: object
@@ -3778,6 +3835,21 @@ spec:
                                 readOnly:
                                   description: Whether it is mounted for reading only.
                                   type: boolean
+                              type: object
+                            projected:
+                              description: Several sources in one directory.
+                              properties:
+                                defaultMode:
+                                  description: Permissions of files that name none.
+                                  format: int64
+                                  maximum: 511
+                                  minimum: 0
+                                  type: integer
+                                sources:
+                                  description: Tokens of the service account, Secrets, ConfigMaps and so on.
+                                  items:
+                                    x-kubernetes-preserve-unknown-fields: true
+                                  type: array
                               type: object
                             secret:
                               description: Keys of a Secret as files.

@@ -911,6 +911,9 @@ spec:
                         description: Affinity and anti-affinity rules of the pod.
                         type: object
                         x-kubernetes-preserve-unknown-fields: true
+                      automountServiceAccountToken:
+                        description: Whether the pod gets the token of its service account. By default it does if the spec uses it.
+                        type: boolean
                       dnsConfig:
                         description: Name servers and search domains of the pod.
                         type: object
@@ -1175,6 +1178,21 @@ spec:
                                 readOnly:
                                   description: Whether it is mounted for reading only.
                                   type: boolean
+                              type: object
+                            projected:
+                              description: Several sources in one directory.
+                              properties:
+                                defaultMode:
+                                  description: Permissions of files that name none.
+                                  format: int64
+                                  maximum: 511
+                                  minimum: 0
+                                  type: integer
+                                sources:
+                                  description: Tokens of the service account, Secrets, ConfigMaps and so on.
+                                  items:
+                                    x-kubernetes-preserve-unknown-fields: true
+                                  type: array
                               type: object
                             secret:
                               description: Keys of a Secret as files.

@@ -602,6 +602,9 @@ spec:
                             description: Affinity and anti-affinity rules of the pod.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
+                          automountServiceAccountToken:
+                            description: Whether the pod gets the token of its service account. By default it does if the spec uses it.
+                            type: boolean
                           dnsConfig:
                             description: Name servers and search domains of the pod.
                             type: object
@@ -779,6 +782,21 @@ spec:
                                     readOnly:
                                       description: Whether it is mounted for reading only.
                                       type: boolean
+                                  type: object
+                                projected:
+                                  description: Several sources in one directory.
+                                  properties:
+                                    defaultMode:
+                                      description: Permissions of files that name none.
+                                      format: int64
+                                      maximum: 511
+                                      minimum: 0
+                                      type: integer
+                                    sources:
+                                      description: Tokens of the service account, Secrets, ConfigMaps and so on.
+                                      items:
+                                        x-kubernetes-preserve-unknown-fields: true
+                                      type: array
                                   type: object
                                 secret:
                                   description: Keys of a Secret as files.
@@ -1115,6 +1133,9 @@ spec:
                             description: Affinity and anti-affinity rules of the pod.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
+                          automountServiceAccountToken:
+                            description: Whether the pod gets the token of its service account. By default it does if the spec uses it.
+                            type: boolean
                           dnsConfig:
                             description: Name servers and search domains of the pod.
                             type: object
@@ -1292,6 +1313,21 @@ spec:
                                     readOnly:
                                       description: Whether it is mounted for reading only.
                                       type: boolean
+                                  type: object
+                                projected:
+                                  description: Several sources in one directory.
+                                  properties:
+                                    defaultMode:
+                                      description: Permissions of files that name none.
+                                      format: int64
+                                      maximum: 511
+                                      minimum: 0
+                                      type: integer
+                                    sources:
+                                      description: Tokens of the service account, Secrets, ConfigMaps and so on.
+                                      items:
+                                        x-kubernetes-preserve-unknown-fields: true
+                                      type: array
                                   type: object
                                 secret:
                                   description: Keys of a Secret as files.
@@ -2579,6 +2615,9 @@ spec:
                             description: Affinity and anti-affinity rules of the pod.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
+                          automountServiceAccountToken:
+                            description: Whether the pod gets the token of its service account. By default it does if the spec uses it.
+                            type: boolean
                           dnsConfig:
                             description: Name servers and search domains of the pod.
                             type: object
@@ -2756,6 +2795,21 @@ spec:
                                     readOnly:
                                       description: Whether it is mounted for reading only.
                                       type: boolean
+                                  type: object
+                                projected:
+                                  description: Several sources in one directory.
+                                  properties:
+                                    defaultMode:
+                                      description: Permissions of files that name none.
+                                      format: int64
+                                      maximum: 511
+                                      minimum: 0
+                                      type: integer
+                                    sources:
+                                      description: Tokens of the service account, Secrets, ConfigMaps and so on.
+                                      items:
+                                        x-kubernetes-preserve-unknown-fields: true
+                                      type: array
                                   type: object
                                 secret:
                                   description: Keys of a Secret as files.
@@ -4415,6 +4469,9 @@ spec:
                             description: Affinity and anti-affinity rules of the pod.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
+                          automountServiceAccountToken:
+                            description: Whether the pod gets the token of its service account. By default it does if the spec uses it.
+                            type: boolean
                           dnsConfig:
                             description: Name servers and search domains of the pod.
                             type: object
@@ -4679,6 +4736,21 @@ spec:
                                     readOnly:
                                       description: Whether it is mounted for reading only.
                                       type: boolean
+                                  type: object
+                                projected:
+                                  description: Several sources in one directory.
+                                  properties:
+                                    defaultMode:
+                                      description: Permissions of files that name none.
+                                      format: int64
+                                      maximum: 511
+                                      minimum: 0
+                                      type: integer
+                                    sources:
+                                      description: Tokens of the service account, Secrets, ConfigMaps and so on.
+                                      items:
+                                        x-kubernetes-preserve-unknown-fields: true
+                                      type: array
                                   type: object
                                 secret:
                                   description: Keys of a Secret as files.
@@ -5070,6 +5142,9 @@ spec:
                             description: Affinity and anti-affinity rules of the pod.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
+                          automountServiceAccountToken:
+                            description: Whether the pod gets the token of its service account. By default it does if the spec uses it.
+                            type: boolean
                           dnsConfig:
                             description: Name servers and search domains of the pod.
                             type: object
@@ -5247,6 +5322,21 @@ spec:
                                     readOnly:
                                       description: Whether it is mounted for reading only.
                                       type: boolean
+                                  type: object
+                                projected:
+                                  description: Several sources in one directory.
+                                  properties:
+                                    defaultMode:
+                                      description: Permissions of files that name none.
+                                      format: int64
+                                      maximum: 511
+                                      minimum: 0
+                                      type: integer
+                                    sources:
+                                      description: Tokens of the service account, Secrets, ConfigMaps and so on.
+                                      items:
+                                        x-kubernetes-preserve-unknown-fields: true
+                                      type: array
                                   type: object
                                 secret:
                                   description: Keys of a Secret as files.
@@ -5779,6 +5869,9 @@ spec:
                             description: Affinity and anti-affinity rules of the pod.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
+                          automountServiceAccountToken:
+                            description: Whether the pod gets the token of its service account. By default it does if the spec uses it.
+                            type: boolean
                           dnsConfig:
                             description: Name servers and search domains of the pod.
                             type: object
@@ -5956,6 +6049,21 @@ spec:
                                     readOnly:
                                       description: Whether it is mounted for reading only.
                                       type: boolean
+                                  type: object
+                                projected:
+                                  description: Several sources in one directory.
+                                  properties:
+                                    defaultMode:
+                                      description: Permissions of files that name none.
+                                      format: int64
+                                      maximum: 511
+                                      minimum: 0
+                                      type: integer
+                                    sources:
+                                      description: Tokens of the service account, Secrets, ConfigMaps and so on.
+                                      items:
+                                        x-kubernetes-preserve-unknown-fields: true
+                                      type: array
                                   type: object
                                 secret:
                                   description: Keys of a Secret as files.
@@ -7025,6 +7133,9 @@ spec:
                             description: Affinity and anti-affinity rules of the pod.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
+                          automountServiceAccountToken:
+                            description: Whether the pod gets the token of its service account. By default it does if the spec uses it.
+                            type: boolean
                           dnsConfig:
                             description: Name servers and search domains of the pod.
                             type: object
@@ -7202,6 +7313,21 @@ spec:
                                     readOnly:
                                       description: Whether it is mounted for reading only.
                                       type: boolean
+                                  type: object
+                                projected:
+                                  description: Several sources in one directory.
+                                  properties:
+                                    defaultMode:
+                                      description: Permissions of files that name none.
+                                      format: int64
+                                      maximum: 511
+                                      minimum: 0
+                                      type: integer
+                                    sources:
+                                      description: Tokens of the service account, Secrets, ConfigMaps and so on.
+                                      items:
+                                        x-kubernetes-preserve-unknown-fields: true
+                                      type: array
                                   type: object
                                 secret:
                                   description: Keys of a Secret as files.
@@ -7538,6 +7664,9 @@ spec:
                             description: Affinity and anti-affinity rules of the pod.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
+                          automountServiceAccountToken:
+                            description: Whether the pod gets the token of its service account. By default it does if the spec uses it.
+                            type: boolean
                           dnsConfig:
                             description: Name servers and search domains of the pod.
                             type: object
@@ -7715,6 +7844,21 @@ spec:
                                     readOnly:
                                       description: Whether it is mounted for reading only.
                                       type: boolean
+                                  type: object
+                                projected:
+                                  description: Several sources in one directory.
+                                  properties:
+                                    defaultMode:
+                                      description: Permissions of files that name none.
+                                      format: int64
+                                      maximum: 511
+                                      minimum: 0
+                                      type: integer
+                                    sources:
+                                      description: Tokens of the service account, Secrets, ConfigMaps and so on.
+                                      items:
+                                        x-kubernetes-preserve-unknown-fields: true
+                                      type: array
                                   type: object
                                 secret:
                                   description: Keys of a Secret as files.
@@ -9002,6 +9146,9 @@ spec:
                             description: Affinity and anti-affinity rules of the pod.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
+                          automountServiceAccountToken:
+                            description: Whether the pod gets the token of its service account. By default it does if the spec uses it.
+                            type: boolean
                           dnsConfig:
                             description: Name servers and search domains of the pod.
                             type: object
@@ -9179,6 +9326,21 @@ spec:
                                     readOnly:
                                       description: Whether it is mounted for reading only.
                                       type: boolean
+                                  type: object
+                                projected:
+                                  description: Several sources in one directory.
+                                  properties:
+                                    defaultMode:
+                                      description: Permissions of files that name none.
+                                      format: int64
+                                      maximum: 511
+                                      minimum: 0
+                                      type: integer
+                                    sources:
+                                      description: Tokens of the service account, Secrets, ConfigMaps and so on.
+                                      items:
+                                        x-kubernetes-preserve-unknown-fields: true
+                                      type: array
                                   type: object
                                 secret:
                                   description: Keys of a Secret as files.
@@ -10838,6 +11000,9 @@ spec:
                             description: Affinity and anti-affinity rules of the pod.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
+                          automountServiceAccountToken:
+                            description: Whether the pod gets the token of its service account. By default it does if the spec uses it.
+                            type: boolean
                           dnsConfig:
                             description: Name servers and search domains of the pod.
                             type: object
@@ -11102,6 +11267,21 @@ spec:
                                     readOnly:
                                       description: Whether it is mounted for reading only.
                                       type: boolean
+                                  type: object
+                                projected:
+                                  description: Several sources in one directory.
+                                  properties:
+                                    defaultMode:
+                                      description: Permissions of files that name none.
+                                      format: int64
+                                      maximum: 511
+                                      minimum: 0
+                                      type: integer
+                                    sources:
+                                      description: Tokens of the service account, Secrets, ConfigMaps and so on.
+                                      items:
+                                        x-kubernetes-preserve-unknown-fields: true
+                                      type: array
                                   type: object
                                 secret:
                                   description: Keys of a Secret as files.
@@ -11493,6 +11673,9 @@ spec:
                             description: Affinity and anti-affinity rules of the pod.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
+                          automountServiceAccountToken:
+                            description: Whether the pod gets the token of its service account. By default it does if the spec uses it.
+                            type: boolean
                           dnsConfig:
                             description: Name servers and search domains of the pod.
                             type: object
@@ -11670,6 +11853,21 @@ spec:
                                     readOnly:
                                       description: Whether it is mounted for reading only.
                                       type: boolean
+                                  type: object
+                                projected:
+                                  description: Several sources in one directory.
+                                  properties:
+                                    defaultMode:
+                                      description: Permissions of files that name none.
+                                      format: int64
+                                      maximum: 511
+                                      minimum: 0
+                                      type: integer
+                                    sources:
+                                      description: Tokens of the service account, Secrets, ConfigMaps and so on.
+                                      items:
+                                        x-kubernetes-preserve-unknown-fields: true
+                                      type: array
                                   type: object
                                 secret:
                                   description: Keys of a Secret as files.
@@ -12202,6 +12400,9 @@ spec:
                             description: Affinity and anti-affinity rules of the pod.
                             type: object
                             x-kubernetes-preserve-unknown-fields: true
+                          automountServiceAccountToken:
+                            description: Whether the pod gets the token of its service account. By default it does if the spec uses it.
+                            type: boolean
                           dnsConfig:
                             description: Name servers and search domains of the pod.
                             type: object
@@ -12379,6 +12580,21 @@ spec:
                                     readOnly:
                                       description: Whether it is mounted for reading only.
                                       type: boolean
+                                  type: object
+                                projected:
+                                  description: Several sources in one directory.
+                                  properties:
+                                    defaultMode:
+                                      description: Permissions of files that name none.
+                                      format: int64
+                                      maximum: 511
+                                      minimum: 0
+                                      type: integer
+                                    sources:
+                                      description: Tokens of the service account, Secrets, ConfigMaps and so on.
+                                      items:
+                                        x-kubernetes-preserve-unknown-fields: true
+                                      type: array
                                   type: object
                                 secret:
                                   description: Keys of a Secret as files.

@@ -280,11 +280,36 @@ static void allow_eviction(const Lowering *lowering, MrTree *template) {
                                  : RUN_VOLUME);
 }
 
+static bool has_text(const MrTree *tree, const char *part) {
+        for (size_t i = 0; i < mr_tree_size(tree); i++)
+                if (has_text(mr_tree_at(tree, i), part))
+                        return true;
+        return strstr(mr_tree_string(tree) ?: "", part);
+}
+
+/* A spec with a section for each role is searched only in that of the node. */
+static bool names_account_file(const MrResource *resource, const char *role) {
+        const MrTree *spec = resource ? mr_tree_get(resource->tree, "spec") : NULL;
+
+        return has_text(mr_tree_get(spec, role) ?: spec,
+                        "/run/secrets/kubernetes.io/serviceaccount");
+}
+
+/* The token is not in the fingerprint. So an upgrade restarts no pod that runs without it. */
+static void mount_used_token(const MrWorkload *workload, MrTree *spec) {
+        if (mr_tree_type(mr_tree_get(workload->pod, "automountServiceAccountToken")) !=
+                    MR_TREE_BOOL &&
+            (names_account_file(workload->tags.owner, workload->role) ||
+             names_account_file(workload->tags.whole, workload->role)))
+                mr_tree_set_bool(spec, "automountServiceAccountToken", true);
+}
+
 void lower_pod_start(Lowering *lowering, const MrWorkload *workload, MrTree *template) {
         MrTree *spec = mr_tree_get(template, "spec");
         MrTree *before = mr_tree_need_list(spec, "initContainers");
 
         shorten_end(workload, spec);
+        mount_used_token(workload, spec);
         allow_eviction(lowering, template);
         mr_tree_set_string(mr_tree_at(mr_tree_get(spec, "containers"), 0), "image",
                            container_image(lowering, workload));

@@ -1,4 +1,5 @@
 #include "spec.h"
+#include "passed.h"
 
 const char *const served_versions[] = {"v1beta2", "v1", NULL};
 
@@ -22,9 +23,9 @@ const MrField tracing_fields[] = {
 };
 
 const MrField external_fields[] = {
-        MR_LIST("env", MrUnread, list, MrUnread, variable_fields,
+        MR_LIST("env", MrUnread, list, MrUnread, variable_fields, .flags = MR_PASSED,
                 .doc = "Environment variables of the workers."),
-        MR_LIST("volumes", MrUnread, list, MrUnread, file_volume_fields,
+        MR_LIST("volumes", MrUnread, list, MrUnread, file_volume_fields, .flags = MR_PASSED,
                 .doc = "Files in /opt/kafka/external-configuration/NAME."),
         {},
 };

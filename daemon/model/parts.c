@@ -9,6 +9,7 @@
 #include "approvals.h"
 #include "aside.h"
 #include "core-work.h"
+#include "issuer.h"
 #include "logins.h"
 #include "loss.h"
 #include "owner.h"
@@ -35,6 +36,9 @@ struct MrParts {
         size_t n_addresses, allocated_addresses;
         MrLogin *logins;
         size_t n_logins, allocated_logins;
+        MrIssuer *issuers;
+        size_t n_issuers, allocated_issuers;
+        MrPairs awaited;  /* subject → a node that does not accept it yet */
         MrTree *findings; /* among the trees; NULL: none */
         Asked *asked;
         MrPairs inspections, restarts, refusals, pinned, deferred;
@@ -103,6 +107,7 @@ MrParts *mr_parts_free(MrParts *parts) {
         free(parts->adoption);
         free(parts->addresses);
         free(parts->logins);
+        free(parts->issuers);
         mr_tree_free(parts->trees);
         free(parts);
         return NULL;
@@ -157,6 +162,30 @@ void mr_parts_add_login(MrParts *parts, const MrLogin *login) {
 
 const MrLogin *parts_login_at(const MrParts *parts, size_t i) {
         return i < parts->n_logins ? &parts->logins[i] : NULL;
+}
+
+void mr_parts_add_issuer(MrParts *parts, const MrIssuer *issuer) {
+        MrIssuer whole = {};
+
+        memcpy(&whole, issuer,
+               issuer->struct_size < sizeof(whole) ? issuer->struct_size : sizeof(whole));
+        MR_GROW(parts->issuers, parts->n_issuers, parts->allocated_issuers);
+        parts->issuers[parts->n_issuers++] = whole;
+}
+
+const MrIssuer *mr_parts_issuer(const MrParts *parts, const char *authority) {
+        for (size_t i = 0; i < parts->n_issuers; i++)
+                if (mr_streq(parts->issuers[i].authority, authority))
+                        return &parts->issuers[i];
+        return NULL;
+}
+
+void mr_parts_await_subject(MrParts *parts, const char *subject, const char *node) {
+        mr_pairs_set(parts->arena, &parts->awaited, subject, node);
+}
+
+const char *mr_parts_subject_awaits(const MrParts *parts, const char *subject) {
+        return mr_pairs_get(&parts->awaited, subject);
 }
 
 void mr_parts_start_empty(MrParts *parts, MrEmptyStart start) {

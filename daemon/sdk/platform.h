@@ -7,6 +7,7 @@
 #include <systemd/sd-event.h>
 
 #include "facts.h"
+#include "issuer.h"
 #include "manifest.h"
 
 typedef struct MrPlatform MrPlatform; /* defined by each platform */
@@ -275,4 +276,9 @@ struct MrPlatformOps {
          * the daemon's. The answer holds secrets. `done` is called as for `logs`. */
         int (*inspect)(MrPlatform *platform, const char *machine, MrAnswered done, void *userdata,
                        MrError *err);
+        /* May be NULL. Takes a certificate request to its issuer, or asks what became of it. The
+         * request is borrowed. Many calls may be under way, but only one for each secret. `done` is
+         * called once, from the loop, and at the latest by `close`. */
+        void (*sign)(MrPlatform *platform, const MrSignRequest *request, MrSigned done,
+                     void *userdata);
 };

@@ -351,6 +351,7 @@ int kubernetes_open(const MrPlatformOps *ops, const MrPlatformArgs *args, MrPlat
 void kubernetes_close(MrPlatform *platform) {
         batches_done(platform);
         annotation_patches_done(platform);
+        signings_done(platform);
         recorder_free(platform->recorder);
         olm_free(platform->olm);
         unseen_free(platform->unseen);

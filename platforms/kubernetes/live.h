@@ -49,6 +49,9 @@ struct MrPlatform {
         AnnotationPatch *annotation_patches; /* in progress */
         Recorder *recorder;                  /* see events/recorder.h */
         Olm *olm;                            /* see apply/olm.h; may be NULL */
+        struct {
+                List running, waiting;
+        } signings; /* see issuer/sign.c */
 };
 
 /* observe/changes.c: converts the cache to an observation. `observation` is empty, or the result of
@@ -58,6 +61,9 @@ void observation_update(Cache *cache, const MrTree *host, MrObservation *observa
 const char *object_cluster(const Cache *cache, const Object *object);
 /* apply/act.c: DeleteOptions that match only this object's uid. The caller frees them. */
 MrTree *removal_of(const Object *object);
+MrTree *removal_of_uid(const char *uid);
+/* issuer/sign.c: answers the calls that are under way. */
+void signings_done(MrPlatform *platform);
 /* apply/orphans.c: if this set is deleted with its cluster, shortens its pod's grace period. */
 void orphans_look(const MrPlatform *platform, const Object *set);
 /* apply/annotate.c */

@@ -277,13 +277,17 @@ static void replace_object(Act *act) {
         act_send(act, "DELETE", "", NULL, NULL, on_old_removed);
 }
 
-MrTree *removal_of(const Object *object) {
+MrTree *removal_of_uid(const char *uid) {
         MrTree *options = mr_tree_new_map();
 
         mr_tree_set_string(options, "apiVersion", "v1");
         mr_tree_set_string(options, "kind", "DeleteOptions");
-        mr_tree_set_string(mr_tree_need_map(options, "preconditions"), "uid", object->uid);
+        mr_tree_set_string(mr_tree_need_map(options, "preconditions"), "uid", uid);
         return options;
+}
+
+MrTree *removal_of(const Object *object) {
+        return removal_of_uid(object->uid);
 }
 
 void act_set_grace(const Act *act, MrTree *options) {

@@ -168,6 +168,8 @@ int kubernetes_follow(MrPlatform *platform, const char *referrer, const MrString
 void kubernetes_tell(MrPlatform *platform, const MrEvent *event);
 void kubernetes_count_as(MrPlatform *platform, const char *ns, const char *node,
                          const char *fingerprint);
+void kubernetes_sign(MrPlatform *platform, const MrSignRequest *request, MrSigned done,
+                     void *userdata);
 /* settings.c: turns settings and variables into host facts; see environment.h. */
 int kubernetes_settings(const MrPlatformOps *ops, const MrTree *config, MrTree *ret_host,
                         MrError *err);
@@ -190,7 +192,7 @@ int kubernetes_chosen_by(const MrTree *config, MrTree **ret, MrError *err) _must
                 .release = kubernetes_release, .follow = kubernetes_follow,                        \
                 .answer = kubernetes_answer, .waits_for = kubernetes_waits_for,                    \
                 .tell = kubernetes_tell, .count_as = kubernetes_count_as, .hold = kubernetes_hold, \
-                .edit = kubernetes_edit,                                                           \
+                .edit = kubernetes_edit, .sign = kubernetes_sign,                                  \
         }
 
 /* parts.c */

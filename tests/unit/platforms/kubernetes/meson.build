@@ -13,6 +13,7 @@ unit_tests += [
   'platforms/kubernetes/client/queue',
   'platforms/kubernetes/client/tls',
   'platforms/kubernetes/events/queue',
+  'platforms/kubernetes/issuer/sign',
   'platforms/kubernetes/lease/lease',
   'platforms/kubernetes/lower/addresses',
   'platforms/kubernetes/lower/aliases',

@@ -1,0 +1,4 @@
+kubernetes_sources += files(
+  'request.c',
+  'sign.c',
+)

@@ -14,7 +14,7 @@ patches:
     metadata: {name: any}
 - target:
     kind: ClusterRole
-    name: millrace|millrace-adoption|millrace-machines
+    name: millrace|millrace-adoption|millrace-cert-manager|millrace-machines
   patch: |
     $patch: delete
     apiVersion: any

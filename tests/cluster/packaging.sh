@@ -84,6 +84,8 @@ for scope in namespaced cluster-wide; do
         check "$scope: the manual's patch and Helm's value drop the same rights" same "$(without_adoption "kubernetes/$scope")" \
                 "$(rendered --set "scope=$scope,adoption=false" | documents objects | without_note)"
         check "$scope: no right of an adoption is left" lacks -E 'strimzipodsets|"deployments"|millrace-adoption' -- without_adoption "kubernetes/$scope"
+        check "$scope: Helm's value drops the rights for cert-manager" lacks -E 'certificaterequests|millrace-cert-manager' -- \
+                rendered --set "scope=$scope,certManager=false"
 done
 check_fails "another right is one" equal kubernetes/namespaced --set platform=openshift
 
@@ -143,7 +145,7 @@ settings_hold() { # the daemon itself reads them
 }
 check "the chart has no faults" helm lint --strict "$chart"
 check "every value has an effect that is accepted" with_all
-check "both Roles are in each namespace" eval 'same "default default millrace millrace " "$(all_of Role .metadata.namespace | jq -r . | sort | tr "\n" " ")"'
+check "all Roles are in each namespace" eval 'same "default default default millrace millrace millrace " "$(all_of Role .metadata.namespace | jq -r . | sort | tr "\n" " ")"'
 check "which the daemon looks at" all_has ConfigMap '.data["millraced.yaml"].platform_config == {lease: {name: "millrace"}, namespaces: ["millrace", "default"], selector: "team=a"}'
 check "settings are what the daemon knows" settings_hold
 check "and probes ask where it listens" all_has Deployment '.spec.template.spec.containers[0].ports == [{name: "http", containerPort: 9000}]'
@@ -163,7 +165,7 @@ check "it is the chart" eval 'diff <(helm template millrace "$archive" --namespa
 kubectl delete -f "$crds" >"$scratch/deleted" 2>&1
 check "it is installed" helm install millrace "$archive" --namespace millrace
 check "with the definitions" established "$crds"/*.yaml
-check "and all objects" eval 'same 7 "$(release)"'
+check "and all objects" eval 'same 9 "$(release)"'
 check_fails "another one beside it is refused" helm install other "$archive" --namespace millrace
 check "it is upgraded" helm upgrade millrace "$archive" --namespace millrace --set replicas=2
 check "and uninstalled" eval 'helm uninstall millrace --namespace millrace && same 0 "$(release)"'
@@ -193,7 +195,8 @@ for file in "$bundle"/manifests/*; do
 done
 
 of() { kustomized openshift/cluster-wide | jq -cS "select(.kind == \"$1\" and .metadata.name == \"$2\") | $3"; } # KIND NAME EXPRESSION
-check "its rights are those of the daemon, with an entry for adoptions" same "$(of ClusterRole millrace .rules && of ClusterRole millrace-adoption .rules)" "$(csv '.spec.install.spec.permissions[] | .rules')"
+check "its rights are those of the daemon, with entries for adoptions and cert-manager" same \
+        "$(for role in millrace{,-adoption,-cert-manager}; do of ClusterRole "$role" .rules; done)" "$(csv '.spec.install.spec.permissions[] | .rules')"
 check "and across the cluster, those of machines" same "$(of ClusterRole millrace-machines .rules)" "$(csv '.spec.install.spec.clusterPermissions[] | .rules')"
 check "the deployment is that of kustomize but for its settings, and told which namespaces" same \
         "$(of Deployment millrace '.spec | del(.template.spec.volumes[0]) | .template.spec.containers[0].env += [{name: "STRIMZI_NAMESPACE", valueFrom: {fieldRef: {fieldPath: "metadata.annotations['"'olm.targetNamespaces'"']"}}}]')" \

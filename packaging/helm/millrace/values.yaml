@@ -17,6 +17,9 @@ machines: true
 # The Role millrace-adoption, with the rights to move a cluster from Strimzi. They cover every Deployment of the namespaces.
 adoption: true
 
+# The Role millrace-cert-manager, with the rights to ask cert-manager's issuers for certificates.
+certManager: true
+
 # All but one of them wait for the one that holds the lease. Without a number there is one, or as many as `kubectl scale` has said.
 replicas: null
 

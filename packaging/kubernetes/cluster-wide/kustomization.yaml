@@ -11,7 +11,7 @@ labels:
 patches:
 - target:
     kind: Role
-    name: millrace|millrace-adoption
+    name: millrace|millrace-adoption|millrace-cert-manager
   options:
     allowKindChange: true
   patch: |
@@ -22,7 +22,7 @@ patches:
       path: /metadata/namespace
 - target:
     kind: RoleBinding
-    name: millrace|millrace-adoption
+    name: millrace|millrace-adoption|millrace-cert-manager
   options:
     allowKindChange: true
   patch: |

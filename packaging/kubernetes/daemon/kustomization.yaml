@@ -6,6 +6,7 @@ resources:
 - account.yaml
 - rights.yaml
 - adoption.yaml
+- cert-manager.yaml
 - settings.yaml
 - deployment.yaml
 labels:

@@ -365,6 +365,9 @@ spec:
       # For adoptions. OLM makes a Role of each entry.
       - serviceAccountName: millrace
         rules: []
+      # For cert-manager.
+      - serviceAccountName: millrace
+        rules: []
       clusterPermissions:
       - serviceAccountName: millrace
         rules: []

@@ -22,6 +22,10 @@ replacements:
   targets:
   - select: {kind: ClusterServiceVersion}
     fieldPaths: [spec.install.spec.permissions.1.rules]
+- source: {kind: ClusterRole, name: millrace-cert-manager, fieldPath: rules}
+  targets:
+  - select: {kind: ClusterServiceVersion}
+    fieldPaths: [spec.install.spec.permissions.2.rules]
 - source: {kind: ClusterRole, name: millrace-machines, fieldPath: rules}
   targets:
   - select: {kind: ClusterServiceVersion}

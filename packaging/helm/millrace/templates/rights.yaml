@@ -4,9 +4,12 @@
 {{- fail "namespaces are for scope namespaced: a cluster-wide daemon cares for all of them" }}
 {{- end }}
 {{- $roles := dict "millrace" (include "millrace.rules" . | fromYamlArray) }}
-{{- /* An upgrade with --reuse-values from 0.3 lacks the value. */}}
-{{- if ne (toString .Values.adoption) "false" }}
-{{- $_ := set $roles "millrace-adoption" (index (.Files.Get "files/adoption.yaml" | splitList "\n---\n") 0 | fromYaml).rules }}
+{{- range $file, $value := dict "adoption" .Values.adoption "cert-manager" .Values.certManager }}
+{{- /* An upgrade with --reuse-values lacks a newer value. */}}
+{{- if ne (toString $value) "false" }}
+{{- $role := index ($.Files.Get (printf "files/%s.yaml" $file) | splitList "\n---\n") 0 | fromYaml }}
+{{- $_ := set $roles $role.metadata.name $role.rules }}
+{{- end }}
 {{- end }}
 {{- range $name, $rules := $roles }}
 {{- range $namespace := ternary (list "") (include "millrace.namespaces" $ | fromJsonArray) $global }}

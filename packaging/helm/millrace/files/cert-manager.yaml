@@ -1,0 +1,1 @@
+../../../kubernetes/daemon/cert-manager.yaml

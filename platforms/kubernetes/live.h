@@ -50,7 +50,7 @@ struct MrPlatform {
         Recorder *recorder;                  /* see events/recorder.h */
         Olm *olm;                            /* see apply/olm.h; may be NULL */
         struct {
-                List running, waiting;
+                List running, waiting, resting;
         } signings; /* see issuer/sign.c */
 };
 

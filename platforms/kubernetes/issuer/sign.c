@@ -2,16 +2,18 @@
  * creates it if it is absent. It deletes one that is outdated or has its final answer. The core
  * repeats the call, so there is no watch, and a cluster without cert-manager sees no request. */
 
+#include <string.h>
+
+#include "kubernetes/client/pace.h"
 #include "kubernetes/live.h"
 #include "request.h"
-
-#include <string.h>
 
 #define TIMEOUT_SEC 30
 /* More calls wait here, so that they do not stand before the statuses in the client's queue. */
 #define RUNNING_MAX 8
-/* An issuer inside the cluster has signed by then. */
-#define FIRST_LOOK_SEC 1
+/* A new request is read again after this time, when most approvers and issuers have decided. An
+ * answer "pending" before each denial would hide that denial in the status. */
+#define REST_USEC SEC
 
 typedef struct Signing Signing;
 /* `status` is that of HTTP, or 0. `found` is the answer of a request that succeeded. */
@@ -25,8 +27,8 @@ struct Signing {
         Request *request;
         SigningStep next;
         MrSignState state;
-        MrBuf text; /* the certificate, or what to say about the object */
-        int64_t retry_sec;
+        MrBuf text;            /* the certificate, or what to say about the object */
+        sd_event_source *rest; /* NULL until it has created the object */
         MrSigned done;
         void *userdata;
 };
@@ -46,11 +48,12 @@ static void deliver(Signing *signing) {
 
         list_remove(&signing->entry);
         client_cancel(signing->platform->client, signing->request);
-        signing->done(signing->userdata,
-                      &(MrSignAnswer){.state = signing->state,
-                                      .message = message,
-                                      .certificate = is_issued ? mr_buf_text(&signing->text) : NULL,
-                                      .retry_sec = signing->retry_sec});
+        signing->done(
+                signing->userdata,
+                &(MrSignAnswer){.state = signing->state,
+                                .message = message,
+                                .certificate = is_issued ? mr_buf_text(&signing->text) : NULL});
+        sd_event_source_disable_unref(signing->rest);
         mr_tree_free(signing->wanted);
         mr_buf_done(&signing->text);
         free(signing);
@@ -64,13 +67,20 @@ static void finish(Signing *signing) {
 }
 
 static void fail(Signing *signing, const char *participle, unsigned status, const MrError *err) {
-        mr_buf_printf(&signing->text, "cannot be %s: %s", participle, err->message);
         /* A quota and a webhook answer 403 too. Only the authorizer names the verb. */
-        if (status == 403 && strstr(err->message, " cannot "))
-                mr_buf_puts(&signing->text,
-                            "; give the daemon the right to get, create and delete "
-                            "certificaterequests, as the Role millrace-cert-manager does");
+        bool lacks_right = status == 403 && strstr(err->message, " cannot ");
+
+        mr_buf_printf(&signing->text, "cannot be %s: %s", participle,
+                      lacks_right ? "give the daemon the right to get, create and delete "
+                                    "certificaterequests, as the Role millrace-cert-manager does"
+                                  : err->message);
         finish(signing);
+}
+
+static void move_to(Signing *signing, List *list) {
+        list_remove(&signing->entry);
+        list_append(list, &signing->entry);
+        start_next(signing->platform);
 }
 
 static void on_answered(void *userdata, int r, const MrError *err, unsigned status,
@@ -104,21 +114,30 @@ static void delete_found(Signing *signing, const MrTree *found, SigningStep next
         ask(signing, "DELETE", options, next);
 }
 
+static int on_rested(sd_event_source *source _unused_, uint64_t usec _unused_, void *userdata) {
+        Signing *signing = userdata;
+
+        move_to(signing, &signing->platform->signings.waiting);
+        return 0;
+}
+
 static void on_created(Signing *signing, unsigned status, const MrError *err,
                        const MrTree *found _unused_) {
-        if (err && status != 404) {
-                fail(signing, "created", status, err);
-                return;
-        }
-        if (err)
+        if (status == 404) {
                 mr_buf_puts(&signing->text, "cannot be created: cert-manager is not installed; "
                                             "install it with its CRDs");
+                finish(signing);
+        } else if (err)
+                fail(signing, "created", status, err);
+        else if (!signing->rest &&
+                 sd_event_add_time_relative(signing->platform->event, &signing->rest,
+                                            CLOCK_MONOTONIC, REST_USEC, 0, on_rested, signing) >= 0)
+                move_to(signing, &signing->platform->signings.resting);
         else {
                 mr_buf_puts(&signing->text, "was just created");
                 signing->state = MR_SIGN_PENDING;
-                signing->retry_sec = FIRST_LOOK_SEC;
+                finish(signing);
         }
-        finish(signing);
 }
 
 static void on_outdated_deleted(Signing *signing, unsigned status, const MrError *err,
@@ -182,8 +201,7 @@ void kubernetes_sign(MrPlatform *platform, const MrSignRequest *request, MrSigne
         /* A resource from a file is no object, and the garbage collector would take its request. */
         if (owner)
                 watched_own(owner, mr_tree_get(signing->wanted, "metadata"));
-        list_append(&platform->signings.waiting, &signing->entry);
-        start_next(platform);
+        move_to(signing, &platform->signings.waiting);
 }
 
 static void abandon_all(List *signings) {
@@ -196,5 +214,6 @@ static void abandon_all(List *signings) {
 
 void signings_done(MrPlatform *platform) {
         abandon_all(&platform->signings.running);
+        abandon_all(&platform->signings.resting);
         abandon_all(&platform->signings.waiting);
 }

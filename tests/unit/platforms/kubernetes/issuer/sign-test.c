@@ -111,9 +111,10 @@ static size_t heard(const World *w, const char *text) {
         return fake_api_heard(w->fake.api, text);
 }
 
+/* What it tries to create. */
 static const char *created(World *w) {
-        script(w, POST, "201 Created", "{}");
-        assert_answer(w, MR_SIGN_PENDING, "created");
+        script(w, POST, "500 Internal Server Error", NULL);
+        assert_answer(w, MR_SIGN_UNREACHABLE, "cannot be created");
         return fake_api_last(w->fake.api, POST);
 }
 
@@ -133,6 +134,22 @@ static void a_missing_request_is_created(void **state) {
         sent = created(w);
         assert_has(sent, "\"server auth\",\"client auth\"]");
         assert_has(sent, "{\"group\":\"example.com\",\"kind\":\"VaultIssuer\"");
+}
+
+static void a_prompt_denial_is_the_first_answer(void **state) {
+        World *w = *state;
+
+        script(w, GET, "404 Not Found", NULL);
+        script(w, POST, "201 Created", "{}");
+        script(w, GET, NULL, WITH(CONDITION("Denied", "True", "policy", "too long")));
+        assert_answer(w, MR_SIGN_DENIED, "too long");
+}
+
+static void a_call_ends_if_somebody_keeps_deleting_its_request(void **state) {
+        World *w = *state;
+
+        fake_api_answer(w->fake.api, (FakeAnswer){.request = POST, .body = "{}", .repeats = true});
+        assert_answer(w, MR_SIGN_PENDING, "was just created");
 }
 
 static void on_seen(void *userdata _unused_, const MrKind *kind _unused_,
@@ -295,6 +312,8 @@ int main(void) {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
         const struct CMUnitTest tests[] = {
                 TEST(a_missing_request_is_created),
+                TEST(a_prompt_denial_is_the_first_answer),
+                TEST(a_call_ends_if_somebody_keeps_deleting_its_request),
                 TEST(only_a_resource_on_the_api_server_owns_its_request),
                 TEST(the_longest_secret_gets_a_valid_name),
                 TEST(an_open_request_stays_and_says_what_it_waits_for),

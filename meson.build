@@ -95,6 +95,10 @@ peers = executable('millrace-peers', 'daemon/host/peers/main.c',
   include_directories: include, dependencies: [openssl, libsystemd], link_with: [host, libmillrace],
   install: true, install_dir: libexecdir, install_rpath: privatelibdir)
 
+signer = executable('millrace-sign', 'daemon/host/sign/main.c',
+  include_directories: include, dependencies: [openssl], link_with: [host, libmillrace],
+  install: true, install_dir: libexecdir, install_rpath: privatelibdir)
+
 launch = static_library('launch', launch_sources,
   include_directories: include)
 

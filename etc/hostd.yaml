@@ -50,6 +50,18 @@
 # grows with the data, and never takes more than 5% of the file system. With 0 there is none.
 #reserve_mib: 4096
 
+# Commands that get certificates from your company's CA, by the protocol of certmonger's helpers. A resource chooses one by
+# certManager.issuerRef.name. Only those of the daemon's own host count. Without namespaces, all may use an issuer.
+#issuers:
+#- name: idm
+#  command: [/usr/libexec/certmonger/ipa-submit]
+#  principal: kafka/$CN
+#  common_name: host
+#  namespaces: [default]
+#- name: vault
+#  command: [/usr/libexec/millrace/millrace-vault-submit, "https://vault.example.com:8200/v1/pki/sign/kafka", /etc/millrace/vault-token]
+#  timeout_sec: 60
+
 # Template units and the users they run as. Both must agree with /usr/lib/systemd/system/NAME@.service.
 #classes:
 #- name: kafka

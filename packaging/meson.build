@@ -28,6 +28,7 @@ install_data('firewalld/millrace-kafka.xml', 'firewalld/millrace-kafka-internal.
   install_dir: get_option('prefix') / 'lib/firewalld/services')
 install_data('firewalld/millrace-firewall', install_dir: get_option('prefix') / 'libexec/millrace', install_mode: 'rwxr-xr-x')
 install_data('firewalld/50-millrace.conf', install_dir: unitdir / 'firewalld.service.d')
+install_data('issuers/millrace-vault-submit', install_dir: get_option('prefix') / 'libexec/millrace', install_mode: 'rwxr-xr-x')
 install_data('polkit/60-millrace.rules', install_dir: get_option('datadir') / 'polkit-1/rules.d')
 
 # Other hosts. millrace-repack rebuilds the package from its installed files, and needs the settings as they were shipped.

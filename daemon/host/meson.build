@@ -1,3 +1,4 @@
 subdir('common')
 subdir('fetch')
 subdir('hostd')
+subdir('sign')

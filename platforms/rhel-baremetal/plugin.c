@@ -3,21 +3,32 @@
 
 #include "plugin.h"
 #include "rhel-baremetal/fleet/fleet.h"
+#include "rhel-baremetal/fleet/signer.h"
 #include "rhel-baremetal/lower/lower.h"
 
 struct MrPlatform {
         Fleet *fleet;
+        Signer *signer;
 };
 
 static int rhel_open(const MrPlatformOps *ops _unused_, const MrPlatformArgs *args,
-                     MrPlatform **ret, MrError *err _unused_) {
+                     MrPlatform **ret, MrError *err) {
+        Fleet *fleet = fleet_new(args);
+        Signer *signer;
+
+        int r = signer_new(args->event, fleet, &signer);
+        if (r < 0) {
+                fleet_free(fleet);
+                return mr_fail_errno(err, -r, NULL, "cannot add an event source");
+        }
         *ret = mr_new(MrPlatform, 1);
-        (*ret)->fleet = fleet_new(args);
+        **ret = (MrPlatform){fleet, signer};
         return 0;
 }
 
 static void rhel_close(MrPlatform *platform) {
         fleet_free(platform->fleet);
+        signer_free(platform->signer);
         free(platform);
 }
 
@@ -58,6 +69,11 @@ static int rhel_store_copy(MrPlatform *platform, const char *machine, const MrTr
         return fleet_store_copy(platform->fleet, machine, part, done, userdata, err);
 }
 
+static void rhel_sign(MrPlatform *platform, const MrSignRequest *request, MrSigned done,
+                      void *userdata) {
+        signer_add(platform->signer, request, done, userdata);
+}
+
 static const MrIgnored ignored[] = {
         MR_IGNORED_COMPANION,
         {MR_POD, "hosts run units, and neither pods nor containers"},
@@ -92,6 +108,7 @@ static const MrPlatformOps rhel_ops = {
         .logs = rhel_logs,
         .inspect = rhel_inspect,
         .store_copy = rhel_store_copy,
+        .sign = rhel_sign,
 };
 
 _public_

@@ -17,6 +17,7 @@ fuzzers = [
   'pattern',
   'observation',
   'placement',
+  'sign',
   'ssh',
   'standby-copy',
   'watch-lines',

@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "issuers.h"
 #include "sdk/fd.h"
 #include "sdk/str.h"
 
@@ -151,6 +152,8 @@ const MrField host_config_fields[] = {
                        "/var/lib/millrace-data."),
         MR_LIST("distributions", HostConfig, distributions, HostDistribution, distribution_fields,
                 .rule = distribution_rule, .doc = "The software nodes may run on this host."),
+        MR_LIST(HOST_ISSUERS, HostConfig, issuers, HostIssuer, host_issuer_fields,
+                .rule = host_issuer_rule, .doc = "Commands that get certificates from a CA."),
         MR_INT("set_aside_hours", HostConfig, set_aside_hours, .fallback = "24", .max = 8760,
                .unit = "hours",
                .doc = "How long the data of a removed claim can be brought back. With 0 it is "
@@ -245,6 +248,7 @@ static const struct {
         {"classes", "name", NULL},
         {"storage_classes", "name", NULL},
         {"distributions", "software", "version"},
+        {HOST_ISSUERS, "name", NULL},
 };
 
 /* Removes the entry that the error names. Returns false if the error is global or the entry has no
@@ -285,7 +289,8 @@ static int config_decode(const MrTree *document, HostConfig *config, MrError *er
                      MR_ELEMENTS(default_classes), sizeof(HostClass));
         list_default(config, "storage_classes", &config->storage_classes, default_storage_classes,
                      MR_ELEMENTS(default_storage_classes), sizeof(HostStorageClass));
-        return distributions_check_unique(config, err);
+        r = distributions_check_unique(config, err);
+        return r < 0 ? r : host_issuers_check_unique(config, err);
 }
 
 static int config_decode_usable(const MrTree *document, const char *source, HostConfig *config,

@@ -1,8 +1,8 @@
 #pragma once
 
 /* The host's configuration, /etc/millrace/hostd.yaml, owned by root. It names the Java runtime, the
- * unit classes and their users, the storage directories and the sources of distributions.
- * millrace-hostd and millrace-fetch read it. Their clients cannot change it. */
+ * unit classes and their users, the storage directories, the sources of distributions and the
+ * issuers. The programs of this folder read it. Their clients cannot change it. */
 
 #include "sdk/field.h"
 
@@ -44,6 +44,7 @@ typedef struct HostConfig {
         MrList classes;         /* HostClass */
         MrList storage_classes; /* HostStorageClass */
         MrList distributions;   /* HostDistribution */
+        MrList issuers;         /* HostIssuer of issuers.h */
         MrPairs labels;         /* such as the host's zone or rack */
         int64_t set_aside_hours;
         int64_t reserve_mib;
@@ -53,8 +54,8 @@ typedef struct HostConfig {
 extern const MrField host_config_fields[];
 
 /* Parses a configuration; `source` names it in errors. An empty text gives the defaults. An invalid
- * class, storage class or distribution is skipped and listed in `problems`. Any other mistake
- * affects every node and is an error. */
+ * class, storage class, distribution or issuer is skipped and listed in `problems`. Any other
+ * mistake affects every node and is an error. */
 int host_config_parse(const char *text, size_t size, const char *source, HostConfig **ret,
                       MrError *err) _must_check_;
 /* Reads the file. A missing file gives the defaults. The file must belong to root or the caller,

@@ -12,6 +12,7 @@ host_sources += files(
   'distribution.c',
   'files.c',
   'groups.c',
+  'issuers.c',
   'jvm.c',
   'markers.c',
   'node.c',

@@ -36,7 +36,7 @@ static bool is_user(uid_t uid, const char *name) {
         return user && user->pw_uid == uid;
 }
 
-int caller_check(sd_bus_message *m, MrError *err) {
+static int check(sd_bus_message *m, bool may_be_remote, MrError *err) {
         sd_bus_creds *creds = NULL;
         uid_t uid = (uid_t) -1;
 
@@ -47,8 +47,19 @@ int caller_check(sd_bus_message *m, MrError *err) {
         if (r < 0)
                 return mr_fail(err, MR_DENIED, NULL, "the bus does not identify the caller: %s",
                                strerror(-r));
-        if (uid == 0 || uid == geteuid() || is_user(uid, "millrace") ||
-            is_user(uid, "millrace-remote"))
+        if (uid == 0 || uid == geteuid() || is_user(uid, "millrace"))
+                return 0;
+        if (!may_be_remote)
+                return mr_fail(err, MR_DENIED, NULL, "only the daemon of this host may call");
+        if (is_user(uid, "millrace-remote"))
                 return 0;
         return mr_fail(err, MR_DENIED, NULL, "only root, millrace and millrace-remote may call");
+}
+
+int caller_check(sd_bus_message *m, MrError *err) {
+        return check(m, true, err);
+}
+
+int caller_check_local(sd_bus_message *m, MrError *err) {
+        return check(m, false, err);
 }

@@ -24,6 +24,7 @@
 #include "sdk/str.h"
 #include "sdk/timer.h"
 #include "show.h"
+#include "sign.h"
 #include "standby.h"
 #include "watch.h"
 
@@ -45,6 +46,7 @@ struct Hostd {
         HostWatch *watch;
         HostInhibitor *inhibitor;
         HostPurger *purger;
+        HostSignings signings;
         sd_bus_track *subscribers;
         bool has_subscribers;
         sd_bus_slot *object, *released;
@@ -77,7 +79,7 @@ static void config_need(Hostd *hostd) {
 /* --- idleness */
 
 static bool hostd_is_needed(const Hostd *hostd) {
-        return hostd_is_busy(hostd) || hostd->has_subscribers ||
+        return hostd_is_busy(hostd) || hostd->has_subscribers || hostd->signings.first ||
                host_inhibitor_is_needed(hostd->inhibitor) || host_purger_is_needed(hostd->purger);
 }
 
@@ -249,6 +251,25 @@ static int method_read(sd_bus_message *m, void *userdata, sd_bus_error *ret_erro
         return r < 0 ? reply_error(m, r, &err) : sd_bus_reply_method_return(m, "s", answer.data);
 }
 
+/* --- sign */
+
+static void signing_ended(void *userdata) {
+        idle_arm(userdata);
+}
+
+static int method_sign(sd_bus_message *m, void *userdata, sd_bus_error *ret_error _unused_) {
+        Hostd *hostd = userdata;
+        _cleanup_error_ MrError err = MR_ERROR_INIT;
+        const char *text = "";
+
+        int r = caller_check_local(m, &err);
+        if (r >= 0)
+                r = call_read(hostd, m, &text, &err);
+        if (r >= 0)
+                r = host_signing_start(&hostd->signings, hostd->config, m, text, &err);
+        return r < 0 ? reply_error(m, r, &err) : 1;
+}
+
 /* --- the brain */
 
 /* The signal makes the former brain observe, and so learn that it was replaced. */
@@ -417,6 +438,8 @@ static const sd_bus_vtable hostd_vtable[] = {
                                 method_read, SD_BUS_VTABLE_UNPRIVILEGED),
         SD_BUS_METHOD_WITH_ARGS("StoreCopy", SD_BUS_ARGS("s", part), SD_BUS_RESULT("s", answer),
                                 method_store_copy, SD_BUS_VTABLE_UNPRIVILEGED),
+        SD_BUS_METHOD_WITH_ARGS("Sign", SD_BUS_ARGS("s", request), SD_BUS_RESULT("s", answer),
+                                method_sign, SD_BUS_VTABLE_UNPRIVILEGED),
         SD_BUS_METHOD_WITH_ARGS("Subscribe", SD_BUS_NO_ARGS, SD_BUS_NO_RESULT, method_subscribe,
                                 SD_BUS_VTABLE_UNPRIVILEGED),
         SD_BUS_METHOD_WITH_ARGS("Unsubscribe", SD_BUS_NO_ARGS, SD_BUS_NO_RESULT, method_unsubscribe,
@@ -451,6 +474,7 @@ int hostd_new(const HostdArgs *args, Hostd **ret, MrError *err) {
         _cleanup_(hostd_freep) Hostd *hostd = mr_new(Hostd, 1);
 
         hostd->args = *args;
+        hostd->signings = (HostSignings){&hostd->args, signing_ended, hostd};
         hostd->last_id = now_usec();
         int r = host_growth_new(args->event, args->root, growth_changed, hostd, &hostd->growth);
         if (r < 0)
@@ -485,6 +509,7 @@ Hostd *hostd_free(Hostd *hostd) {
         host_watch_free(hostd->watch);
         host_inhibitor_free(hostd->inhibitor);
         host_purger_free(hostd->purger);
+        host_signings_done(&hostd->signings);
         host_units_free(hostd->units);
         sd_bus_slot_unref(hostd->object);
         sd_bus_slot_unref(hostd->released);

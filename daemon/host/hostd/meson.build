@@ -10,6 +10,7 @@ host_sources += files(
   'logs.c',
   'purger.c',
   'show.c',
+  'sign.c',
   'standby.c',
   'units.c',
   'watch.c',

@@ -21,5 +21,8 @@ int fleet_logs(Fleet *fleet, const MrTree *request, MrAnswered done, void *userd
                MrError *err) _must_check_;
 int fleet_inspect(Fleet *fleet, const char *host, MrAnswered done, void *userdata,
                   MrError *err) _must_check_;
+/* Calls Sign on the daemon's own machine, as link_logs() calls Logs. */
+int fleet_sign(Fleet *fleet, const MrTree *request, MrAnswered done, void *userdata,
+               MrError *err) _must_check_;
 int fleet_store_copy(Fleet *fleet, const char *host, const MrTree *part, MrAnswered done,
                      void *userdata, MrError *err) _must_check_;

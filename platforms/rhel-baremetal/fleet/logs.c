@@ -1,4 +1,5 @@
-/* Passes a request for a node's log or files, an inspection, or a part of a copy, to its host. */
+/* Passes a request for a node's log or files, an inspection, a certificate or a part of a copy to
+ * its host. */
 
 #include "private.h"
 #include "rhel-baremetal/names.h"
@@ -17,6 +18,10 @@ int fleet_inspect(Fleet *fleet, const char *host, MrAnswered done, void *userdat
         if (!member || member->offline)
                 return fail_absent(member, host, err);
         return link_inspect(member->link, done, userdata, err);
+}
+
+int fleet_sign(Fleet *fleet, const MrTree *request, MrAnswered done, void *userdata, MrError *err) {
+        return link_sign(fleet_member(fleet, NULL)->link, request, done, userdata, err);
 }
 
 int fleet_logs(Fleet *fleet, const MrTree *request, MrAnswered done, void *userdata, MrError *err) {

@@ -99,11 +99,14 @@ static MrTree *facts_of(const Merge *merge, const char *successor) {
 }
 
 /* Operands ask which jars a distribution has, and a deletion asks for hidden objects. Neither
- * knows machines. */
+ * knows machines. Only the issuers of the daemon's own machine sign. */
 static void add_common_facts(const Merge *merge) {
-        const MrTree *distributions = merge->known.distributions, *problems = merge->known.problems;
+        const MrTree *distributions = merge->known.distributions, *problems = merge->known.problems,
+                     *issuers = mr_tree_get(merge->facts, MR_ISSUERS_FACT);
         MrTree *all = mr_tree_need_list(merge->out->host, MR_MACHINE_KEY(distributions));
 
+        if (merge->machine->is_local && issuers)
+                mr_tree_set(merge->out->host, MR_ISSUERS_FACT, mr_tree_copy(issuers));
         for (size_t i = 0; i < mr_tree_size(distributions); i++) {
                 MrDistribution one = mr_distribution_read(mr_tree_at(distributions, i));
                 if (mr_tree_size(one.libs) > 0 &&

@@ -7,4 +7,5 @@ rhel_baremetal_sources += files(
   'machines.c',
   'observation.c',
   'observe.c',
+  'signer.c',
 )

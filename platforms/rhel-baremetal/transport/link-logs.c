@@ -1,8 +1,11 @@
-/* Requests for logs and files, and parts of a copy. Any number may be under way, each on a slot
- * that the bus owns. */
+/* Requests for logs, files and certificates, and parts of a copy. Any number may be under way, each
+ * on a slot that the bus owns. */
 
 #include "brain.h"
 #include "link-private.h"
+
+/* Longer than RuntimeMaxSec= of millrace-sign@.service. */
+#define SIGN_USEC (UINT64_C(360) * 1000 * 1000)
 
 typedef struct Reading {
         MrAnswered done; /* NULL once it was called */
@@ -30,9 +33,11 @@ static void reading_end(void *userdata) {
                               &err, NULL);
 }
 
-static int ask(Link *link, const char *method, const MrTree *request, MrAnswered done,
-               void *userdata, MrError *err) {
+/* With 0 `usec`, the timeout of the bus counts. */
+static int ask(Link *link, const char *method, uint64_t usec, const MrTree *request,
+               MrAnswered done, void *userdata, MrError *err) {
         _cleanup_free_ Reading *reading = mr_new(Reading, 1);
+        _cleanup_(sd_bus_message_unrefp) sd_bus_message *call = NULL;
         _cleanup_buf_ MrBuf text = {};
         sd_bus_slot *slot = NULL;
 
@@ -41,8 +46,12 @@ static int ask(Link *link, const char *method, const MrTree *request, MrAnswered
                 return r;
         *reading = (Reading){done, userdata};
         mr_json_write(request, 0, &text);
-        r = sd_bus_call_method_async(link->bus, &slot, HOSTD_NAME, HOSTD_PATH, HOSTD_NAME, method,
-                                     on_page, reading, "s", text.data);
+        r = sd_bus_message_new_method_call(link->bus, &call, HOSTD_NAME, HOSTD_PATH, HOSTD_NAME,
+                                           method);
+        if (r >= 0)
+                r = sd_bus_message_append(call, "s", text.data);
+        if (r >= 0)
+                r = sd_bus_call_async(link->bus, &slot, call, on_page, reading, usec);
         if (r < 0)
                 return mr_fail_errno(err, -r, NULL, "cannot call millrace-hostd");
         reading = NULL;
@@ -53,14 +62,18 @@ static int ask(Link *link, const char *method, const MrTree *request, MrAnswered
 }
 
 int link_logs(Link *link, const MrTree *request, MrAnswered done, void *userdata, MrError *err) {
-        return ask(link, mr_tree_get(request, "file") ? "Show" : "Logs", request, done, userdata,
+        return ask(link, mr_tree_get(request, "file") ? "Show" : "Logs", 0, request, done, userdata,
                    err);
 }
 
 int link_inspect(Link *link, MrAnswered done, void *userdata, MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *request = mr_tree_new_map();
 
-        return ask(link, "Inspect", request, done, userdata, err);
+        return ask(link, "Inspect", 0, request, done, userdata, err);
+}
+
+int link_sign(Link *link, const MrTree *request, MrAnswered done, void *userdata, MrError *err) {
+        return ask(link, "Sign", SIGN_USEC, request, done, userdata, err);
 }
 
 int link_store_copy(Link *link, const MrTree *part, MrAnswered done, void *userdata, MrError *err) {
@@ -69,5 +82,5 @@ int link_store_copy(Link *link, const MrTree *part, MrAnswered done, void *userd
 
         int r = brain_read(link->brain_directory, &brain, err);
         mr_tree_set(request, "brain", brain);
-        return r < 0 ? r : ask(link, "StoreCopy", request, done, userdata, err);
+        return r < 0 ? r : ask(link, "StoreCopy", 0, request, done, userdata, err);
 }

@@ -44,6 +44,9 @@ int link_logs(Link *link, const MrTree *request, MrAnswered done, void *userdata
               MrError *err) _must_check_;
 /* Calls hostd's Inspect in the same way. */
 int link_inspect(Link *link, MrAnswered done, void *userdata, MrError *err) _must_check_;
+/* Calls hostd's Sign in the same way. */
+int link_sign(Link *link, const MrTree *request, MrAnswered done, void *userdata,
+              MrError *err) _must_check_;
 /* Calls hostd's StoreCopy in the same way. */
 int link_store_copy(Link *link, const MrTree *part, MrAnswered done, void *userdata,
                     MrError *err) _must_check_;

@@ -29,4 +29,5 @@ unit_tests += [
   'host/hostd/observe/known',
   'host/hostd/show',
   'host/hostd/standby',
+  'host/sign/sign',
 ]

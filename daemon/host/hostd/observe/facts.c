@@ -17,6 +17,7 @@
 #include "base/build-id.h"
 #include "host/common/distribution.h"
 #include "host/common/files.h"
+#include "host/common/issuers.h"
 #include "host/common/peers.h"
 #include "launch/port-table.h"
 #include "sdk/facts.h"
@@ -236,6 +237,7 @@ MrTree *host_facts(const char *root, const HostConfig *config, HostIsFetching is
         mr_tree_set(facts, "java", java_facts(config));
         storage_add(facts, root, config);
         labels_add(facts, config);
+        host_issuers_observe(config, facts);
         MrTree *list = mr_tree_need_list(facts, "distributions");
         for (size_t i = 0; i < config->distributions.n; i++)
                 mr_tree_append(list,

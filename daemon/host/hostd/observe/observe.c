@@ -11,6 +11,7 @@
 #include "host/common/aside.h"
 #include "host/common/claims.h"
 #include "host/common/distribution.h"
+#include "host/common/issuers.h"
 #include "host/common/node.h"
 #include "host/hostd/adopt/adopt.h"
 #include "host/hostd/brain.h"
@@ -179,7 +180,7 @@ static MrTree *masked_list(const Observation *o) {
 static void observation_complete(Observation *o) {
         const char *root = o->observer->root;
         _cleanup_(mr_tree_freep) MrTree *answer = mr_tree_new_map();
-        MrTree *problems = mr_tree_copy(o->config->problems);
+        MrTree *problems = host_problems_of_nodes(o->config);
         _cleanup_buf_ MrBuf text = {};
 
         mr_tree_set_int(answer, "version", HOST_PROTOCOL);

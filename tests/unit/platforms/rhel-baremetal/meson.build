@@ -5,6 +5,7 @@ test_support_sources += files(
 unit_tests += [
   'platforms/rhel-baremetal/fleet/batch',
   'platforms/rhel-baremetal/fleet/observation',
+  'platforms/rhel-baremetal/fleet/signer',
   'platforms/rhel-baremetal/lower/artifacts',
   'platforms/rhel-baremetal/lower/files',
   'platforms/rhel-baremetal/lower/guard',

@@ -151,6 +151,20 @@ static const char *message_of(World *w, const char *key) {
         return mr_tree_get_string(mr_tree_get(w->seen.nodes, key), "message");
 }
 
+static void only_the_issuers_of_the_host_of_the_daemon_are_a_fact(void **state) {
+        World *w = *state;
+
+        for (size_t i = 0; i < N_HOSTS; i++)
+                mr_tree_need_map(
+                        mr_tree_need_map(mr_tree_get(w->machines[i].answer, "host"), "issuers"),
+                        w->machines[i].name);
+        w->machines[1].is_local = true;
+        pass(w);
+        const MrTree *issuers = mr_tree_get(w->seen.host, MR_ISSUERS_FACT);
+        assert_int_equal(mr_tree_size(issuers), 1);
+        assert_non_null(mr_tree_get(issuers, "h2"));
+}
+
 static void advice_about_a_node_works_on_the_host_of_the_daemon(void **state) {
         World *w = *state;
 
@@ -453,6 +467,7 @@ static void a_drain_does_not_move_an_adopted_node_away_from_its_address(void **s
 int main(void) {
         const struct CMUnitTest tests[] = {
                 TEST(new_nodes_get_their_own_hosts_and_the_standard_port),
+                TEST(only_the_issuers_of_the_host_of_the_daemon_are_a_fact),
                 TEST(advice_about_a_node_works_on_the_host_of_the_daemon),
                 TEST(a_node_stays_where_its_claim_is),
                 TEST(an_offline_host_changes_nothing_for_the_others),

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "crypto/answer.h"
 #include "crypto/certificate.h"
 #include "crypto/pem.h"
 #include "crypto/pkcs12.h"
@@ -152,6 +153,8 @@ static char *check_subject(Check *check) {
         const MrCertificate *wanted = check->wanted;
         bool is_authority = !wanted->authority;
 
+        if (check->terms->is_from_issuer)
+                return NULL;
         if (!is_name_of(check->facts.common_name, wanted->common_name, is_authority) ||
             !mr_streq(check->facts.organization, wanted->organization))
                 return mr_strf("its subject becomes %s", wanted->common_name);
@@ -179,7 +182,7 @@ static char *check_names(Check *check) {
                 if (!certificate_facts_has_name(&check->facts, names->items[i]) &&
                     !mr_streq(names->items[i], check->wanted->name))
                         return mr_strf("name %s is missing", names->items[i]);
-        for (size_t i = 0; i < check->facts.n_names; i++)
+        for (size_t i = 0; !check->terms->is_from_issuer && i < check->facts.n_names; i++)
                 if (!is_wanted_name(names, check->facts.names[i]))
                         return mr_strf("name %s is no longer wanted", check->facts.names[i]);
         return NULL;
@@ -204,7 +207,11 @@ static char *check_signer(Check *check) {
             pem_cache_read(check->read, check->issuers, "it", &issuers, NULL) < 0)
                 return mr_strf("its CA %s is replaced", wanted->authority);
         /* The signature stays valid if the CA was renewed with the same key. */
-        return is_signed_by_any(check->x509, issuers) ? NULL : mr_strdup("its CA has a new key");
+        if (is_signed_by_any(check->x509, issuers) ||
+            (check->terms->is_from_issuer &&
+             certificate_leads_to(check->certificate, check->issuers)))
+                return NULL;
+        return mr_strdup("its CA has a new key");
 }
 
 /* Returns how many days before expiry a certificate is renewed. A window as long as the validity
@@ -215,11 +222,28 @@ static int64_t renewal_window(const MrCertificate *wanted) {
         return wanted->validity_days / 2;
 }
 
+int64_t certificate_issued_window(const MrCertificate *wanted, int64_t lifetime_sec,
+                                  int64_t day_sec) {
+        int64_t window = certificate_days_sec(renewal_window(wanted), day_sec);
+
+        return lifetime_sec / 3 < window ? lifetime_sec / 3 : window;
+}
+
+static int64_t window_sec(const Check *check) {
+        return check->terms->is_from_issuer
+                       ? certificate_issued_window(check->wanted,
+                                                   check->facts.not_after - check->facts.not_before,
+                                                   check->day_sec)
+                       : certificate_days_sec(renewal_window(check->wanted), check->day_sec);
+}
+
 static char *check_end(Check *check) {
         int64_t left = check->facts.not_after - check->now;
         long long days = (long long) (left / certificate_days_sec(1, check->day_sec));
 
-        if (check->facts.not_before > check->now)
+        /* Not all issuers backdate. */
+        if (check->facts.not_before >
+            check->now + (check->terms->is_from_issuer ? CERTIFICATE_SKEW_SEC : 0))
                 return mr_strdup("it is not valid yet; the clock of this host may have been wrong");
         if (left > 0)
                 return NULL;
@@ -228,14 +252,15 @@ static char *check_end(Check *check) {
 }
 
 static char *check_renewal(Check *check) {
-        int64_t left = check->facts.not_after - check->now, window = renewal_window(check->wanted);
+        int64_t left = check->facts.not_after - check->now, window = window_sec(check);
         long long days = (long long) (left / certificate_days_sec(1, check->day_sec));
 
         check->need = CERTIFICATE_RENEW;
-        if (left > certificate_days_sec(window, check->day_sec))
+        if (left > window)
                 return NULL;
         return mr_strf("expires in %lld day%s (renewal %lld days before)", days,
-                       days == 1 ? "" : "s", (long long) window);
+                       days == 1 ? "" : "s",
+                       (long long) (window / certificate_days_sec(1, check->day_sec)));
 }
 
 static char *check_copies(Check *check) {
@@ -279,8 +304,7 @@ static CertificateVerdict check_stored(Check *check) {
         for (size_t i = 0; i < MR_ELEMENTS(stages) && !verdict.reason; i++)
                 verdict.reason = stages[i](check);
         verdict.need = verdict.reason ? check->need : CERTIFICATE_SERVES;
-        verdict.until = check->facts.not_after -
-                        certificate_days_sec(renewal_window(check->wanted), check->day_sec);
+        verdict.until = check->facts.not_after - window_sec(check);
         certificate_facts_done(&check->facts);
         X509_free(check->x509);
         return verdict;

@@ -19,7 +19,14 @@ typedef struct CertificateTerms {
         const char *signer;  /* sign with the CA's SIGNER.crt and SIGNER.key; NULL: "ca" */
         const char *issuers; /* PEM of all accepted issuers; NULL: only the signer */
         bool is_kept;        /* keep key and certificate; rebuild only the derived values */
-        /* For a CA. */
+        /* An issuer has signed the stored one, so it may have another subject, more names, a
+         * shorter life and a longer path. */
+        bool is_from_issuer;
+        const char *question; /* make only a key and its request, for this purpose */
+        const char *answer;   /* PEM: the issuer's certificate for the key of the request */
+        /* For a CA. With `signer`, that former key becomes the present one again. */
+        const char *declared; /* PEM: an issuer's CA, which is copied instead of making a key */
+        const char *issuer;   /* its note */
         bool has_new_key;
         MrStrings formers;     /* "ca-2027-…Z": former certificates that stay trusted */
         MrStrings former_keys; /* the subset whose keys are also kept */
@@ -28,6 +35,13 @@ typedef struct CertificateTerms {
          * itself, and one on a CA's public secret. */
         const char *done, *done_public;
 } CertificateTerms;
+
+/* The keys of a request's secret are PREFIX.key and PREFIX.csr. */
+#define REQUEST_PREFIX "request"
+/* No name of a user's Secret has an underscore. */
+#define REQUEST_SUFFIX "_request"
+/* In a CA's key secret, in place of ca.key: the certificates of an issuer's CA. */
+#define DECLARED_KEY "issuer.pem"
 
 typedef struct CertificateQuestion {
         const MrCertificate *wanted;   /* with its references resolved */
@@ -59,6 +73,10 @@ typedef struct CertificateVerdict {
 #define CERTIFICATE_MISMATCH "the key does not match the certificate"
 
 CertificateVerdict certificate_check(const CertificateQuestion *question);
+
+/* How many seconds before its end a certificate of an issuer is renewed. */
+int64_t certificate_issued_window(const MrCertificate *wanted, int64_t lifetime_sec,
+                                  int64_t day_sec);
 
 /* Enumerates the secret keys that make up a certificate. Call it with i from 0 until it returns
  * NULL. *ret_secret is the secret that holds the key. Both strings live as long as `arena`. */

@@ -9,6 +9,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "crypto/answer.h"
 #include "crypto/certificate.h"
 #include "crypto/pem.h"
 #include "sdk/alloc.h"
@@ -165,6 +166,7 @@ void certificate_facts_done(CertificateFacts *facts) {
         free(facts->common_name);
         free(facts->organization);
         free(facts->issuer);
+        free(facts->principal);
         free(facts->serial);
         free(facts->key_kind);
         free(facts->digest);
@@ -185,6 +187,7 @@ int certificate_facts_of(X509 *certificate, CertificateFacts *ret, MrError *err)
         facts.common_name = subject_text(certificate, NID_commonName);
         facts.organization = subject_text(certificate, NID_organizationName);
         facts.issuer = issuer_text(certificate);
+        facts.principal = certificate_principal(certificate);
         facts.serial = serial_text(certificate);
         facts.key_kind = key_kind_text(certificate);
         facts.digest = digest_text(certificate);

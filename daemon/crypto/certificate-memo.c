@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "crypto/answer.h"
 #include "crypto/certificate.h"
 #include "crypto/key.h"
 #include "crypto/pem.h"
@@ -76,6 +77,7 @@ static void add_wanted(MrBuf *all, const MrCertificate *wanted) {
 static void add_terms(MrBuf *all, const CertificateTerms *terms) {
         mr_buf_netstring(all, terms ? terms->signer : NULL);
         mr_buf_netstring(all, terms ? terms->issuers : NULL);
+        mr_buf_putc(all, terms && terms->is_from_issuer ? '1' : '0');
 }
 
 static void digest_of(const CertificateQuestion *question, char ret[MR_DIGEST_MAX]) {
@@ -160,6 +162,7 @@ static int brief_read(X509 *certificate, CertificateBrief *ret) {
                                   .not_after = facts.not_after,
                                   .is_authority = facts.is_authority};
         copy_text(ret->common_name, sizeof(ret->common_name), facts.common_name);
+        copy_text(ret->principal, sizeof(ret->principal), facts.principal);
         copy_text(ret->digest, sizeof(ret->digest), facts.digest);
         copy_text(ret->key_digest, sizeof(ret->key_digest), facts.key_digest);
         copy_text(ret->name_digest, sizeof(ret->name_digest), facts.name_digest);
@@ -291,6 +294,19 @@ bool certificate_memo_is_signed_by(CertificateMemo *memo, const char *certificat
                       : remember_answer(memo, digest,
                                         certificate_is_signed_by(certificate, authority, NULL) ==
                                                 1);
+}
+
+bool certificate_memo_leads_to(CertificateMemo *memo, const char *chain, const char *anchors) {
+        _cleanup_buf_ MrBuf question = {};
+        char digest[MR_DIGEST_MAX];
+
+        mr_buf_puts(&question, "path ");
+        mr_buf_netstring(&question, chain);
+        mr_buf_netstring(&question, anchors);
+        mr_digest(question.data, question.size, digest);
+        const int *answer = find_answer(memo, digest);
+        return answer ? *answer
+                      : remember_answer(memo, digest, certificate_leads_to(chain, anchors));
 }
 
 bool certificate_memo_is_key(CertificateMemo *memo, const char *key) {

@@ -13,6 +13,7 @@ typedef struct CertificateMemo CertificateMemo;
 /* The most frequently needed facts of a certificate. Digests are as in CertificateFacts. */
 typedef struct CertificateBrief {
         char common_name[80]; /* "" if missing or too long */
+        char principal[256];  /* likewise */
         char digest[MR_DIGEST_MAX], key_digest[MR_DIGEST_MAX], name_digest[MR_DIGEST_MAX];
         int64_t not_before, not_after;
         bool is_authority;
@@ -44,6 +45,8 @@ int certificate_memo_split(CertificateMemo *memo, const char *pem, MrArena *aren
  * false if either is damaged. */
 bool certificate_memo_is_signed_by(CertificateMemo *memo, const char *certificate,
                                    const char *authority);
+/* Like certificate_leads_to(), but cached in `memo`. */
+bool certificate_memo_leads_to(CertificateMemo *memo, const char *chain, const char *anchors);
 /* Whether a text is a private key that can sign. */
 bool certificate_memo_is_key(CertificateMemo *memo, const char *key);
 /* Like mr_signer_check(), but cached in `memo`. */

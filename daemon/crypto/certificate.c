@@ -5,6 +5,7 @@
 #include <openssl/asn1.h>
 #include <openssl/bn.h>
 #include <openssl/err.h>
+#include <openssl/pem.h>
 #include <openssl/rand.h>
 #include <openssl/x509v3.h>
 #include <string.h>
@@ -14,6 +15,7 @@
 #include "sdk/str.h"
 
 #define VALIDITY_DAYS_MAX 36500
+#define LEAF_USAGE "critical,digitalSignature,keyEncipherment"
 #define SERIAL_SIZE 20
 #define COMMON_NAME_MAX 64 /* the upper bound X.520 sets */
 
@@ -22,6 +24,8 @@ static inline void general_names_free(GENERAL_NAMES *names) {
 }
 DEFINE_CLEANUP(GENERAL_NAMES *, general_names_free);
 DEFINE_CLEANUP(BIGNUM *, BN_free);
+DEFINE_CLEANUP(BIO *, BIO_free);
+DEFINE_CLEANUP(X509_REQ *, X509_REQ_free);
 DEFINE_CLEANUP(X509_EXTENSION *, X509_EXTENSION_free);
 
 static bool is_dns_name(const char *name) {
@@ -188,8 +192,7 @@ static int add_extensions(X509 *certificate, X509 *issuer, const CertificateRequ
                 const char *authority, *leaf;
         } rows[] = {
                 {NID_basic_constraints, "critical,CA:TRUE,pathlen:0", "critical,CA:FALSE"},
-                {NID_key_usage, "critical,keyCertSign,cRLSign",
-                 "critical,digitalSignature,keyEncipherment"},
+                {NID_key_usage, "critical,keyCertSign,cRLSign", LEAF_USAGE},
                 {NID_subject_key_identifier, "hash", "hash"},
                 {NID_authority_key_identifier, "keyid:always", "keyid:always"},
                 {NID_ext_key_usage, NULL, "serverAuth,clientAuth"},
@@ -264,6 +267,46 @@ int certificate_issue(const CertificateRequest *request, const char *key,
         if (X509_sign(certificate, with, digest_for(with)) == 0)
                 return openssl_fail(err, "sign a certificate");
         return pem_write_certificate(certificate, ret, err);
+}
+
+/* OpenSSL builds the subject and the extensions in a certificate. */
+static int fill_draft(X509 *draft, const CertificateRequest *request, MrError *err) {
+        int r = request_check(request, err);
+
+        if (r >= 0)
+                r = set_subject(draft, request, err);
+        if (r >= 0)
+                r = add_extension(draft, draft, NID_key_usage, LEAF_USAGE, err);
+        if (r >= 0)
+                r = add_extension(draft, draft, NID_ext_key_usage,
+                                  request->names.n > 0 ? "serverAuth,clientAuth" : "clientAuth",
+                                  err);
+        return r < 0 ? r : add_names(draft, &request->names, err);
+}
+
+int certificate_make_request(const CertificateRequest *request, const char *key, char **ret,
+                             MrError *err) {
+        _cleanup_(EVP_PKEY_freep) EVP_PKEY *own = NULL;
+        _cleanup_(X509_freep) X509 *draft = X509_new();
+        _cleanup_(X509_REQ_freep) X509_REQ *made = X509_REQ_new();
+        _cleanup_(BIO_freep) BIO *out = BIO_new(BIO_s_mem());
+        char *text = NULL;
+
+        if (!draft || !made || !out)
+                return openssl_fail(err, "begin a request");
+        int r = pem_read_key(key, "the key", &own, err);
+        if (r >= 0)
+                r = fill_draft(draft, request, err);
+        if (r < 0)
+                return r;
+        if (X509_REQ_set_subject_name(made, X509_get_subject_name(draft)) != 1 ||
+            X509_REQ_set_pubkey(made, own) != 1 ||
+            X509_REQ_add_extensions(made, X509_get0_extensions(draft)) != 1 ||
+            X509_REQ_sign(made, own, EVP_sha256()) == 0 || PEM_write_bio_X509_REQ(out, made) != 1)
+                return openssl_fail(err, "sign a request");
+        long size = BIO_get_mem_data(out, &text);
+        *ret = mr_strndup(text, (size_t) size);
+        return 0;
 }
 
 int certificate_split(const char *pem, MrArena *arena, MrStrings *ret, MrError *err) {

@@ -33,11 +33,17 @@ int certificate_issue(const CertificateRequest *request, const char *key,
                       const char *authority_certificate, const char *authority_key, char **ret,
                       MrError *err) _must_check_;
 
+/* Makes a request (PKCS#10) for `key`. Without names it asks for a client's certificate. The times
+ * are not used. The caller frees *ret. */
+int certificate_make_request(const CertificateRequest *request, const char *key, char **ret,
+                             MrError *err) _must_check_;
+
 /* The fields of the first certificate in a PEM text. */
 typedef struct CertificateFacts {
         char *common_name;  /* NULL: none */
         char *organization; /* NULL: none */
         char *issuer;       /* "O=io.strimzi, CN=cluster-ca v0" */
+        char *principal;    /* see certificate_principal(); may be NULL */
         char *serial;       /* lower-case hex */
         char *key_kind;     /* "EC P-256", "RSA 2048", or OpenSSL's name of another kind */
         char *digest;       /* SHA-256 of the DER form, hex */

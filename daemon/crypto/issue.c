@@ -56,13 +56,22 @@ static const char *look(const CertificateQuestion *question, const char *secret,
         return question->lookup(secret, key, question->userdata);
 }
 
+static void load_signer(Issue *issue, const CertificateQuestion *question, const char *authority) {
+        const char *signer = issue->terms.signer ?: "ca";
+
+        issue->authority_key =
+                mr_strdup(look(question, authority, mr_arena_strf(issue->arena, "%s.key", signer)));
+        issue->authority_certificate =
+                mr_strdup(look(question, certificate_public_secret(issue->arena, authority),
+                               mr_arena_strf(issue->arena, "%s.crt", signer)));
+}
+
 static void load_authority(Issue *issue, const CertificateQuestion *question) {
         const MrCertificate *wanted = &issue->wanted;
         const MrStrings *formers = &issue->terms.formers;
         const char *public = certificate_public_secret(issue->arena, wanted->name);
 
-        issue->authority_key = mr_strdup(look(question, wanted->name, "ca.key"));
-        issue->authority_certificate = mr_strdup(look(question, public, "ca.crt"));
+        load_signer(issue, question, wanted->name);
         issue->password = mr_strdup(look(question, public, "ca.password"));
         issue->formers = mr_new(Former, formers->n + 1);
         for (size_t i = 0; i < formers->n; i++) {
@@ -85,17 +94,16 @@ static void load_authority(Issue *issue, const CertificateQuestion *question) {
 
 static void load_leaf(Issue *issue, const CertificateQuestion *question) {
         const MrCertificate *wanted = &issue->wanted;
-        const char *signer = issue->terms.signer ? issue->terms.signer : "ca";
-        const char *public = certificate_public_secret(issue->arena, wanted->authority);
 
-        issue->authority_key = mr_strdup(
-                look(question, wanted->authority, mr_arena_strf(issue->arena, "%s.key", signer)));
-        issue->authority_certificate =
-                mr_strdup(look(question, public, mr_arena_strf(issue->arena, "%s.crt", signer)));
+        load_signer(issue, question, wanted->authority);
         if (wanted->with_pkcs12)
                 issue->password = mr_strdup(
                         look(question, wanted->name,
                              mr_arena_strf(issue->arena, "%s.password", wanted->key_prefix)));
+        if (issue->terms.answer)
+                issue->key = mr_strdup(look(
+                        question, mr_arena_strf(issue->arena, "%s" REQUEST_SUFFIX, wanted->name),
+                        REQUEST_PREFIX ".key"));
         if (!issue->terms.is_kept)
                 return;
         issue->key = mr_strdup(look(question, wanted->name,
@@ -118,8 +126,11 @@ Issue *issue_new(const CertificateQuestion *question) {
                 load_leaf(issue, question);
         else
                 load_authority(issue, question);
+        issue->terms.question = mr_arena_strdup(issue->arena, issue->terms.question);
+        issue->terms.answer = mr_arena_strdup(issue->arena, issue->terms.answer);
+        issue->terms.declared = mr_arena_strdup(issue->arena, issue->terms.declared);
         /* Clear the borrowed pointers. Later steps use only the copies. */
-        issue->terms.signer = issue->terms.issuers = NULL;
+        issue->terms.signer = issue->terms.issuers = issue->terms.issuer = NULL;
         issue->terms.done = issue->terms.done_public = NULL;
         issue->terms.formers = issue->terms.former_keys = (MrStrings){};
         return issue;
@@ -195,13 +206,15 @@ static char *former_name(const CertificateFacts *facts) {
 /* When a CA key is replaced, its certificate stays trusted, because nodes and clients still present
  * certificates that it signed. The key is kept too, because it signs until all peers trust the new
  * one. */
-static void issue_keep_former(Issue *issue, const char *key) {
-        _cleanup_certificate_facts_ CertificateFacts facts = {};
+static void issue_keep_former(Issue *issue, const char *certificate) {
+        _cleanup_certificate_facts_ CertificateFacts facts = {}, present = {};
         const char *former = issue->authority_certificate;
 
         if (!former || certificate_facts_read(former, &facts, NULL) < 0 || !facts.is_authority)
                 return;
-        if (facts.not_after <= issue->now || certificate_matches_key(former, key, NULL) != 0)
+        if (facts.not_after <= issue->now ||
+            certificate_facts_read(certificate, &present, NULL) < 0 ||
+            mr_streq(facts.key_digest, present.key_digest))
                 return;
         issue->formers[issue->n_formers++] = (Former){
                 .name = former_name(&facts),
@@ -260,15 +273,16 @@ static int issue_authority(Issue *issue, MrError *err) {
         _cleanup_(secret_text_freep) char *key = NULL;
         _cleanup_free_ char *certificate = NULL;
         CertificateRequest request = issue_request(issue);
-        int r = authority_key(issue, &key, err);
+        const char *declared = issue->terms.declared;
+        int r = declared ? 0 : authority_key(issue, &key, err);
 
-        if (r >= 0 && issue->terms.is_kept)
-                certificate = mr_strdup(issue->authority_certificate);
+        if (r >= 0 && (declared || issue->terms.is_kept))
+                certificate = mr_strdup(declared ?: issue->authority_certificate);
         else if (r >= 0)
                 r = certificate_issue(&request, key, NULL, NULL, &certificate, err);
         if (r < 0)
                 return r;
-        issue_keep_former(issue, key);
+        issue_keep_former(issue, certificate);
         Secret *private = issue_add_secret(issue, issue->wanted.name);
         Secret *public = issue_add_secret(
                 issue, certificate_public_secret(issue->arena, issue->wanted.name));
@@ -277,8 +291,14 @@ static int issue_authority(Issue *issue, MrError *err) {
                 return r;
         issue_add_formers(issue, private, public);
         secret_set(public, "ca.crt", certificate);
+        secret_set(private, DECLARED_KEY, declared);
         secret_take(private, "ca.key", TAKE(key));
         return 0;
+}
+
+/* RHEL's crypto policy FUTURE wants 3072 bits. More would only take longer. */
+static int leaf_generate(KeyKind kind, char **ret, MrError *err) {
+        return key_generate(kind == KEY_RSA_4096 ? KEY_RSA_3072 : kind, ret, err);
 }
 
 static int leaf_key(const Issue *issue, char **ret, MrError *err) {
@@ -287,8 +307,7 @@ static int leaf_key(const Issue *issue, char **ret, MrError *err) {
 
         if (r < 0)
                 return mr_error_within(err, r, "%s/ca.key", issue->wanted.authority);
-        /* RHEL's crypto policy FUTURE wants 3072 bits. More would only take longer. */
-        return key_generate(kind == KEY_RSA_4096 ? KEY_RSA_3072 : kind, ret, err);
+        return leaf_generate(kind, ret, err);
 }
 
 static void leaf_set(Issue *issue, Secret *secret, const char *suffix, char *take_value) {
@@ -333,21 +352,41 @@ static int leaf_keep(Issue *issue, char **ret_key, char **ret_certificate, MrErr
         return 0;
 }
 
-static int issue_leaf(Issue *issue, MrError *err) {
-        _cleanup_(secret_text_freep) char *key = NULL;
+static int leaf_sign(Issue *issue, char **ret_key, char **ret_chain, MrError *err) {
         _cleanup_free_ char *certificate = NULL;
 
         if (!issue->authority_certificate || (!issue->authority_key && !issue->terms.is_kept))
                 return mr_fail(err, MR_TRANSIENT, NULL, "its CA %s does not exist yet",
                                issue->wanted.authority);
-        int r = issue->terms.is_kept ? leaf_keep(issue, &key, &certificate, err)
-                                     : leaf_make(issue, &key, &certificate, err);
+        int r = issue->terms.is_kept ? leaf_keep(issue, ret_key, &certificate, err)
+                                     : leaf_make(issue, ret_key, &certificate, err);
+        /* A user's ca.crt may also hold other CAs, and Java refuses a chain with those. */
+        if (r >= 0)
+                *ret_chain = secret_text_join(
+                        certificate, mr_chain_path(issue->arena, issue->authority_certificate),
+                        NULL);
+        return r;
+}
+
+/* The chain of an issuer may have CAs that only its answer had, so it stays whole. */
+static int leaf_take(Issue *issue, char **ret_key, char **ret_chain, MrError *err) {
+        const char *chain = issue->terms.answer ?: issue->certificate;
+
+        if (!chain || !issue->key || certificate_matches_key(chain, issue->key, NULL) != 1)
+                return mr_fail(err, MR_CONFLICT, NULL, "its key was replaced meanwhile");
+        *ret_key = mr_strdup(issue->key);
+        *ret_chain = mr_strdup(chain);
+        return 0;
+}
+
+static int issue_leaf(Issue *issue, MrError *err) {
+        _cleanup_(secret_text_freep) char *key = NULL;
+        _cleanup_free_ char *chain = NULL;
+
+        int r = issue->terms.is_from_issuer ? leaf_take(issue, &key, &chain, err)
+                                            : leaf_sign(issue, &key, &chain, err);
         if (r < 0)
                 return r;
-
-        /* A user's ca.crt may also hold other CAs, and Java refuses a chain with those. */
-        _cleanup_free_ char *chain = secret_text_join(
-                certificate, mr_chain_path(issue->arena, issue->authority_certificate), NULL);
         Secret *secret = issue_add_secret(issue, issue->wanted.name);
         if (issue->wanted.with_pkcs12) {
                 r = leaf_add_store(issue, key, chain, secret, err);
@@ -362,10 +401,30 @@ static int issue_leaf(Issue *issue, MrError *err) {
         return 0;
 }
 
+/* Many issuers take only RSA. */
+static int issue_key_and_request(Issue *issue, MrError *err) {
+        _cleanup_(secret_text_freep) char *key = NULL;
+        CertificateRequest request = issue_request(issue);
+        KeyKind kind = KEY_RSA_3072;
+        char *csr = NULL;
+
+        (void) key_kind_from_type(issue->wanted.key_type, &kind);
+        int r = leaf_generate(kind, &key, err);
+        if (r >= 0)
+                r = certificate_make_request(&request, key, &csr, err);
+        if (r < 0)
+                return r;
+        Secret *secret = issue_add_secret(issue, issue->wanted.name);
+        leaf_set(issue, secret, ".csr", csr);
+        leaf_set(issue, secret, ".key", TAKE(key));
+        return 0;
+}
+
 void issue_work(void *data) {
         Issue *issue = data;
-        int r = issue->wanted.authority ? issue_leaf(issue, &issue->error)
-                                        : issue_authority(issue, &issue->error);
+        int r = issue->terms.question     ? issue_key_and_request(issue, &issue->error)
+                : issue->wanted.authority ? issue_leaf(issue, &issue->error)
+                                          : issue_authority(issue, &issue->error);
 
         issue->result =
                 r < 0 ? mr_error_within(&issue->error, r, "certificate %s", issue->wanted.name) : 0;

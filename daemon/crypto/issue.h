@@ -17,7 +17,10 @@
  * A leaf certificate yields one secret: PREFIX.key, PREFIX.crt (the certificate, then its CA),
  * PREFIX.pem (the key, then the same chain) and, if wanted, PREFIX.p12 with PREFIX.password, and
  * ca.crt. Its key is new unless `is_kept` is set. It is of the kind of the CA's key, with at most
- * 3072 bits. Stored passwords are kept, because clients have them in their configuration. */
+ * 3072 bits. Stored passwords are kept, because clients have them in their configuration.
+ *
+ * With an issuer, the same three kinds of work have no CA key: a CA is copied, a request yields a
+ * secret with a key and a CSR, and a leaf is assembled from that key and the answer. */
 
 #include "crypto/certificate-check.h"
 #include "crypto/key.h"

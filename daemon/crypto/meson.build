@@ -1,4 +1,5 @@
 core_sources += files(
+  'answer.c',
   'certificate-check.c',
   'certificate-facts.c',
   'certificate-expiry.c',

@@ -26,6 +26,8 @@ const MrIssuer *mr_parts_issuer(const MrParts *parts, const char *authority);
  * its nodes have, had or will have. Each line is "SECRET SUBJECT", with the subject as Java writes
  * a principal. The key is absent while millrace signs all of them. */
 #define MR_SUBJECTS_KEY "subjects"
+/* Its lines, as pairs that may repeat a secret. `text` may be NULL. */
+MrPairs mr_subjects_read(MrArena *arena, const char *text);
 
 /* Says that a node does not accept a listed subject yet. No new certificate gets it meanwhile. */
 void mr_parts_await_subject(MrParts *parts, const char *subject, const char *node);

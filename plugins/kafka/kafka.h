@@ -204,7 +204,27 @@ typedef enum ExpirationPolicy {
         EXPIRATION_REPLACE_KEY,
 } ExpirationPolicy;
 
+typedef enum AuthorityType {
+        AUTHORITY_BUILT_IN,
+        AUTHORITY_CERT_MANAGER,
+} AuthorityType;
+
+typedef struct IssuerRef {
+        const char *name, *kind, *group;
+} IssuerRef;
+
+typedef struct CertificateRef {
+        const char *secret, *key;
+} CertificateRef;
+
+typedef struct CertManager {
+        IssuerRef *issuer;
+        CertificateRef *certificate;
+} CertManager;
+
 typedef struct CertificateAuthority {
+        int type;
+        CertManager *cert_manager;
         int generate;
         int64_t validity_days;
         int64_t renewal_days;

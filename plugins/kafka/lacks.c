@@ -30,13 +30,17 @@ static const char *join(MrArena *arena, const char *list, const char *more) {
         return list && more ? mr_arena_strf(arena, "%s; %s", list, more) : list ? list : more;
 }
 
+static bool is_of_user(const CertificateAuthority *authority) {
+        return authority && authority->generate == 0 && authority->type != AUTHORITY_CERT_MANAGER;
+}
+
 const char *kafka_lacks(const MrResource *resource, const KafkaSpec *spec, const MrFacts *facts,
                         MrArena *arena) {
         const char *lacks = NULL;
 
-        if (spec->cluster_ca && spec->cluster_ca->generate == 0)
+        if (is_of_user(spec->cluster_ca))
                 lacks = missing_authority(resource, "clusterCa", "cluster-ca", facts, arena);
-        if (spec->clients_ca && spec->clients_ca->generate == 0)
+        if (is_of_user(spec->clients_ca))
                 lacks = join(arena, lacks,
                              missing_authority(resource, "clientsCa", "clients-ca", facts, arena));
         return lacks;

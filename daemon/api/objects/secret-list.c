@@ -1,6 +1,7 @@
 /* Reads generated Secrets and users' Secrets in the format of Kubernetes. */
 
 #include "api/objects/objects.h"
+#include "crypto/certificate-check.h"
 #include "sdk/str.h"
 
 static int add_value(void *userdata, const char *ns _unused_, const char *name, const char *key,
@@ -85,7 +86,8 @@ int api_read_secrets(const Api *api, const char *ns, const char *name, MrTree **
         int r = store_secret_list(store, ns, &entries, err);
         for (size_t i = 0; r >= 0 && i < mr_tree_size(entries); i++) {
                 MrTree *object = NULL;
-                if (name && !mr_streq(name, mr_tree_get_string(mr_tree_at(entries, i), "name")))
+                const char *own = mr_tree_get_string(mr_tree_at(entries, i), "name");
+                if ((name && !mr_streq(name, own)) || mr_ends_with(own, REQUEST_SUFFIX))
                         continue;
                 r = secret_object(store, mr_tree_at(entries, i), &object, err);
                 if (r >= 0)

@@ -43,6 +43,7 @@ void applier_forget(Tracked *tracked) {
         if (!tracked->applying)
                 return;
         mr_tree_free(tracked->applying->stuck);
+        mr_tree_free(tracked->applying->requests);
         free(tracked->applying->reloaded);
         free(TAKE(tracked->applying));
 }

@@ -34,6 +34,10 @@ bool applier_has_new_records(const MrManifests *wanted, const MrFacts *facts);
 int applier_begin(Applier *applier, Tracked *tracked, Desire **desire, Plan **plan,
                   const MrFacts *facts, MrError *err);
 
+/* Asks issuers for the certificates that are due. Each answer queues the resource. */
+void applier_ask_issuers(Applier *applier, Tracked *tracked, const Desire *desire,
+                         const MrFacts *facts);
+
 /* Writes the ConfigMaps of its tasks and removes their annotations. The store may replace their
  * documents. A failure holds nothing back, and the next pass tries again. */
 void applier_serve_tasks(Applier *applier, Tracked *tracked, const Desire *desire);

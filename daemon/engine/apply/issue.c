@@ -22,6 +22,18 @@ static bool is_written(const Batch *batch, const char *secret, const char *key) 
                document_secret_value(&tracked->document->resource, key, &value) > 0;
 }
 
+/* The CA of an issuer may have several certificates. */
+static const char *own_certificates(const Lookup *scope, const char *secret, const char *all) {
+        _cleanup_buf_ MrBuf declared = {};
+
+        if (mr_ends_with(secret, "-cert") &&
+            cache_secret(scope->batch->applier->cache, scope->batch->ns,
+                         mr_arena_strndup(scope->arena, secret, strlen(secret) - strlen("-cert")),
+                         DECLARED_KEY, &declared))
+                return mr_arena_strdup(scope->arena, mr_buf_text(&declared));
+        return authority_own_certificate(scope->arena, mr_arena_strdup(scope->arena, all));
+}
+
 /* Issuing reads ca.crt only from an authority, and needs only the current certificate. The former
  * ones are there for clients. */
 static const char *lookup(const char *secret, const char *key, void *userdata) {
@@ -31,8 +43,7 @@ static const char *lookup(const char *secret, const char *key, void *userdata) {
         if (!cache_secret(scope->batch->applier->cache, scope->batch->ns, secret, key, &raw))
                 return NULL;
         if (mr_streq(key, "ca.crt") && !is_written(scope->batch, secret, key))
-                return authority_own_certificate(scope->arena,
-                                                 mr_arena_strdup(scope->arena, mr_buf_text(&raw)));
+                return own_certificates(scope, secret, mr_buf_text(&raw));
         if (!secret_key_is_binary(key))
                 return mr_arena_strdup(scope->arena, mr_buf_text(&raw));
         mr_base64(mr_buf_text(&raw), raw.size, &text);
@@ -55,6 +66,21 @@ static MrPairs notes_of(const MrCertificate *certificate, const CertificateTerms
         if (done)
                 mr_pairs_set(arena, &notes, DONE_ANNOTATION, done);
         return notes;
+}
+
+/* Notes outlast the values of a secret, so those of an earlier request or issuer are cleared. */
+static void add_issuer_notes(const Batch *batch, const MrCertificate *certificate,
+                             const CertificateTerms *terms, MrArena *arena, MrPairs *notes) {
+        if (terms->question) {
+                mr_pairs_set(arena, notes, QUESTION_NOTE, terms->question);
+                mr_pairs_set(arena, notes, SINCE_NOTE,
+                             mr_arena_strf(arena, "%lld", (long long) batch->now_sec));
+                mr_pairs_set(arena, notes, ANSWER_NOTE, NULL);
+        } else if (certificate->authority) {
+                mr_pairs_set(arena, notes, ISSUED_NOTE, terms->is_from_issuer ? "true" : NULL);
+        } else {
+                mr_pairs_set(arena, notes, ISSUER_NOTE, terms->declared ? terms->issuer : NULL);
+        }
 }
 
 static void append_formers(const Secret *secret, MrBuf *text) {
@@ -110,6 +136,8 @@ static int put_issued(Batch *batch, const Issue *issue, MrError *err) {
                         add_formers(secret, &stored[i]);
                 puts[i] = stored[i].put;
                 puts[i].notes = notes_of(&certificate, &terms, secret_name(secret), arena);
+                if (i == 0)
+                        add_issuer_notes(batch, &certificate, &terms, arena, &puts[i].notes);
                 mr_pairs_set(arena, &puts[i].notes, MR_OWNER_NOTE, batch->key);
                 if (r >= 0)
                         r = check_still_free(batch, secret_name(secret), err);
@@ -118,7 +146,9 @@ static int put_issued(Batch *batch, const Issue *issue, MrError *err) {
                 r = store_secrets_put(batch->applier->args->store, batch->ns, puts, n, err);
         for (size_t i = 0; i < n; i++)
                 stored_secret_done(&stored[i]);
-        return r;
+        return r < 0 || !terms.answer ? r
+                                      : secret_sync_drop_request(batch->applier->secrets, batch->ns,
+                                                                 certificate.name, err);
 }
 
 /* A map value requests random text: either new text of a given length, or the previous random text

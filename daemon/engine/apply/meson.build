@@ -4,5 +4,6 @@ core_sources += files(
   'entities.c',
   'issue.c',
   'remove.c',
+  'sign.c',
   'stuck.c',
 )

@@ -55,6 +55,9 @@ int batch_forget_secrets(Batch *batch, MrError *err) {
                         r = store_secret_remove(batch->applier->args->store, manifest->ns,
                                                 manifest->name, err);
                 if (r >= 0)
+                        r = secret_sync_drop_request(batch->applier->secrets, manifest->ns,
+                                                     manifest->name, err);
+                if (r >= 0)
                         r = store_record_set(batch->applier->args->store, MR_RECORD_SIGNS,
                                              manifest->ns, manifest->name, NULL, err);
                 if (r >= 0 && is_authority(manifest))

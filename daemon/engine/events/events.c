@@ -6,6 +6,7 @@
 #include "events.h"
 #include "reconcile/identity.h"
 #include "reconcile/readiness.h"
+#include "reconcile/secrets/request.h"
 #include "ring.h"
 
 /* The action of events that belong to no step. */
@@ -89,6 +90,9 @@ static EventStyle style_of(const Tracked *tracked, const Step *step) {
                                        : (EventStyle){"Started", MSG_NODE_STARTED, LOG_NOTICE};
         if (step->verb == MR_VERB_STOP)
                 return (EventStyle){"Stopped", MSG_PART_APPLIED, LOG_NOTICE};
+        if (is_secret && step->verb != MR_VERB_REMOVE &&
+            mr_ends_with(step->manifest->name, REQUEST_SUFFIX))
+                return (EventStyle){"Requested", MSG_PART_APPLIED, LOG_INFO};
         if (is_secret && step->verb != MR_VERB_REMOVE)
                 return (EventStyle){"Issued", MSG_CERTIFICATE_ISSUED, LOG_NOTICE};
         if (step->is_repair && tracked->is_in_force)

@@ -348,6 +348,7 @@ static int run_pass(Engine *engine, Tracked *tracked, MrError *err) {
         log_first_wait(tracked, pass.plan);
         if (r != PASS_GOES_ON)
                 return r;
+        applier_ask_issuers(&engine->applier, tracked, pass.desire, pass.facts);
         r = applier_begin(&engine->applier, tracked, &pass.desire, &pass.plan, pass.facts, err);
         if (r > 0)
                 workqueue_log_wait(tracked, "its steps to end");

@@ -156,6 +156,14 @@ static void put_authority(Samples *samples, const char *labels, const Tracked *t
                             chain.items[0].not_after * 1000);
 }
 
+static void put_issuer(Samples *samples, const char *labels, const MrTree *note) {
+        static const char *const keys[] = {"issuer", "state", "message"};
+
+        for (size_t i = 0; note && i < MR_ELEMENTS(keys); i++)
+                labels = samples_label(samples, labels, keys[i], mr_tree_get_string(note, keys[i]));
+        samples_put(samples, FAMILY_ISSUER, labels, mr_tree_get_int(note, "expires", -1));
+}
+
 static void put_resource(const Meter *meter, Samples *samples, const Tracked *tracked,
                          MrTree *counts) {
         const MrTree *authorities = mr_tree_get(tracked->metrics->pass, "authorities");
@@ -173,6 +181,7 @@ static void put_resource(const Meter *meter, Samples *samples, const Tracked *tr
                 put_status(samples, labels, status);
         if (tracked->metrics->pass)
                 put_cluster(samples, labels, tracked);
+        put_issuer(samples, labels, mr_tree_get(tracked->metrics->pass, "issuer"));
         for (size_t i = 0; i < mr_tree_size(authorities); i++)
                 put_authority(samples, labels, tracked, mr_tree_key(authorities, i));
 }

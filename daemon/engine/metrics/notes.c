@@ -8,6 +8,7 @@
 #include "crypto/certificate-expiry.h"
 #include "private.h"
 #include "reconcile/references.h"
+#include "reconcile/secrets/request.h"
 
 Meter *meter_new(const EngineArgs *args, ResourceCache *cache, Observer *observer) {
         Meter *meter = mr_new(Meter, 1);
@@ -163,6 +164,18 @@ static void note_partitions(MrTree *notes, const MrTree *view) {
                                 mr_tree_get_int(partitions, keys[i], 0));
 }
 
+static void note_issuer(MrTree *notes, const Desire *desire) {
+        RequestTrouble trouble = request_trouble(desire->wanted);
+
+        if (trouble.n == 0)
+                return;
+        MrTree *note = mr_tree_need_map(notes, "issuer");
+        mr_tree_set_string(note, "issuer", trouble.issuer);
+        mr_tree_set_string(note, "state", trouble.state);
+        mr_tree_set_string(note, "message", trouble.message);
+        mr_tree_set_int(note, "expires", trouble.expires);
+}
+
 void meter_note_pass(const Tracked *tracked, const Desire *desire, const MrFacts *facts) {
         MrTree *notes = mr_tree_new_map();
 
@@ -184,6 +197,7 @@ void meter_note_pass(const Tracked *tracked, const Desire *desire, const MrFacts
                                                           part->file.node),
                                          &part->file, desire, facts);
         note_inherited(notes, desire, facts);
+        note_issuer(notes, desire);
         mr_tree_set(notes, "targets", meter_targets_of(&tracked->document->resource, desire));
         mr_tree_free(tracked->metrics->pass);
         tracked->metrics->pass = notes;

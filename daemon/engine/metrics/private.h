@@ -19,6 +19,7 @@ typedef struct MeterNotes {
         int64_t expiry;      /* of a user's certificate; 0 or less: it has none */
         /* Of other resources; NULL before the first pass:
          *      authorities: {SECRET: null}
+         *      issuer: {issuer, state, message, expires}
          *      claims: {CLAIM: {used, capacity, available}}
          *      targets: as for meter_targets()
          *      partitions: {total, …}
@@ -49,6 +50,7 @@ typedef enum Family {
         FAMILY_CA_EXPIRY,
         FAMILY_EXPIRY,
         FAMILY_USER_EXPIRY,
+        FAMILY_ISSUER,
         FAMILY_REQUESTED,
         FAMILY_USED,
         FAMILY_CAPACITY,

@@ -41,6 +41,9 @@ static const struct {
                            "When the certificate of a port expires."},
         [FAMILY_USER_EXPIRY] = {"millrace_user_certificate_expiration_timestamp_seconds",
                                 "When the first of the users' certificates expires."},
+        [FAMILY_ISSUER] = {"millrace_issuer_deadline_timestamp_seconds",
+                           "When the first certificate expires that an issuer fails to renew; 0 if "
+                           "only new ones wait."},
         [FAMILY_REQUESTED] = {"millrace_claim_requested_bytes", "Size of the claim in the spec."},
         [FAMILY_USED] = {"millrace_claim_used_bytes", "Size of the data in the claim."},
         [FAMILY_CAPACITY] = {"millrace_claim_capacity_bytes", "Size of the claim's file system."},

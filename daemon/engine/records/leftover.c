@@ -141,7 +141,9 @@ int records_forget_certificate(NodeRecords *records, const char *ns, const char 
         _cleanup_(mr_buf_wipe) MrBuf value = {};
 
         /* An unrelated secret may have the node's name. */
-        int r = store_secret_get(records->args->store, ns, node, key, &value, err);
+        int r = secret_sync_drop_request(records->secrets, ns, node, err);
+        if (r >= 0)
+                r = store_secret_get(records->args->store, ns, node, key, &value, err);
         return r <= 0 ? r : store_secret_remove(records->args->store, ns, node, err);
 }
 

@@ -5,6 +5,7 @@
 #include "base/clock.h"
 #include "model/annotations.h"
 #include "reconcile/secrets/existing.h"
+#include "reconcile/secrets/request.h"
 #include "sdk/owner.h"
 #include "sdk/secret-notes.h"
 #include "secrets.h"
@@ -50,6 +51,12 @@ int secret_sync_put(SecretSync *secrets, const char *ns, const Secret *secret,
         if (notes)
                 stored.put.notes = *notes;
         return store_secrets_put(secrets->args->store, ns, &stored.put, 1, err);
+}
+
+int secret_sync_drop_request(SecretSync *secrets, const char *ns, const char *name, MrError *err) {
+        _cleanup_free_ char *request = mr_strf("%s" REQUEST_SUFFIX, name);
+
+        return store_secret_remove(secrets->args->store, ns, request, err);
 }
 
 static int take(SecretSync *secrets, const char *ns, const char *name, const MrTree *kept,

@@ -39,3 +39,6 @@ void secret_sync_begin(SecretSync *secrets);
 void secret_sync_take(SecretSync *secrets, const char *ns, const char *name, const MrTree *secret);
 /* Removes the CAs of a deleted cluster if none of its storage is left. `owner` is its key. */
 void secret_sync_drop_authorities(SecretSync *secrets, const char *ns, const char *owner);
+/* Removes the request for the certificate in this secret, if there is one. */
+int secret_sync_drop_request(SecretSync *secrets, const char *ns, const char *name,
+                             MrError *err) _must_check_;

@@ -6,6 +6,7 @@
 #include "model/facts-unready.h"
 #include "pace.h"
 #include "reconcile/report/advice.h"
+#include "reconcile/secrets/request.h"
 #include "records.h"
 #include "sdk/adoption.h"
 #include "sdk/restart.h"
@@ -187,6 +188,16 @@ static bool is_postponed(const PlanInput *input, const char *node) {
                mr_foreign_fact(input->facts, node).state == MR_FOREIGN_NONE;
 }
 
+/* A new node may wait for an issuer for long, and the issuer's answer may wait for a roll. */
+static bool awaits_issuer(const PlanInput *input, const char *node) {
+        const MrNodeWanted *wanted = mr_manifests_find_node(input->wanted, node);
+        const MrManifest *secret =
+                wanted ? mr_manifests_find(input->wanted, "Secret", wanted->ns, node) : NULL;
+
+        return gates_state(input, node) == MR_NODE_ABSENT && secret &&
+               mr_tree_get(secret->body, AWAITS_ISSUER);
+}
+
 /* Whether the node does its work, and only its platform calls it unready. */
 static bool works_unready(const PlanInput *input, const char *node) {
         const MrNodeHealth *health = gates_health(input, node);
@@ -205,7 +216,8 @@ static const char *who_is_not_ready(const PlanInput *input, Plan *plan, const ch
         for (size_t i = 0; (node = next_counted(input, &i));) {
                 const MrNodeHealth *health = gates_health(input, node);
                 MrNodeState state = gates_state(input, node);
-                if (mr_streq(node, except) || gates_hold(input, node) || is_postponed(input, node))
+                if (mr_streq(node, except) || gates_hold(input, node) ||
+                    is_postponed(input, node) || awaits_issuer(input, node))
                         continue;
                 if (gates_has_reason(input, node, MR_HEALTH_IMPAIRED))
                         continue;

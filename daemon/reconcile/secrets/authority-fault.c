@@ -27,6 +27,10 @@ static void add_leaves(Lowering *lowering, const char *authority, MrSigner *sign
         }
 }
 
+static unsigned roles_of(const MrTrust *trust) {
+        return MR_TLS_CLIENT | (trust && !trust->is_public ? MR_TLS_SERVER : 0);
+}
+
 /* A tenant leaves purposes and names to its cluster, which accepts or refuses the CA. */
 static MrSignerVerdict judge(Lowering *lowering, const Authority *authority) {
         CertificateMemo *memo = facts_certificate_memo(lowering->facts);
@@ -35,7 +39,7 @@ static MrSignerVerdict judge(Lowering *lowering, const Authority *authority) {
                            .key = mr_facts_secret(lowering->facts, authority->name, "ca.key")};
 
         if (trust) {
-                signer.roles = MR_TLS_CLIENT | (trust->is_public ? 0 : MR_TLS_SERVER);
+                signer.roles = roles_of(trust);
                 add_leaves(lowering, authority->name, &signer);
         }
         /* Where another CA server signs all clients, Strimzi's users put any text there. */
@@ -58,8 +62,8 @@ static bool serves_clients_already(const Lowering *lowering, const Authority *au
                     : first && mr_streq(first->key_digest, authority->key);
 }
 
-static const char *time_fault(const Lowering *lowering, const Authority *authority) {
-        const CertificateBrief *brief = authority_brief(&lowering->loading, authority->certificate);
+static const char *time_fault(const Lowering *lowering, const char *certificate) {
+        const CertificateBrief *brief = authority_brief(&lowering->loading, certificate);
         int64_t now = mr_facts_now(lowering->facts);
 
         if (authority_has_ended(&lowering->loading, brief))
@@ -76,14 +80,14 @@ static const char *find_fault(Lowering *lowering, const Authority *authority) {
                 return "the certificate cannot be read as PEM";
         MrSignerVerdict verdict = judge(lowering, authority);
         if (!verdict.fault)
-                return time_fault(lowering, authority);
+                return time_fault(lowering, authority->certificate);
         if (!verdict.is_authority || !serves_clients_already(lowering, authority))
                 return verdict.fault;
         mr_manifests_warn(
                 lowering->wanted, "UnusableAuthority",
                 "the CA in the Secrets %s-cert and %s stays trusted, but %s; correct them",
                 authority->name, authority->name, verdict.fault);
-        return time_fault(lowering, authority);
+        return time_fault(lowering, authority->certificate);
 }
 
 const char *lower_authority_fault(Lowering *lowering, const Authority *authority) {
@@ -96,6 +100,18 @@ const char *lower_authority_fault(Lowering *lowering, const Authority *authority
                 mr_pairs_set(lowering->arena, &lowering->faults, authority->name, known);
         }
         return mr_is_empty(known) ? NULL : known;
+}
+
+/* Name constraints show in each answer. */
+const char *lower_declared_fault(Lowering *lowering, const Authority *authority,
+                                 const char *declared) {
+        if (!authority_brief(&lowering->loading, declared))
+                return "the certificate cannot be read as PEM";
+        MrSigner signer = {.chain = declared, .roles = roles_of(authority->trust)};
+        return certificate_memo_check_signer(facts_certificate_memo(lowering->facts), &signer,
+                                             lowering->arena)
+                               .fault
+                       ?: time_fault(lowering, declared);
 }
 
 const char *lower_authority_awaited(Lowering *lowering, const Authority *authority) {

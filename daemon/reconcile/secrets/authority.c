@@ -246,6 +246,15 @@ const char *authority_for_clients(const Loading *loading, const Authority *autho
         return text;
 }
 
+static void read_issuer(const Loading *loading, Authority *authority) {
+        const char *declared = mr_facts_secret(loading->facts, authority->name, DECLARED_KEY);
+
+        if (!declared)
+                return;
+        authority->certificate = declared;
+        authority->issuer = facts_annotation(loading->facts, authority->name, ISSUER_NOTE) ?: "{}";
+}
+
 Authority authority_read(const Loading *loading, const char *name) {
         Authority authority = {
                 .name = name,
@@ -258,6 +267,9 @@ Authority authority_read(const Loading *loading, const char *name) {
                 facts_is_written(loading->facts, public_secret(loading, name))
                         ? authority.handed_out
                         : authority_own_certificate(loading->arena, authority.handed_out);
+        if (authority.certificate &&
+            !facts_is_written(loading->facts, public_secret(loading, name)))
+                read_issuer(loading, &authority);
         const CertificateBrief *brief = authority_brief(loading, authority.certificate);
 
         if (!brief)
@@ -271,15 +283,24 @@ Authority authority_read(const Loading *loading, const char *name) {
         return authority;
 }
 
+bool authority_signs_with_former(const Authority *authority) {
+        return authority->signer && !mr_streq(authority->signer, "ca");
+}
+
+const char *authority_leaf(const Loading *loading, const MrCertificate *leaf) {
+        return mr_facts_secret(loading->facts, leaf->name,
+                               mr_arena_strf(loading->arena, "%s.crt", leaf->key_prefix));
+}
+
 static bool is_moved(const Loading *loading, const Authority *authority,
                      const MrCertificate *leaf) {
-        const char *certificate =
-                mr_facts_secret(loading->facts, leaf->name,
-                                mr_arena_strf(loading->arena, "%s.crt", leaf->key_prefix));
+        CertificateMemo *memo = facts_certificate_memo(loading->facts);
+        const char *certificate = authority_leaf(loading, leaf);
 
         return certificate &&
-               certificate_memo_is_signed_by(facts_certificate_memo(loading->facts), certificate,
-                                             authority->certificate) &&
+               (authority->issuer ? certificate_memo_leads_to(memo, certificate, authority->issuers)
+                                  : certificate_memo_is_signed_by(memo, certificate,
+                                                                  authority->certificate)) &&
                !loaded_waits_for(loading, leaf->name, NULL);
 }
 

@@ -21,6 +21,7 @@ typedef struct Authority {
         const MrTrust *trust;    /* how its nodes come to trust it; NULL: not known here */
         const char *certificate; /* its own, of ca.crt; NULL: there is none yet */
         const char *handed_out;  /* all of ca.crt, with former ones for clients */
+        const char *issuer;      /* its ISSUER_NOTE; NULL: it has a key here */
         const char *common_name;
         const char *key; /* digest of its public key */
         const char *name_digest;
@@ -39,6 +40,10 @@ typedef struct Authority {
 
 /* Memory from loading->arena. */
 Authority authority_read(const Loading *loading, const char *name);
+/* Whether a former key of ours still signs. */
+bool authority_signs_with_former(const Authority *authority);
+/* The stored certificate and chain of what it signs, or NULL. */
+const char *authority_leaf(const Loading *loading, const MrCertificate *leaf);
 /* Whether no certificate signed by a former key is in use by what belongs to this resource. */
 bool authority_is_moved(const Loading *loading, const Authority *authority);
 /* Declares a replacement that is under way; see sdk/work.h. The authority must have a trust. */

@@ -19,6 +19,11 @@ static void set_flag(MrTree *map, const char *key, bool value) {
                 mr_tree_set_bool(map, key, true);
 }
 
+static void set_text(MrTree *map, const char *key, const char *value) {
+        if (value)
+                mr_tree_set_string(map, key, value);
+}
+
 /* Terms with default values are omitted. */
 void certificate_describe_terms(const CertificateTerms *terms, MrTree *body) {
         MrTree *map = mr_tree_new_map();
@@ -26,15 +31,18 @@ void certificate_describe_terms(const CertificateTerms *terms, MrTree *body) {
         if (terms->signer && !mr_streq(terms->signer, "ca"))
                 mr_tree_set_string(map, "signer", terms->signer);
         set_flag(map, "kept", terms->is_kept);
+        set_flag(map, "from_issuer", terms->is_from_issuer);
+        set_text(map, "question", terms->question);
+        set_text(map, "answer", terms->answer);
+        set_text(map, "declared", terms->declared);
+        set_text(map, "issuer", terms->issuer);
         set_flag(map, "new_key", terms->has_new_key);
         set_strings(map, "formers", &terms->formers);
         set_strings(map, "former_keys", &terms->former_keys);
         set_number(map, "key_generation", terms->key_generation);
         set_number(map, "certificate_generation", terms->certificate_generation);
-        if (terms->done)
-                mr_tree_set_string(map, "done", terms->done);
-        if (terms->done_public)
-                mr_tree_set_string(map, "done_public", terms->done_public);
+        set_text(map, "done", terms->done);
+        set_text(map, "done_public", terms->done_public);
         if (mr_tree_size(map) > 0)
                 mr_tree_set(body, "terms", map);
         else
@@ -76,6 +84,11 @@ static CertificateTerms terms_of(const MrTree *tree, MrArena *arena) {
         return (CertificateTerms){
                 .signer = mr_tree_get_string(tree, "signer"),
                 .is_kept = mr_tree_get_bool(tree, "kept", false),
+                .is_from_issuer = mr_tree_get_bool(tree, "from_issuer", false),
+                .question = mr_tree_get_string(tree, "question"),
+                .answer = mr_tree_get_string(tree, "answer"),
+                .declared = mr_tree_get_string(tree, "declared"),
+                .issuer = mr_tree_get_string(tree, "issuer"),
                 .has_new_key = mr_tree_get_bool(tree, "new_key", false),
                 .formers = strings_of(mr_tree_get(tree, "formers"), arena),
                 .former_keys = strings_of(mr_tree_get(tree, "former_keys"), arena),

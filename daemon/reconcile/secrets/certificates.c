@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "authority.h"
+#include "authority-private.h"
 #include "crypto/certificate-memo.h"
 #include "crypto/secret.h"
 #include "model/facts.h"
@@ -94,9 +94,9 @@ static int check_written(Lowering *lowering, const MrCertificate *certificate, c
         return 0;
 }
 
-static int add_certificate(Lowering *lowering, const MrCertificate *certificate,
-                           const CertificateTerms *terms, MrManifest manifest, const char *reason,
-                           MrError *err) {
+int certificate_add(Lowering *lowering, const MrCertificate *certificate,
+                    const CertificateTerms *terms, MrManifest manifest, const char *reason,
+                    MrError *err) {
         bool is_found = is_any_stored(lowering, certificate);
         int r = reason ? check_written(lowering, certificate,
                                        is_found ? reason : "it lacks the keys that are needed", err)
@@ -121,8 +121,8 @@ static int add_certificate(Lowering *lowering, const MrCertificate *certificate,
         return 0;
 }
 
-static CertificateVerdict check(Lowering *lowering, const MrCertificate *certificate,
-                                const CertificateTerms *terms) {
+CertificateVerdict certificate_judge(Lowering *lowering, const MrCertificate *certificate,
+                                     const CertificateTerms *terms) {
         return certificate_memo_check(facts_certificate_memo(lowering->facts),
                                       &(CertificateQuestion){
                                               .wanted = certificate,
@@ -134,71 +134,13 @@ static CertificateVerdict check(Lowering *lowering, const MrCertificate *certifi
                                       });
 }
 
-static void warn_of_postponement(Lowering *lowering, const MrCertificate *certificate,
-                                 const char *reason) {
-        mr_manifests_warn(lowering->wanted, "CertificateRenewal", "%s %s; %s", certificate->name,
-                          reason, certificate->postponed);
+void certificate_warn_of_delay(Lowering *lowering, const char *name, const char *reason,
+                               const char *delay) {
+        mr_manifests_warn(lowering->wanted, "CertificateRenewal", "%s %s; %s", name, reason, delay);
 }
 
 static const char *pending_request(Lowering *lowering, const char *secret, const char *annotation) {
         return mr_secret_request(lowering->facts, secret, annotation, lowering->arena);
-}
-
-/* --- what an authority signs */
-
-static bool is_made_here(Lowering *lowering, const char *authority) {
-        PART_EACH (part, lowering->loading.parts, MR_PART_CERTIFICATE)
-                if (!part->certificate.authority && mr_streq(part->certificate.name, authority))
-                        return true;
-        return false;
-}
-
-/* An authority issued in this pass comes first, because it changes the signer. The exception is its
- * first issue, when nothing depends on it yet. */
-static bool is_being_issued(Lowering *lowering, const char *authority) {
-        const MrManifest *found =
-                mr_manifests_find(lowering->found, "Secret", lowering->ns, authority);
-
-        return mr_record_get(lowering->facts, MR_RECORD_SIGNS, lowering->loading.ns, authority) &&
-               (!found || mr_tree_get_string(found->body, "reissue"));
-}
-
-/* Why nothing can be signed now, or NULL. */
-static const char *signing_waits(Lowering *lowering, const Authority *authority) {
-        if (is_made_here(lowering, authority->name)) {
-                if (is_being_issued(lowering, authority->name))
-                        return mr_arena_strf(lowering->arena, "secret %s", authority->name);
-                return authority->signer || !authority->key ? NULL : authority->waits;
-        }
-        if (!authority->key)
-                return mr_arena_strf(lowering->arena, "ca.crt of the secret %s-cert",
-                                     authority->name);
-        if (!mr_facts_secret(lowering->facts, authority->name, "ca.key"))
-                return mr_arena_strf(lowering->arena, "ca.key of the secret %s", authority->name);
-        return authority->signer ? NULL : authority->waits;
-}
-
-static int lower_leaf(Lowering *lowering, const MrCertificate *certificate, MrManifest manifest,
-                      MrError *err) {
-        Authority authority = authority_read(&lowering->loading, certificate->authority);
-        CertificateTerms terms = {.signer = authority.signer, .issuers = authority.issuers};
-        const char *requested = pending_request(lowering, certificate->name, RENEW_ANNOTATION);
-        CertificateVerdict verdict = check(lowering, certificate, &terms);
-        _cleanup_free_ char *reason = verdict.reason;
-
-        if (verdict.need == CERTIFICATE_RENEW && certificate->postponed && !requested) {
-                warn_of_postponement(lowering, certificate, reason);
-                free(TAKE(reason));
-        }
-        if (!reason && requested)
-                reason = mr_strdup("requested by the annotation " RENEW_ANNOTATION);
-        terms.is_kept = reason && verdict.need == CERTIFICATE_COPY && !requested;
-        terms.done = requested;
-        if (!manifest.pending)
-                manifest.pending = lower_authority_awaited(lowering, &authority);
-        if (!terms.is_kept && !manifest.pending)
-                manifest.pending = signing_waits(lowering, &authority);
-        return add_certificate(lowering, certificate, &terms, manifest, reason, err);
 }
 
 /* --- authorities */
@@ -282,7 +224,7 @@ typedef struct Requested {
 static char *reason_to_issue(Lowering *lowering, const MrCertificate *certificate,
                              const Authority *authority, const Requested *requested,
                              CertificateTerms *terms) {
-        CertificateVerdict verdict = check(lowering, certificate, NULL);
+        CertificateVerdict verdict = certificate_judge(lowering, certificate, NULL);
         bool is_urgent = verdict.need == CERTIFICATE_MAKE;
         _cleanup_free_ char *reason = verdict.reason;
 
@@ -311,24 +253,125 @@ static char *reason_to_issue(Lowering *lowering, const MrCertificate *certificat
                 return mr_strdup("requested by the annotation " RENEW_ANNOTATION);
         }
         if (reason && certificate->postponed)
-                warn_of_postponement(lowering, certificate, reason);
+                certificate_warn_of_delay(lowering, certificate->name, reason,
+                                          certificate->postponed);
         if (!reason || certificate->postponed || (terms->has_new_key && authority->waits))
                 return NULL;
         return TAKE(reason);
 }
 
-static int lower_authority(Lowering *lowering, const MrCertificate *certificate,
-                           MrManifest manifest, MrError *err) {
-        Authority authority = authority_read(&lowering->loading, certificate->name);
-        CertificateTerms terms = {};
+/* --- the CA of an issuer */
+
+static const char *issuer_note(Lowering *lowering, const MrCertificate *certificate,
+                               const MrIssuer *issuer) {
+        _cleanup_(mr_tree_freep) MrTree *note = mr_tree_new_map();
+        _cleanup_buf_ MrBuf text = {};
+
+        mr_tree_set_string(note, "name", issuer->name);
+        mr_tree_set_string(note, "kind", issuer->kind);
+        mr_tree_set_string(note, "group", issuer->group);
+        mr_tree_set_string(note, "key_type", certificate->key_type);
+        mr_json_write(note, 0, &text);
+        return mr_arena_strdup(lowering->arena, mr_buf_text(&text));
+}
+
+/* Returns only the certificates of the user's Secret. If they do not serve, it warns, sets
+ * *ret_fault and returns those from before, or NULL. */
+static const char *read_declared(Lowering *lowering, const Authority *authority,
+                                 const MrIssuer *issuer, const char **ret_fault) {
+        const char *text = mr_facts_secret(lowering->facts, issuer->secret, issuer->key),
+                   *fault = text ? lower_declared_fault(lowering, authority, text)
+                                 : "it does not exist",
+                   *all = "";
+
+        if (fault) {
+                *ret_fault = mr_arena_strf(lowering->arena,
+                                           "%s of the Secret %s is not used, because %s",
+                                           issuer->key, issuer->secret, fault);
+                mr_manifests_block(lowering->wanted, "UnusableAuthority",
+                                   "%s.caCertRef: %s; put the certificate of the issuer's CA there",
+                                   issuer->field, *ret_fault);
+                return authority->issuer ? authority->certificate : NULL;
+        }
+        CertificateList list = authority_list(&lowering->loading, text);
+        for (size_t i = 0; i < list.n; i++)
+                all = mr_arena_strf(lowering->arena, "%s%s", all, list.items[i].text);
+        return all;
+}
+
+static char *reason_to_copy(Lowering *lowering, const Authority *authority,
+                            CertificateTerms *terms) {
+        const char *public = certificate_public_secret(lowering->arena, authority->name);
+        const CertificateBrief *brief = authority_brief(&lowering->loading, terms->declared);
+
+        terms->has_new_key =
+                brief && authority->key && !mr_streq(brief->key_digest, authority->key);
+        if (!authority->issuer || !mr_streq(terms->declared, authority->certificate))
+                return mr_strdup(authority->issuer ? "the issuer's CA has changed"
+                                                   : "an issuer signs from now on");
+        terms->is_kept = true;
+        if (!mr_streq(terms->issuer, authority->issuer))
+                return mr_strdup("its issuer has changed");
+        return mr_facts_secret(lowering->facts, public, "ca.p12") &&
+                               mr_facts_secret(lowering->facts, public, "ca.password")
+                       ? NULL
+                       : mr_strdup("its trust store is missing");
+}
+
+/* The user has taken the edit back before the issuer signed, so clients need no new CA. */
+static int reinstate(Lowering *lowering, const MrCertificate *certificate,
+                     const Authority *authority, MrManifest manifest, MrError *err) {
+        CertificateTerms terms = {.signer = authority->signer, .is_kept = true};
+
+        for (size_t i = 0; i < authority->formers.n; i++)
+                if (!mr_streq(authority->formers.items[i], authority->signer))
+                        mr_strings_add(lowering->arena, &terms.formers,
+                                       authority->formers.items[i]);
+        count_generations(lowering, authority, false, &terms);
+        return certificate_add(lowering, certificate, &terms, manifest,
+                               "its own key stays, because the spec no longer names an issuer",
+                               err);
+}
+
+/* --- any CA */
+
+static char *reason_of_own(Lowering *lowering, const MrCertificate *certificate,
+                           const Authority *authority, CertificateTerms *terms) {
         Requested requested = {
                 .renewal = pending_request(
                         lowering, certificate_public_secret(lowering->arena, certificate->name),
                         RENEW_ANNOTATION),
                 .replacement = pending_request(lowering, certificate->name, REPLACE_ANNOTATION),
         };
+
+        return reason_to_issue(lowering, certificate, authority, &requested, terms);
+}
+
+static int lower_authority(Lowering *lowering, const MrCertificate *certificate,
+                           MrManifest manifest, MrError *err) {
+        const MrIssuer *issuer = mr_parts_issuer(lowering->loading.parts, certificate->name);
+        Authority authority = authority_read(&lowering->loading, certificate->name);
+        CertificateTerms terms = {};
+        const char *fault = NULL;
+
+        if (issuer && is_written(lowering, certificate)) {
+                mr_manifests_block(lowering->wanted, "UnusableAuthority",
+                                   "%s is not used while your Secrets %s and %s-cert exist; give "
+                                   "the Secret of caCertRef another name, and delete them",
+                                   issuer->field, certificate->name, certificate->name);
+                return 0;
+        }
+        if (!issuer && authority.issuer && authority_signs_with_former(&authority))
+                return reinstate(lowering, certificate, &authority, manifest, err);
+        if (issuer) {
+                terms.declared = read_declared(lowering, &authority, issuer, &fault);
+                terms.issuer = issuer_note(lowering, certificate, issuer);
+        }
+        if (fault && !authority.key)
+                manifest.pending = mr_arena_strf(lowering->arena, "the issuer's CA: %s", fault);
         _cleanup_free_ char *reason =
-                reason_to_issue(lowering, certificate, &authority, &requested, &terms);
+                terms.declared ? reason_to_copy(lowering, &authority, &terms)
+                               : reason_of_own(lowering, certificate, &authority, &terms);
         bool is_anew = reason && authority.key && !terms.is_kept;
 
         choose_formers(lowering, &authority, &terms);
@@ -339,7 +382,7 @@ static int lower_authority(Lowering *lowering, const MrCertificate *certificate,
                 reason = mr_strdup(tidying);
         }
         count_generations(lowering, &authority, is_anew, &terms);
-        return add_certificate(lowering, certificate, &terms, manifest, reason, err);
+        return certificate_add(lowering, certificate, &terms, manifest, reason, err);
 }
 
 int lower_certificate(Lowering *lowering, const MrCertificate *part, MrError *err) {

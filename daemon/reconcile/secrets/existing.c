@@ -146,6 +146,9 @@ static const char *find_loss(const char *ns, const MrFacts *facts, const Desire 
         const char *public = certificate_public_secret(desire->arena, name);
         const MrManifest *found = mr_manifests_find(desire->found, "Secret", ns, name);
 
+        /* The key of an issuer's CA was never here. */
+        if (mr_parts_issuer(desire->parts, name) || mr_facts_secret(facts, name, DECLARED_KEY))
+                return NULL;
         /* A store that knows the signer is not lost, and replaces a damaged CA in stages. */
         if (!has_copies(facts) && mr_record_get(facts, MR_RECORD_SIGNS, ns, name))
                 return NULL;

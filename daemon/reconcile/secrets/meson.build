@@ -5,7 +5,10 @@ core_sources += files(
   'certificate-manifest.c',
   'certificates.c',
   'existing.c',
+  'leaf.c',
+  'request.c',
   'secrets.c',
+  'subjects.c',
   'trust-change.c',
   'trust.c',
 )

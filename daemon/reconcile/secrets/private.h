@@ -3,6 +3,7 @@
 /* Declarations shared by the files that lower secrets. */
 
 #include "authority.h"
+#include "crypto/certificate-memo.h"
 #include "secrets.h"
 
 typedef struct Lowering {
@@ -12,17 +13,64 @@ typedef struct Lowering {
         MrManifests *found;
         MrArena *arena;
         Loading loading;
-        MrPairs faults; /* of the authorities that were checked; "": none */
+        MrPairs faults;          /* of the authorities that were checked; "": none */
+        MrPairs answered;        /* secret → the subject of the usable answer to its request */
+        const char *short_lived; /* an authority whose issuer grants only days */
 } Lowering;
+
+/* A certificate that an authority signs, and how soon it is needed. */
+typedef struct Leaf {
+        MrCertificate wanted;
+        const Authority *authority;
+        const CertificateBrief *present; /* the stored one; NULL: none */
+        const char *requested;           /* see mr_secret_request() */
+        bool is_of_node;                 /* or of the daemon; not of a client */
+        bool is_only_due;                /* the present one still serves */
+        bool is_urgent;                  /* it does not, or is in the last tenth of its life */
+        bool has_ended;
+} Leaf;
+
+typedef struct Answered {
+        const char *chain; /* of a usable answer, or NULL */
+        const char *waits; /* NULL: the answer may be used now */
+} Answered;
 
 /* authority-fault.c: why a user's CA cannot be used, or NULL. */
 const char *lower_authority_fault(Lowering *lowering, const Authority *authority);
 /* The same, as what a manifest is pending for. */
 const char *lower_authority_awaited(Lowering *lowering, const Authority *authority);
+/* The same for the certificates of an issuer's CA. */
+const char *lower_declared_fault(Lowering *lowering, const Authority *authority,
+                                 const char *declared);
 /* certificates.c */
+CertificateVerdict certificate_judge(Lowering *lowering, const MrCertificate *certificate,
+                                     const CertificateTerms *terms);
+/* Adds its manifests. With a `reason` it is issued. */
+int certificate_add(Lowering *lowering, const MrCertificate *certificate,
+                    const CertificateTerms *terms, MrManifest manifest, const char *reason,
+                    MrError *err) _must_check_;
+void certificate_warn_of_delay(Lowering *lowering, const char *name, const char *reason,
+                               const char *delay);
 int certificate_resolve_names(Lowering *lowering, const MrStrings *names, MrStrings *ret,
                               const char **ret_waits, MrError *err) _must_check_;
 int lower_certificate(Lowering *lowering, const MrCertificate *part, MrError *err) _must_check_;
+/* leaf.c */
+int lower_leaf(Lowering *lowering, const MrCertificate *certificate, MrManifest manifest,
+               MrError *err) _must_check_;
+bool leaf_is_from_issuer(const Lowering *lowering, const char *secret);
+/* request.c: adds the manifests of the leaf's request. */
+Answered request_lower(Lowering *lowering, const Leaf *leaf);
+/* The names to ask an issuer for. Hosts have no services, and an issuer would refuse theirs. */
+MrStrings request_names(const Lowering *lowering, const MrStrings *names);
+void request_note_lifetime(Lowering *lowering, const Leaf *leaf);
+/* Call it after all certificates. */
+void request_warn(Lowering *lowering);
+/* subjects.c: the subject that a CA with its key here gives a certificate. */
+const char *subject_of_own(const Lowering *lowering, const MrCertificate *certificate);
+/* Why the leaf may not get this subject yet, or NULL. */
+const char *subjects_wait(const Lowering *lowering, const Leaf *leaf, const char *subject);
+/* The value of MR_SUBJECTS_KEY, or NULL. The authority must have a trust. */
+const char *subjects_text(const Lowering *lowering, const Authority *authority);
 /* trust.c: lowers all keys of a secret if part `at` is its first part. Otherwise does nothing. */
 int lower_trust(Lowering *lowering, size_t at, MrError *err) _must_check_;
 /* secrets.c */

@@ -162,8 +162,6 @@ static int lower_part(Lowering *lowering, size_t i, MrError *err) {
                 return lower_certificate(lowering, &part->certificate, err);
         if (part->kind == MR_PART_SECRET)
                 return lower_secret(lowering, &part->secret, err);
-        if (part->kind == MR_PART_TRUST)
-                return lower_trust(lowering, i, err);
         if (part->kind == MR_PART_RETIRED_SECRET)
                 mr_manifests_add(lowering->found, (MrManifest){.carrier = MR_CARRIER_STORE,
                                                                .kind = "Secret",
@@ -184,12 +182,17 @@ int secrets_lower(const Loading *loading, MrManifests *wanted, MrManifests *foun
                 .arena = loading->arena,
                 .loading = *loading,
         };
+        /* A resource that was refused a Secret can still be deleted. */
+        MrError *shown = loading->is_deleted ? NULL : err;
+        size_t n = mr_parts_size(loading->parts);
+        int r = 0;
 
-        for (size_t i = 0; i < mr_parts_size(loading->parts); i++) {
-                /* A resource that was refused a Secret can still be deleted. */
-                int r = lower_part(&lowering, i, loading->is_deleted ? NULL : err);
-                if (r < 0 && !loading->is_deleted)
-                        return r;
-        }
-        return 0;
+        for (size_t i = 0; (r >= 0 || loading->is_deleted) && i < n; i++)
+                r = lower_part(&lowering, i, shown);
+        /* Bundles come last, because they list the subjects of the issuers' answers. */
+        for (size_t i = 0; (r >= 0 || loading->is_deleted) && i < n; i++)
+                if (mr_parts_at(loading->parts, i)->kind == MR_PART_TRUST)
+                        r = lower_trust(&lowering, i, shown);
+        request_warn(&lowering);
+        return loading->is_deleted ? 0 : r;
 }

@@ -7,6 +7,7 @@
 #include "crypto/certificate-check.h"
 #include "model/annotations.h"
 #include "reconcile/loaded.h"
+#include "request.h"
 #include "secret-notes.h"
 
 #define RANK_AUTHORITY (-20)

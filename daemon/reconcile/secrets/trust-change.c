@@ -32,6 +32,16 @@ static MrStrings noted_signers(MrArena *arena, const char *note, const char *key
         return signers;
 }
 
+/* An issuer may sign with any CA that the user declares. */
+static bool may_sign(const Loading *loading, const Authority *authority,
+                     const CertificateBrief *brief) {
+        CertificateList declared =
+                authority_list(loading, authority->issuer ? authority->certificate : NULL);
+
+        return mr_streq(brief->key_digest, authority->key) ||
+               certificate_list_has(&declared, brief->digest);
+}
+
 const char *trust_note(const Loading *loading, const TrustKey *keys, const BundleText *texts,
                        size_t n) {
         MrPairs sorted = {};
@@ -43,7 +53,8 @@ const char *trust_note(const Loading *loading, const TrustKey *keys, const Bundl
                 for (size_t k = 0; k < texts[i].certificates.n; k++) {
                         const char *digest = texts[i].certificates.items[k].brief->key_digest;
                         if (mr_strings_has(&keys[i].terms.signers, digest) ||
-                            (!keys[i].fault && mr_streq(digest, keys[i].authority.key)))
+                            (!keys[i].fault && may_sign(loading, &keys[i].authority,
+                                                        texts[i].certificates.items[k].brief)))
                                 mr_pairs_set(loading->arena, &sorted,
                                              mr_arena_strf(loading->arena, "%s=%s",
                                                            keys[i].trust->key, digest),
@@ -56,11 +67,6 @@ const char *trust_note(const Loading *loading, const TrustKey *keys, const Bundl
 }
 
 /* --- a bundle without the note */
-
-static const char *leaf_text(const Loading *loading, const MrCertificate *leaf) {
-        return mr_facts_secret(loading->facts, leaf->name,
-                               mr_arena_strf(loading->arena, "%s.crt", leaf->key_prefix));
-}
 
 static bool is_signed_by(const Loading *loading, const char *text, const ListedCertificate *one) {
         return text && certificate_memo_is_signed_by(facts_certificate_memo(loading->facts), text,
@@ -77,8 +83,8 @@ static bool has_run(const Loading *loading) {
                         return true;
         }
         PART_EACH (part, loading->parts, MR_PART_CERTIFICATE)
-                has_leaf = has_leaf ||
-                           (part->certificate.authority && leaf_text(loading, &part->certificate));
+                has_leaf = has_leaf || (part->certificate.authority &&
+                                        authority_leaf(loading, &part->certificate));
         return has_leaf && loading->observed &&
                existing_data(loading->facts, loading->wanted, loading->observed);
 }
@@ -147,7 +153,7 @@ static void add_signers_in_use(const Loading *loading, TrustKey *key) {
                 if (!mr_streq(part->certificate.authority, key->authority.name))
                         continue;
                 for (size_t i = 0; i < all.n; i++)
-                        if (is_signed_by(loading, leaf_text(loading, &part->certificate),
+                        if (is_signed_by(loading, authority_leaf(loading, &part->certificate),
                                          &all.items[i]))
                                 mr_strings_add(loading->arena, &key->terms.signers,
                                                all.items[i].brief->key_digest);

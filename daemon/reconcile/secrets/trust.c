@@ -59,8 +59,15 @@ static void warn_of_authority(Lowering *lowering, const MrTrust *trust,
                                           "%s.crt of the Secret %s is not trusted, because it "
                                           "cannot be read as PEM; correct or remove it",
                                           authority->further.items[i], public);
-        if (authority->key && facts_is_written(lowering->facts, public) &&
-            left < certificate_days_sec(trust->renewal_days, facts_day(lowering->facts)))
+        if (!authority->key ||
+            left >= certificate_days_sec(trust->renewal_days, facts_day(lowering->facts)))
+                return;
+        if (authority->issuer)
+                mr_manifests_warn(lowering->wanted, "CertificateRenewal",
+                                  "the issuer's CA for %s %s; put its successor into the Secret of "
+                                  "caCertRef",
+                                  authority->name, left > 0 ? "expires soon" : "has ended");
+        else if (facts_is_written(lowering->facts, public))
                 mr_manifests_warn(lowering->wanted, "CertificateRenewal",
                                   "the Secret %s, which a user supplied, %s; write a new one",
                                   public, left > 0 ? "expires soon" : "has ended");
@@ -131,6 +138,23 @@ static void add_note(const Lowering *lowering, const char *secret, const char *n
         bundles->reason = bundles->reason ?: "it records which CA keys have signed";
 }
 
+static void add_subjects(const Lowering *lowering, const TrustKey *keys, size_t n,
+                         Bundles *bundles) {
+        const char *stored = mr_facts_secret(lowering->facts, keys[0].trust->name, MR_SUBJECTS_KEY),
+                   *text = NULL;
+
+        for (size_t i = 0; !text && i < n; i++)
+                text = subjects_text(lowering, &keys[i].authority);
+        if (text) {
+                mr_tree_set_string(bundles->values, MR_SUBJECTS_KEY, text);
+                lower_digest(mr_tree_need_map(bundles->wanted, "digests"), MR_SUBJECTS_KEY, text);
+        }
+        if (stored)
+                lower_digest(mr_tree_need_map(bundles->found, "digests"), MR_SUBJECTS_KEY, stored);
+        if (!mr_streq(text, stored))
+                bundles->reason = bundles->reason ?: "the subjects of the nodes change";
+}
+
 static void add_bundles(Lowering *lowering, const char *secret, Bundles *bundles) {
         const MrParts *parts = lowering->loading.parts;
         size_t n = 0;
@@ -148,6 +172,7 @@ static void add_bundles(Lowering *lowering, const char *secret, Bundles *bundles
                 mr_manifests_warn(lowering->wanted, "TrustChange", "%s", waits);
         for (size_t i = 0; i < n; i++)
                 texts[i] = add_bundle(lowering, &keys[i], bundles);
+        add_subjects(lowering, keys, n, bundles);
         add_note(lowering, secret, trust_note(&lowering->loading, keys, texts, n), bundles);
 }
 

@@ -72,6 +72,46 @@ spec:
               clientsCa:
                 description: The CA that signs the certificates of users.
                 properties:
+                  certManager:
+                    description: The issuer, for the type cert-manager.
+                    properties:
+                      caCertRef:
+                        description: The certificate of the issuer's CA. Nodes trust only this.
+                        properties:
+                          certificate:
+                            description: The key with the CA's certificate, as PEM.
+                            pattern: ^[-._a-zA-Z0-9]{1,253}$
+                            type: string
+                          secretName:
+                            description: Name of the Secret.
+                            pattern: ^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$
+                            type: string
+                        required:
+                        - secretName
+                        - certificate
+                        type: object
+                      issuerRef:
+                        description: The issuer that signs.
+                        properties:
+                          group:
+                            description: 'API group of the issuer. Hosts need none. Default: cert-manager.io.'
+                            pattern: ^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$
+                            type: string
+                          kind:
+                            description: 'Issuer, ClusterIssuer, or the kind of an external issuer. Hosts need none. Default: Issuer.'
+                            pattern: ^[A-Za-z0-9]{1,63}$
+                            type: string
+                          name:
+                            description: Name of the issuer.
+                            pattern: ^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$
+                            type: string
+                        required:
+                        - name
+                        type: object
+                    required:
+                    - issuerRef
+                    - caCertRef
+                    type: object
                   certificateExpirationPolicy:
                     description: 'Whether renewal keeps the CA''s key or creates a new one. renew-certificate: The CA keeps its key, so its certificates stay valid. replace-key: The CA gets a new key, and all its certificates are issued again. Default: renew-certificate.'
                     enum:
@@ -79,7 +119,7 @@ spec:
                     - replace-key
                     type: string
                   generateCertificateAuthority:
-                    description: 'Whether millrace creates the CA. With false its two Secrets must exist before the cluster. Default: true.'
+                    description: 'Whether millrace creates the CA. With false its two Secrets must exist before the cluster, unless an issuer signs. Default: true.'
                     type: boolean
                   generateSecretOwnerReference:
                     description: 'Whether the CA''s Secrets are deleted with the cluster. With false the next cluster of its name reuses the CA. On hosts the CA also stays while the cluster has storage. Default: true.'
@@ -90,6 +130,12 @@ spec:
                     maximum: 36500
                     minimum: 1
                     type: integer
+                  type:
+                    description: 'Who signs the certificates. strimzi: millrace signs, with its own CA or with yours. cert-manager: An issuer signs: one of cert-manager, or on hosts a command that root has configured. Default: strimzi.'
+                    enum:
+                    - strimzi
+                    - cert-manager
+                    type: string
                   validityDays:
                     description: 'How long certificates of this CA are valid. Unit: days. Default: 365.'
                     format: int64
@@ -100,6 +146,46 @@ spec:
               clusterCa:
                 description: The CA that signs the certificates of all nodes.
                 properties:
+                  certManager:
+                    description: The issuer, for the type cert-manager.
+                    properties:
+                      caCertRef:
+                        description: The certificate of the issuer's CA. Nodes trust only this.
+                        properties:
+                          certificate:
+                            description: The key with the CA's certificate, as PEM.
+                            pattern: ^[-._a-zA-Z0-9]{1,253}$
+                            type: string
+                          secretName:
+                            description: Name of the Secret.
+                            pattern: ^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$
+                            type: string
+                        required:
+                        - secretName
+                        - certificate
+                        type: object
+                      issuerRef:
+                        description: The issuer that signs.
+                        properties:
+                          group:
+                            description: 'API group of the issuer. Hosts need none. Default: cert-manager.io.'
+                            pattern: ^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$
+                            type: string
+                          kind:
+                            description: 'Issuer, ClusterIssuer, or the kind of an external issuer. Hosts need none. Default: Issuer.'
+                            pattern: ^[A-Za-z0-9]{1,63}$
+                            type: string
+                          name:
+                            description: Name of the issuer.
+                            pattern: ^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$
+                            type: string
+                        required:
+                        - name
+                        type: object
+                    required:
+                    - issuerRef
+                    - caCertRef
+                    type: object
                   certificateExpirationPolicy:
                     description: 'Whether renewal keeps the CA''s key or creates a new one. renew-certificate: The CA keeps its key, so its certificates stay valid. replace-key: The CA gets a new key, and all its certificates are issued again. Default: renew-certificate.'
                     enum:
@@ -107,7 +193,7 @@ spec:
                     - replace-key
                     type: string
                   generateCertificateAuthority:
-                    description: 'Whether millrace creates the CA. With false its two Secrets must exist before the cluster. Default: true.'
+                    description: 'Whether millrace creates the CA. With false its two Secrets must exist before the cluster, unless an issuer signs. Default: true.'
                     type: boolean
                   generateSecretOwnerReference:
                     description: 'Whether the CA''s Secrets are deleted with the cluster. With false the next cluster of its name reuses the CA. On hosts the CA also stays while the cluster has storage. Default: true.'
@@ -118,6 +204,12 @@ spec:
                     maximum: 36500
                     minimum: 1
                     type: integer
+                  type:
+                    description: 'Who signs the certificates. strimzi: millrace signs, with its own CA or with yours. cert-manager: An issuer signs: one of cert-manager, or on hosts a command that root has configured. Default: strimzi.'
+                    enum:
+                    - strimzi
+                    - cert-manager
+                    type: string
                   validityDays:
                     description: 'How long certificates of this CA are valid. Unit: days. Default: 365.'
                     format: int64
@@ -6603,6 +6695,46 @@ spec:
               clientsCa:
                 description: The CA that signs the certificates of users.
                 properties:
+                  certManager:
+                    description: The issuer, for the type cert-manager.
+                    properties:
+                      caCertRef:
+                        description: The certificate of the issuer's CA. Nodes trust only this.
+                        properties:
+                          certificate:
+                            description: The key with the CA's certificate, as PEM.
+                            pattern: ^[-._a-zA-Z0-9]{1,253}$
+                            type: string
+                          secretName:
+                            description: Name of the Secret.
+                            pattern: ^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$
+                            type: string
+                        required:
+                        - secretName
+                        - certificate
+                        type: object
+                      issuerRef:
+                        description: The issuer that signs.
+                        properties:
+                          group:
+                            description: 'API group of the issuer. Hosts need none. Default: cert-manager.io.'
+                            pattern: ^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$
+                            type: string
+                          kind:
+                            description: 'Issuer, ClusterIssuer, or the kind of an external issuer. Hosts need none. Default: Issuer.'
+                            pattern: ^[A-Za-z0-9]{1,63}$
+                            type: string
+                          name:
+                            description: Name of the issuer.
+                            pattern: ^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$
+                            type: string
+                        required:
+                        - name
+                        type: object
+                    required:
+                    - issuerRef
+                    - caCertRef
+                    type: object
                   certificateExpirationPolicy:
                     description: 'Whether renewal keeps the CA''s key or creates a new one. renew-certificate: The CA keeps its key, so its certificates stay valid. replace-key: The CA gets a new key, and all its certificates are issued again. Default: renew-certificate.'
                     enum:
@@ -6610,7 +6742,7 @@ spec:
                     - replace-key
                     type: string
                   generateCertificateAuthority:
-                    description: 'Whether millrace creates the CA. With false its two Secrets must exist before the cluster. Default: true.'
+                    description: 'Whether millrace creates the CA. With false its two Secrets must exist before the cluster, unless an issuer signs. Default: true.'
                     type: boolean
                   generateSecretOwnerReference:
                     description: 'Whether the CA''s Secrets are deleted with the cluster. With false the next cluster of its name reuses the CA. On hosts the CA also stays while the cluster has storage. Default: true.'
@@ -6621,6 +6753,12 @@ spec:
                     maximum: 36500
                     minimum: 1
                     type: integer
+                  type:
+                    description: 'Who signs the certificates. strimzi: millrace signs, with its own CA or with yours. cert-manager: An issuer signs: one of cert-manager, or on hosts a command that root has configured. Default: strimzi.'
+                    enum:
+                    - strimzi
+                    - cert-manager
+                    type: string
                   validityDays:
                     description: 'How long certificates of this CA are valid. Unit: days. Default: 365.'
                     format: int64
@@ -6631,6 +6769,46 @@ spec:
               clusterCa:
                 description: The CA that signs the certificates of all nodes.
                 properties:
+                  certManager:
+                    description: The issuer, for the type cert-manager.
+                    properties:
+                      caCertRef:
+                        description: The certificate of the issuer's CA. Nodes trust only this.
+                        properties:
+                          certificate:
+                            description: The key with the CA's certificate, as PEM.
+                            pattern: ^[-._a-zA-Z0-9]{1,253}$
+                            type: string
+                          secretName:
+                            description: Name of the Secret.
+                            pattern: ^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$
+                            type: string
+                        required:
+                        - secretName
+                        - certificate
+                        type: object
+                      issuerRef:
+                        description: The issuer that signs.
+                        properties:
+                          group:
+                            description: 'API group of the issuer. Hosts need none. Default: cert-manager.io.'
+                            pattern: ^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$
+                            type: string
+                          kind:
+                            description: 'Issuer, ClusterIssuer, or the kind of an external issuer. Hosts need none. Default: Issuer.'
+                            pattern: ^[A-Za-z0-9]{1,63}$
+                            type: string
+                          name:
+                            description: Name of the issuer.
+                            pattern: ^[a-z0-9]([a-z0-9.-]{0,251}[a-z0-9])?$
+                            type: string
+                        required:
+                        - name
+                        type: object
+                    required:
+                    - issuerRef
+                    - caCertRef
+                    type: object
                   certificateExpirationPolicy:
                     description: 'Whether renewal keeps the CA''s key or creates a new one. renew-certificate: The CA keeps its key, so its certificates stay valid. replace-key: The CA gets a new key, and all its certificates are issued again. Default: renew-certificate.'
                     enum:
@@ -6638,7 +6816,7 @@ spec:
                     - replace-key
                     type: string
                   generateCertificateAuthority:
-                    description: 'Whether millrace creates the CA. With false its two Secrets must exist before the cluster. Default: true.'
+                    description: 'Whether millrace creates the CA. With false its two Secrets must exist before the cluster, unless an issuer signs. Default: true.'
                     type: boolean
                   generateSecretOwnerReference:
                     description: 'Whether the CA''s Secrets are deleted with the cluster. With false the next cluster of its name reuses the CA. On hosts the CA also stays while the cluster has storage. Default: true.'
@@ -6649,6 +6827,12 @@ spec:
                     maximum: 36500
                     minimum: 1
                     type: integer
+                  type:
+                    description: 'Who signs the certificates. strimzi: millrace signs, with its own CA or with yours. cert-manager: An issuer signs: one of cert-manager, or on hosts a command that root has configured. Default: strimzi.'
+                    enum:
+                    - strimzi
+                    - cert-manager
+                    type: string
                   validityDays:
                     description: 'How long certificates of this CA are valid. Unit: days. Default: 365.'
                     format: int64

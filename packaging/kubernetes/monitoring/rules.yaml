@@ -159,6 +159,13 @@ spec:
       annotations:
         summary: "A certificate on port {{ $labels.port }} of {{ $labels.kind }} {{ $labels.resource_namespace }}/{{ $labels.name }} expires within 14 days"
         runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#a-certificate-expires
+    - alert: MillraceIssuerFailing
+      expr: max without (instance, pod) (clamp_min(millrace_issuer_deadline_timestamp_seconds - time(), 0))
+      for: 15m
+      labels: {severity: warning}
+      annotations:
+        summary: "The issuer {{ $labels.issuer }} of {{ $labels.kind }} {{ $labels.resource_namespace }}/{{ $labels.name }} does not sign, with {{ $value | humanizeDuration }} left: {{ $labels.message }}"
+        runbook_url: file:///usr/share/doc/millrace/manual/issuers.md#when-the-issuer-does-not-sign
     - alert: MillraceUserCertificateExpiring
       expr: min without (instance, pod) (millrace_user_certificate_expiration_timestamp_seconds) - time() < 14 * 86400
       for: 15m

@@ -1,6 +1,7 @@
 /* Certificates of a cluster, from the authorities to the files of a node. */
 
 #include "certificates.h"
+#include "issuers.h"
 #include "plugins/kafka/adoption/inherited.h"
 #include "plugins/kafka/config/ciphers.h"
 #include "plugins/kafka/config/entity.h"
@@ -60,8 +61,9 @@ static void add_authority(const KafkaCluster *cluster, const char *field, const 
         const CertificateAuthority *spec =
                 is_cluster ? cluster->spec->cluster_ca : cluster->spec->clients_ca;
 
-        if (spec && spec->generate == 0)
+        if (spec && spec->generate == 0 && spec->type != AUTHORITY_CERT_MANAGER)
                 return;
+        issuers_add(cluster, spec, field, secret(cluster, name), parts);
         mr_parts_add(parts,
                      (MrPart){
                              .kind = MR_PART_CERTIFICATE,
@@ -140,6 +142,7 @@ void certificates_add(const KafkaCluster *cluster, MrParts *parts) {
         add_operator_certificate(cluster, parts);
         add_trust(cluster, "clusterCa", "cluster-ca", CLUSTER_TRUST_KEY, parts);
         add_trust(cluster, "clientsCa", "clients-ca", CLIENTS_TRUST_KEY, parts);
+        issuers_await_principals(cluster, parts);
 }
 
 /* --- per node */

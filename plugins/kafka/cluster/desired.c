@@ -7,6 +7,7 @@
 #include "cluster.h"
 #include "dynamic.h"
 #include "findings.h"
+#include "issuers.h"
 #include "losses.h"
 #include "objects.h"
 #include "pitfalls.h"
@@ -302,6 +303,8 @@ static int add_parts(KafkaCluster *cluster, MrParts *parts, MrError *err) {
                         r = authorization_check(cluster, err);
                 if (r >= 0)
                         r = ciphers_check(cluster, parts, err);
+                if (r >= 0)
+                        r = issuers_check(cluster, parts, err);
                 if (r < 0)
                         return r;
                 pitfalls_warn(cluster, parts);

@@ -10,6 +10,7 @@ kafka_sources += kafka_view_sources + files(
   'dynamic.c',
   'findings.c',
   'ids.c',
+  'issuers.c',
   'leftovers.c',
   'give-up.c',
   'losses.c',

@@ -7,6 +7,7 @@
 
 #include "plugins/common/java/properties.h"
 #include "plugins/common/java/software.h"
+#include "plugins/kafka/cluster/issuers.h"
 #include "plugins/kafka/cluster/trust.h"
 #include "str.h"
 
@@ -101,13 +102,19 @@ static void add_super_user(MrArena *arena, const char *name, MrPairs *properties
                                    *list && !mr_ends_with(list, ";") ? ";" : "", name));
 }
 
-/* They follow the inherited ones. */
+/* They follow the inherited ones. An issuer's CA may sign for others too, so it gets only the
+ * subjects in use. */
 static void add_own_super_users(const KafkaCluster *cluster, MrPairs *properties) {
         static const char *const components[] = {"kafka", "entity-topic-operator",
                                                  "entity-user-operator", "kafka-exporter",
                                                  "cruise-control"};
+        MrStrings issued = issuers_principals(cluster);
         MrArena *arena = cluster->arena;
 
+        for (size_t i = 0; i < issued.n; i++)
+                add_super_user(arena, issued.items[i], properties);
+        if (issued.n > 0)
+                return;
         for (size_t i = 0; i < MR_ELEMENTS(components); i++)
                 add_super_user(arena,
                                mr_arena_strf(arena, "CN=%s-%s,O=" CLUSTER_ORGANIZATION,

@@ -51,6 +51,9 @@ static const char *other_algorithm(const KafkaCluster *cluster, const char *want
                 mr_arena_strf(cluster->arena, "%s-cluster-ca-cert", cluster->resource->name);
         const char *has = algorithm_in(cluster, secret, "ca"), *type = ciphers_key_type(cluster);
 
+        /* The keys of requests do not follow the issuer's. */
+        if (authority && authority->type == AUTHORITY_CERT_MANAGER)
+                has = mr_streq(type, "EC") ? "EC" : "RSA";
         if (!has && (!authority || authority->generate != 0))
                 has = type && mr_starts_with(type, "RSA") ? "RSA" : "EC";
         for (size_t i = 0; i < cluster->n_nodes && (!has || mr_streq(has, wanted)); i++)

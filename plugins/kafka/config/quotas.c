@@ -8,6 +8,7 @@
 
 #include "options.h"
 #include "plugins/common/java/software.h"
+#include "plugins/kafka/cluster/issuers.h"
 #include "plugins/kafka/config/entity.h"
 
 #define PLUGIN_JAR "kafka-quotas-plugin"
@@ -170,7 +171,11 @@ static const char *excluded(const KafkaCluster *cluster, MrParts *parts) {
                                          "User:CN=%s,O=" CLUSTER_ORGANIZATION
                                          ";User:CN=cluster-operator,O=" CLUSTER_ORGANIZATION,
                                          kafka_group(cluster));
+        MrStrings issued = issuers_principals(cluster);
 
+        for (size_t i = 0; i < issued.n; i++)
+                list = mr_arena_strf(arena, "%s%sUser:%s", i > 0 ? list : "", i > 0 ? ";" : "",
+                                     issued.items[i]);
         for (size_t i = 0; i < users->n; i++)
                 list = mr_arena_strf(arena, "%s;%s%s", list,
                                      mr_starts_with(users->items[i], "User:") ? "" : "User:",

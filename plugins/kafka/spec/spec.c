@@ -9,6 +9,7 @@
 #include "plugins/kafka/config/quotas.h"
 #include "plugins/kafka/config/tiered.h"
 #include "probe.h"
+#include "secret-keys.h"
 #include "version.h"
 
 static const MrField server_fields[] = {
@@ -84,10 +85,52 @@ static const MrEnum expiration_policies[] = {
         {},
 };
 
+static const MrEnum authority_types[] = {
+        {"strimzi", AUTHORITY_BUILT_IN, "millrace signs, with its own CA or with yours."},
+        {"cert-manager", AUTHORITY_CERT_MANAGER,
+         "An issuer signs: one of cert-manager, or on hosts a command that root has configured."},
+        {},
+};
+
+static const MrField issuer_ref_fields[] = {
+        MR_STRING("name", IssuerRef, name, .flags = MR_REQUIRED, .pattern = SECRET_NAME,
+                  .form = SECRET_NAME_FORM, .doc = "Name of the issuer."),
+        MR_STRING("kind", IssuerRef, kind, .fallback = "Issuer", .pattern = "^[A-Za-z0-9]{1,63}$",
+                  .form = "a kind such as Issuer or ClusterIssuer",
+                  .doc = "Issuer, ClusterIssuer, or the kind of an external issuer. Hosts need "
+                         "none."),
+        MR_STRING("group", IssuerRef, group, .fallback = "cert-manager.io", .pattern = SECRET_NAME,
+                  .form = "an API group such as cert-manager.io",
+                  .doc = "API group of the issuer. Hosts need none."),
+        {},
+};
+
+static const MrField certificate_ref_fields[] = {
+        MR_STRING("secretName", CertificateRef, secret, .flags = MR_REQUIRED,
+                  .pattern = SECRET_NAME, .form = SECRET_NAME_FORM, .doc = "Name of the Secret."),
+        MR_STRING("certificate", CertificateRef, key, .flags = MR_REQUIRED,
+                  .pattern = "^[-._a-zA-Z0-9]{1,253}$", .form = "a key such as ca.crt",
+                  .doc = "The key with the CA's certificate, as PEM."),
+        {},
+};
+
+static const MrField cert_manager_fields[] = {
+        MR_OBJECT("issuerRef", CertManager, issuer, IssuerRef, issuer_ref_fields,
+                  .flags = MR_REQUIRED, .doc = "The issuer that signs."),
+        MR_OBJECT("caCertRef", CertManager, certificate, CertificateRef, certificate_ref_fields,
+                  .flags = MR_REQUIRED,
+                  .doc = "The certificate of the issuer's CA. Nodes trust only this."),
+        {},
+};
+
 static const MrField authority_fields[] = {
+        MR_ENUM("type", CertificateAuthority, type, authority_types, .fallback = "strimzi",
+                .doc = "Who signs the certificates."),
+        MR_OBJECT("certManager", CertificateAuthority, cert_manager, CertManager,
+                  cert_manager_fields, .doc = "The issuer, for the type cert-manager."),
         MR_BOOL("generateCertificateAuthority", CertificateAuthority, generate, .fallback = "true",
                 .doc = "Whether millrace creates the CA. With false its two Secrets must exist "
-                       "before the cluster."),
+                       "before the cluster, unless an issuer signs."),
         MR_INT("validityDays", CertificateAuthority, validity_days, .min = 1, .max = 36500,
                .fallback = "365", .unit = "days",
                .doc = "How long certificates of this CA are valid."),
@@ -111,7 +154,18 @@ static int authority_rule(const void *object, MrError *err) {
         int64_t renewal_days = authority->renewal_days == MR_INT_UNSET
                                        ? cluster_renewal_days(authority->validity_days)
                                        : authority->renewal_days;
+        bool has_issuer = authority->type == AUTHORITY_CERT_MANAGER;
 
+        if (has_issuer && !authority->cert_manager)
+                return mr_fail(err, MR_INVALID, "certManager",
+                               "the type cert-manager needs it; add issuerRef and caCertRef");
+        if (has_issuer && authority->generate != 0)
+                return mr_fail(err, MR_INVALID, "generateCertificateAuthority",
+                               "an issuer has its own CA; set this to false");
+        if (!has_issuer && authority->cert_manager)
+                return mr_fail(err, MR_INVALID, "type",
+                               "certManager is used only with the type cert-manager; set that "
+                               "type, or remove certManager");
         if (renewal_days >= authority->validity_days)
                 return mr_fail(err, MR_INVALID, "renewalDays",
                                "certificates would be renewed as soon as they are made; "

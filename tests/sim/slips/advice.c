@@ -11,6 +11,7 @@
 static const struct {
         const char *command, *step;
 } commands[] = {
+        {"ca-grace-period of Kafka ", "end-grace"},
         {"millctl release ", "release"},
         {"millctl undelete ", "undelete"},
         {"millctl restart ", "restart"},

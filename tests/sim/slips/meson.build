@@ -5,6 +5,7 @@ sim_sources += files(
   'faults.c',
   'fields.c',
   'generate.c',
+  'issuers.c',
   'progress.c',
   'run.c',
   'steps.c',

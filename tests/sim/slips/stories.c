@@ -86,6 +86,13 @@ static const struct {
         /* One node is stuck, and the rest goes on. */
         {OWN, "down $A; " LONGER " & " NEW_TOPIC "; expect-applied"},
         {OWN, "down $A; " ROLL "; " LONGER " & " NEW_TOPIC "; expect-applied"},
+        /* Issuers. Each story ends with the way back to the cluster's own CA. */
+        {OWN | ONCE, "use-issuer; new-ca; daemon"},
+        {OWN | ONCE, "use-issuer & wait 3 & kill $B; heal $B; issuer renames; reissue $A; $S=4"},
+        {OWN | ONCE, "issuer denies; use-issuer; $R"},
+        {OWN | ONCE, "use-issuer; issuer down; reissue $B; $S=4; $R; crash $C; issuer well"},
+        {OWN | ONCE, "use-issuer; issuer mangles; new-ca; crash $B"},
+        {OWN | ONCE, "hold $B; use-issuer; daemon"},
         /* Adoptions */
         {ADOPTING, "finish; $R"},
         {ADOPTING, "finish & wait 0.5 & $R"},

@@ -6,6 +6,7 @@ sim_sources += files(
   'fault.c',
   'fleet.c',
   'host.c',
+  'issuer.c',
   'link.c',
   'look.c',
   'machine.c',

@@ -359,6 +359,13 @@ static const char *shut_node_spared(const Sim *sim, const SimNode *node) {
         return others < n / 2 + 1 && n > 2 ? "too few others run" : NULL;
 }
 
+/* A node that has never had a certificate has never served. */
+static bool lacks_certificate(const Sim *sim, const SimNode *node) {
+        _cleanup_free_ char *path = mr_strf("%s/%s.pem", node->instance, node->instance);
+
+        return sim->issuers && node->since == 0 && !mr_tree_get(sim->contents, path);
+}
+
 const char *sim_node_spared(Sim *sim, const SimNode *node) {
         size_t n = count(sim, node->role, false), others = 0;
 
@@ -374,6 +381,7 @@ const char *sim_node_spared(Sim *sim, const SimNode *node) {
                 const SimNode *other = sim->nodes[i];
                 /* An emptied broker that was stopped is about to be removed. */
                 if (other == node || sim_ensemble_waits(sim, other) ||
+                    lacks_certificate(sim, other) ||
                     (other->is_drained && other->state == SIM_DOWN && !other->by_us))
                         continue;
                 if (other->by_us && other->unwell_since > 0 && !is_held(sim, other))

@@ -17,6 +17,7 @@
 
 typedef struct Sim Sim;
 typedef struct SimMachine SimMachine; /* see machines.h */
+typedef struct SimIssuers SimIssuers; /* see issuer.h */
 typedef struct SimKafka SimKafka;     /* see messages/kafka.h */
 
 typedef enum SimState {
@@ -162,6 +163,7 @@ struct Sim {
         bool checks_trust;
         bool handshakes_fail; /* those of the TLS probe */
         bool refuses_ended;   /* nobody opens a connection to what shows an ended certificate */
+        SimIssuers *issuers;  /* NULL: none was used */
         char *lazy_user;
         MrTree *makers;   /* "NS/SECRET" → the resource whose step made it */
         MrTree *verdicts; /* digest of a certificate and a bundle → until when it is trusted */

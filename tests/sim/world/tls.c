@@ -1,6 +1,7 @@
 /* Certificates as processes use them: what a process has read, what its endpoints show, and whether
  * all who have to talk to each other trust each other. */
 
+#include <openssl/pem.h>
 #include <string.h>
 
 #include "base/clock.h"
@@ -124,14 +125,20 @@ MrTree *sim_see_tls(Sim *sim, const MrProbe *probe) {
 static int64_t trusted_until(const char *certificate, const char *bundle, int64_t now) {
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
         _cleanup_certificate_facts_ CertificateFacts facts = {};
-        MrStrings texts = {};
+        MrStrings texts = {}, chain = {};
 
         if (certificate_facts_read(certificate, &facts, NULL) < 0 || facts.not_before > now ||
-            certificate_split(bundle, arena, &texts, NULL) < 0)
+            certificate_split(bundle, arena, &texts, NULL) < 0 ||
+            certificate_split(certificate, arena, &chain, NULL) < 0)
                 return 0;
-        for (size_t i = 0; i < texts.n; i++)
-                if (certificate_is_signed_by(certificate, texts.items[i], NULL) == 1)
-                        return facts.not_after;
+        for (size_t k = 0; k < chain.n; k++) {
+                if (k > 0 &&
+                    certificate_is_signed_by(chain.items[k - 1], chain.items[k], NULL) != 1)
+                        return 0;
+                for (size_t i = 0; i < texts.n; i++)
+                        if (certificate_is_signed_by(chain.items[k], texts.items[i], NULL) == 1)
+                                return facts.not_after;
+        }
         return 0;
 }
 
@@ -181,12 +188,48 @@ static Side side_on_disk(const Sim *sim, const SimNode *node) {
                       .trust = mr_tree_get_string(sim->contents, trust)};
 }
 
+/* ";User:SUBJECT;", as OpenSSL spells the subject. */
+static const char *principal_of(Sim *sim, const char *certificate) {
+        char digest[MR_DIGEST_MAX], *data = NULL;
+
+        mr_digest(certificate, strlen(certificate), digest);
+        if (mr_tree_get(sim->verdicts, digest))
+                return mr_tree_get_string(sim->verdicts, digest);
+        BIO *in = BIO_new_mem_buf(certificate, -1), *out = BIO_new(BIO_s_mem());
+        X509 *own = PEM_read_bio_X509(in, NULL, NULL, NULL);
+        if (own)
+                X509_NAME_print_ex(out, X509_get_subject_name(own), 0, XN_FLAG_RFC2253);
+        long size = BIO_get_mem_data(out, &data);
+        _cleanup_free_ char *text = mr_strf(";User:%.*s;", (int) size, data ?: "");
+        mr_tree_set_string(sim->verdicts, digest, text);
+        X509_free(own);
+        BIO_free(in);
+        BIO_free(out);
+        return mr_tree_get_string(sim->verdicts, digest);
+}
+
+static void check_super_user(Sim *sim, const SimNode *node, const Side *peer) {
+        const MrTree *settings = mr_tree_get(node->running, "settings");
+
+        if (!sim->issuers || !peer->certificate || !mr_tree_get(settings, "authorizer.class.name"))
+                return;
+        _cleanup_free_ char *all =
+                mr_strf(";%s;", mr_tree_get_string(settings, "super.users") ?: "");
+        if (!strstr(all, principal_of(sim, peer->certificate)))
+                sim_violated(sim, "%s does not take %s for a super user", node->instance,
+                             peer->who);
+}
+
 static void check_pair(Sim *sim, const SimNode *a, const SimNode *b) {
         bool is_mixed = !mr_streq(a->role, b->role), is_a_broker = mr_streq(a->role, "kafka");
         Side x = is_mixed && is_a_broker ? side_on_disk(sim, a) : side_of(a),
              y = is_mixed && !is_a_broker ? side_on_disk(sim, b) : side_of(b);
 
         check_link(sim, &x, &y);
+        if (is_mixed)
+                return;
+        check_super_user(sim, a, &y);
+        check_super_user(sim, b, &x);
 }
 
 static void check_operator(Sim *sim, const SimNode *node) {
@@ -200,6 +243,7 @@ static void check_operator(Sim *sim, const SimNode *node) {
                        .trust = mr_buf_text(&trust)},
              other = side_of(node);
         check_link(sim, &daemon, &other);
+        check_super_user(sim, node, &daemon);
 }
 
 static void check_user(Sim *sim, const SimNode *node, const char *who, const char *certificate) {

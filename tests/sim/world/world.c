@@ -8,6 +8,7 @@
 #include "base/log.h"
 #include "engine/entities/private.h"
 #include "engine/status/private.h"
+#include "issuer.h"
 #include "kafka/view/view.h"
 #include "messages/kafka.h"
 #include "reconcile/report/record.h"
@@ -82,6 +83,7 @@ void sim_start(Sim *sim) {
 
         if (worker_new(sim->event, &sim->worker, &err) < 0)
                 die("no worker", &err);
+        sim->ops.sign = sim_issuer_sign;
         EngineArgs args = {
                 .event = sim->event,
                 .store = sim->store,
@@ -98,6 +100,7 @@ void sim_start(Sim *sim) {
 }
 
 void sim_stop(Sim *sim) {
+        sim_issuers_hang_up(sim);
         sim->engine = engine_free(sim->engine);
         sim->worker = worker_free(sim->worker);
 }
@@ -477,6 +480,7 @@ Sim *sim_free(Sim *sim) {
         mr_tree_free(sim->distributions);
         mr_buf_done(&sim->trace);
         free(sim->queue);
+        sim_issuers_free(sim);
         free(sim->lazy_user);
         mr_tree_free(sim->makers);
         mr_tree_free(sim->verdicts);

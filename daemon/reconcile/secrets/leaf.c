@@ -1,0 +1,168 @@
+/* Lowers a certificate that a CA signs: with its key here, or through an issuer. */
+
+#include "private.h"
+
+#include "authority-private.h"
+#include "model/core-work.h"
+#include "model/facts.h"
+#include "str.h"
+
+/* In this last share of its life, a certificate of an issuer waits for no window and no client. */
+#define URGENT_SHARE 10
+
+bool leaf_is_from_issuer(const Lowering *lowering, const char *secret) {
+        return mr_streq(facts_annotation(lowering->facts, secret, ISSUED_NOTE), "true");
+}
+
+static bool is_made_here(Lowering *lowering, const char *authority) {
+        return mr_manifests_find(lowering->wanted, "Secret", lowering->ns, authority);
+}
+
+/* An authority issued in this pass comes first, because it changes the signer. The exception is its
+ * first issue with a key, when nothing depends on it yet. */
+static bool is_being_issued(Lowering *lowering, const char *authority) {
+        const MrManifest *found =
+                mr_manifests_find(lowering->found, "Secret", lowering->ns, authority);
+
+        return is_made_here(lowering, authority) &&
+               (mr_record_get(lowering->facts, MR_RECORD_SIGNS, lowering->loading.ns, authority) ||
+                mr_parts_issuer(lowering->loading.parts, authority)) &&
+               (!found || mr_tree_get_string(found->body, "reissue"));
+}
+
+/* Why a key that is here can sign nothing now, or NULL. */
+static const char *signing_waits(Lowering *lowering, const Authority *authority) {
+        if (is_made_here(lowering, authority->name))
+                return authority->signer || !authority->key ? NULL : authority->waits;
+        if (!authority->key)
+                return mr_arena_strf(lowering->arena, "ca.crt of the secret %s-cert",
+                                     authority->name);
+        if (!authority_signs_with_former(authority) &&
+            !mr_facts_secret(lowering->facts, authority->name, "ca.key"))
+                return mr_arena_strf(lowering->arena, "ca.key of the secret %s", authority->name);
+        return authority->signer ? NULL : authority->waits;
+}
+
+/* A tenant follows the stored CA. Its cluster also needs the issuer in its spec. */
+static bool has_issuer(const Lowering *lowering, const Authority *authority) {
+        return authority->issuer &&
+               (!authority->trust || mr_parts_issuer(lowering->loading.parts, authority->name));
+}
+
+static Leaf leaf_of(Lowering *lowering, const MrCertificate *certificate,
+                    const Authority *authority) {
+        Leaf leaf = {
+                .wanted = *certificate,
+                .authority = authority,
+                .requested = mr_secret_request(lowering->facts, certificate->name, RENEW_ANNOTATION,
+                                               lowering->arena),
+                .is_of_node = authority->trust && !authority->trust->is_public,
+        };
+
+        if (!authority->issuer && !leaf_is_from_issuer(lowering, certificate->name))
+                return leaf;
+        leaf.wanted.names = request_names(lowering, &certificate->names);
+        leaf.present = authority_brief(&lowering->loading,
+                                       authority_leaf(&lowering->loading, certificate));
+        if (leaf.present) {
+                int64_t left = leaf.present->not_after - mr_facts_now(lowering->facts);
+                leaf.has_ended = left <= 0;
+                leaf.is_urgent =
+                        left < (leaf.present->not_after - leaf.present->not_before) / URGENT_SHARE;
+        }
+        return leaf;
+}
+
+/* Why our own key may not sign yet, although it could. That happens only near an issuer. */
+static const char *own_waits(Lowering *lowering, const Leaf *leaf) {
+        const Authority *authority = leaf->authority;
+
+        if (leaf->present && !leaf->is_urgent && authority->waits &&
+            !authority_signs_with_former(authority))
+                return authority->waits;
+        return subjects_wait(lowering, leaf, subject_of_own(lowering, &leaf->wanted));
+}
+
+/* Chooses who signs, and returns what that waits for, or NULL. */
+static const char *choose_signer(Lowering *lowering, const Leaf *leaf, CertificateTerms *terms,
+                                 bool *ret_is_of_issuer) {
+        const Authority *authority = leaf->authority;
+
+        if (is_being_issued(lowering, authority->name))
+                return mr_arena_strf(lowering->arena, "secret %s", authority->name);
+        if (!has_issuer(lowering, authority) || authority_signs_with_former(authority)) {
+                const char *waits = signing_waits(lowering, authority);
+                terms->is_from_issuer = false;
+                if (waits)
+                        return waits;
+                waits = own_waits(lowering, leaf);
+                *ret_is_of_issuer = waits;
+                return waits;
+        }
+        Answered answered = request_lower(lowering, leaf);
+        terms->is_from_issuer = *ret_is_of_issuer = true;
+        terms->answer = answered.chain;
+        /* A paused roll would let the certificate expire. */
+        if (answered.chain && answered.waits && leaf->is_only_due && leaf->is_urgent)
+                work_of_parts(lowering->loading.parts)->must_roll = true;
+        return answered.waits;
+}
+
+/* Why the leaf is issued, or NULL. */
+static const char *reason_of(Lowering *lowering, const MrCertificate *certificate, Leaf *leaf,
+                             CertificateTerms *terms) {
+        CertificateVerdict verdict = certificate_judge(
+                lowering, terms->is_from_issuer ? &leaf->wanted : certificate, terms);
+        _cleanup_free_ char *reason = verdict.reason;
+
+        terms->is_kept = verdict.need == CERTIFICATE_COPY && !leaf->requested;
+        leaf->is_only_due = verdict.need == CERTIFICATE_RENEW && !leaf->requested && leaf->present;
+        if (verdict.need == CERTIFICATE_RENEW && certificate->postponed && !leaf->requested &&
+            !leaf->is_urgent) {
+                certificate_warn_of_delay(lowering, certificate->name, reason,
+                                          certificate->postponed);
+                return NULL;
+        }
+        leaf->is_urgent |= verdict.need == CERTIFICATE_MAKE;
+        if (!reason && leaf->requested)
+                return "requested by the annotation " RENEW_ANNOTATION;
+        return mr_arena_strdup(lowering->arena, reason);
+}
+
+int lower_leaf(Lowering *lowering, const MrCertificate *certificate, MrManifest manifest,
+               MrError *err) {
+        Authority authority = authority_read(&lowering->loading, certificate->authority);
+        Leaf leaf = leaf_of(lowering, certificate, &authority);
+        CertificateTerms terms = {
+                .signer = authority.signer,
+                .issuers = authority.issuers,
+                .is_from_issuer = leaf_is_from_issuer(lowering, certificate->name),
+                .done = leaf.requested,
+        };
+        const char *reason = reason_of(lowering, certificate, &leaf, &terms);
+        bool is_of_issuer = false;
+
+        if (terms.is_from_issuer)
+                request_note_lifetime(lowering, &leaf);
+        manifest.pending = manifest.pending ?: lower_authority_awaited(lowering, &authority);
+        /* Asking early shows a faulty issuer while our key still signs, and saves a roll. */
+        if (!manifest.pending && leaf.is_of_node && has_issuer(lowering, &authority) &&
+            authority_signs_with_former(&authority))
+                (void) request_lower(lowering, &leaf);
+        if (reason && !terms.is_kept && !manifest.pending)
+                manifest.pending = choose_signer(lowering, &leaf, &terms, &is_of_issuer);
+        /* A renewal that waits is no step, so the cluster stays ready and other work goes on. */
+        if (is_of_issuer && manifest.pending && leaf.is_only_due) {
+                if (terms.answer || !terms.is_from_issuer)
+                        certificate_warn_of_delay(lowering, certificate->name, reason,
+                                                  manifest.pending);
+                reason = manifest.pending = NULL;
+        }
+        int r = certificate_add(lowering, certificate, &terms, manifest, reason, err);
+        if (r >= 0 && is_of_issuer && manifest.pending)
+                mr_tree_set_bool(
+                        mr_manifests_find(lowering->wanted, "Secret", lowering->ns, manifest.name)
+                                ->body,
+                        AWAITS_ISSUER, true);
+        return r;
+}

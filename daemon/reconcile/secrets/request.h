@@ -1,0 +1,41 @@
+#pragma once
+
+/* A certificate from an issuer (sdk/issuer.h) takes these stages. Each is derived from the store:
+ *
+ * 1. A step makes a key and its request, in a secret of their own. That secret has no copy on the
+ *    platform, and the API does not show it.
+ * 2. The engine asks the issuer, and notes the answer there. It asks again until one is usable.
+ * 3. All nodes come to trust the answer's CA, and to accept its subject.
+ * 4. A step moves the key and the answer into the certificate's secret. Until then nodes keep the
+ *    certificate that they have. */
+
+#include "crypto/certificate-check.h"
+#include "issuer.h"
+#include "manifest.h"
+
+/* Notes of a request's secret. */
+#define QUESTION_NOTE "millrace.io/question" /* a digest of what it was made for */
+#define SINCE_NOTE "millrace.io/since"
+#define ANSWER_NOTE "millrace.io/answer" /* JSON: the members of an MrSignAnswer */
+
+/* A note of a CA's key secret, as JSON: name, kind, group, key_type. */
+#define ISSUER_NOTE "millrace.io/issuer"
+/* A note of a certificate's secret: "true" if an issuer has signed it. */
+#define ISSUED_NOTE "millrace.io/issued"
+
+/* In the body of a request's manifest, if the engine shall ask: the issuer's note. */
+#define REQUEST_ASKS "asks"
+/* In the body of a certificate's manifest: it waits for an issuer or for a new subject. */
+#define AWAITS_ISSUER "awaits_issuer"
+
+/* Of the requests that their issuer does not serve, the one whose certificate expires first. */
+typedef struct RequestTrouble {
+        size_t n; /* of all such requests */
+        const char *secret, *issuer;
+        const char *state; /* unreachable, pending, denied or unusable */
+        const char *message;
+        int64_t expires; /* 0: none of them has a certificate yet */
+} RequestTrouble;
+
+/* The texts are borrowed. */
+RequestTrouble request_trouble(const MrManifests *wanted);

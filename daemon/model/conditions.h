@@ -6,5 +6,7 @@
 #define CONDITION_READY "Ready"
 /* "True" while what runs is being changed to the present spec; the message says how far that is. */
 #define CONDITION_RECONCILING "Reconciling"
+/* "False" while drains wait; see sdk/drain.h. Only a cluster that asks for that has it. */
+#define CONDITION_DRAINABLE "Drainable"
 /* "True" while a Host is drained or in maintenance, and none of its nodes runs. */
 #define CONDITION_DRAINED "Drained"

@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "drains.h"
 #include "logins.h"
 #include "reserved.h"
 #include "str.h"
@@ -32,6 +33,7 @@ struct MrManifests {
         MrLogin *logins;
         size_t n_logins, allocated_logins;
         MrPairs remembered;
+        MrPairs drains; /* "KIND/NAME" → as drains_wait_at() */
         MrStrings hints;
         Note *notes;
         size_t n_notes, allocated_notes;
@@ -291,6 +293,34 @@ void mr_manifests_remember(MrManifests *manifests, const char *key, const char *
 
 const MrPairs *mr_manifests_remembered(const MrManifests *manifests) {
         return &manifests->remembered;
+}
+
+void mr_manifests_gate_drains(MrManifests *manifests, const MrManifest *manifest,
+                              const char *waits) {
+        MrArena *arena = manifests->arena;
+
+        mr_pairs_set(arena, &manifests->drains,
+                     mr_arena_strf(arena, "%s/%s", manifest->kind, manifest->name),
+                     mr_arena_strdup(arena, waits ?: ""));
+}
+
+bool drains_are_gated(const MrManifests *manifests) {
+        return manifests->drains.n > 0;
+}
+
+const char *drains_wait(const MrManifests *manifests) {
+        for (size_t i = 0; i < manifests->drains.n; i++)
+                if (!mr_is_empty(manifests->drains.items[i].value))
+                        return manifests->drains.items[i].value;
+        return NULL;
+}
+
+const char *drains_wait_at(const MrManifests *manifests, const MrManifest *manifest) {
+        if (!manifest || !drains_are_gated(manifests))
+                return NULL;
+        _cleanup_free_ char *key = mr_strf("%s/%s", manifest->kind, manifest->name);
+
+        return mr_pairs_get(&manifests->drains, key);
 }
 
 void mr_manifests_hint(MrManifests *manifests, const char *text) {

@@ -9,6 +9,7 @@
 #include "approvals.h"
 #include "aside.h"
 #include "core-work.h"
+#include "drains.h"
 #include "issuer.h"
 #include "logins.h"
 #include "loss.h"
@@ -24,6 +25,12 @@ typedef struct Note {
         const char *message;
         bool blocks;
 } Note;
+
+typedef struct Drain {
+        const char *group;
+        MrDrain verdict;
+        struct Drain *next;
+} Drain;
 
 struct MrParts {
         MrArena *arena;
@@ -50,6 +57,8 @@ struct MrParts {
         size_t n_origins, allocated_origins;
         MrAdoption *adoption;
         WorkList *work;
+        bool guards_drains;
+        Drain *drains;
 };
 
 MrTree *mr_volume_identity(const MrVolume *volume) {
@@ -291,6 +300,28 @@ void mr_parts_refuse_restart(MrParts *parts, const char *node, const char *why) 
 
 const char *mr_parts_restart_refusal(const MrParts *parts, const char *node) {
         return parts ? mr_pairs_get(&parts->refusals, node) : NULL;
+}
+
+void mr_parts_guard_drains(MrParts *parts) {
+        parts->guards_drains = true;
+}
+
+bool drains_are_guarded(const MrParts *parts) {
+        return parts->guards_drains;
+}
+
+void drains_set(MrParts *parts, const char *group, MrDrain drain) {
+        Drain *entry = mr_arena_new_array(parts->arena, Drain, 1);
+
+        *entry = (Drain){group, drain, parts->drains};
+        parts->drains = entry;
+}
+
+const MrDrain *mr_parts_drain(const MrParts *parts, const char *group) {
+        for (const Drain *entry = parts->drains; entry; entry = entry->next)
+                if (mr_streq(entry->group, group))
+                        return &entry->verdict;
+        return NULL;
 }
 
 void mr_parts_pin_endpoint(MrParts *parts, const char *endpoint) {

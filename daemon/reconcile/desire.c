@@ -10,6 +10,7 @@
 #include "model/logins.h"
 #include "model/manifests.h"
 #include "owner.h"
+#include "reconcile/order/drain.h"
 #include "reconcile/secrets/existing.h"
 #include "reconcile/secrets/secrets.h"
 #include "reconcile/transfer/adoption/adoption.h"
@@ -199,8 +200,10 @@ int desire_fill(const DesireInput *input, Desire *desire, MrError *err) {
         const char *ns = document->resource.ns;
 
         int r = ask_operands(input, desire, err);
-        if (r >= 0)
+        if (r >= 0) {
+                drain_judge(desire->parts, facts, &desire->health);
                 r = platform->lower(platform, ns, desire->parts, facts, desire->wanted, err);
+        }
         for (size_t i = 0; mr_parts_address_at(desire->parts, i); i++)
                 mr_manifests_add_address(desire->wanted, *mr_parts_address_at(desire->parts, i));
         manifests_add_logins(desire->wanted, desire->parts);
@@ -291,8 +294,12 @@ int desire_make(const Registry *registry, const MrPlatformOps *platform, const D
 int desire_plan(Desire *desire, const PlanInput *input, Plan **ret, MrError *err) {
         if (desire->adoption)
                 return adoption_plan(input, desire, ret, err);
-        if (!desire->plan)
-                return plan_make(input, ret, err);
+        if (!desire->plan) {
+                int r = plan_make(input, ret, err);
+                if (r >= 0)
+                        drain_await_views(&desire->probes, input, *ret);
+                return r;
+        }
         *ret = TAKE(desire->plan);
         if (input->paused)
                 plan_hold(*ret,

@@ -26,6 +26,9 @@ const MrAnnotation kafka_annotations[] = {
          .doc = "`roll-batch` for one cause: `request`, `upgrade` or `configuration`"},
         {"millrace.io/roll-pause.*", .kinds = "Kafka", .doc = "`roll-pause` for one cause"},
         {"millrace.io/roll-windows.*", .kinds = "Kafka", .doc = "`roll-windows` for one cause"},
+        {"millrace.io/safe-drain", .value = "true", .kinds = "Kafka",
+         .doc = "a drain of pods [waits for the replicas](troubleshooting.md#a-drain-waits), as "
+                "that of a host always does"},
         {"millrace.io/scale-down", .kinds = "Kafka",
          .doc = "`manual` leaves the emptying of [brokers](scaling.md) and "
                 "[volumes](scaling.md#disks) to "

@@ -239,6 +239,12 @@
   minutes: 41
   labels: 'resource="Kafka/ns/c"'
   summary: The procedure of Kafka/ns/c moves no data
+- alert: MillraceDrainsWait
+  series:
+  - millrace_drainable{@} 1 0
+  minutes: 30
+  labels: '@'
+  summary: Kafka ns/c has kept drains waiting for half an hour
 - alert: MillraceScrapeFailed
   series:
   - up{namespace="ns",node="c-1",strimzi_io_pod_name="c-1"} 1 0

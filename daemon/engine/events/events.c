@@ -95,7 +95,7 @@ static EventStyle style_of(const Tracked *tracked, const Step *step) {
                 return (EventStyle){"Requested", MSG_PART_APPLIED, LOG_INFO};
         if (is_secret && step->verb != MR_VERB_REMOVE)
                 return (EventStyle){"Issued", MSG_CERTIFICATE_ISSUED, LOG_NOTICE};
-        if (step->is_repair && tracked->is_in_force)
+        if (step->is_repair && !step->is_of_drain && tracked->is_in_force)
                 return (EventStyle){"Repaired", is_file ? MSG_FILE_REPAIRED : MSG_PART_APPLIED,
                                     LOG_WARNING};
         return (EventStyle){

@@ -81,7 +81,8 @@ static void add_step(History *history, const Step *step, uint64_t now) {
         }
         if (state == history->states[0])
                 return;
-        history->n_undoings += undoes(history, state);
+        /* A guard closes and opens again for each node that a drain takes. */
+        history->n_undoings += undoes(history, state) && !step->is_of_drain;
         /* Most objects are created once, and their histories should not stay long. */
         if (history->states[0] || step->verb != MR_VERB_CREATE)
                 history->changed_usec = now;

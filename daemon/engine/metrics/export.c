@@ -1,6 +1,7 @@
 /* The samples of all resources but tenants. */
 
 #include "base/clock.h"
+#include "model/conditions.h"
 #include "model/host-states.h"
 #include "private.h"
 #include "sdk/verdict.h"
@@ -53,6 +54,9 @@ static void put_status(Samples *samples, const char *labels, const MrTree *statu
                 if (mr_streq(mr_tree_get_string(condition, "type"), "Warning"))
                         count(warnings, samples_label(samples, labels, "reason",
                                                       mr_tree_get_string(condition, "reason")));
+                if (mr_streq(mr_tree_get_string(condition, "type"), CONDITION_DRAINABLE))
+                        samples_put(samples, FAMILY_DRAINABLE, labels,
+                                    mr_streq(mr_tree_get_string(condition, "status"), "True"));
         }
         put_counts(samples, FAMILY_WARNINGS, warnings);
         put_verdict(samples, labels, mr_tree_get(status, MR_VERDICT_KEY));

@@ -34,6 +34,7 @@ typedef enum Family {
         FAMILY_STATE,
         FAMILY_VERDICT,
         FAMILY_AFFECTED,
+        FAMILY_DRAINABLE,
         FAMILY_WARNINGS,
         FAMILY_PASSES,
         FAMILY_SUCCESSFUL,

@@ -17,6 +17,7 @@ static const struct {
         [FAMILY_VERDICT] = {"millrace_verdict", "1 for the current verdict of the cluster."},
         [FAMILY_AFFECTED] = {"millrace_verdict_affected",
                              "1 for each of the first ten things that the verdict names."},
+        [FAMILY_DRAINABLE] = {"millrace_drainable", "1 if a drain may evict a pod of the cluster."},
         [FAMILY_WARNINGS] = {"millrace_resource_warnings", "Warning conditions with this reason."},
         [FAMILY_PASSES] = {"strimzi_reconciliations_total", "Passes."},
         [FAMILY_SUCCESSFUL] = {"strimzi_reconciliations_successful_total",

@@ -2,6 +2,7 @@
 
 #include "base/clock.h"
 #include "model/annotations.h"
+#include "model/drains.h"
 #include "private.h"
 #include "reconcile/readiness.h"
 
@@ -15,6 +16,8 @@
 #define LOOK_STUCK_USEC (5 * SEC)
 #define STUCK_DOWN_AFTER_USEC SEC
 #define LOOK_SETTLED_USEC (60 * SEC)
+/* A drain may come at any time, and only a probe shows that a replica has fallen behind. */
+#define LOOK_GUARDED_USEC (15 * SEC)
 
 static bool is_any_down(const Desire *desire, const MrFacts *facts) {
         return desire_has_node_in(desire, facts, MR_NODE_UNKNOWN) ||
@@ -32,7 +35,7 @@ static bool is_waited_for(const Desire *desire) {
         for (size_t i = 0; i < desire->probes.n; i++)
                 if (desire->probes.items[i].is_waited_for)
                         return true;
-        return desire_progress(desire);
+        return desire_progress(desire) || drains_wait(desire->wanted);
 }
 
 /* It counts from the last probe. An interval that grew while its timer ran would be missed again
@@ -79,7 +82,10 @@ void monitor_probe(Tracked *tracked, const Desire *desire, const Plan *plan, con
         uint64_t since = views_since(tracked->probing->views),
                  age = since ? now_usec() - since : UINT64_MAX;
         uint64_t interval = look_interval(tracked, desire, plan, facts);
+        const bool is_at_rest = interval == LOOK_SETTLED_USEC;
 
+        if (is_at_rest && drains_are_gated(desire->wanted))
+                interval = LOOK_GUARDED_USEC;
         if (desire->probes.n == 0)
                 return;
         if (!desire_has_running_node(desire, facts)) {
@@ -87,14 +93,14 @@ void monitor_probe(Tracked *tracked, const Desire *desire, const Plan *plan, con
                         workqueue_add(tracked, 0, "its last node has stopped");
                 views_clear(tracked->probing->views);
                 /* Placement can wait for time alone, and no probe causes the next pass. */
-                if (interval != LOOK_SETTLED_USEC && has_pending_node(desire))
+                if (!is_at_rest && has_pending_node(desire))
                         workqueue_add_after(tracked, LOOK_STUCK_USEC);
                 return;
         }
         const bool is_asked = since < tracked->probing->asked_usec;
         if (since < tracked->probing->ping_usec || age >= interval || is_asked)
                 views_look(tracked->probing->views, &desire->probes, desire->wanted, facts,
-                           interval == LOOK_SETTLED_USEC && !desire->lacks_handshake);
+                           is_at_rest && !desire->lacks_handshake);
         if (views_are_looking(tracked->probing->views))
                 return;
         /* A look that fails at once causes no turn. */

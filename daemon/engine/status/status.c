@@ -8,6 +8,7 @@
 #include "engine/monitor/monitor.h"
 #include "model/annotations.h"
 #include "model/conditions.h"
+#include "model/drains.h"
 #include "model/file-grace.h"
 #include "model/host-states.h"
 #include "private.h"
@@ -179,6 +180,28 @@ static void add_nodes_ready(const Tracked *tracked, MrTree *status, const MrTree
                 add_condition(status, old, "NodesReady", are_ready ? "True" : "False", NULL, count);
 }
 
+static const char *drain_waits(const Desire *desire, const Plan *plan) {
+        const char *waits = drains_wait(desire->wanted);
+
+        for (size_t i = 0; !waits && i < plan_size(plan); i++)
+                if (plan_at(plan, i)->is_of_drain)
+                        waits = plan_at(plan, i)->waits ?: "the nodes are being checked";
+        return waits;
+}
+
+/* A failed pass leaves the guards as they are, so the previous condition stays. */
+static void add_drainable(MrTree *status, const MrTree *old, const Standing *standing) {
+        const MrTree *last =
+                mr_tree_element(mr_tree_get(old, "conditions"), "type", CONDITION_DRAINABLE);
+
+        if (standing->plan && drains_are_gated(standing->desire->wanted)) {
+                const char *waits = drain_waits(standing->desire, standing->plan);
+                add_condition(status, old, CONDITION_DRAINABLE, waits ? "False" : "True", NULL,
+                              waits);
+        } else if (!standing->plan && last)
+                mr_tree_append(mr_tree_need_list(status, "conditions"), mr_tree_copy(last));
+}
+
 static void report_status(Reporter *reporter, Tracked *tracked, const Desire *desire,
                           const Standing *standing, const MrTree *old) {
         _cleanup_(mr_tree_freep) MrTree *status = what_is_known(desire, old);
@@ -186,6 +209,7 @@ static void report_status(Reporter *reporter, Tracked *tracked, const Desire *de
         add_ready(status, old, standing);
         add_reconciling(status, old, standing);
         add_nodes_ready(tracked, status, old);
+        add_drainable(status, old, standing);
         const char *refusal = cache_refusal(reporter->cache, tracked);
         if (refusal)
                 add_condition(status, old, "ReconciliationPaused", "True", NULL, refusal);

@@ -1,4 +1,5 @@
 core_sources += files(
+  'drain.c',
   'empty.c',
   'gates.c',
   'leave.c',

@@ -19,6 +19,7 @@
 
 #include "order.h"
 #include "claim-fact.h"
+#include "drain.h"
 #include "empty.h"
 #include "gates.h"
 #include "pace.h"
@@ -470,6 +471,7 @@ int plan_make(const PlanInput *input, Plan **ret, MrError *err) {
         plan_know_asked(plan, input->asked);
         if (!input->is_deleted) {
                 plan_shared(&order);
+                drain_mark_steps(input, plan);
                 order_leaves(&order);
                 plan_nodes(&order);
                 empty_hold_starts(&order);

@@ -259,6 +259,13 @@ spec:
       annotations:
         summary: "The procedure of {{ $labels.resource }} moves no data"
         runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#a-change-is-stuck
+    - alert: MillraceDrainsWait
+      expr: max without (instance, pod) (millrace_drainable) == 0
+      for: 30m
+      labels: {severity: warning}
+      annotations:
+        summary: "{{ $labels.kind }} {{ $labels.resource_namespace }}/{{ $labels.name }} has kept drains waiting for half an hour"
+        runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#a-drain-waits
     - alert: MillraceScrapeFailed
       expr: up{strimzi_io_pod_name!="", strimzi_io_kind!="KafkaBridge", node!=""} == 0
       for: 10m

@@ -80,7 +80,8 @@ void act_send_eviction(Act *act, const char *uid, bool is_dry_run, ClientDone do
  * `refusals` are those of that pod, and may be NULL. */
 int act_judge_eviction(const Act *act, Refusals *refusals, int r, const MrError *answer,
                        unsigned status, MrError *err) _must_check_;
-/* Whether the cluster's own budget for a pod with these labels has maxUnavailable 0. */
+/* Whether the cluster's own budget for a pod with these labels is closed, or has maxUnavailable 0.
+ */
 bool budget_forbids_all(const Cache *cache, const char *ns, const char *cluster,
                         const MrTree *labels);
 /* act-adoption.c. It returns like act_begin(). */

@@ -27,16 +27,20 @@ static bool selects(const Object *budget, const MrTree *labels) {
         return true;
 }
 
-/* Our own budget with maxUnavailable 0 always refuses, so do not try. Each group of nodes in a
- * cluster has its own budget. */
+static bool is_closed(const MrTree *budget) {
+        return mr_tree_get_int(mr_tree_get(budget, "spec"), "maxUnavailable", 1) == 0 ||
+               mr_tree_get(mr_tree_find(budget, "metadata.annotations", false), CLOSED_ANNOTATION);
+}
+
+/* Our own closed budget refuses, so do not try. It also keeps drains away, which is what an
+ * eviction would check. Each group of nodes in a cluster has its own budget. */
 bool budget_forbids_all(const Cache *cache, const char *ns, const char *cluster,
                         const MrTree *labels) {
         for (size_t i = 0; i < cache->n; i++) {
                 const Object *budget = cache->items[i];
                 if (mr_streq(budget->kind->kind, "PodDisruptionBudget") &&
                     mr_streq(budget->ns, ns) && mr_streq(object_cluster(cache, budget), cluster) &&
-                    selects(budget, labels) &&
-                    mr_tree_get_int(mr_tree_get(budget->body, "spec"), "maxUnavailable", 1) == 0)
+                    selects(budget, labels) && is_closed(budget->body))
                         return true;
         }
         return false;

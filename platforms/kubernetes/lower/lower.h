@@ -31,6 +31,9 @@
 #define IDENTITY_ANNOTATION "millrace.io/identity"
 /* On every object: the key of its resource, "KIND/NS/NAME". */
 #define RESOURCE_ANNOTATION "millrace.io/resource"
+/* On a budget that keeps drains waiting, and on a pod that an open one counts; see guard.c. */
+#define CLOSED_ANNOTATION "millrace.io/closed"
+#define CAUGHT_UP_LABEL "millrace.io/caught-up"
 #define ORDER_ANNOTATION "millrace.io/order"
 /* On a set: the grace period in seconds for restarts by the daemon. */
 #define STOP_ANNOTATION "millrace.io/stop-seconds"

@@ -31,9 +31,6 @@ static int lower_part(Lowering *lowering, const MrPart *part, MrError *err) {
         case MR_PART_ACCOUNT:
                 lower_account(lowering, &part->account);
                 break;
-        case MR_PART_GUARD:
-                lower_guard(lowering, &part->guard);
-                break;
         default:
                 break;
         }
@@ -82,6 +79,9 @@ int kubernetes_lower(const MrPlatformOps *ops, const char *ns, const MrParts *pa
         for (size_t i = 0; r >= 0 && i < mr_parts_size(parts); i++)
                 if (mr_parts_at(parts, i)->kind == MR_PART_WORKLOAD)
                         r = lower_workload(&lowering, &mr_parts_at(parts, i)->workload, err);
+        /* A guard may replace what a workload wants of its pod. */
+        PART_EACH (part, parts, MR_PART_GUARD)
+                lower_guard(&lowering, &part->guard);
         if (r >= 0)
                 r = lower_aliases(&lowering, err);
         lower_adoption(&lowering);

@@ -37,6 +37,8 @@
 #include "plugins/kafka/migration/migration.h"
 #include "plugins/kafka/policy.h"
 #include "plugins/kafka/rebalance/moves.h"
+#include "sdk/drain.h"
+#include "sdk/spelling.h"
 #include "serving.h"
 
 #include <inttypes.h>
@@ -47,6 +49,7 @@
 #define STOP_TIMEOUT_SEC 300
 /* Set on the Kafka: a pod waits for a resize that does not fit its machine, instead of moving. */
 #define WAIT_ANNOTATION "strimzi.io/in-place-resizing-wait-for-deferred"
+#define DRAIN_ANNOTATION "millrace.io/safe-drain"
 /* Brokers need the controllers or ZooKeeper to start and to shut down cleanly. */
 #define ORDER_CONTROLLER 0
 #define ORDER_BROKER 1
@@ -339,6 +342,8 @@ static int add_parts(KafkaCluster *cluster, MrParts *parts, MrError *err) {
                                     .kind = MR_PART_GUARD,
                                     .guard = {.group = kafka_group(cluster), .max_unavailable = 1},
                             });
+        if (mr_is_word(mr_pairs_get(&cluster->resource->annotations, DRAIN_ANNOTATION), "true"))
+                mr_parts_guard_drains(parts);
         kafka_add_objects(cluster, parts);
         return kafka_names_check(cluster, parts, err);
 }

@@ -5,6 +5,7 @@ unit_tests += [
   'reconcile/identity',
   'reconcile/ignored',
   'reconcile/loaded',
+  'reconcile/order/drain',
   'reconcile/order/order',
   'reconcile/order/removals',
   'reconcile/order/restarts',

@@ -220,6 +220,21 @@ static void a_zero_budget_applies_only_to_its_own_pods(void **state) {
         assert_restart(w, NULL, 0, 1);
 }
 
+static void a_budget_that_keeps_drains_waiting_holds_no_restart(void **state) {
+        World *w = *state;
+
+        (void) put(
+                w, "PodDisruptionBudget",
+                "{\"metadata\": {\"namespace\": \"d\", \"name\": \"b\", \"uid\": \"v\", "
+                "\"resourceVersion\": \"2\", \"annotations\": {\"millrace.io/closed\": \"true\"}, "
+                "\"managedFields\": [{\"manager\": \"millrace\", \"operation\": \"Apply\", "
+                "\"fieldsV1\": {\"f:metadata\": {\"f:annotations\": {\"f:millrace.io/closed\": "
+                "{}}}, "
+                "\"f:spec\": {}}}]}, \"spec\": {\"minAvailable\": 3}}");
+        (void) put(w, "Pod", READY_POD);
+        assert_restart(w, NULL, 0, 1);
+}
+
 static void a_pod_that_is_not_ready_is_deleted(void **state) {
         World *w = *state;
 
@@ -358,6 +373,7 @@ int main(void) {
                 TEST(only_a_budget_that_refuses_on_end_is_passed_over),
                 TEST(a_budget_of_another_cluster_says_nothing),
                 TEST(a_zero_budget_applies_only_to_its_own_pods),
+                TEST(a_budget_that_keeps_drains_waiting_holds_no_restart),
                 TEST(a_pod_that_is_not_ready_is_deleted),
         };
 

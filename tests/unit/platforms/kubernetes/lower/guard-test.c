@@ -8,6 +8,7 @@
 #include <cmocka.h>
 
 #include "fixture.h"
+#include "model/drains.h"
 
 #define BUDGET "PodDisruptionBudget"
 
@@ -92,12 +93,79 @@ static void a_node_that_leaves_counts_until_it_has_ended(void **state _unused_) 
         assert_int_equal(least(&w), 4);
 }
 
+#define POD(node, labels)                                                                          \
+        "\"" node "\": {\"state\": \"running\", \"object\": {\"labels\": {" labels "}}}"
+#define CAUGHT_UP "\"millrace.io/caught-up\": \"true\""
+#define COUNTS_CAUGHT_UP "spec.selector.matchLabels[\"millrace.io/caught-up\"]"
+
+static void an_open_budget_counts_only_pods_that_have_caught_up(void **state _unused_) {
+        _cleanup_(mr_tree_freep) MrTree *seen = kube_json("{" POD("c-db-0", CAUGHT_UP) "," POD(
+                "c-db-1", CAUGHT_UP) "," POD("c-db-2", CAUGHT_UP) "}");
+        _cleanup_world_ w = world_of_three(1);
+
+        see_nodes(&w, seen);
+        drains_set(w.parts, "c-db", (MrDrain){});
+        assert_int_equal(least(&w), 2);
+        assert_string_equal(kube_text_at(&w, BUDGET, "c-db", COUNTS_CAUGHT_UP), "true");
+        assert_null(drains_wait(w.out));
+}
+
+static void a_budget_stays_closed_until_each_pod_has_its_label(void **state _unused_) {
+        _cleanup_(mr_tree_freep) MrTree *seen = kube_json("{" POD("c-db-0", CAUGHT_UP) "," POD(
+                "c-db-1", "") "," POD("c-db-2", CAUGHT_UP) "}");
+        _cleanup_world_ w = world_of_three(1);
+
+        see_nodes(&w, seen);
+        drains_set(w.parts, "c-db", (MrDrain){});
+        assert_int_equal(least(&w), 3);
+        assert_null(kube_text_at(&w, BUDGET, "c-db", COUNTS_CAUGHT_UP));
+        assert_string_equal(
+                kube_text_at(&w, "Pod", "c-db-1-0", "labels[\"millrace.io/caught-up\"]"), "true");
+        assert_null(kube_find(&w, "Pod", "c-db-0-0"));
+}
+
+static void a_closed_budget_leaves_out_the_exempt_pods(void **state _unused_) {
+        _cleanup_(mr_tree_freep) MrTree *seen = kube_json("{" POD("c-db-1", "") "}");
+        _cleanup_world_ w = world_of_three(2);
+        MrDrain drain = {.waits = "c-db-1 lags"};
+
+        see_nodes(&w, seen);
+        mr_strings_add(mr_parts_arena(w.parts), &drain.exempt, "c-db-1");
+        drains_set(w.parts, "c-db", drain);
+        assert_int_equal(least(&w), 3);
+        assert_string_equal(
+                kube_text_at(&w, BUDGET, "c-db", "spec.selector.matchExpressions[0].values[0]"),
+                "c-db-1-0");
+        assert_null(kube_find(&w, "Pod", "c-db-1-0"));
+}
+
+static void a_budget_of_zero_follows_no_verdict(void **state _unused_) {
+        _cleanup_world_ w = world_of_three(0);
+
+        drains_set(w.parts, "c-db", (MrDrain){});
+        assert_int_equal(least(&w), -1);
+        assert_false(drains_are_gated(w.out));
+}
+
+static void a_printed_budget_follows_no_verdict(void **state _unused_) {
+        _cleanup_world_ w = world_of_three(1);
+
+        kube_see_host(&w, "{\"is_printed\": true}");
+        drains_set(w.parts, "c-db", (MrDrain){.waits = "no node runs"});
+        assert_int_equal(least(&w), 2);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(what_counts_is_how_many_the_spec_has),
                 cmocka_unit_test(more_than_there_are_may_be_missing),
                 cmocka_unit_test(none_may_be_missing),
                 cmocka_unit_test(a_node_that_leaves_counts_until_it_has_ended),
+                cmocka_unit_test(an_open_budget_counts_only_pods_that_have_caught_up),
+                cmocka_unit_test(a_budget_stays_closed_until_each_pod_has_its_label),
+                cmocka_unit_test(a_closed_budget_leaves_out_the_exempt_pods),
+                cmocka_unit_test(a_budget_of_zero_follows_no_verdict),
+                cmocka_unit_test(a_printed_budget_follows_no_verdict),
         };
         return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -5,7 +5,9 @@
 #   millctl wait kafka/my-cluster --timeout 10m
 apiVersion: kafka.strimzi.io/v1
 kind: Kafka
-metadata: {name: my-cluster}
+metadata:
+  name: my-cluster
+  annotations: {millrace.io/safe-drain: "true"}        # kubectl drain waits for the replicas
 spec:
   kafka:
     version: 4.3.2

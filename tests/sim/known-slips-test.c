@@ -95,6 +95,16 @@ static const Case cases[] = {
          "hosts-moving; set Kafka/c spec.kafka.listeners[0].tls=true; delete Kafka/c"},
         {"a voter that waits for its discard names the way to start with its data",
          "machines-dual; wipe c-dual-1; down c-dual-0; restart c-dual-1 & discard c-dual-0"},
+        {"a drain waits for a broker that catches up slowly, and then goes on",
+         "pods-dual; " SLIP_SAFE_DRAIN
+         "; noise c-dual-0 & evict c-dual-0; evict c-dual-1; wait 40; "
+         "heal c-dual-0; expect-evicted"},
+        {"a drain takes only one broker while the daemon is down",
+         "pods-dual; " SLIP_SAFE_DRAIN "; noise & evict c-dual-0 & evict c-dual-1 & no-daemon 60"},
+        {"a drain spares a pod whose claim is being deleted",
+         "pods-dual; " SLIP_SAFE_DRAIN "; terminate c-dual-2; evict c-dual-2"},
+        {"a broker that is down holds no drain",
+         "pods-zookeeper; " SLIP_SAFE_DRAIN "; down c-kafka-0; evict c-kafka-0; expect-evicted"},
         {"a claim that cannot shrink names the way out",
          "pods-dual; set KafkaNodePool/dual spec.storage.size=\"2Gi\""},
 };

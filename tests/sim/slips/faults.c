@@ -61,6 +61,12 @@ static void restart_daemon(Slip *slip, const char *first _unused_, char *rest _u
         sim_crash(slip->sim);
 }
 
+static void stop_daemon(Slip *slip, const char *seconds, char *rest _unused_) {
+        sim_stop(slip->sim);
+        sim_run(slip->sim, (uint64_t) atoi(seconds) * SIM_SEC);
+        sim_start(slip->sim);
+}
+
 static void heal(Slip *slip, const char *node, char *rest _unused_) {
         sim_kafka_heal(slip->sim, node);
 }
@@ -107,6 +113,28 @@ static void router(Slip *slip, const char *node, char *rest _unused_) {
         sim_kubernetes_add_neighbour(slip->sim, "router", node);
 }
 
+/* It harms no replica that is in sync, so it excuses no outage as a fault would. */
+static void noise(Slip *slip, const char *node, char *rest _unused_) {
+        const uint64_t fault_usec = slip->sim->kafka->fault_usec;
+
+        sim_kubernetes_add_neighbour(slip->sim, "noise", node);
+        slip->sim->kafka->fault_usec = fault_usec;
+}
+
+static void evict(Slip *slip, const char *node, char *rest _unused_) {
+        sim_kubernetes_drain(slip->sim, node);
+}
+
+static void expect_evicted(Slip *slip, const char *first _unused_, char *rest _unused_) {
+        Sim *sim = slip->sim;
+
+        for (int i = 0; i < SLIP_PATIENCE_SEC && sim_kubernetes_held_drain(sim); i++)
+                sim_run(sim, SIM_SEC);
+        if (sim_kubernetes_held_drain(sim))
+                sim_violated(sim, "Progress: the drain of %s does not end",
+                             sim_kubernetes_held_drain(sim));
+}
+
 static void vanish(Slip *slip, const char *node, char *rest _unused_) {
         sim_origin_vanish(slip->sim, node);
 }
@@ -139,8 +167,11 @@ const SlipStep slip_faults[] = {
         {"terminate", terminate},   /* NODE: another client of Kubernetes deletes a claim */
         {"prune", prune},           /* Argo CD prunes */
         {"daemon", restart_daemon},
-        {"elect", elect},               /* Kafka elects the preferred leaders */
-        {"vanish", vanish},             /* NODE: the unit that it was adopted from is removed */
+        {"no-daemon", stop_daemon},         /* SECONDS */
+        {"evict", evict},                   /* NODE: kubectl drain begins on its machine */
+        {"expect-evicted", expect_evicted}, /* all drains end */
+        {"elect", elect},                   /* Kafka elects the preferred leaders */
+        {"vanish", vanish},                 /* NODE: the unit that it was adopted from is removed */
         {"create-topic", create_topic}, /* NAME REPLICAS: by a client, first on the highest id */
         {"sidecar", sidecar}, /* [NODE], as the rest: see sim_kubernetes_add_neighbour() */
         {"gate", gate},
@@ -148,5 +179,6 @@ const SlipStep slip_faults[] = {
         {"webhook", webhook},
         {"throttle", throttle},
         {"router", router},
+        {"noise", noise},
         {},
 };

@@ -178,10 +178,22 @@ static void add_pair(const Generator *g, const char *const nodes[3], size_t one,
                 }
 }
 
+/* All machines are drained at once. The daemon has had the time for a probe. */
+static void add_drains(const Generator *g, const char *const nodes[3], size_t node, size_t state) {
+        _cleanup_free_ char *before = state_of(state, nodes, node);
+
+        add(g, node == 0, SLIP_SAFE_DRAIN "; %swait 20; evict %s & evict %s & evict %s; wait 40",
+            before, nodes[0], nodes[1], nodes[2]);
+        add(g, false, SLIP_SAFE_DRAIN "; %srestart %s", before, nodes[node]);
+}
+
 static void add_verbs(const Generator *g, const char *const nodes[3]) {
         for (size_t state = 0; state < count_states(g); state++)
-                for (size_t node = 0; node < 3; node++)
+                for (size_t node = 0; node < 3; node++) {
                         add_single(g, nodes, node, state);
+                        if (g->cluster->platform == SIM_KUBERNETES)
+                                add_drains(g, nodes, node, state);
+                }
         for (size_t one = 0; one < N_OWN_STATES; one++)
                 for (size_t other = 0; other < N_OWN_STATES; other++)
                         add_pair(g, nodes, one, other);

@@ -64,6 +64,8 @@ void slip_done(Slip *slip);
         "\"name\":\"other\",\"labels\":{\"strimzi.io/cluster\":\"c\"}},\"spec\":{\"replicas\":3,"  \
         "\"roles\":[" roles "],\"storage\":{\"type\":\"persistent-claim\",\"size\":\"1Gi\"}}}"
 
+#define SLIP_SAFE_DRAIN "set Kafka/c metadata.annotations[\"millrace.io/safe-drain\"]=\"true\""
+
 void slip_apply(Slip *slip, const MrTree *document);
 /* Sets the value at a path such as "spec.listeners[0].port". NULL removes it. */
 void slip_put(MrTree *document, const char *path, MrTree *take_value);

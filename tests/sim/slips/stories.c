@@ -21,6 +21,8 @@ enum {
 #define LONGER CONFIG("log.retention.ms", "9592000000")
 #define NEW_TOPIC "set KafkaTopic/pairs metadata.name=\"other\""
 #define SKIP "set Kafka/c metadata.annotations[\"strimzi.io/skip-broker-scaledown-check\"]=\"true\""
+#define SAFE SLIP_SAFE_DRAIN "; "
+#define EVICT_ALL "evict $A & evict $B & evict $C"
 #define APPROVE "approve Kafka/c"
 
 /* $A is the node, and $B and $C are its peers. $R is a request that stops $A. $S sets the number of
@@ -83,6 +85,21 @@ static const struct {
         {PODS, "throttle; $R; wait 30"},
         {ROUTES, "router $A"},
         {ROUTES, "router $B; $R"},
+        /* Drains of Kubernetes */
+        {PODS, SAFE EVICT_ALL "; expect-evicted"},
+        {PODS, SAFE "noise $A & evict $A; evict $B & evict $C; wait 40; heal $A; expect-evicted"},
+        {PODS, SAFE "noise & " EVICT_ALL " & no-daemon 60"},
+        {PODS, SAFE "noise $A & evict $A & daemon; evict $B; daemon"},
+        {PODS, SAFE "noise $A; crash $A; evict $B; $R"},
+        {PODS, SAFE "down $A; evict $A; expect-evicted"},
+        {PODS, SAFE "down $A; down $B; evict $A & evict $B; expect-evicted"},
+        {PODS, SAFE "sidecar; " EVICT_ALL},
+        {PODS, SAFE "hold $A; delete-pod $A-0; evict $B & evict $C; expect-evicted"},
+        {PODS, SAFE "freeze $A; wait 20; " EVICT_ALL},
+        {PODS | BROKERS, SAFE "expire $A; wait 20; " EVICT_ALL},
+        {PODS, SAFE "$R & wait 0.5 & " EVICT_ALL "; expect-evicted"},
+        {PODS, SAFE "evict $B & wait 0.5 & $R; expect-evicted"},
+        {PODS | ONCE, SAFE "$S=4; $S=3 & wait 0.5 & " EVICT_ALL "; expect-evicted"},
         /* One node is stuck, and the rest goes on. */
         {OWN, "down $A; " LONGER " & " NEW_TOPIC "; expect-applied"},
         {OWN, "down $A; " ROLL "; " LONGER " & " NEW_TOPIC "; expect-applied"},

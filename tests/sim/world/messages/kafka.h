@@ -252,8 +252,12 @@ void sim_kubernetes_delete_pod(Sim *sim, const char *name);
  *      quota     no new pod is admitted
  *      webhook   the pod may not be evicted
  *      throttle  every second request about the node is refused
+ *      noise     the node catches up with no partition
  *      router    only a second router admits the node's Route */
 void sim_kubernetes_add_neighbour(Sim *sim, const char *neighbour, const char *node);
+/* evictions.c. A drain of the node's machine goes on until its pod is evicted, or it is healed. */
+void sim_kubernetes_drain(Sim *sim, const char *node);
+const char *sim_kubernetes_held_drain(const Sim *sim); /* a node whose drain waits, or NULL */
 
 /* --- For the rest of the world. */
 

@@ -243,6 +243,9 @@ static const char *act(SimKafka *kafka, const Call *call, const MrAction *action
                 return "too many requests, please try again later";
         if (action->verb == MR_VERB_RESTART && has_neighbour(kafka, action->node, "webhook"))
                 return "an admission webhook denied the request";
+        if (action->verb == MR_VERB_RESTART &&
+            evictions_refuse_restart(kafka, pod_of(kafka, action->node)))
+                return "Cannot evict pod as it would violate the pod's disruption budget.";
         kafka->sim->n_actions++;
         if (action->verb == MR_VERB_START)
                 return start(kafka, action->node);

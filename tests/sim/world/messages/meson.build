@@ -5,6 +5,7 @@ sim_sources += files(
   'clients.c',
   'consent.c',
   'election.c',
+  'evictions.c',
   'faults.c',
   'hosts.c',
   'job.c',

@@ -33,6 +33,10 @@ void object_delete(SimKafka *kafka, const char *kind, const char *name);
 void object_drop(SimKafka *kafka, const char *kind, const char *name);
 void set_time(MrTree *map, const char *key);
 
+/* evictions.c */
+bool evictions_refuse_restart(const SimKafka *kafka, const MrTree *pod);
+void evictions_review(SimKafka *kafka);
+
 /* routers.c */
 void routers_generate_host(MrTree *route); /* as the API server does at a write */
 void routers_review(SimKafka *kafka);
@@ -40,6 +44,5 @@ const char *routers_service(const SimKafka *kafka,
                             const char *host); /* that it leads to, or NULL */
 
 /* pods.c */
-bool has_neighbour(const SimKafka *kafka, const char *node, const char *neighbour);
 MrTree *pod_of(const SimKafka *kafka, const char *node);
 bool pod_has_failed(const MrTree *pod);

@@ -112,6 +112,8 @@ static void create_pod(SimKafka *kafka, const MrTree *set) {
         mr_tree_set_string(pod, "kind", POD);
         mr_tree_set_string(metadata, "name", name);
         mr_tree_set_string(metadata, "namespace", "default");
+        mr_tree_set_string(mr_tree_need_map(metadata, "labels"),
+                           "statefulset.kubernetes.io/pod-name", name);
         mr_tree_set_string(owner, "name", object_name(set));
         mr_tree_set_bool(owner, "controller", true);
         mr_tree_set_string(hidden(pod), "node", object_name(set));
@@ -303,6 +305,10 @@ static void end_pod(SimKafka *kafka, const MrTree *pod) {
         const MrTree *disks = find(pod, "sim.disks");
 
         process_end(kafka, process_find(kafka, node_of(pod)), true);
+        /* A drain may take a ZooKeeper server and a broker at once. The broker's shutdown waits
+         * for the election. */
+        if (find(pod, "sim.is_evicted"))
+                quorum_review(kafka);
         for (size_t i = 0; i < mr_tree_size(disks); i++) {
                 SimDisk *disk = disk_of(kafka, disks, mr_tree_key(disks, i));
                 disk->is_gone |= disk->is_ephemeral;
@@ -324,6 +330,7 @@ void kubernetes_review(SimKafka *kafka) {
         const MrTree *claims = objects_of(kafka, CLAIM), *pods = objects_of(kafka, POD),
                      *sets = objects_of(kafka, SET);
 
+        evictions_review(kafka);
         for (size_t i = mr_tree_size(claims); i-- > 0;)
                 review_claim(kafka, mr_tree_at(claims, i));
         for (size_t i = mr_tree_size(pods); i-- > 0;)

@@ -144,3 +144,4 @@ bool kubernetes_wants_pod(const SimKafka *kafka, const char *node);
 void kubernetes_collect(SimKafka *kafka, const char *owner_uid);
 void kubernetes_take_down(SimKafka *kafka, const char *name, bool is_clean);
 void kubernetes_heal(SimKafka *kafka, const char *name);
+bool has_neighbour(const SimKafka *kafka, const char *node, const char *neighbour);

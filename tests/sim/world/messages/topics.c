@@ -169,7 +169,10 @@ static bool is_starved(const SimKafka *kafka, const SimPartition *partition, int
                                                             ?: ""),
                             *pair = mr_strf(",%d:%d,", partition->index,
                                             partition->assignment.leader);
+        const SimProcess *follower = broker_process(partition->topic->cluster, id);
 
+        if (follower && kafka->kubernetes && has_neighbour(kafka, follower->name, "noise"))
+                return true;
         return kafka->is_slow &&
                (sim_ids_has(&partition->assignment.adding, id) || strstr(list, pair));
 }

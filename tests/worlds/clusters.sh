@@ -47,6 +47,14 @@ cluster_combined() { # NUMBER [FIELDS-OF-KAFKA]
         kafka_resource "" "${2:-}"
 }
 
+# The pool "dual" with one node on each machine. As with local disks, an evicted node returns only with its machine.
+cluster_spread() {
+        resource KafkaNodePool dual "replicas: 3, roles: [controller, broker], $jvm, storage: {$claim}, template: {pod: {affinity: {podAntiAffinity: {
+                requiredDuringSchedulingIgnoredDuringExecution: [{topologyKey: kubernetes.io/hostname,
+                labelSelector: {matchLabels: {strimzi.io/cluster: my-cluster}}}]}}}}"
+        kafka_resource "replica.fetch.max.bytes: 65536"
+}
+
 # The cluster of the last scenario is changed into this one, if it has the same name.
 cluster_up() { # NAME [ARGUMENT...]
         local from=$SECONDS

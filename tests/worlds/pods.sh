@@ -9,7 +9,7 @@ world_up() {
         daemon_down
         [ -e "$scratch/millraced.tar" ] || must "the image of the daemon is made" image_make
         # shellcheck disable=SC2086
-        set_up "the node" nodes_start 1 $MILLRACE_NODES_IMAGES "$scratch/millraced.tar"
+        set_up "the node" nodes_start "${n_machines:-1}" $MILLRACE_NODES_IMAGES "$scratch/millraced.tar"
         must "the CRDs are installed" crds_install
         printf '%s\n' "nameserver $(kubectl -n kube-system get service dns -o 'jsonpath={.spec.clusterIP}')" \
                 "search default.svc.cluster.local svc.cluster.local cluster.local" "options ndots:5" >"$scratch/resolv.conf"

@@ -23,6 +23,7 @@ typedef struct CertificateTerms {
          * shorter life and a longer path. */
         bool is_from_issuer;
         const char *question; /* make only a key and its request, for this purpose */
+        const char *profile;  /* which that request names; may be NULL */
         const char *answer;   /* PEM: the issuer's certificate for the key of the request */
         /* For a CA. With `signer`, that former key becomes the present one again. */
         const char *declared; /* PEM: an issuer's CA, which is copied instead of making a key */

@@ -12,6 +12,7 @@
 
 #include "crypto/pem.h"
 #include "sdk/alloc.h"
+#include "sdk/issuer-profile.h"
 #include "sdk/str.h"
 
 #define VALIDITY_DAYS_MAX 36500
@@ -269,6 +270,17 @@ int certificate_issue(const CertificateRequest *request, const char *key,
         return pem_write_certificate(certificate, ret, err);
 }
 
+/* Behind this prefix, OpenSSL takes the rest as it is, with its commas. */
+static int add_profile(X509 *draft, const char *profile, MrError *err) {
+        _cleanup_free_ char *value = mr_strf("ASN1:BMPSTRING:%s", profile);
+        _cleanup_(X509_EXTENSION_freep) X509_EXTENSION *extension =
+                X509V3_EXT_nconf(NULL, &(X509V3_CTX){}, MR_ISSUER_PROFILE_OID, value);
+
+        if (!extension || X509_add_ext(draft, extension, -1) != 1)
+                return openssl_fail(err, "name the issuer's profile");
+        return 0;
+}
+
 /* OpenSSL builds the subject and the extensions in a certificate. */
 static int fill_draft(X509 *draft, const CertificateRequest *request, MrError *err) {
         int r = request_check(request, err);
@@ -281,6 +293,8 @@ static int fill_draft(X509 *draft, const CertificateRequest *request, MrError *e
                 r = add_extension(draft, draft, NID_ext_key_usage,
                                   request->names.n > 0 ? "serverAuth,clientAuth" : "clientAuth",
                                   err);
+        if (r >= 0 && request->profile)
+                r = add_profile(draft, request->profile, err);
         return r < 0 ? r : add_names(draft, &request->names, err);
 }
 

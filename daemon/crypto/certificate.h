@@ -25,6 +25,7 @@ typedef struct CertificateRequest {
         int64_t validity_days;    /* 1 … 36500 */
         int64_t day_sec;          /* length of a day; 0: a real day */
         bool is_authority;        /* a CA that signs leaf certificates only */
+        const char *profile;      /* only for a request to an issuer; may be NULL */
 } CertificateRequest;
 
 /* Issues a certificate for `key`. If `authority_certificate` is NULL, it is self-signed. Otherwise

@@ -127,6 +127,7 @@ Issue *issue_new(const CertificateQuestion *question) {
         else
                 load_authority(issue, question);
         issue->terms.question = mr_arena_strdup(issue->arena, issue->terms.question);
+        issue->terms.profile = mr_arena_strdup(issue->arena, issue->terms.profile);
         issue->terms.answer = mr_arena_strdup(issue->arena, issue->terms.answer);
         issue->terms.declared = mr_arena_strdup(issue->arena, issue->terms.declared);
         /* Clear the borrowed pointers. Later steps use only the copies. */
@@ -190,6 +191,7 @@ static CertificateRequest issue_request(const Issue *issue) {
                 .validity_days = wanted->validity_days,
                 .day_sec = issue->day_sec,
                 .is_authority = !wanted->authority,
+                .profile = issue->terms.profile,
         };
 }
 

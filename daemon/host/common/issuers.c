@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "batch.h"
+#include "sdk/issuer-profile.h"
 #include "sdk/issuer.h"
 #include "sdk/str.h"
 
@@ -73,7 +74,7 @@ void host_issuers_observe(const HostConfig *config, MrTree *facts) {
                 if (issuers[i].common_name)
                         mr_tree_set_string(entry, MR_ISSUER_HOST,
                                            mr_tree_get_string(facts, "fqdn"));
-                mr_tree_set_string(entry, "profile", issuers[i].profile);
+                mr_tree_set_string(entry, MR_ISSUER_PROFILE, issuers[i].profile);
         }
 }
 

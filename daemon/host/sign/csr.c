@@ -7,10 +7,10 @@
 #include <string.h>
 
 #include "crypto/pem.h"
+#include "sdk/issuer-profile.h"
 #include "sdk/str.h"
 #include "sign.h"
 
-#define TEMPLATE_OID "1.3.6.1.4.1.311.20.2"
 #define NAME_PATTERN "^[A-Za-z0-9*_][A-Za-z0-9._-]{0,252}$"
 
 static void extensions_free(X509_EXTENSIONS *extensions) {
@@ -115,7 +115,7 @@ static int extension_read(X509_EXTENSION *extension, const HostIssuer *issuer, M
             (nid == NID_basic_constraints && is_no_ca(extension)) ||
             (nid == NID_key_usage && signs_no_certificates(extension)) ||
             (nid == NID_ext_key_usage && is_for_tls(extension)) ||
-            (mr_streq(oid, TEMPLATE_OID) && is_template(extension, issuer->profile)))
+            (mr_streq(oid, MR_ISSUER_PROFILE_OID) && is_template(extension, issuer->profile)))
                 return 0;
         return mr_fail(err, MR_INVALID, NULL,
                        "millrace-sign refuses the extension %s of the request; it allows only TLS, "

@@ -33,6 +33,7 @@ void certificate_describe_terms(const CertificateTerms *terms, MrTree *body) {
         set_flag(map, "kept", terms->is_kept);
         set_flag(map, "from_issuer", terms->is_from_issuer);
         set_text(map, "question", terms->question);
+        set_text(map, "profile", terms->profile);
         set_text(map, "answer", terms->answer);
         set_text(map, "declared", terms->declared);
         set_text(map, "issuer", terms->issuer);
@@ -86,6 +87,7 @@ static CertificateTerms terms_of(const MrTree *tree, MrArena *arena) {
                 .is_kept = mr_tree_get_bool(tree, "kept", false),
                 .is_from_issuer = mr_tree_get_bool(tree, "from_issuer", false),
                 .question = mr_tree_get_string(tree, "question"),
+                .profile = mr_tree_get_string(tree, "profile"),
                 .answer = mr_tree_get_string(tree, "answer"),
                 .declared = mr_tree_get_string(tree, "declared"),
                 .issuer = mr_tree_get_string(tree, "issuer"),

@@ -8,6 +8,7 @@
 #include "crypto/answer.h"
 #include "crypto/certificate.h"
 #include "environment.h"
+#include "issuer-profile.h"
 #include "model/facts.h"
 #include "str.h"
 
@@ -39,6 +40,12 @@ MrStrings request_names(const Lowering *lowering, const MrStrings *names) {
         return real;
 }
 
+static const char *issuer_fact(const Lowering *lowering, const char *issuer, const char *key) {
+        const MrTree *all = mr_tree_get(mr_facts_host(lowering->facts), MR_ISSUERS_FACT);
+
+        return mr_tree_get_string(mr_tree_get(all, issuer), key);
+}
+
 /* Other clusters may share the CA, and have the same name. The suffix keeps their nodes from being
  * super users here. */
 static const char *common_name_of(const Lowering *lowering, const Leaf *leaf, const char *issuer) {
@@ -49,10 +56,7 @@ static const char *common_name_of(const Lowering *lowering, const Leaf *leaf, co
         if (!leaf->is_of_node || !trust->tags.owner)
                 return leaf->wanted.common_name;
         const char *uid = trust->tags.owner->uid ?: trust->tags.owner->name,
-                   *host = mr_tree_get_string(
-                           mr_tree_get(mr_tree_get(mr_facts_host(lowering->facts), MR_ISSUERS_FACT),
-                                       issuer),
-                           MR_ISSUER_HOST);
+                   *host = issuer_fact(lowering, issuer, MR_ISSUER_HOST);
         if (host)
                 return names->n > 0 ? names->items[0] : host;
         mr_digest(uid, strlen(uid), digest);
@@ -70,12 +74,14 @@ static MrTree *describe(const Lowering *lowering, const Leaf *leaf, const MrTree
 }
 
 /* Each renewal gets a new key, so the present certificate is a part of the question. */
-static const char *question_of(const Lowering *lowering, const Leaf *leaf, const MrTree *body) {
+static const char *question_of(const Lowering *lowering, const Leaf *leaf, const MrTree *body,
+                               const char *profile) {
         _cleanup_buf_ MrBuf all = {};
         char digest[MR_DIGEST_MAX];
 
         mr_json_write(body, 0, &all);
         mr_buf_netstring(&all, leaf->authority->issuer);
+        mr_buf_netstring(&all, profile);
         mr_buf_netstring(&all, leaf->requested);
         mr_buf_netstring(&all, leaf->present ? leaf->present->digest : NULL);
         mr_digest(all.data, all.size, digest);
@@ -261,7 +267,9 @@ Answered request_lower(Lowering *lowering, const Leaf *leaf) {
         const char *name = mr_arena_strf(lowering->arena, "%s" REQUEST_SUFFIX, leaf->wanted.name);
         _cleanup_(mr_tree_freep) MrTree *issuer = mr_json_parse(leaf->authority->issuer);
         MrTree *body = describe(lowering, leaf, issuer);
-        const char *question = question_of(lowering, leaf, body);
+        const char *profile = issuer_fact(lowering, mr_tree_get_string(issuer, "name"),
+                                          MR_ISSUER_PROFILE),
+                   *question = question_of(lowering, leaf, body, profile);
         bool is_current =
                 mr_streq(facts_annotation(lowering->facts, name, QUESTION_NOTE), question);
         Answered result = {.chain = is_current ? read_answer(lowering, leaf, name, body) : NULL};
@@ -275,7 +283,8 @@ Answered request_lower(Lowering *lowering, const Leaf *leaf) {
                 result.waits = issuer_waits(lowering, issuer, body);
         }
         if (!is_current)
-                certificate_describe_terms(&(CertificateTerms){.question = question}, body);
+                certificate_describe_terms(
+                        &(CertificateTerms){.question = question, .profile = profile}, body);
         else if (!result.chain)
                 mr_tree_set(body, REQUEST_ASKS, TAKE(issuer));
         add_request(lowering, name, body, is_current);

@@ -8,6 +8,7 @@
 
 #include <cmocka.h>
 
+#include "crypto/certificate.h"
 #include "host/common/files.h"
 #include "host/sign/sign.h"
 #include "sdk/issuer.h"
@@ -217,6 +218,22 @@ static void only_a_request_for_tls_reaches_the_command(void **state) {
         expect(run(f, "", "", NULL), "denied", "not signed PKCS#10");
 }
 
+static void a_request_of_the_daemon_names_the_profile_and_passes(void **state) {
+        const HostFixture *f = *state;
+        const CertificateRequest request = {.common_name = "a",
+                                            .names = {(const char *[]){"*.example.com", "::1"}, 2},
+                                            .validity_days = 1,
+                                            .profile = "A, b:c"};
+        _cleanup_free_ char *key = file_text(f, "key"), *csr = NULL;
+
+        assert_int_equal(certificate_make_request(&request, key, &csr, NULL), 0);
+        shell(f,
+              "echo '%s' >csr && openssl asn1parse -in csr | grep -A1 :1.3.6.1.4.1.311.20.2 | "
+              "grep -q :1E0C0041002C00200062003A0063",
+              csr);
+        expect(run(f, "profile: 'A, b:c'", "echo ran; exit 2", NULL), "denied", "ran");
+}
+
 static void a_request_for_a_wrong_issuer_says_what_to_edit(void **state) {
         static const char *const cases[][2] = {
                 {"", "no issuer \"corp\"; add it under 'issuers' in /etc/millrace/hostd.yaml"},
@@ -257,6 +274,7 @@ int main(void) {
                 TEST(each_failure_of_a_command_says_what_happened),
                 TEST(a_poll_gets_only_a_cookie_that_its_command_has_printed),
                 TEST(only_a_request_for_tls_reaches_the_command),
+                TEST(a_request_of_the_daemon_names_the_profile_and_passes),
                 TEST(a_request_for_a_wrong_issuer_says_what_to_edit),
                 cmocka_unit_test(the_facts_name_the_host_only_for_an_issuer_that_wants_it),
         };

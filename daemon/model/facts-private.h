@@ -34,9 +34,10 @@ struct MrFacts {
         MrPairs secrets;     /* "name/key" → value */
         MrPairs annotations; /* the same */
         MrPairs remembered;
-        MrTree *stored;   /* a map; see facts-stored.c */
-        MrPairs *lookups; /* see facts_lookups() */
-        SeenNode *nodes;  /* sorted by name */
+        MrTree *stored;       /* a map; see facts-stored.c */
+        MrPairs *lookups;     /* see facts_lookups() */
+        struct Bound **bound; /* see facts-bound.h */
+        SeenNode *nodes;      /* sorted by name */
         size_t n_nodes, allocated_nodes;
         const MrTree *all_nodes; /* by "NS/NODE"; may be NULL */
         struct {

@@ -6,6 +6,7 @@
 
 #include "chain.h"
 #include "core-kinds.h"
+#include "facts-bound.h"
 #include "facts-private.h"
 #include "inline-secrets.h"
 #include "part.h"
@@ -22,6 +23,7 @@ MrFacts *facts_new(int64_t now_sec, const char *platform) {
         facts->now = now_sec;
         facts->platform = mr_arena_strdup(facts->arena, platform);
         facts->lookups = mr_arena_new_array(facts->arena, MrPairs, 1);
+        facts->bound = mr_arena_new_array(facts->arena, Bound *, 1);
         facts->decoded = mr_arena_new_array(facts->arena, SeenClaims, 1);
         return facts;
 }
@@ -29,6 +31,8 @@ MrFacts *facts_new(int64_t now_sec, const char *platform) {
 MrFacts *facts_free(MrFacts *facts) {
         if (!facts)
                 return NULL;
+        for (Bound *bound = facts_bound(facts); bound; bound = bound->next)
+                document_free(bound->document);
         free(facts->resources.items);
         free(facts->members.items);
         free(facts->strangers.items);

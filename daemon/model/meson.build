@@ -12,6 +12,7 @@ library_sources += files(
   'expand.c',
   'fact-list.c',
   'fact-table.c',
+  'facts-bound.c',
   'facts-claims.c',
   'facts-environment.c',
   'facts-nodes.c',

@@ -6,6 +6,7 @@
 #include <strings.h>
 
 #include "core-kinds.h"
+#include "sdk/binding.h"
 #include "str.h"
 #include "verdict.h"
 
@@ -107,7 +108,8 @@ const MrKind **registry_watched_kinds(const Registry *registry, bool is_standalo
 
         for (size_t i = 0, n = 0; i < registry->n_kinds; i++) {
                 const MrKind *kind = registry->kinds[i];
-                bool is_served = served && mr_streq(kind->about_kind, served->standalone_kind);
+                bool is_served = served && mr_streq(kind->about_kind, served->standalone_kind) &&
+                                 !mr_kind_is_binding(kind);
                 if (!kind->is_machine && (!is_standalone || kind->is_data || is_served))
                         kinds[n++] = kind;
         }

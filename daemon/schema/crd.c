@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "binding.h"
 #include "field.h"
 #include "scalar.h"
 #include "str.h"
@@ -354,6 +355,8 @@ MrTree *mr_crd_new(const MrKind *kind) {
         MrTree *labels = mr_tree_need_map(metadata, "labels");
         mr_tree_set_string(labels, "app", "strimzi");
         mr_tree_set_string(labels, "strimzi.io/crd-install", "true");
+        if (mr_kind_is_binding(kind))
+                mr_tree_set_string(labels, "servicebinding.io/provisioned-service", "true");
         MrTree *spec = mr_tree_need_map(crd, "spec");
         mr_tree_set_string(spec, "group", kind->group);
         add_names(kind, spec);

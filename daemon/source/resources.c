@@ -11,6 +11,7 @@
 #include "engine/engine.h"
 #include "model/annotations.h"
 #include "refusal.h"
+#include "sdk/binding.h"
 #include "sdk/str.h"
 #include "sdk/take-over.h"
 
@@ -355,7 +356,10 @@ static void on_listed(void *userdata, const MrKind *kind, const MrTree *namespac
 
 static void on_failed(void *userdata, const MrKind *kind, int r, const MrError *err) {
         (void) userdata;
-        if (r < 0)
+        if (r < 0 && mr_kind_is_binding(kind))
+                log_warning(NULL, NULL, "Resources of kind %s: %s; other kinds are not affected",
+                            kind->name, err->message ? err->message : strerror(-r));
+        else if (r < 0)
                 log_error(NULL, MSG_RESOURCE_REFUSED, "Resources of kind %s: %s", kind->name,
                           err->message ? err->message : strerror(-r));
         else
@@ -474,7 +478,7 @@ static bool names_family(const Resources *resources, const MrTree *map, const ch
                 _cleanup_free_ char *name = mr_strndup(key, strcspn(key, "/"));
                 const MrKind *kind = registry_find(resources->registry, name);
                 if (!kind || mr_streq(name, cluster_kind) ||
-                    mr_streq(kind->about_kind, cluster_kind))
+                    (mr_streq(kind->about_kind, cluster_kind) && !mr_kind_is_binding(kind)))
                         return true;
         }
         return false;

@@ -7,7 +7,7 @@ metadata:
   labels:
     app.kubernetes.io/name: millrace
 rules:
-- apiGroups: [kafka.strimzi.io]
+- apiGroups: [access.strimzi.io, kafka.strimzi.io]
   resources: ["*"]
   verbs: [get, list, watch, create, update, patch, delete, deletecollection]
 - apiGroups: [core.strimzi.io]

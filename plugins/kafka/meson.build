@@ -5,6 +5,7 @@ kafka_sources += files(
   'policy.c',
 )
 
+subdir('access')
 subdir('adoption')
 subdir('cluster')
 subdir('config')

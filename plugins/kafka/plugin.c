@@ -5,6 +5,7 @@
 
 #include "access.h"
 #include "java/java.h"
+#include "plugins/kafka/access/kafka-access.h"
 #include "plugins/kafka/cluster/dynamic.h"
 #include "plugins/kafka/config/option-check.h"
 #include "plugins/kafka/migration/migration.h"
@@ -15,13 +16,15 @@
 #include "plugins/kafka/user/user.h"
 #include "written.h"
 
-static const MrKind *const kinds[] = {&kafka_kind, &pool_kind,      &topic_kind,
-                                      &user_kind,  &rebalance_kind, NULL};
+static const MrKind *const kinds[] = {&kafka_kind,     &pool_kind,         &topic_kind, &user_kind,
+                                      &rebalance_kind, &kafka_access_kind, NULL};
 
 static int desire(const MrResource *resource, const void *spec, const MrFacts *facts,
                   MrDesired *ret, MrError *err) {
         if (resource->kind == &kafka_kind)
                 return kafka_desire(resource, spec, facts, ret, err);
+        if (resource->kind == &kafka_access_kind)
+                return kafka_access_desire(resource, facts, ret, err);
         /* Its cluster reports for it. */
         if (resource->kind == &rebalance_kind)
                 return 0;
@@ -49,7 +52,7 @@ static int admit(const MrResource *resource, const void *spec, MrError *err) {
                 r = demotion_admit(resource, err);
         if (r >= 0)
                 r = dynamic_admit(resource, err);
-        if (r < 0 || resource->kind == &pool_kind)
+        if (r < 0 || resource->kind == &pool_kind || resource->kind == &kafka_access_kind)
                 return r;
         if (resource->kind == &kafka_kind)
                 return kafka_admit(resource, spec, err);
@@ -61,7 +64,7 @@ static int admit(const MrResource *resource, const void *spec, MrError *err) {
 static void owns(const MrResource *resource, MrArena *arena, MrOwned *ret) {
         if (resource->kind == &topic_kind)
                 topic_owns(resource, ret);
-        else
+        else if (resource->kind == &user_kind)
                 user_owns(resource, arena, ret);
 }
 
@@ -83,7 +86,7 @@ static const MrTenantOps tenant_ops = {
         .standalone_kind = "Kafka",
 };
 
-static const char *const skipped_kinds[] = {"KafkaAccess", "StrimziPodSet", NULL};
+static const char *const skipped_kinds[] = {"StrimziPodSet", NULL};
 static const MrPair terms[] = {{"kafka", ""}, {"zookeeper", "ZooKeeper"}, {}};
 
 static const MrOperandOps kafka_ops = {

@@ -224,6 +224,7 @@ examples() {
         {
                 for file in "$MILLRACE_REPOSITORY"/{etc/examples/*,tests/golden/specs/mirror-aliases}.yaml; do documents objects <"$file"; done
                 for file in "$packaging"/doc/{topics,scaling}.md; do sed '1,/^```yaml$/d; /^```$/,$d' "$file" | documents objects; done
+                sed -n '/^apiVersion: access/,/^```$/p' "$packaging/doc/users.md" | sed '$d' | documents objects
         } | jq -cS 'del(.apiVersion)'
 }
 are_examples() { # what stdin has, one a line

@@ -5,8 +5,9 @@
 export MILLRACE_PLUGINS=$build
 crds=packaging/kubernetes/crds
 
-for kind in kafka kafkanodepool kafkatopic kafkauser kafkaconnect kafkaconnector kafkamirrormaker2 kafkamirrormaker kafkabridge kafkarebalance; do
+for kind in kafka kafkanodepool kafkatopic kafkauser kafkaconnect kafkaconnector kafkamirrormaker2 kafkamirrormaker kafkabridge kafkarebalance kafkaaccess; do
         file=$crds/${kind}s.kafka.strimzi.io.yaml
+        [ $kind != kafkaaccess ] || file=$crds/kafkaaccesses.access.strimzi.io.yaml
         [ -z "${MILLRACE_UPDATE_GOLDEN:-}" ] || { mkdir -p "$crds"; "$build/millctl" crd "$kind" >"$file"; }
         verdict "the definition of $kind is what the tables say" "$("$build/millctl" crd "$kind" 2>&1 | diff -u "$file" - 2>&1 | head -n 20)"
 done

@@ -113,6 +113,29 @@ static void clients_of_an_own_authority_have_time_when_asked(void **state _unuse
         assert_int_equal(bundled(sim, "cluster-ca.crt"), 1);
 }
 
+/* The user's ca.crt has only the new certificate, while nodes still show the former one. */
+static void a_kafka_access_has_both_certificates_of_an_own_authority(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = sim_new(5);
+        _cleanup_free_ char *former = NULL, *present = NULL;
+        _cleanup_free_ char *first = own_authority_with("c-cluster-ca", "", &former),
+                            *second = own_authority_with("c-cluster-ca", "", &present),
+                            *clients = own_authority("c-clients-ca");
+
+        sim_start(sim);
+        sim_apply(sim, first);
+        sim_apply(sim, clients);
+        sim_apply(sim, WITHOUT_ZOOKEEPER_AND(GRACE("2d"), OWN));
+        sim_apply(sim, "apiVersion: access.strimzi.io/v1alpha1\nkind: KafkaAccess\n"
+                       "metadata: {name: a}\nspec: {kafka: {name: c}}\n");
+        assert_true(sim_settle(sim, 900));
+        sim->checks_trust = true;
+        sim_apply(sim, second);
+        settle(sim);
+        _cleanup_free_ char *trusted = value_of(sim, "a", "ssl.truststore.crt");
+        assert_non_null(strstr(trusted, former));
+        assert_non_null(strstr(trusted, present));
+}
+
 /* Nodes keep what they show while ca.crt has the former certificate, too, and change when it goes.
  */
 static void clients_of_an_own_authority_have_time_by_its_file(void **state _unused_) {
@@ -208,6 +231,7 @@ int main(void) {
                 cmocka_unit_test(own_authorities_with_zookeeper),
                 cmocka_unit_test(own_authorities_without_zookeeper),
                 cmocka_unit_test(clients_of_an_own_authority_have_time_when_asked),
+                cmocka_unit_test(a_kafka_access_has_both_certificates_of_an_own_authority),
                 cmocka_unit_test(clients_of_an_own_authority_have_time_by_its_file),
                 cmocka_unit_test(what_was_asked_of_another_cluster_is_done),
                 cmocka_unit_test(an_authority_outlives_its_cluster),

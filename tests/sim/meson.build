@@ -1,4 +1,5 @@
 sim_tests += [
+  'access',
   'adoption',
   'approvals',
   'aside',

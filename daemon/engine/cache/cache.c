@@ -5,10 +5,11 @@
 #include "cache.h"
 #include "model/annotations.h"
 #include "model/core-kinds.h"
+#include "sdk/binding.h"
 
 struct ResourceCache {
         const EngineArgs *args;
-        TrackedList resources, tenants;
+        TrackedList resources, tenants, bindings;
         size_t n_settled_tenants;
         /* Most tenants read the same data, such as their CA, so they share these. */
         CertificateMemo *certificates;
@@ -26,6 +27,7 @@ void cache_free(ResourceCache *cache) {
         assert(cache->resources.n + cache->tenants.n + cache->n_settled_tenants == 0);
         free(cache->resources.items);
         free(cache->tenants.items);
+        free(cache->bindings.items);
         certificate_memo_free(cache->certificates);
         mr_tree_free(cache->followed);
         free(cache);
@@ -52,12 +54,16 @@ Tracked *cache_add(ResourceCache *cache, const char *kind, const char *ns, const
         tracked->certificates =
                 tracked_is_tenant(tracked) ? cache->certificates : certificate_memo_new();
         tracked_list_add(list_of(tracked), tracked);
+        if (mr_kind_is_binding(tracked->kind))
+                tracked_list_add(&cache->bindings, tracked);
         return tracked;
 }
 
 void cache_delete(Tracked *tracked) {
         tracked_set_settled(tracked, false);
         tracked_list_remove(list_of(tracked), tracked);
+        if (mr_kind_is_binding(tracked->kind))
+                tracked_list_remove(&tracked->cache->bindings, tracked);
 }
 
 void tracked_free(Tracked *tracked) {
@@ -90,6 +96,10 @@ const TrackedList *cache_resources(const ResourceCache *cache) {
 
 const TrackedList *cache_tenants(const ResourceCache *cache) {
         return &cache->tenants;
+}
+
+const TrackedList *cache_bindings(const ResourceCache *cache) {
+        return &cache->bindings;
 }
 
 size_t cache_unsettled_tenants(const ResourceCache *cache) {

@@ -94,6 +94,8 @@ void tracked_set_settled(Tracked *tracked, bool is_settled);
 /* All resources but tenants. */
 const TrackedList *cache_resources(const ResourceCache *cache);
 const TrackedList *cache_tenants(const ResourceCache *cache);
+/* The tenants of sdk/binding.h. */
+const TrackedList *cache_bindings(const ResourceCache *cache);
 size_t cache_unsettled_tenants(const ResourceCache *cache);
 CacheCounts cache_count(const ResourceCache *cache);
 /* Returns an equal map, shared with other tenants where possible. */

@@ -324,6 +324,8 @@ static int run_pass(Engine *engine, Tracked *tracked, MrError *err) {
                 return r;
         r = planner_plan(&engine->planner, tracked, pass.facts, &pass.desire, &pass.plan, err);
         attempts_reset(&engine->args, tracked);
+        if (r < 0 || pass.plan)
+                planner_binding_planned(&engine->planner, tracked, pass.plan);
         if (r < 0 && pass.desire && *approvals_of_parts(pass.desire->parts))
                 engine_list_approvals(engine, tracked, pass.desire, pass.facts);
         if (r < 0)

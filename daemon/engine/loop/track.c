@@ -122,6 +122,7 @@ static void take(Engine *engine, Tracked *tracked, MrTree *take_tree) {
 /* A tenant is decoded only for its passes. */
 static void take_tenant(Engine *engine, Tracked *tracked) {
         tenants_stored(engine->tenants, tracked);
+        planner_binding_stored(&engine->planner, tracked);
         engine_clear_failure(tracked);
         tracked_set_settled(tracked, false);
         workqueue_add(tracked, WORK_READ, "it was stored");
@@ -181,6 +182,7 @@ static void forget(Engine *engine, Tracked *tracked) {
         if (!tracked)
                 return;
         planner_unfollow(&engine->planner, tracked);
+        planner_binding_planned(&engine->planner, tracked, NULL);
         cache_delete(tracked);
         if (!tracked->tenant && tracked->document)
                 queue_dependents(engine, tracked, NULL);
@@ -220,6 +222,7 @@ void engine_store_changed(void *userdata, const StoreEvent *event) {
         bool is_tenant = kind && kind->about_kind;
         MrTree *tree = NULL;
 
+        planner_store_changed(&engine->planner, event);
         if (event->is_status_only)
                 return;
         if (!is_tenant && !event->json) {

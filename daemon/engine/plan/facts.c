@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "model/facts-bound.h"
 #include "model/facts-stored.h"
 #include "private.h"
 #include "reconcile/order/stops.h"
@@ -173,8 +174,9 @@ int planner_complete_facts(Planner *planner, Tracked *tracked, const Desire *des
                            MrError *err) {
         const MrPairs *lookups = facts_lookups(facts);
         bool any = desire && add_unseen_nodes(desire, facts);
-        int r = 0;
 
+        int r = planner_fill_bound(planner, tracked, facts, err);
+        any = any || r > 0;
         for (size_t i = 0; r >= 0 && i < lookups->n; i++) {
                 if (!mr_streq(lookups->items[i].value, "Secret"))
                         continue;
@@ -287,6 +289,9 @@ MrFacts *planner_facts(Planner *planner, Tracked *tracked, MrError *err) {
         /* Its claims cannot be read yet. Without them the operands check all of its spec. */
         if (take_over_is_foreign(&tracked->document->resource, facts))
                 facts_set_claims(facts, ns, NULL);
+        const char *behind = tracked->tenant ? NULL : planner_binding_behind(planner, tracked->key);
+        if (behind)
+                facts_remember(facts, BINDING_BEHIND_FACT, behind);
         planner_add_approvals(planner, tracked, facts);
         system_add_facts(planner->tenants, &tracked->document->resource, facts);
         if (monitor_views(tracked))

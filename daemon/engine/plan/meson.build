@@ -1,5 +1,6 @@
 core_sources += files(
   'approvals.c',
+  'bindings.c',
   'change.c',
   'facts.c',
   'follow.c',

@@ -126,5 +126,7 @@ void planner_forget(Tracked *tracked) {
         if (!tracked->planning)
                 return;
         free(tracked->planning->planned_spec);
+        free(tracked->planning->cluster);
+        mr_tree_free(tracked->planning->read);
         free(TAKE(tracked->planning));
 }

@@ -36,6 +36,12 @@ int planner_plan(Planner *planner, Tracked *tracked, MrFacts *facts, Desire **re
                  Plan **ret_plan, MrError *err) _must_check_;
 void planner_forget(Tracked *tracked);
 
+/* For bindings. The first and the last do nothing for another resource. */
+void planner_binding_stored(Planner *planner, Tracked *tracked);
+void planner_store_changed(Planner *planner, const StoreEvent *event);
+/* `plan` is NULL if it cannot be planned or is gone. It then holds up no cluster. */
+void planner_binding_planned(Planner *planner, const Tracked *tracked, const Plan *plan);
+
 /* The approvals that a pass asks for, as a list for the status. `plan` may be NULL. */
 MrTree *planner_asked(const Desire *desire, const Plan *plan);
 /* Puts them into `status`, after the last guard has seen the plan. */

@@ -4,6 +4,10 @@
 
 typedef struct PlanState {
         char *planned_spec; /* JSON; see change.c */
+        /* Of a binding; see bindings.c. */
+        char *cluster; /* its key */
+        MrTree *read;  /* set of the keys that passes over this spec have looked up */
+        bool is_behind;
 } PlanState;
 
 /* Loads secrets that were looked up but are not in the facts yet, including those for the probes of
@@ -22,6 +26,13 @@ int planner_follow(Planner *planner, Tracked *tracked, const MrFacts *facts, con
 /* Sets the `change` of the steps, and reports a new change as one event. */
 void planner_explain(Planner *planner, Tracked *tracked, const Desire *desire, const MrFacts *facts,
                      Plan *plan);
+
+/* bindings.c */
+/* Fills what a binding has looked up. Returns 1 if the caller must repeat its lookups. */
+int planner_fill_bound(Planner *planner, Tracked *tracked, MrFacts *facts,
+                       MrError *err) _must_check_;
+/* The key of a binding that is behind the cluster with this key, or NULL. */
+const char *planner_binding_behind(const Planner *planner, const char *cluster);
 
 /* approvals.c */
 void planner_add_approvals(Planner *planner, const Tracked *tracked, MrFacts *facts);

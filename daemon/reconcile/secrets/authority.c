@@ -7,6 +7,7 @@
 #include "crypto/certificate-memo.h"
 #include "crypto/certificate.h"
 #include "model/core-work.h"
+#include "model/facts-bound.h"
 #include "model/facts.h"
 #include "secrets.h"
 #include "str.h"
@@ -167,6 +168,23 @@ static bool is_paused(const Loading *loading, const char *former, const Authorit
                        certificate_days_sec(WORK_PAUSE_DAYS, facts_day(loading->facts));
 }
 
+/* Any namespace can have a binding, so none holds the replacement up in the former CA's last day.
+ */
+static const char *binding_waits(const Loading *loading, const char *former,
+                                 const Authority *authority) {
+        const CertificateBrief *brief = authority_brief(loading, former);
+        const char *binding = mr_facts_remembered(loading->facts, BINDING_BEHIND_FACT);
+
+        if (!binding || !brief || !authority_is_for_clients(loading, authority->name) ||
+            brief->not_after - mr_facts_now(loading->facts) <
+                    certificate_days_sec(1, facts_day(loading->facts)))
+                return NULL;
+        return mr_arena_strf(loading->arena,
+                             "the Secret of %s is not up to date; see the status of that resource, "
+                             "or delete it",
+                             binding);
+}
+
 /* Chooses the signer during a key replacement. If the former key is lost, the present key signs new
  * certificates once every node trusts it, and existing ones stay. */
 static void choose_signer(const Loading *loading, const char *former, const char *key,
@@ -174,11 +192,11 @@ static void choose_signer(const Loading *loading, const char *former, const char
         const char *signer = former_signer(loading, authority, key);
 
         authority->signer = signer || authority->waits ? signer : "ca";
-        if (signer || authority->grace_ends || authority->is_paused)
+        if (signer || authority->grace_ends || authority->is_paused || authority->behind)
                 authority->issuers =
                         mr_arena_strf(loading->arena, "%s\n%s", former, authority->issuers);
         if (!authority->waits && !authority->grace_ends)
-                authority->waits = "the change is paused";
+                authority->waits = authority->behind ?: "the change is paused";
         if (!authority->waits)
                 authority->waits = mr_arena_strf(loading->arena, "clients have until %s",
                                                  grace_time(loading->arena, authority->grace_ends));
@@ -214,7 +232,9 @@ static void read_signer(const Loading *loading, Authority *authority) {
                 authority->is_trusted = !authority->waits;
                 read_grace(loading, former, &known, authority);
                 authority->is_paused = is_paused(loading, former, authority);
-                if (authority->waits || authority->grace_ends || authority->is_paused)
+                authority->behind = binding_waits(loading, former, authority);
+                if (authority->waits || authority->grace_ends || authority->is_paused ||
+                    authority->behind)
                         choose_signer(loading, former, known.key, authority);
         }
         if (!authority->waits)

@@ -34,6 +34,7 @@ typedef struct Authority {
         const char *waits;     /* why the present key does not sign yet; NULL: it does */
         bool is_trusted;       /* every node works with a bundle that has the present key */
         bool is_paused;        /* the user keeps the former key signing */
+        const char *behind;    /* why a secret for applications may lack the present key */
         Signing signing;       /* the record to store; without a key it is unchanged */
         int64_t grace_ends;    /* the present key signs no earlier; 0: no grace period */
 } Authority;

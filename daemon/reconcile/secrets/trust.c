@@ -85,6 +85,10 @@ static void follow_rotation(Lowering *lowering, const MrTrust *trust, const Auth
                                    "the change of the key of %s is paused; remove the "
                                    "annotation " MR_PROCEDURE_ANNOTATION,
                                    authority->name);
+        if (authority->behind && authority->is_trusted)
+                mr_manifests_block(lowering->wanted, "CertificateRotation",
+                                   "%s has a new key, which does not sign yet: %s", authority->name,
+                                   authority->behind);
         if (authority->waits && !authority->is_trusted)
                 mr_manifests_warn(lowering->wanted, "CertificateRotation",
                                   "%s has a new key, which signs when every node trusts it; waits: "

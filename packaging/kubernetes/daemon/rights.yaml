@@ -64,6 +64,16 @@ rules:
 - apiGroups: [kafka.strimzi.io]
   resources: [kafkabridges/finalizers, kafkaconnects/finalizers, kafkamirrormaker2s/finalizers, kafkamirrormakers/finalizers]
   verbs: [update]
+# Optional. Secrets for applications.
+- apiGroups: [access.strimzi.io]
+  resources: [kafkaaccesses]
+  verbs: [get, list, watch]
+- apiGroups: [access.strimzi.io]
+  resources: [kafkaaccesses/status]
+  verbs: [patch]
+- apiGroups: [access.strimzi.io]
+  resources: [kafkaaccesses/finalizers]
+  verbs: [update]
 # Optional. The daemon writes Events for its steps, and reads why a StatefulSet cannot create its pod.
 - apiGroups: [events.k8s.io]
   resources: [events]

@@ -113,6 +113,15 @@ metadata:
           }
         },
         {
+          "apiVersion": "access.strimzi.io/v1alpha1",
+          "kind": "KafkaAccess",
+          "metadata": {"name": "kafka", "namespace": "web"},
+          "spec": {
+            "kafka": {"name": "my-cluster", "namespace": "default"},
+            "user": {"apiGroup": "kafka.strimzi.io", "kind": "KafkaUser", "name": "shop", "namespace": "default"}
+          }
+        },
+        {
           "apiVersion": "kafka.strimzi.io/v1",
           "kind": "KafkaRebalance",
           "metadata": {
@@ -321,6 +330,11 @@ spec:
       version: v1
       displayName: Kafka rebalance
       description: A proposal to move partitions, which runs once it is approved.
+    - name: kafkaaccesses.access.strimzi.io
+      kind: KafkaAccess
+      version: v1alpha1
+      displayName: Kafka access
+      description: A Secret with the addresses, the CA and the credentials for an application.
     - name: kafkatopics.kafka.strimzi.io
       kind: KafkaTopic
       version: v1

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "binding.h"
 #include "foreign-names.h"
 #include "kubernetes/client/pace.h"
 #include "kubernetes/live.h"
@@ -166,19 +167,19 @@ static bool has_our_tenants(const Watched *cluster) {
 bool others_have(const Others *others, const Watched *watched) {
         const MrKind *kind = watched->of->kind;
         const char *parent = cluster_kind(kind), *name = parent ? watched->owner : watched->name,
-                   *found;
+                   *ns = watched_owner_ns(watched), *found;
 
         if (!others || !name)
                 return false;
-        _cleanup_free_ char *key = mr_resource_key(parent ? parent : kind->name, watched->ns, name);
+        _cleanup_free_ char *key = mr_resource_key(parent ? parent : kind->name, ns, name);
         const Watched *cluster =
-                parent ? follow_find(watched->of->follow, parent, watched->ns, name) : watched;
+                parent ? follow_find(watched->of->follow, parent, ns, name) : watched;
         if (watched_adoption_phase(cluster))
                 return !kind->about_kind || !has_our_tenants(cluster) ||
                        mr_streq(kind->name, MR_FOREIGN_UNPAUSED_KIND);
-        if (!is_listed(others, watched->ns) || object_of(others, key, &found))
+        if (!is_listed(others, ns) || object_of(others, key, &found))
                 return true;
-        if (!kind->about_kind || cluster)
+        if (!kind->about_kind || cluster || mr_kind_is_binding(kind))
                 return false;
         for (size_t i = 0; i < MR_ELEMENTS(kinds); i++)
                 if (is_served_elsewhere(&others->indexes[i], watched))

@@ -2,6 +2,7 @@
 
 #include <inttypes.h>
 
+#include "binding.h"
 #include "lower.h"
 #include "owner.h"
 #include "quantity.h"
@@ -113,7 +114,9 @@ void object_fill(const Lowering *lowering, MrTree *body, const char *api_version
         mr_tree_set_string(metadata, "name", name);
         mr_tree_set_string(metadata, "namespace", lowering->ns);
         object_set_tags(lowering, metadata, tags);
-        object_set_common(metadata, tags, common_of(kind));
+        object_set_common(metadata, tags,
+                          tags->owner && mr_kind_is_binding(tags->owner->kind) ? COMMON_ALL
+                                                                               : common_of(kind));
         set_owner(lowering, metadata, tags);
         const char *owner = mr_owner_of_tags(lowering->arena, tags);
         if (owner)

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "adoption.h"
+#include "binding.h"
 #include "kubernetes/observe/keep.h"
 
 bool lower_is_live(const Lowering *lowering) {
@@ -22,6 +23,18 @@ static bool is_written(const Lowering *lowering, const char *name) {
                                  0;
 }
 
+/* The Service Binding specification derives the type of a binding's Secret from its key "type". */
+static const char *type_of(const Lowering *lowering, const char *name) {
+        PART_EACH (part, lowering->parts, MR_PART_SECRET) {
+                const MrResource *owner = part->secret.tags.owner;
+                const char *type = mr_pairs_get(&part->secret.values, "type");
+                if (type && owner && mr_kind_is_binding(owner->kind) &&
+                    mr_streq(part->secret.name, name))
+                        return mr_arena_strf(lowering->arena, "servicebinding.io/%s", type);
+        }
+        return "Opaque";
+}
+
 /* Adds a copy of the core's secret. */
 static void copy_secret(const Lowering *lowering, const char *name, const MrTags *tags) {
         MrStrings keys = mr_facts_secret_keys(lowering->facts, name, lowering->arena);
@@ -33,7 +46,7 @@ static void copy_secret(const Lowering *lowering, const char *name, const MrTags
             is_written(lowering, name))
                 return;
         MrTree *body = object_new(lowering, "v1", "Secret", name, tags);
-        mr_tree_set_string(body, "type", "Opaque");
+        mr_tree_set_string(body, "type", type_of(lowering, name));
         mr_tree_set_string(mr_tree_need_map(mr_tree_get(body, "metadata"), "annotations"),
                            KEPT_ANNOTATION,
                            lower_keep_note(lowering->facts, lowering->ns, name, lowering->arena));
@@ -74,7 +87,7 @@ static void fill_secret(const Lowering *lowering, const char *name, const MrTags
                 return;
         mr_tree_remove(manifest->body, "labels"); /* they move to metadata */
         object_fill(lowering, manifest->body, "v1", "Secret", name, tags);
-        mr_tree_set_string(manifest->body, "type", "Opaque");
+        mr_tree_set_string(manifest->body, "type", type_of(lowering, name));
 }
 
 /* A CA has two Secrets: the private key and the public certificate. */

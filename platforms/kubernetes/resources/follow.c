@@ -6,6 +6,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "binding.h"
 #include "foreign.h"
 #include "kubernetes/client/pace.h"
 #include "kubernetes/foreign/others.h"
@@ -81,7 +82,9 @@ int follow_state(const Follow *follow, MrTree *unseen, MrError *err) {
         for (size_t i = 0; r > 0 && follow && i < follow->n_kinds; i++) {
                 const Followed *kind = &follow->kinds[i];
                 r = kind_state(kind, err);
-                (void) watches_state(kind->watches, kind->n_watches, unseen, NULL);
+                /* No other plan depends on a binding. */
+                if (!mr_kind_is_binding(kind->kind))
+                        (void) watches_state(kind->watches, kind->n_watches, unseen, NULL);
         }
         return r;
 }
@@ -109,9 +112,10 @@ static void try_next_version(Followed *kind) {
                         "the API server does not know %s.%s; install the CRDs: kubectl apply "
                         "--server-side -f packaging/kubernetes/crds",
                         kind->kind->plural, kind->kind->group);
-        /* The other operator's CRDs lack the kinds that ended before v1, and that is no fault. */
+        /* The other operator's CRDs lack the kinds that ended before v1, and bindings. That is no
+         * fault. */
         if (!kind->error && !mr_is_among("v1", kind->kind->versions, n) &&
-            mr_foreign_may_run(kind->kind))
+            (mr_foreign_may_run(kind->kind) || mr_kind_is_binding(kind->kind)))
                 kind->error = mr_strdup(err.message);
         followed_report(kind, r, &err);
 }
@@ -289,7 +293,8 @@ static void on_moved(void *userdata, const char *ns, bool is_chosen) {
 
         for (size_t i = 0; i < follow->n_kinds; i++)
                 for (size_t k = 0; k < follow->kinds[i].n; k++)
-                        if (mr_streq(follow->kinds[i].items[k]->ns, ns))
+                        if (mr_streq(follow->kinds[i].items[k]->ns, ns) ||
+                            mr_streq(follow->kinds[i].items[k]->owner_ns, ns))
                                 watched_move(follow->kinds[i].items[k], is_chosen);
 }
 

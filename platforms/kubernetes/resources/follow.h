@@ -41,6 +41,7 @@ typedef struct Watched {
         bool orphans_objects; /* deleted with --cascade=orphan: its objects stay */
         MrTree *finalizers;   /* list; NULL: none */
         char *owner;          /* name of its parent resource; NULL: none */
+        char *owner_ns;       /* of the parent of a binding; otherwise NULL */
         MrTree *held;         /* the document, while the resource is out of scope */
         uint64_t status;      /* digest of the status on the server */
         /* The pending status write; see status.c. */
@@ -159,6 +160,9 @@ bool follow_lacks_member(const Follow *follow, const char *ns);
 /* Whether enough is listed to decide which resources of this kind are in scope. */
 bool followed_knows_scope(const Followed *kind);
 
+static inline const char *watched_owner_ns(const Watched *watched) {
+        return watched->owner_ns ? watched->owner_ns : watched->ns;
+}
 /* Makes it the owner of the object with this metadata. */
 void watched_own(const Watched *watched, MrTree *metadata);
 /* Calls `found` for the pools, tasks and tenants of a cluster. */

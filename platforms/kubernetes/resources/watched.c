@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "binding.h"
 #include "kubernetes/foreign/others.h"
 #include "pruned.h"
 #include "str.h"
@@ -75,6 +76,7 @@ void watched_free(Watched *watched) {
         mr_tree_free(watched->held);
         free(watched->uid);
         free(watched->owner);
+        free(watched->owner_ns);
         free(watched);
 }
 
@@ -109,14 +111,16 @@ bool watched_is_selected(const Watched *watched, const MrTree *resource) {
         const char *owner_kind = kind->owner_kind ? kind->owner_kind : kind->about_kind;
         const Follow *follow = watched->of->follow;
 
-        if (follow->chosen && !namespaces_has(follow->chosen, watched->ns))
+        if (follow->chosen && (!namespaces_has(follow->chosen, watched->ns) ||
+                               !namespaces_has(follow->chosen, watched_owner_ns(watched))))
                 return false;
         /* Any cluster may refer to a task without an owner. */
         if (!follow->selector || (kind->is_task && !watched->owner))
                 return true;
         if (!owner_kind || !follow_find_kind(follow, owner_kind))
                 return mr_labels_match(follow->selector, resource);
-        const Watched *owner = follow_find(follow, owner_kind, watched->ns, watched->owner);
+        const Watched *owner =
+                follow_find(follow, owner_kind, watched_owner_ns(watched), watched->owner);
         return owner && (owner->is_reported || owner->is_shown);
 }
 
@@ -144,7 +148,8 @@ void watched_each_part(const Watched *owner, void (*found)(Watched *part)) {
                         continue;
                 for (size_t k = 0; k < follow->kinds[i].n; k++) {
                         Watched *part = follow->kinds[i].items[k];
-                        if (mr_streq(part->ns, owner->ns) && mr_streq(part->owner, owner->name))
+                        if (mr_streq(watched_owner_ns(part), owner->ns) &&
+                            mr_streq(part->owner, owner->name))
                                 found(part);
                 }
         }
@@ -269,12 +274,14 @@ void follow_include_own(Follow *follow) {
 
         for (size_t i = 0; i < follow->n_kinds; i++)
                 for (size_t k = 0; k < follow->kinds[i].n; k++)
-                        if (lacks_document(follow->kinds[i].items[k]))
+                        if (lacks_document(follow->kinds[i].items[k]) &&
+                            !mr_kind_is_binding(follow->kinds[i].kind))
                                 mr_tree_set(incomplete, follow->kinds[i].items[k]->ns, NULL);
         for (size_t i = 0; i < follow->n_kinds; i++)
                 for (size_t k = 0; k < follow->kinds[i].n; k++) {
                         Watched *watched = follow->kinds[i].items[k];
-                        if (!watched->is_foreign || mr_tree_get(incomplete, watched->ns) ||
+                        if (!watched->is_foreign ||
+                            mr_tree_get(incomplete, watched_owner_ns(watched)) ||
                             others_have(follow->others, watched))
                                 continue;
                         set_foreign(watched, false);
@@ -347,9 +354,20 @@ static MrTree *share_finalizers(Followed *kind, const MrTree *finalizers) {
                        : NULL;
 }
 
+static void note_owner(Watched *watched, const MrTree *resource) {
+        const MrKind *kind = watched->of->kind;
+        const char *label = kind->owner_kind ? kind->owner_label : kind->about_label;
+        const MrTree *labels = mr_tree_find(resource, "metadata.labels", false);
+        MrBoundName owner = {.name = label ? mr_tree_get_string(labels, label) : NULL};
+
+        if (mr_kind_is_binding(kind))
+                owner = mr_bound_name(mr_tree_find(resource, label, false), watched->ns);
+        set_text(&watched->owner, owner.name);
+        set_text(&watched->owner_ns, owner.ns);
+}
+
 static void fill(Watched *watched, const MrTree *metadata, const MrTree *status) {
         const MrKind *kind = watched->of->kind;
-        const MrTree *labels = mr_tree_get(metadata, "labels");
         const MrTree *finalizers = mr_tree_get(metadata, "finalizers");
         const char *label = kind->owner_kind ? kind->owner_label : kind->about_label;
         const char *uid = mr_tree_get_string(metadata, "uid");
@@ -359,7 +377,6 @@ static void fill(Watched *watched, const MrTree *metadata, const MrTree *status)
                 watched->orphans_objects = false;
         }
         set_text(&watched->uid, uid);
-        set_text(&watched->owner, label ? mr_tree_get_string(labels, label) : NULL);
         watched->number = number_of(mr_tree_get_string(metadata, "resourceVersion"));
         watched->is_seen = true;
         watched->is_deleting = mr_tree_get_string(metadata, "deletionTimestamp") != NULL;
@@ -397,6 +414,7 @@ static void on_put(void *userdata, MrTree *resource) {
         if (watched->is_seen && watched->number >= number)
                 return;
         watched_read_adoption(watched, resource);
+        note_owner(watched, resource);
         fill(watched, metadata, mr_tree_get(resource, "status"));
         strip(resource);
         if (pruned_merge(watched, resource))

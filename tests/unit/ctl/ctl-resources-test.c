@@ -51,8 +51,8 @@ static void an_error_names_file_line_column_field_and_what_to_do(void **state) {
 }
 
 #define NAMESPACE "apiVersion: v1\nkind: Namespace\nmetadata: {name: n}\n---\n"
-#define ACCESS                                                                                     \
-        "apiVersion: kafka.strimzi.io/v1beta2\nkind: KafkaAccess\n"                                \
+#define POD_SET                                                                                    \
+        "apiVersion: core.strimzi.io/v1beta2\nkind: StrimziPodSet\n"                               \
         "metadata: {name: t}\nspec: {}\n---\n"
 
 static void what_is_for_others_is_passed_over_by_every_verb(void **state) {
@@ -61,11 +61,12 @@ static void what_is_for_others_is_passed_over_by_every_verb(void **state) {
                 "plan --platform kubernetes -o manifests -f @/u.yaml", "delete -f @/u.yaml"};
         CtlFixture *fixture = *state;
 
-        put(fixture, "u.yaml", NAMESPACE ACCESS USER("a") "---\n" NAMESPACE);
+        put(fixture, "u.yaml", NAMESPACE POD_SET USER("a") "---\n" NAMESPACE);
         for (size_t i = 0; i < MR_ELEMENTS(lines); i++) {
                 assert_int_equal(type(fixture, lines[i]), CTL_OK);
-                assert_non_null(strstr(fixture->errors,
-                                       "millctl: warning: skipped: 2 Namespace, 1 KafkaAccess\n"));
+                assert_non_null(
+                        strstr(fixture->errors,
+                               "millctl: warning: skipped: 2 Namespace, 1 StrimziPodSet\n"));
         }
         put(fixture, "u.yaml", NAMESPACE);
         for (size_t i = 0; i < MR_ELEMENTS(lines); i++) {

@@ -1,0 +1,5 @@
+kafka_sources += files(
+  'secret.c',
+  'spec.c',
+  'values.c',
+)

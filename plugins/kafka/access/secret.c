@@ -1,0 +1,86 @@
+/* Makes, keeps or removes the Secret of a KafkaAccess. */
+
+#include "kafka-access.h"
+
+#include <string.h>
+
+static MrBoundFact stored(const KafkaAccess *access, const char *name) {
+        return mr_facts_bound(access->facts, "Secret", (MrBoundName){access->resource->ns, name});
+}
+
+/* The owner's namespace is ignored, because a backup may be restored into another one. */
+static bool is_own(const KafkaAccess *access, const char *name) {
+        const char *owner = name ? stored(access, name).owner : NULL;
+
+        return owner && mr_below(owner, kafka_access_kind.name) &&
+               mr_streq(strrchr(owner, '/') + 1, access->resource->name);
+}
+
+static void add_secret(const KafkaAccess *access, const char *name, MrPairs values) {
+        const MrResource *resource = access->resource;
+        MrSecretPart secret = {
+                .name = name,
+                .tags = {.template = mr_tree_find(resource->tree, "spec.template.secret", false),
+                         .owner = resource}};
+
+        for (size_t i = 0; i < values.n; i++)
+                mr_pairs_set(access->arena, &secret.values, values.items[i].key,
+                             mr_parts_literal(access->out->parts, values.items[i].value));
+        mr_parts_add(access->out->parts, (MrPart){.kind = MR_PART_SECRET, .secret = secret});
+}
+
+/* Returns false if it has no such Secret. */
+static bool retire(const KafkaAccess *access, const char *name) {
+        if (!is_own(access, name))
+                return false;
+        mr_parts_add(access->out->parts,
+                     (MrPart){.kind = MR_PART_RETIRED_SECRET, .secret = {.name = name}});
+        return true;
+}
+
+/* The status names a renamed Secret until it is gone. A Secret that another operator made for this
+ * resource has no owner yet, and neither has one of an early version of millrace. */
+static int publish(const KafkaAccess *access, const char *name, const char *former, MrError *err) {
+        MrBoundFact found = stored(access, name);
+
+        if (found.values.n > 0 && !is_own(access, name) &&
+            (found.owner || !mr_pairs_get(&found.values, SERVERS_KEY)))
+                return mr_fail(err, MR_TRANSIENT, "spec.secretName",
+                               "the Secret %s exists and does not belong to this resource; choose "
+                               "another name",
+                               name);
+        add_secret(access, name, access->values);
+        if (!retire(access, former))
+                mr_tree_set_string(mr_tree_need_map(access->out->status, "binding"), "name", name);
+        return 0;
+}
+
+/* Applications go on with the Secret that they have. */
+static void keep(const KafkaAccess *access, const char *name) {
+        if (is_own(access, name))
+                add_secret(access, name, stored(access, name).values);
+}
+
+int kafka_access_desire(const MrResource *resource, const MrFacts *facts, MrDesired *ret,
+                        MrError *err) {
+        KafkaAccess access = {.resource = resource,
+                              .spec = resource->spec,
+                              .facts = facts,
+                              .out = ret,
+                              .arena = mr_parts_arena(ret->parts)};
+        const char *name = mr_is_empty(access.spec->secret) ? resource->name : access.spec->secret,
+                   *last = mr_tree_string(
+                           mr_tree_find(resource->tree, "status.binding.name", false)),
+                   *former = mr_streq(last, name) ? NULL : last;
+        AccessState state = resource->is_deleted ? ACCESS_REVOKED : kafka_access_collect(&access);
+
+        desired_keep_status(ret, resource);
+        if (state == ACCESS_COMPLETE)
+                return publish(&access, name, former, err);
+        if (state == ACCESS_REVOKED) {
+                retire(&access, name);
+                retire(&access, former);
+        } else
+                keep(&access, is_own(&access, former) ? former : name);
+        return 0;
+}

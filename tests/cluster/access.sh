@@ -1,0 +1,116 @@
+#!/bin/bash
+# A KafkaAccess gets its Secret with the rights of an installation, and only with its user's consent. Foreign Secrets and the
+# resources of Strimzi's clusters stay unchanged. Without its CRD or its rights, everything else goes on.
+. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/daemons-lib.sh"
+. "$(dirname "$0")/strimzi-lib.sh"
+
+server_up
+
+soon() { wait_for 40 "$*" "$@"; }
+access() { # NAMESPACE NAME SPEC
+        printf '%s\n' --- "{apiVersion: access.strimzi.io/v1alpha1, kind: KafkaAccess, metadata: {name: $2}, spec: {$3}}" | kubectl -n "$1" apply -f -
+}
+cluster() { # NAMESPACE
+        kubectl -n "$1" apply -f - <<-YAML && soon kubectl -n "$1" get sts/c-p-0 secret/ann
+		---
+		{apiVersion: kafka.strimzi.io/v1, kind: KafkaNodePool, metadata: {name: p, labels: {strimzi.io/cluster: c}},
+		  spec: {replicas: 1, roles: [controller, broker], storage: {type: ephemeral}}}
+		---
+		{apiVersion: kafka.strimzi.io/v1, kind: Kafka, metadata: {name: c},
+		  spec: {kafka: {listeners: [{name: tls, port: 9093, type: internal, tls: true, authentication: {type: scram-sha-512}}]}}}
+		---
+		{apiVersion: kafka.strimzi.io/v1, kind: KafkaUser, metadata: {name: ann, labels: {strimzi.io/cluster: c}},
+		  spec: {authentication: {type: scram-sha-512}}}
+	YAML
+}
+ours="kafka: {name: c, namespace: kafka}"
+ann="user: {apiGroup: kafka.strimzi.io, kind: KafkaUser, name: ann, namespace: kafka}"
+consent() { kubectl -n kafka annotate --overwrite kafkauser ann "millrace.io/access-namespaces$1"; } # =LIST|-
+field() { kubectl -n "$1" get "$2" -o json | jq -er "$3"; }                                          # NAMESPACE OBJECT FILTER
+value() { field "$1" "secret/$2" ".data[\"$3\"] | @base64d"; }                                       # NAMESPACE SECRET KEY
+says() { field web "kafkaaccess/$1" '.status.conditions[] | select(.type == "Ready") | "\(.status) \(.reason) \(.message)"' | contains "$2"; }
+is_copied() { same "$(value kafka ann password)" "$(value web "$1" password)"; } # SECRET
+is_gone() { prints_nothing kubectl -n web get secret "$1" --ignore-not-found -o name; }
+version() { field "$1" "$2" .metadata.resourceVersion; } # NAMESPACE OBJECT
+# As Strimzi's Access Operator makes it.
+strimzis_secret() { # NAME
+        kubectl -n web create -f - <<<"{apiVersion: v1, kind: Secret, type: servicebinding.io/kafka, stringData: {bootstrap.servers: old, password: old},
+                metadata: {name: $1, labels: {app.kubernetes.io/managed-by: kafka-access-operator}, ownerReferences: [{kind: KafkaAccess, name: $1,
+                        apiVersion: access.strimzi.io/v1alpha1, uid: $(field web "kafkaaccess/$1" .metadata.uid), controller: false}]}}"
+}
+
+# --- an installation of an earlier release, with a Role in each namespace. Only one of them has the new rights.
+
+for name in kafka web; do kubectl create namespace $name >/dev/null; done
+"$kube/kube" certificate "$MILLRACE_STACK" daemon /CN=daemon
+earlier_rights() {
+        give daemon && kubectl -n web create rolebinding daemon --clusterrole=millrace --user=daemon &&
+                jq '.items[] | select(.metadata.name == "millrace") | .metadata.name = "earlier" |
+                        del(.rules[] | select(.apiGroups == ["access.strimzi.io"]))' "$scratch/rights" | kubectl create -f - &&
+                kubectl create clusterrolebinding earlier --clusterrole=earlier --user=daemon && kubectl delete clusterrolebinding daemon
+}
+check "Strimzi runs a cluster, and KafkaAccess has no CRD" eval 'strimzi_crds v1 && strimzi kafka v1 "$scratch" && earlier_rights' || bail "no cluster"
+daemon_config "$directory/daemon.conf" "namespaces: [default, kafka, web]"
+check "the daemon starts" daemon_up
+check "without the CRD a cluster is created" cluster kafka || bail "$(tail -n 5 "$scratch/log")"
+check "the CRD is installed" established "$crds"/kafkaaccesses.*.yaml
+check "a KafkaAccess is served where the daemon has the rights" eval 'access web app "$ours" &&
+        soon prints c-kafka-bootstrap.kafka.svc:9093 value web app bootstrap.servers'
+check "a namespace without those rights is still managed" eval 'kubectl -n kafka delete sts c-p-0 && soon kubectl -n kafka get sts c-p-0'
+daemon_config "$directory/daemon.conf"
+check "so are all without the rights for all namespaces" eval 'restart_without_state && kubectl -n kafka delete sts c-p-0 && soon kubectl -n kafka get sts c-p-0'
+check "the log has no error" prints_nothing errors
+check "the daemon gets the new rights" eval 'kubectl create clusterrolebinding daemon --clusterrole=millrace --user=daemon && restart_without_state'
+
+# --- consent
+
+check "a user's credentials are refused without its consent" eval 'access web app "$ours, $ann, template: {secret: {metadata:
+        {labels: {app.kubernetes.io/part-of: shop}, annotations: {reload: \"true\"}}}}" && soon says app "False NotShared" && soon is_gone app'
+check "with its consent they are copied" eval 'consent =web && soon is_copied app && soon says app True'
+check "the Secret has the cluster's CA" same "$(value kafka c-cluster-ca-cert ca.crt)" "$(value web app ssl.truststore.crt)"
+check "the Secret has its type, the template and its owner" prints "servicebinding.io/kafka shop true KafkaAccess" field web secret/app \
+        '"\(.type) \(.metadata.labels["app.kubernetes.io/part-of"]) \(.metadata.annotations.reload) \(.metadata.ownerReferences[].kind)"'
+check "the status names the Secret" prints app field web kafkaaccess/app .status.binding.name
+before=$(value web app password)
+check "a new password is copied" eval 'kubectl -n kafka delete secret ann && soon eval "! prints $before value web app password" && soon is_copied app'
+check "a deleted Secret comes back" eval 'kubectl -n web delete secret app && soon is_copied app'
+
+# --- what others own
+
+kubectl -n web create secret generic mine --from-literal=password=mine >/dev/null
+check "a foreign Secret is refused" eval 'access web taken "$ours, $ann, secretName: mine" && soon says taken "does not belong to this resource"'
+check "a KafkaAccess for Strimzi's cluster is applied" access web strimzis "kafka: {name: my-cluster, namespace: default}"
+untouched() { version web secret/mine && version web kafkaaccess/strimzis && version web secret/app; }
+before=$(untouched)
+check "a daemon without state starts" eval 'restart_without_state && access web later "$ours" && soon says later True'
+check "it changes neither the foreign Secret, nor Strimzi's resource, nor its own Secret" same "$before" "$(untouched)"
+check "Strimzi's resource has no status and no Secret" eval 'prints true field web kafkaaccess/strimzis ".status == null" && is_gone strimzis'
+
+check "the copy goes when the consent ends while the daemon is down" eval 'daemon_down && consent - && access web moved "$ours, $ann" &&
+        strimzis_secret moved && restart_without_state && soon is_gone app'
+check "without consent the Access Operator's Secret stays" eval 'soon says moved NotShared && prints old value web moved password'
+check "with consent it is taken over" eval 'consent =web && soon is_copied moved && soon says moved True'
+
+# --- selectors choose the cluster, and the resources that name it follow
+
+daemon_config "$KUBECONFIG" "selector: team=a, namespace_selector: team=a"
+check "a daemon with selectors keeps the Secret of a selected cluster" eval 'soon is_copied app && before=$(version web secret/app) &&
+        kubectl -n kafka label kafka c team=a && kubectl label namespace kafka web team=a && restart_without_state &&
+        access web first "$ours" && soon says first True && prints "$before" version web secret/app'
+is_left() { fails millctl --socket "$scratch/api.sock" get -n web kafkaaccess app; }
+for object in kafka/c namespace/kafka; do
+        check "it leaves the Secret alone once $object is not selected" eval 'kubectl -n kafka label $object team- && soon is_left &&
+                access web "new-${object%/*}" "$ours" && prints "$before" version web secret/app'
+        check "it goes on when $object is selected again" eval 'kubectl -n kafka label $object team=a && soon says "new-${object%/*}" True &&
+                prints "$before" version web secret/app'
+done
+
+# --- removals
+
+check "a renamed Secret leaves no copy" eval 'access web app "$ours, $ann, secretName: other" && soon is_copied other && soon is_gone app'
+check "a deleted KafkaAccess takes its Secret along" eval 'kubectl -n web delete kafkaaccess later taken && soon is_gone later'
+# Kafka does not run here, so the finalizer would stay.
+check "a deleted user takes its copies along" eval 'remove -n kafka kafkauser ann && { kubectl -n kafka patch kafkauser ann --type=merge \
+        -p "{\"metadata\": {\"finalizers\": null}}" || true; } && soon is_gone other && soon is_gone moved'
+check "the foreign Secret is still there" prints mine value web mine password

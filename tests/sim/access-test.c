@@ -1,0 +1,270 @@
+/* KafkaAccess: the Secret of an application follows its cluster and its user. The expected keys and
+ * listeners come from the source of Strimzi's Access Operator. */
+
+#include "tls-cluster.h"
+
+#define CLUSTER                                                                                    \
+        "apiVersion: kafka.strimzi.io/v1\nkind: KafkaNodePool\n"                                   \
+        "metadata: {name: p, labels: {strimzi.io/cluster: c}}\n"                                   \
+        "spec: {replicas: 3, roles: [controller, broker], "                                        \
+        "storage: {type: persistent-claim, size: 1Gi}}\n"                                          \
+        "---\napiVersion: kafka.strimzi.io/v1\nkind: Kafka\n"                                      \
+        "metadata: {name: c, annotations: {millrace.io/ca-grace-period: '0'}}\n"                   \
+        "spec:\n  kafka:\n    version: 4.3.1\n    listeners:\n"                                    \
+        "    - {name: plain, port: 9092, type: internal, tls: false}\n"                            \
+        "    - {name: tls, port: 9093, type: internal, tls: true, authentication: {type: tls}}\n"  \
+        "    - {name: aout, port: 9094, type: nodeport, tls: false,\n"                             \
+        "       authentication: {type: scram-sha-512}}\n"                                          \
+        "    - {name: scram, port: 9095, type: internal, tls: true,\n"                             \
+        "       authentication: {type: scram-sha-512}}\n"
+#define SHARING(name, type, namespaces)                                                            \
+        "---\napiVersion: kafka.strimzi.io/v1\nkind: KafkaUser\n"                                  \
+        "metadata: {name: " name ", labels: {strimzi.io/cluster: c},\n"                            \
+        "  annotations: {millrace.io/access-namespaces: '" namespaces "'}}\n"                      \
+        "spec: {authentication: {type: " type "}}\n"
+#define SCRAM(namespaces) SHARING("s", "scram-sha-512", namespaces)
+#define ACCESS(metadata, spec)                                                                     \
+        "---\napiVersion: access.strimzi.io/v1alpha1\nkind: KafkaAccess\n"                         \
+        "metadata: {name: a, " metadata "}\nspec: {" spec "}\n"
+#define IN_SHOP "namespace: shop"
+#define OF(listener) "kafka: {name: c, namespace: default" listener "}"
+#define AS(name)                                                                                   \
+        ", user: {apiGroup: kafka.strimzi.io, kind: KafkaUser, namespace: default, name: " name "}"
+#define SHOP CLUSTER SCRAM("web, shop") ACCESS(IN_SHOP, OF("") AS("s"))
+#define CONNECTION "bootstrap-servers bootstrap.servers bootstrapServers "
+
+static int add_value(void *userdata, const char *ns _unused_, const char *name _unused_,
+                     const char *key, const void *data, size_t size) {
+        _cleanup_free_ char *text = mr_strndup(data, size);
+
+        mr_tree_set_string(userdata, key, text);
+        return 0;
+}
+
+static MrTree *in_shop(Sim *sim, const char *secret) {
+        MrTree *values = mr_tree_new_map();
+
+        assert_true(store_secret_each(sim->store, "shop", secret, add_value, values, NULL) >= 0);
+        return values;
+}
+
+static void assert_keys(Sim *sim, const char *secret, const char *expected) {
+        _cleanup_(mr_tree_freep) MrTree *values = in_shop(sim, secret);
+        _cleanup_buf_ MrBuf keys = {};
+
+        for (size_t i = 0; i < mr_tree_size(values); i++)
+                mr_buf_printf(&keys, "%s%s", i > 0 ? " " : "", mr_tree_key(values, i));
+        assert_string_equal(mr_buf_text(&keys), expected);
+}
+
+static void assert_value(Sim *sim, const char *key, const char *expected) {
+        _cleanup_(mr_tree_freep) MrTree *values = in_shop(sim, "a");
+
+        assert_string_equal(mr_tree_get_string(values, key) ?: "none", expected);
+}
+
+static void assert_copied(Sim *sim, const char *key, const char *secret, const char *its_key) {
+        _cleanup_free_ char *original = value_of(sim, secret, its_key);
+
+        assert_non_null(original);
+        assert_value(sim, key, original);
+}
+
+static void assert_status(Sim *sim, const char *path, const char *expected) {
+        _cleanup_resource_ StoreResource stored = {};
+
+        assert_true(store_get(sim->store, "KafkaAccess", "shop", "a", &stored, NULL) >= 0);
+        assert_string_equal(
+                mr_tree_string(mr_tree_find(mr_tree_get(stored.tree, "status"), path, false))
+                        ?: "none",
+                expected);
+}
+
+static void assert_listener(Sim *sim, const char *name) {
+        _cleanup_(mr_tree_freep) MrTree *status = sim_status(sim, "Kafka", "c");
+
+        assert_value(
+                sim, "bootstrap.servers",
+                mr_tree_get_string(mr_tree_element(mr_tree_get(status, "listeners"), "name", name),
+                                   "bootstrapServers"));
+}
+
+/* Shorter than a resync, so only an event can have had an effect. */
+static void change(Sim *sim, const char *yaml) {
+        sim_apply(sim, yaml);
+        sim_run(sim, 10 * SIM_SEC);
+        assert_well(sim);
+}
+
+static void a_password_comes_with_the_address_and_the_ca(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin(SHOP);
+
+        assert_keys(sim, "a",
+                    CONNECTION "password provider sasl.jaas.config sasl.mechanism saslMechanism "
+                               "security.protocol securityProtocol ssl.truststore.crt type user "
+                               "username");
+        assert_listener(sim, "scram");
+        assert_value(sim, "security.protocol", "SASL_SSL");
+        assert_value(sim, "username", "s");
+        assert_copied(sim, "password", "s", "password");
+        assert_copied(sim, "ssl.truststore.crt", "c-cluster-ca-cert", "ca.crt");
+        assert_status(sim, "binding.name", "a");
+        assert_status(sim, "conditions[Ready].status", "True");
+        sim_check_settled(sim);
+        assert_well(sim);
+}
+
+static void the_secret_has_only_the_keys_of_its_user_and_listener(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin(SHOP SHARING("t", "tls", "sh*"));
+
+        change(sim, ACCESS(IN_SHOP, OF("") AS("t")));
+        assert_keys(sim, "a",
+                    CONNECTION "provider security.protocol securityProtocol ssl.keystore.crt "
+                               "ssl.keystore.key ssl.truststore.crt type");
+        assert_listener(sim, "tls");
+        assert_copied(sim, "ssl.keystore.key", "t", "user.key");
+        change(sim, ACCESS(IN_SHOP, OF("")));
+        assert_keys(sim, "a", CONNECTION "provider security.protocol securityProtocol type");
+        assert_listener(sim, "plain");
+        change(sim, ACCESS(IN_SHOP, OF(", listener: aout") AS("s")));
+        assert_value(sim, "security.protocol", "SASL_PLAINTEXT");
+        assert_listener(sim, "aout");
+}
+
+static void the_secret_follows_a_new_password_and_new_brokers(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin(SHOP);
+        _cleanup_(mr_tree_freep) MrTree *before = in_shop(sim, "a");
+
+        change(sim, ASK("s", "force-renew", "true"));
+        assert_copied(sim, "password", "s", "password");
+        sim_patch(sim, "KafkaNodePool", "p", "spec: {replicas: 4}");
+        settle(sim);
+        assert_listener(sim, "scram");
+        _cleanup_(mr_tree_freep) MrTree *after = in_shop(sim, "a");
+        assert_string_not_equal(mr_tree_get_string(before, "password"),
+                                mr_tree_get_string(after, "password"));
+        assert_string_not_equal(mr_tree_get_string(before, "bootstrap.servers"),
+                                mr_tree_get_string(after, "bootstrap.servers"));
+}
+
+static void a_copy_exists_only_while_its_user_consents(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin(CLUSTER SCRAM("shops"));
+
+        change(sim, ACCESS(IN_SHOP, OF("") AS("s")));
+        assert_keys(sim, "a", "");
+        assert_status(sim, "conditions[Ready].reason", "NotShared");
+        change(sim, SCRAM("shop"));
+        assert_copied(sim, "password", "s", "password");
+        change(sim, SCRAM("web"));
+        assert_keys(sim, "a", "");
+        change(sim, SCRAM("shop"));
+        assert_copied(sim, "password", "s", "password");
+        sim_delete(sim, "KafkaUser", "s");
+        sim_run(sim, 10 * SIM_SEC);
+        assert_keys(sim, "a", "");
+        assert_status(sim, "conditions[Ready].reason", "MissingKubernetesResource");
+}
+
+static void a_wrong_listener_keeps_the_secret_but_delays_no_revocation(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin(SHOP);
+
+        change(sim, ACCESS(IN_SHOP, OF(", listener: tls") AS("s") ", secretName: b"));
+        assert_status(sim, "conditions[Ready].reason", "NoListener");
+        assert_listener(sim, "scram");
+        assert_keys(sim, "b", "");
+        change(sim, SCRAM(""));
+        assert_keys(sim, "a", "");
+}
+
+static void a_renamed_or_deleted_resource_leaves_no_secret(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin(SHOP);
+
+        change(sim, ACCESS(IN_SHOP, OF("") ", secretName: b"));
+        assert_keys(sim, "a", "");
+        assert_keys(sim, "b", CONNECTION "provider security.protocol securityProtocol type");
+        assert_status(sim, "binding.name", "b");
+        assert_true(store_delete(sim->store, "KafkaAccess", "shop", "a", NULL) >= 0);
+        sim_run(sim, 10 * SIM_SEC);
+        assert_keys(sim, "b", "");
+}
+
+static void the_secret_of_another_resource_is_neither_changed_nor_deleted(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin(CLUSTER SCRAM(""));
+        _cleanup_free_ char *before = value_of(sim, "s", "sasl.jaas.config");
+
+        change(sim, ACCESS("namespace: default", OF("") ", secretName: s"));
+        _cleanup_(mr_tree_freep) MrTree *status = sim_status(sim, "KafkaAccess", "a");
+        assert_non_null(
+                strstr(mr_tree_string(mr_tree_find(status, "conditions[Ready].message", false)),
+                       "the Secret s exists and does not belong to this resource"));
+        change(sim, ACCESS("namespace: default", OF("") AS("nobody") ", secretName: s"));
+        sim_delete(sim, "KafkaAccess", "a");
+        settle(sim);
+        _cleanup_free_ char *after = value_of(sim, "s", "sasl.jaas.config");
+        assert_string_equal(after, before);
+        assert_false(sim_is_stored(sim, "KafkaAccess", "a"));
+}
+
+/* Lets time pass. In each moment, the application's Secret must have the issuer of each node. */
+static void assert_trusted_for(Sim *sim, int sec) {
+        for (int i = 0; i < sec * 5; i++) {
+                sim_run(sim, SIM_SEC / 5);
+                _cleanup_(mr_tree_freep) MrTree *values = in_shop(sim, "a");
+                _cleanup_free_ char *shown = value_of(sim, "c-p-0", "c-p-0.crt");
+                assert_true(certificate_memo_is_signed_by(
+                        sim->memo, shown, mr_tree_get_string(values, "ssl.truststore.crt")));
+        }
+        assert_well(sim);
+}
+
+static void nodes_switch_to_a_new_ca_only_when_the_secret_has_it(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin(SHOP);
+        _cleanup_free_ char *before = value_of(sim, "c-p-0", "c-p-0.crt");
+
+        change(sim, ACCESS(IN_SHOP ", annotations: {strimzi.io/pause-reconciliation: 'true'}",
+                           OF("") AS("s")));
+        sim_apply(sim, ASK("c-cluster-ca", "force-replace", "true"));
+        assert_trusted_for(sim, 120);
+        sim_crash(sim);
+        assert_trusted_for(sim, 60);
+        _cleanup_(mr_tree_freep) MrTree *status = sim_status(sim, "Kafka", "c");
+        _cleanup_buf_ MrBuf text = {};
+        mr_json_write(mr_tree_get(status, "conditions"), 0, &text);
+        if (!strstr(mr_buf_text(&text), "the Secret of KafkaAccess/shop/a"))
+                fail_msg("%s", mr_buf_text(&text));
+
+        sim_apply(sim, ACCESS(IN_SHOP, OF("") AS("s")));
+        assert_trusted_for(sim, 200);
+        _cleanup_free_ char *after = value_of(sim, "c-p-0", "c-p-0.crt");
+        assert_string_not_equal(after, before);
+        assert_int_equal(bundled(sim, "cluster-ca.crt"), 1);
+        assert_copied(sim, "ssl.truststore.crt", "c-cluster-ca-cert", "ca.crt");
+}
+
+static void a_resource_without_a_secret_holds_up_no_new_ca(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin(CLUSTER SCRAM(""));
+        _cleanup_free_ char *before = value_of(sim, "c-p-0", "c-p-0.crt");
+
+        change(sim, ACCESS(IN_SHOP, OF("") AS("s")));
+        sim_apply(sim, ASK("c-cluster-ca", "force-replace", "true"));
+        sim_run(sim, 200 * SIM_SEC);
+        _cleanup_free_ char *after = value_of(sim, "c-p-0", "c-p-0.crt");
+        assert_string_not_equal(after, before);
+}
+
+int main(void) {
+        const struct CMUnitTest tests[] = {
+                cmocka_unit_test(a_password_comes_with_the_address_and_the_ca),
+                cmocka_unit_test(the_secret_has_only_the_keys_of_its_user_and_listener),
+                cmocka_unit_test(the_secret_follows_a_new_password_and_new_brokers),
+                cmocka_unit_test(a_copy_exists_only_while_its_user_consents),
+                cmocka_unit_test(a_wrong_listener_keeps_the_secret_but_delays_no_revocation),
+                cmocka_unit_test(a_renamed_or_deleted_resource_leaves_no_secret),
+                cmocka_unit_test(the_secret_of_another_resource_is_neither_changed_nor_deleted),
+                cmocka_unit_test(nodes_switch_to_a_new_ca_only_when_the_secret_has_it),
+                cmocka_unit_test(a_resource_without_a_secret_holds_up_no_new_ca),
+        };
+
+        cmocka_set_test_filter(getenv("MILLRACE_SIM_TEST"));
+        return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -296,3 +296,13 @@ void launch_done(Launch *launch) {
         free(launch->text);
         *launch = (Launch){};
 }
+
+FILE *file_create(const char *path) {
+        (void) unlink(path);
+        int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600);
+        FILE *file = fd < 0 ? NULL : fdopen(fd, "w");
+
+        if (fd >= 0 && !file)
+                (void) close(fd);
+        return file;
+}

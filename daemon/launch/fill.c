@@ -2,7 +2,6 @@
  * launcher substitutes them into copies of the files that refer to them. */
 
 #include <errno.h>
-#include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
@@ -48,17 +47,6 @@ static int text_write(const Launch *launch, const char *text, const char *path, 
         return 0;
 }
 
-/* The copy has mode 0600, because only the launcher and java read it. */
-static FILE *file_open(const char *path) {
-        (void) unlink(path);
-        int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW | O_CLOEXEC, 0600);
-        FILE *file = fd < 0 ? NULL : fdopen(fd, "w");
-
-        if (fd >= 0 && !file)
-                (void) close(fd);
-        return file;
-}
-
 static int file_fill(const char *from, const char *to, const Launch *launch, Failure *failure) {
         _cleanup_(text_free) char *text = NULL;
         size_t size = 0;
@@ -69,7 +57,7 @@ static int file_fill(const char *from, const char *to, const Launch *launch, Fai
         if (strlen(text) != size)
                 return failure_set(failure, LAUNCH_BAD_FILE, "%s: the file is binary", from);
         text_leave_out(launch, text);
-        FILE *file = file_open(to);
+        FILE *file = file_create(to);
         int r = file ? text_write(launch, text, from, file, failure) : 0;
         bool is_bad = !file || ferror(file);
         if (file && fclose(file) != 0)

@@ -8,6 +8,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <sys/types.h>
 #include <unistd.h>
@@ -54,6 +55,7 @@ static inline void text_free(char **text) {
         free(*text);
 }
 
+_Noreturn void out_of_memory(void);
 /* Like asprintf, but out of memory ends the program. */
 char *text_format(const char *format, ...) _printf_(1, 2);
 
@@ -104,6 +106,10 @@ void launch_done(Launch *launch);
  */
 int file_read(const char *path, char **ret, size_t *ret_size) _must_check_;
 
+/* Replaces a file with one of mode 0600, because only the launcher and java read it. Returns NULL
+ * and sets errno on failure. */
+FILE *file_create(const char *path);
+
 /* storage.c: creates directories and files, and checks existing data. */
 int manifest_copy(const char *node_directory, const char *run_directory,
                   Failure *failure) _must_check_;
@@ -118,9 +124,10 @@ char *storage_describe_full(const Launch *launch);
 int files_fill(const char *node_directory, const char *run_directory, const Launch *launch,
                Failure *failure) _must_check_;
 
-/* workspace.c: the working directory, links and variables of NODEDIR/workspace. */
+/* workspace.c: the working directory, links, stores and variables of NODEDIR/workspace. */
 typedef struct Workspace {
         Words links;     /* pairs of file and path */
+        Words stores;    /* the same */
         Words variables; /* pairs of file and name */
 } Workspace;
 

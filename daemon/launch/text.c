@@ -8,7 +8,7 @@
 
 #include "launch.h"
 
-static void out_of_memory(void) {
+void out_of_memory(void) {
         fputs("out of memory\n", stderr);
         abort();
 }

@@ -1,6 +1,7 @@
 /* NODEDIR/workspace shows files of the node's flat directory elsewhere:
  *
  *      link FILE PATH          a symbolic link to FILE; a relative PATH is in the working directory
+ *      store FILE PATH         the keys and certificates of FILE as a key store of Java; see jks.h
  *      variable FILE NAME      an environment variable with the content of FILE, or of
  *                              FILE.expanded if that exists
  *
@@ -11,6 +12,8 @@
 #include <errno.h>
 #include <string.h>
 #include <sys/stat.h>
+
+#include "jks.h"
 
 #define ADVICE "; the daemon writes this file, and repairs it when it runs"
 
@@ -38,6 +41,22 @@ static int add_link(const char *file, const char *path, Failure *failure) {
                                    "cannot make the link %s: %s; choose another path for the mount",
                                    path, strerror(errno));
         return 0;
+}
+
+static int add_store(const char *file, const char *path, Failure *failure) {
+        _cleanup_(text_free) char *pem = NULL;
+        size_t size;
+
+        if (!file_read(file, &pem, &size))
+                return failure_set(failure, LAUNCH_BAD_FILE, "cannot read %s: %s", file,
+                                   strerror(errno));
+        FILE *store = file_create(path);
+        bool is_valid = store && jks_write(pem, store), is_bad = !store || ferror(store);
+        if ((store && fclose(store) != 0) || is_bad)
+                return failure_set(failure, LAUNCH_NO_STORAGE, "cannot write the key store %s: %s",
+                                   path, strerror(errno));
+        return is_valid ? 0
+                        : failure_set(failure, LAUNCH_BAD_FILE, "%s is not valid PEM" ADVICE, file);
 }
 
 /* These would load code or JVM options that millrace-hostd refuses on a command line. */
@@ -69,16 +88,19 @@ static int add_variable(const char *file, const char *name, Launch *launch, Fail
 
 static int parse_line(char *line, Workspace *workspace, Failure *failure) {
         const char *verb = strsep(&line, " "), *file = strsep(&line, " ");
-        bool is_link = strcmp(verb, "link") == 0;
+        Words *pairs = strcmp(verb, "link") == 0       ? &workspace->links
+                       : strcmp(verb, "store") == 0    ? &workspace->stores
+                       : strcmp(verb, "variable") == 0 ? &workspace->variables
+                                                       : NULL;
 
-        if (!line || !*line || !*file || (!is_link && strcmp(verb, "variable") != 0))
+        if (!line || !*line || !*file || !pairs)
                 return failure_set(failure, LAUNCH_BAD_FILE,
                                    "the file workspace has a wrong line" ADVICE);
-        if (!is_link && loads_code(line))
+        if (pairs == &workspace->variables && loads_code(line))
                 return failure_set(failure, LAUNCH_BAD_FILE,
                                    "the variable %s is not allowed on a host; remove it", line);
-        words_add(is_link ? &workspace->links : &workspace->variables, file);
-        words_add(is_link ? &workspace->links : &workspace->variables, line);
+        words_add(pairs, file);
+        words_add(pairs, line);
         return 0;
 }
 
@@ -93,14 +115,19 @@ int workspace_parse(char *text, size_t size, Workspace *ret, Failure *failure) {
 
 void workspace_done(Workspace *workspace) {
         words_done(&workspace->links);
+        words_done(&workspace->stores);
         words_done(&workspace->variables);
 }
 
 static int apply(const Workspace *workspace, Launch *launch, Failure *failure) {
-        const Words *links = &workspace->links, *variables = &workspace->variables;
+        const Words *links = &workspace->links, *stores = &workspace->stores,
+                    *variables = &workspace->variables;
 
         for (size_t i = 0; i < links->n; i += 2)
                 if (add_link(links->items[i], links->items[i + 1], failure) < 0)
+                        return -1;
+        for (size_t i = 0; i < stores->n; i += 2)
+                if (add_store(stores->items[i], stores->items[i + 1], failure) < 0)
                         return -1;
         for (size_t i = 0; i < variables->n; i += 2)
                 if (add_variable(variables->items[i], variables->items[i + 1], launch, failure) < 0)

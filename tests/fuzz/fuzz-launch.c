@@ -1,8 +1,10 @@
-/* The files that the launcher reads in a node's directory: `launch`, `workspace`, `liveness`. */
+/* The files that the launcher reads in a node's directory: `launch`, `workspace`, `liveness`, and
+ * PEM. */
 
 #include <string.h>
 
 #include "launch/identify.h"
+#include "launch/jks.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -32,6 +34,7 @@ static void try_workspace(const uint8_t *data, size_t size) {
         if (workspace_parse(text, size, &workspace, &failure) < 0)
                 return require(failure.code == LAUNCH_BAD_FILE);
         check_pairs(&workspace.links);
+        check_pairs(&workspace.stores);
         check_pairs(&workspace.variables);
         for (size_t i = 1; i < workspace.variables.n; i += 2) {
                 const char *name = workspace.variables.items[i];
@@ -64,7 +67,18 @@ static void try_identity(const uint8_t *data, size_t size) {
         require(!report || (strlen(report) < 200 && !strpbrk(report, "\\\n")));
 }
 
+static void try_pem(const uint8_t *data, size_t size) {
+        _cleanup_(text_free) char *text = text_of(data, size), *store = NULL;
+        size_t n = 0;
+        FILE *memory = open_memstream(&store, &n);
+
+        require(memory);
+        bool is_valid = jks_write(text, memory);
+        require(fclose(memory) == 0 && is_valid == (n > 0));
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
+        try_pem(data, size);
         try_identity(data, size);
         try_liveness(data, size);
         try_workspace(data, size);

@@ -6,6 +6,7 @@ unit_tests += [
   'launch/identify',
   'launch/jars',
   'launch/java',
+  'launch/jks',
   'launch/liveness',
   'launch/notify',
   'launch/ports',

@@ -92,11 +92,24 @@ static void a_variable_gets_its_expanded_value(void **state) {
         assert_string_equal(p->launch.assignments.items[0], "B=one-two");
 }
 
+static void a_key_store_is_private_and_needs_pem(void **state) {
+        struct stat status;
+
+        put(*state, "pem", "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n");
+        assert_int_equal(enter(*state, "store ../pem s.jks\n"), 0);
+        assert_int_equal(stat("../work/s.jks", &status), 0);
+        assert_int_equal(status.st_mode & 0777, 0600);
+        assert_int_equal(enter(*state, "store ../f s.jks\n"), LAUNCH_BAD_FILE);
+        assert_int_equal(enter(*state, "store absent s.jks\n"), LAUNCH_BAD_FILE);
+        assert_int_equal(enter(*state, "store ../pem absent/s.jks\n"), LAUNCH_NO_STORAGE);
+}
+
 static void wrong_lines_stop_the_node(void **state) {
         static const char *const lines[] = {"link",
                                             "link /a",
                                             "link /a ",
                                             "copy /a b",
+                                            "store /a",
                                             " ",
                                             "variable ../f LD_PRELOAD",
                                             "variable ../f JAVA_TOOL_OPTIONS"};
@@ -116,6 +129,8 @@ int main(void) {
                 cmocka_unit_test_setup_teardown(files_appear_at_paths_and_as_variables, setup,
                                                 teardown),
                 cmocka_unit_test_setup_teardown(a_variable_gets_its_expanded_value, setup,
+                                                teardown),
+                cmocka_unit_test_setup_teardown(a_key_store_is_private_and_needs_pem, setup,
                                                 teardown),
                 cmocka_unit_test_setup_teardown(wrong_lines_stop_the_node, setup, teardown),
         };

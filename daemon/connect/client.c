@@ -37,6 +37,7 @@ struct ConnectClient {
         CurlLoop loop;
         sd_event_source *timer;
         MrTree *workers;
+        HttpRemote tls;           /* empty without TLS */
         size_t worker;            /* the one that answered last */
         TAILQ_HEAD(, Call) calls; /* urgent ones first, the others in order of arrival */
 };
@@ -106,6 +107,10 @@ static bool send_call(Call *call) {
                 call->worker = call->is_pinned ? call->worker : client->worker;
         }
         const MrTree *worker = mr_tree_at(client->workers, call->worker);
+        if (client->tls.authority.size > 0 && !mr_tree_get_bool(worker, "plain", false)) {
+                http.tls = &client->tls;
+                http.server_name = mr_tree_get_string(worker, "server_name");
+        }
         if (http_exchange_new(&client->loop, mr_tree_get_string(worker, "host"),
                               (uint16_t) mr_tree_get_int(worker, "port", 0), &http, on_exchanged,
                               call, &call->exchange, &err) >= 0)
@@ -180,7 +185,7 @@ const MrTree *connect_client_workers(const ConnectClient *client) {
         return client->workers;
 }
 
-int connect_client_new(sd_event *event, const MrTree *workers, ConnectClient **ret, MrError *err) {
+int connect_client_new(sd_event *event, const MrTree *access, ConnectClient **ret, MrError *err) {
         _cleanup_free_ ConnectClient *client = mr_new(ConnectClient, 1);
 
         int r = sd_event_add_time(event, &client->timer, CLOCK_MONOTONIC, UINT64_MAX, 1, on_timer,
@@ -193,7 +198,10 @@ int connect_client_new(sd_event *event, const MrTree *workers, ConnectClient **r
                 connect_client_free(TAKE(client));
                 return r;
         }
-        client->workers = mr_tree_copy(workers);
+        client->workers = mr_tree_copy(mr_tree_get(access, "addresses"));
+        mr_buf_puts(&client->tls.authority, mr_tree_get_string(access, "trust") ?: "");
+        mr_buf_puts(&client->tls.certificate, mr_tree_get_string(access, "certificate") ?: "");
+        mr_buf_puts(&client->tls.key, mr_tree_get_string(access, "key") ?: "");
         *ret = TAKE(client);
         return 0;
 }
@@ -208,6 +216,9 @@ ConnectClient *connect_client_free(ConnectClient *client) {
         sd_event_source_disable_unref(client->timer);
         curl_loop_done(&client->loop);
         mr_tree_free(client->workers);
+        mr_buf_done(&client->tls.authority);
+        mr_buf_done(&client->tls.certificate);
+        mr_buf_wipe(&client->tls.key);
         free(client);
         return NULL;
 }

@@ -26,8 +26,8 @@ typedef struct ConnectRequest {
         bool is_urgent;        /* it does not wait in the queue */
 } ConnectRequest;
 
-/* `workers` is a list of at least one {node, host, port}. It is copied. */
-int connect_client_new(sd_event *event, const MrTree *workers, ConnectClient **ret,
+/* `access` is that of MrProtocolArgs, with at least one address. It is copied. */
+int connect_client_new(sd_event *event, const MrTree *access, ConnectClient **ret,
                        MrError *err) _must_check_;
 /* Cancels all requests. Takes and returns NULL. */
 ConnectClient *connect_client_free(ConnectClient *client);

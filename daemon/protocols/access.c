@@ -89,6 +89,9 @@ static void add_address(const MrProbe *probe, const MrManifests *wanted, const c
         mr_tree_set_string(entry, "host", access_host(address));
         mr_tree_set_int(entry, "port", access_port(address));
         mr_tree_set_string(entry, "server_name", access_name(probe, address));
+        _cleanup_free_ char *plain = mr_strf(MR_LOGIN_PLAIN "%s", node);
+        if (mr_strings_has(&probe->also, plain))
+                mr_tree_set_bool(entry, "plain", true);
 }
 
 MrTree *access_describe(const MrProbe *probe, const MrManifests *wanted) {

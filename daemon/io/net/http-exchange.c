@@ -31,6 +31,7 @@ HttpExchange *http_exchange_free(HttpExchange *exchange) {
         curl_easy_cleanup(exchange->easy);
         curl_slist_free_all(exchange->headers);
         curl_slist_free_all(exchange->addresses);
+        curl_slist_free_all(exchange->route);
         resolve_free(exchange->resolve);
         sd_event_source_disable_unref(exchange->timer);
         mr_buf_wipe(&exchange->request);
@@ -180,9 +181,56 @@ static void on_resolved(const MrError *err, const struct addrinfo *addresses, vo
                 report(exchange, "libcurl takes no request");
 }
 
+/* RHEL 9's libcurl lacks CURLOPT_CAINFO_BLOB. */
+static CURLcode on_context(CURL *easy _unused_, void *context, void *userdata) {
+        const HttpRemote *remote = ((const HttpExchange *) userdata)->remote;
+        _cleanup_(x509_stack_freep) STACK_OF(X509) *trusted = NULL;
+        _cleanup_(X509_freep) X509 *certificate = NULL;
+        _cleanup_(EVP_PKEY_freep) EVP_PKEY *key = NULL;
+
+        if (pem_read_certificates(mr_buf_text(&remote->authority), "the CA", &trusted, NULL) < 0 ||
+            pem_read_certificate(mr_buf_text(&remote->certificate), "the certificate", &certificate,
+                                 NULL) < 0 ||
+            pem_read_key(mr_buf_text(&remote->key), "the key", &key, NULL) < 0 ||
+            SSL_CTX_use_certificate(context, certificate) != 1 ||
+            SSL_CTX_use_PrivateKey(context, key) != 1)
+                return CURLE_SSL_CERTPROBLEM;
+        for (int i = 0; i < sk_X509_num(trusted); i++)
+                if (X509_STORE_add_cert(SSL_CTX_get_cert_store(context),
+                                        sk_X509_value(trusted, i)) != 1)
+                        return CURLE_SSL_CERTPROBLEM;
+        return CURLE_OK;
+}
+
+static bool use_tls(HttpExchange *exchange, const HttpRemote *remote, const char *url) {
+        CURL *easy = exchange->easy;
+
+        exchange->remote = remote;
+        (void) curl_easy_setopt(easy, CURLOPT_CAINFO, NULL);
+        (void) curl_easy_setopt(easy, CURLOPT_CAPATH, NULL);
+        (void) curl_easy_setopt(easy, CURLOPT_SSL_CTX_DATA, exchange);
+        return curl_easy_setopt(easy, CURLOPT_URL, url) == CURLE_OK &&
+               curl_easy_setopt(easy, CURLOPT_SSL_CTX_FUNCTION, on_context) == CURLE_OK;
+}
+
+static char *peer_of(const char *host, uint16_t port) {
+        return mr_strf(strchr(host, ':') && *host != '[' ? "[%s]:%u" : "%s:%u", host, port);
+}
+
+/* The URL has the server's name, but the connection goes to the peer. */
+static bool use_tls_by_name(HttpExchange *exchange, const HttpCall *call, uint16_t port) {
+        _cleanup_free_ char *named = peer_of(call->server_name, port),
+                            *url = mr_strf("https://%s/", named),
+                            *route = mr_strf("::%s", exchange->peer);
+
+        exchange->route = curl_slist_append(NULL, route);
+        return curl_easy_setopt(exchange->easy, CURLOPT_CONNECT_TO, exchange->route) == CURLE_OK &&
+               use_tls(exchange, call->tls, url);
+}
+
 int http_exchange_new(CurlLoop *loop, const char *host, uint16_t port, const HttpCall *call,
                       HttpExchanged done, void *userdata, HttpExchange **ret, MrError *err) {
-        char *peer = mr_strf(strchr(host, ':') ? "[%s]:%u" : "%s:%u", host, port);
+        char *peer = peer_of(host, port);
         _cleanup_(http_exchange_freep) HttpExchange *exchange = prepare(loop, peer, call);
         uint64_t now = now_usec();
 
@@ -190,6 +238,8 @@ int http_exchange_new(CurlLoop *loop, const char *host, uint16_t port, const Htt
         exchange->done = done;
         exchange->userdata = userdata;
         exchange->deadline_usec = now + (uint64_t) call->timeout_msec * 1000;
+        if (call->tls && !use_tls_by_name(exchange, call, port))
+                return mr_fail(err, MR_TRANSIENT, NULL, "libcurl takes no request");
         int r = sd_event_add_time(loop->event, &exchange->timer, CLOCK_MONOTONIC,
                                   now + CONNECT_MSEC * 1000, 1000, on_timeout, exchange);
         if (r < 0)
@@ -213,39 +263,16 @@ int http_exchange_new_local(CurlLoop *loop, const char *path, const HttpCall *ca
         return 0;
 }
 
-/* RHEL 9's libcurl lacks CURLOPT_CAINFO_BLOB. */
-static CURLcode on_context(CURL *easy _unused_, void *context, void *userdata) {
-        const HttpRemote *remote = ((const HttpExchange *) userdata)->remote;
-        _cleanup_(X509_freep) X509 *authority = NULL, *certificate = NULL;
-        _cleanup_(EVP_PKEY_freep) EVP_PKEY *key = NULL;
-
-        if (pem_read_certificate(mr_buf_text(&remote->authority), "the CA", &authority, NULL) < 0 ||
-            pem_read_certificate(mr_buf_text(&remote->certificate), "the certificate", &certificate,
-                                 NULL) < 0 ||
-            pem_read_key(mr_buf_text(&remote->key), "the key", &key, NULL) < 0 ||
-            X509_STORE_add_cert(SSL_CTX_get_cert_store(context), authority) != 1 ||
-            SSL_CTX_use_certificate(context, certificate) != 1 ||
-            SSL_CTX_use_PrivateKey(context, key) != 1)
-                return CURLE_SSL_CERTPROBLEM;
-        return CURLE_OK;
-}
-
 int http_exchange_new_remote(CurlLoop *loop, const HttpRemote *remote, const HttpCall *call,
                              HttpExchange **ret, MrError *err) {
         _cleanup_(http_exchange_freep) HttpExchange *exchange = prepare(loop, "", call);
         CURL *easy = exchange->easy;
 
         exchange->body_max = LOCAL_BODY_MAX;
-        exchange->remote = remote;
         (void) curl_easy_setopt(easy, CURLOPT_ERRORBUFFER, exchange->detail);
         (void) curl_easy_setopt(easy, CURLOPT_CONNECTTIMEOUT, 15L);
         (void) curl_easy_setopt(easy, CURLOPT_TCP_KEEPALIVE, 1L);
-        (void) curl_easy_setopt(easy, CURLOPT_CAINFO, NULL);
-        (void) curl_easy_setopt(easy, CURLOPT_CAPATH, NULL);
-        (void) curl_easy_setopt(easy, CURLOPT_SSL_CTX_DATA, exchange);
-        if (curl_easy_setopt(easy, CURLOPT_URL, remote->url) != CURLE_OK ||
-            curl_easy_setopt(easy, CURLOPT_SSL_CTX_FUNCTION, on_context) != CURLE_OK ||
-            !start(exchange))
+        if (!use_tls(exchange, remote, remote->url) || !start(exchange))
                 return mr_fail(err, MR_TRANSIENT, NULL, "libcurl takes no request");
         *ret = TAKE(exchange);
         return 0;

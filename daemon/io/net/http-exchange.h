@@ -20,6 +20,9 @@ typedef struct HttpCall {
         const void *body;
         size_t body_size;
         int64_t timeout_msec;
+        /* Only for http_exchange_new(), which borrows `tls` and ignores its URL. NULL: no TLS. */
+        const HttpRemote *tls;
+        const char *server_name; /* in the server's certificate, and in the request */
 } HttpCall;
 
 /* Called once, from the event loop. The callback may free the exchange. If `err` is set, there is
@@ -50,7 +53,7 @@ typedef struct HttpExchange {
         /* Only with TCP. */
         char *peer; /* "host:port" */
         Resolve *resolve;
-        struct curl_slist *addresses;
+        struct curl_slist *addresses, *route;
         sd_event_source *timer;
         uint64_t deadline_usec;
         HttpExchanged done;

@@ -12,8 +12,12 @@
 #include <unistd.h>
 
 #include "api/http/server.h"
+#include "api/http/tls.h"
+#include "base/clock.h"
 #include "connect/connectors.h"
 #include "connect/view.h"
+#include "crypto/certificate.h"
+#include "crypto/key.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 
@@ -38,7 +42,7 @@ typedef struct Line {
 typedef struct Fixture {
         sd_event *event;
         HttpServer *server;
-        MrTree *workers, *result;
+        MrTree *access, *result;
         Connectors *connectors;
         const Line *script;
         int dead; /* bound, but not listening */
@@ -87,7 +91,8 @@ static int add_worker(Fixture *f, const char *node) {
         struct sockaddr_in address = {.sin_family = AF_INET,
                                       .sin_addr.s_addr = htonl(INADDR_LOOPBACK)};
         int fd = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-        MrTree *worker = mr_tree_append(f->workers, mr_tree_new_map());
+        MrTree *worker =
+                mr_tree_append(mr_tree_need_list(f->access, "addresses"), mr_tree_new_map());
         socklen_t size = sizeof(address);
 
         assert_int_equal(bind(fd, (struct sockaddr *) &address, size), 0);
@@ -101,7 +106,7 @@ static int add_worker(Fixture *f, const char *node) {
 static ConnectClient *client_of(const Fixture *f) {
         ConnectClient *client = NULL;
 
-        assert_int_equal(connect_client_new(f->event, f->workers, &client, NULL), 0);
+        assert_int_equal(connect_client_new(f->event, f->access, &client, NULL), 0);
         return client;
 }
 
@@ -110,7 +115,7 @@ static int setup(void **state) {
         Fixture *f = *state = mr_new(Fixture, 1);
 
         assert_true(sd_event_new(&f->event) >= 0);
-        f->workers = mr_tree_new_list();
+        f->access = mr_tree_new_map();
         f->dead = add_worker(f, "dead");
         int fd = add_worker(f, "live");
         assert_int_equal(listen(fd, 128), 0);
@@ -126,7 +131,7 @@ static int teardown(void **state) {
         http_server_free(f->server);
         close(f->dead);
         sd_event_unref(f->event);
-        mr_tree_free(f->workers);
+        mr_tree_free(f->access);
         free(f);
         return 0;
 }
@@ -333,6 +338,87 @@ static void the_view_says_who_has_joined(void **state) {
         assert_non_null(mr_tree_get(starting, "error"));
 }
 
+/* A map {certificate, key}. Without `authority` it is a CA. */
+static MrTree *issue(const char *name, const MrTree *authority) {
+        CertificateRequest request = {.common_name = name,
+                                      .names = {.items = &name, .n = authority != NULL},
+                                      .now = now_realtime_sec(),
+                                      .validity_days = 1,
+                                      .is_authority = !authority};
+        _cleanup_free_ char *key = NULL, *certificate = NULL;
+        MrTree *pair = mr_tree_new_map();
+
+        assert_int_equal(key_generate(KEY_EC_P256, &key, NULL), 0);
+        assert_int_equal(
+                certificate_issue(&request, key, mr_tree_get_string(authority, "certificate"),
+                                  mr_tree_get_string(authority, "key"), &certificate, NULL),
+                0);
+        mr_tree_set_string(pair, "certificate", certificate);
+        mr_tree_set_string(pair, "key", key);
+        return pair;
+}
+
+static int64_t accept_all(void *userdata _unused_, const char *certificate _unused_) {
+        return now_realtime_sec() + 3600;
+}
+
+static void on_refused(void *userdata _unused_, const char *address _unused_,
+                       const char *reason _unused_) {
+}
+
+/* Adds the worker "locked". The client trusts another CA first, as during the change of a key. */
+static HttpTls *add_locked_worker(Fixture *f) {
+        _cleanup_(mr_tree_freep) MrTree *ca = issue("ca", NULL), *other = issue("other", NULL),
+                                        *own = issue("w.example.com", ca),
+                                        *admin = issue("admin", ca);
+        HttpTlsArgs args = {.event = f->event,
+                            .certificate = mr_tree_get_string(own, "certificate"),
+                            .key = mr_tree_get_string(own, "key"),
+                            .authority = mr_tree_get_string(ca, "certificate"),
+                            .accepted_until = accept_all,
+                            .refused = on_refused,
+                            .handler = serve,
+                            .userdata = f};
+        _cleanup_free_ char *trust =
+                mr_strf("%s%s", mr_tree_get_string(other, "certificate"), args.authority);
+        int fd = add_worker(f, "locked");
+        HttpTls *tls = NULL;
+
+        assert_int_equal(listen(fd, 128), 0);
+        assert_int_equal(http_tls_new(&args, fd, &tls, NULL), 0);
+        mr_tree_set_string(f->access, "trust", trust);
+        mr_tree_set_string(f->access, "certificate", mr_tree_get_string(admin, "certificate"));
+        mr_tree_set_string(f->access, "key", mr_tree_get_string(admin, "key"));
+        return tls;
+}
+
+static void on_answered(void *userdata, const ConnectAnswer *answer) {
+        on_done(userdata, mr_tree_new_bool(connect_answer_is_ok(answer)));
+}
+
+static bool answers(Fixture *f, const char *node, const char *server_name, const Line *script) {
+        mr_tree_set_string(mr_tree_element(mr_tree_get(f->access, "addresses"), "node", node),
+                           "server_name", server_name);
+        ConnectClient *client = client_of(f);
+        f->script = script;
+        connect_client_ask(client,
+                           &(ConnectRequest){.path = "/", .node = node, .timeout_usec = 60000000},
+                           on_answered, f);
+        _cleanup_(mr_tree_freep) MrTree *result = await(f);
+        connect_client_free(client);
+        return mr_tree_bool(result, false);
+}
+
+static void the_client_uses_tls_with_all_but_the_plain_workers(void **state) {
+        Fixture *f = *state;
+        _cleanup_(http_tls_freep) HttpTls *tls = add_locked_worker(f);
+
+        mr_tree_set_bool(mr_tree_at(mr_tree_get(f->access, "addresses"), 1), "plain", true);
+        assert_true(answers(f, "live", "w.example.com", SCRIPT({"GET /", 200, "{}"})));
+        assert_true(answers(f, "locked", "w.example.com", SCRIPT({"GET /", 200, "{}"})));
+        assert_false(answers(f, "locked", "x.example.com", &(Line){}));
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
 
 int main(void) {
@@ -349,6 +435,7 @@ int main(void) {
                 TEST(actions_have_answers),
                 TEST(connectors_that_hang_delay_no_other),
                 TEST(the_view_says_who_has_joined),
+                TEST(the_client_uses_tls_with_all_but_the_plain_workers),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -2,7 +2,11 @@
 
 #include "annotation-rows.h"
 
+#include "rest-tls.h"
+
 const MrAnnotation connect_annotations[] = {
+        {REST_TLS_ANNOTATION, .value = "true", .kinds = "KafkaConnect KafkaMirrorMaker2",
+         .doc = "its [REST API](connect.md#the-rest-api) needs a client certificate"},
         {"strimzi.io/force-rebuild", .kinds = "KafkaConnect", .use = MR_ANNOTATION_ACTION,
          .doc = "in pods, [builds its image](connect.md#building-an-image) again, and is removed"},
         {"strimzi.io/restart", .kinds = "KafkaConnector", .use = MR_ANNOTATION_ACTION,

@@ -75,35 +75,45 @@ static int make_options(const ConnectCluster *cluster, MrPairs *ret, MrError *er
         return 0;
 }
 
-static void add_worker(const ConnectCluster *cluster, int64_t i, MrPairs *options) {
-        const Workers *workers = cluster->workers;
-        MrWorkload workload = workers_workload(workers, i);
-        MrArena *arena = workers->arena;
+/* It changes copies, because workers differ while TLS is switched on or off. */
+static void add_worker(const ConnectCluster *cluster, const RestTls *tls, int64_t i,
+                       const MrPairs *shared) {
+        Workers workers = *cluster->workers;
+        MrWorkload workload = workers_workload(&workers, i);
+        MrArena *arena = workers.arena;
+        MrPairs options = {};
 
-        mr_pairs_set(arena, options, "listeners", "http://:@{bind:" REST_ENDPOINT "}");
-        mr_pairs_set(arena, options, "rest.advertised.host.name",
+        options_add(arena, "", shared, &options);
+        rest_tls_configure(tls, workload.node, &options, &workers.space);
+        mr_pairs_set(arena, &options, "rest.advertised.host.name",
                      mr_arena_strf(arena, "@{addr:%s}", workload.node));
-        mr_pairs_set(arena, options, "rest.advertised.port", "@{bind:" REST_ENDPOINT "}");
-        workers_add_options(workers, OPTIONS_FILE, options, cluster->home->client.servers,
+        mr_pairs_set(arena, &options, "rest.advertised.port", "@{bind:" REST_ENDPOINT "}");
+        workers_add_options(&workers, OPTIONS_FILE, &options, cluster->home->client.servers,
                             &workload);
         mr_strings_add(arena, &workload.arguments, "@{file:" OPTIONS_FILE "}");
         if (i == 0)
-                classes_check(workers->parts, workers->facts, cluster->connectors, &workload, true);
-        workers_add(workers, &workload);
+                classes_check(workers.parts, workers.facts, cluster->connectors, &workload, true);
+        workers_add(&workers, &workload);
 }
 
 int connect_end(const ConnectCluster *cluster, MrDesired *ret, MrError *err) {
+        Workers *workers = cluster->workers;
+        RestTls tls = rest_tls_of(workers);
         MrPairs options = {};
 
-        int r = connect_check_group(cluster, err);
+        int r = rest_tls_check(workers->resource, err);
+        if (r >= 0)
+                r = connect_check_group(cluster, err);
         if (r >= 0)
                 r = make_options(cluster, &options, err);
         if (r < 0)
                 return r;
-        for (int64_t i = 0; i < cluster->workers->spec->replicas; i++)
-                add_worker(cluster, i, &options);
-        connect_look(cluster->workers, ret);
-        workers_end(cluster->workers, ret);
+        rest_tls_add_secrets(&tls);
+        for (int64_t i = 0; i < workers->spec->replicas; i++)
+                add_worker(cluster, &tls, i, &options);
+        connect_look(&tls, ret);
+        workers->is_https = rest_tls_is_served(&tls, workers_node(workers, 0));
+        workers_end(workers, ret);
         return 0;
 }
 

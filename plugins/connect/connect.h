@@ -4,6 +4,7 @@
 
 #include "build.h"
 #include "client.h"
+#include "rest-tls.h"
 
 #define CONNECT_KIND "KafkaConnect"
 #define MIRROR_KIND "KafkaMirrorMaker2"
@@ -88,4 +89,4 @@ int connect_check_group(const ConnectCluster *cluster, MrError *err) _must_check
 bool connect_uses(const MrResource *resource, MrEntityName entity);
 
 /* health.c */
-void connect_look(const Workers *workers, MrDesired *ret);
+void connect_look(const RestTls *tls, MrDesired *ret);

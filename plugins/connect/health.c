@@ -36,7 +36,8 @@ static void report_plugins(const Workers *workers, const MrTree *view, MrTree *s
                 mr_tree_set(status, "connectorPlugins", mr_tree_copy(plugins));
 }
 
-void connect_look(const Workers *workers, MrDesired *ret) {
+void connect_look(const RestTls *tls, MrDesired *ret) {
+        const Workers *workers = tls->workers;
         const MrTree *view = mr_facts_view(workers->facts, CONNECT_PROBE);
         MrProbe *probe = mr_arena_new_array(workers->arena, MrProbe, 1);
 
@@ -44,6 +45,7 @@ void connect_look(const Workers *workers, MrDesired *ret) {
                 .name = CONNECT_PROBE, .protocol = CONNECT_PROBE, .endpoint = REST_ENDPOINT};
         for (int64_t i = 0; i < workers->spec->replicas; i++)
                 mr_strings_add(workers->arena, &probe->nodes, workers_node(workers, i));
+        rest_tls_look(tls, probe);
         ret->probes = (MrProbes){.items = probe, .n = probe->nodes.n > 0};
         ret->health.items = mr_arena_new_array(workers->arena, MrNodeHealth, probe->nodes.n);
         for (size_t i = 0; i < probe->nodes.n; i++)

@@ -14,6 +14,7 @@ connect_sources += files(
   'mirror-spec.c',
   'mirror.c',
   'plugin.c',
+  'rest-tls.c',
   'spec.c',
 )
 

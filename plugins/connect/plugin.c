@@ -31,6 +31,8 @@ static int admit(const MrResource *resource, const void *spec _unused_, MrError 
 
         if (r >= 0)
                 r = java_admit(resource, err);
+        if (r >= 0 && (resource->kind == &connect_kind || resource->kind == &mirror_kind))
+                r = rest_tls_check(resource, err);
         return r < 0 ? r : access_check_fields(resource, err);
 }
 

@@ -3,8 +3,8 @@
 #include "annotation-rows.h"
 
 const MrAnnotation kafka_annotations[] = {
-        {"millrace.io/new-secrets", .value = "true", .kinds = "Kafka KafkaUser",
-         .use = MR_ANNOTATION_ACTION,
+        {"millrace.io/new-secrets", .value = "true",
+         .kinds = "Kafka KafkaUser KafkaConnect KafkaMirrorMaker2", .use = MR_ANNOTATION_ACTION,
          .doc = "makes new CAs or credentials instead of [waiting for lost "
                 "ones](recovery.md), and is removed"},
         {"millrace.io/dedicated-issuer", .value = "true", .kinds = "Kafka",
@@ -66,7 +66,7 @@ const MrAnnotation kafka_annotations[] = {
                 "`spec.zookeeper` with a warning, and is refused while ZooKeeper servers exist"},
         {"millrace.io/ca-key-type", .kinds = "Kafka",
          .doc = "the key type of new CAs: `EC`, `RSA` or `RSA-2048`"},
-        {"millrace.io/ca-grace-period", .kinds = "Kafka",
+        {"millrace.io/ca-grace-period", .kinds = "Kafka KafkaConnect KafkaMirrorMaker2",
          .doc = "the time that clients get to trust a [new CA "
                 "key](certificates.md#replacing-a-ca-key)"},
         {"strimzi.io/managed", .value = "false", .kinds = "KafkaTopic",

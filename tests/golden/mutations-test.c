@@ -204,6 +204,7 @@ static bool shows_elsewhere(const MrError *err, const char *path) {
                 {"secretPrefix", "metadata.name"}, /* a new write is refused at the field */
                 {"spec.kafka.rack.type", "spec.kafka.rack.topologyKey"},
                 {"metadata.labels[\"strimzi.io/cluster\"]", "metadata.labels"},
+                {"rest-mtls\"]", "rest-mtlsx\"]"}, /* a misspelled key is refused as written */
                 {"metadata.labels[\"strimzi.io/cluster\"]", "spec.kafka"}, /* without pools */
                 {"metadata.labels[\"strimzi.io/cluster\"]", "spec"},       /* without brokers */
         };

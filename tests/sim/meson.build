@@ -45,6 +45,7 @@ sim_tests += [
   'reboots',
   'renewals',
   'replay',
+  'rest-tls',
   'restore',
   'rolls',
   'rotation',

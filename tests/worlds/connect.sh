@@ -19,6 +19,6 @@ worker_goes() { wait_for 60 "$1 to go" fails worker_exists "$1"; } # NODE
 
 # Connect and the mirrors make their topics without a KafkaTopic.
 connect_end() {
-        on_hosts || check "the daemon has never crashed" daemon_never_crashed
+        [ "$world" != installed ] || check "the daemon has never crashed" daemon_never_crashed
         must "the scenario's topics are deleted" kafka_tool org.apache.kafka.tools.TopicCommand --delete --topic '[^_].*'
 }

@@ -65,6 +65,11 @@ bool workspace_link(Workspace *space, const char *path, bool is_secret, const ch
         return true;
 }
 
+void workspace_add_store(Workspace *space, const char *path, MrFile file) {
+        mr_pairs_set(space->arena, &space->stores, path, file.name);
+        mr_parts_add(space->parts, (MrPart){.kind = MR_PART_FILE, .file = file});
+}
+
 static int add_variable(Workspace *space, const MrTree *variable, MrError *err) {
         const MrTree *from = mr_tree_get(variable, "valueFrom"),
                      *secret = mr_tree_get(from, "secretKeyRef"),
@@ -247,6 +252,9 @@ static const char *workspace_text(const Workspace *space) {
         for (size_t i = 0; i < space->links.n; i++)
                 mr_buf_printf(&text, "link @{file:%s} %s\n", space->links.items[i].value,
                               space->links.items[i].key);
+        for (size_t i = 0; i < space->stores.n; i++)
+                mr_buf_printf(&text, "store @{file:%s} %s\n", space->stores.items[i].value,
+                              space->stores.items[i].key);
         for (size_t i = 0; i < space->variables.n; i++)
                 mr_buf_printf(&text, "variable @{file:%s} %s\n", space->variables.items[i].value,
                               space->variables.items[i].key);

@@ -17,6 +17,7 @@ typedef struct Workspace {
         MrPairs files;       /* name → content; a change restarts the node */
         MrPairs loose_files; /* the same for files that are read on each use */
         MrPairs links;       /* path → name of a file */
+        MrPairs stores;      /* the same for key stores of Java */
         MrPairs variables;   /* environment variable → name of a file */
 } Workspace;
 
@@ -30,6 +31,8 @@ const char *workspace_file_name(MrArena *arena, const char *kind, const char *na
  * if there is no such text. */
 bool workspace_link(Workspace *space, const char *path, bool is_secret, const char *name,
                     const char *key);
+/* Adds a PEM file, and a key store of Java with its content and the empty password. */
+void workspace_add_store(Workspace *space, const char *path, MrFile file);
 /* These take the user's templates, which may be NULL. */
 int workspace_add_variables(Workspace *space, const MrTree *container, MrError *err) _must_check_;
 int workspace_add_mounts(Workspace *space, const MrTree *pod, const MrTree *container,

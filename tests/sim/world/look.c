@@ -12,6 +12,7 @@
 #include "replicas.h"
 #include "sdk/str.h"
 #include "sim.h"
+#include "workers.h"
 
 const char sim_replaces_look = 1;
 
@@ -113,6 +114,11 @@ int look_new(const LookMeans *means, const MrProbe *probe, const MrManifests *wa
         look->tree = sim->kafka && mr_streq(probe->protocol, "zookeeper")
                              ? sim_kafka_see_zookeeper(sim->kafka, probe)
                              : sim_migration_see(sim, probe);
+        if (!look->tree && mr_streq(probe->protocol, "connect")) {
+                _cleanup_(mr_tree_freep) MrTree *access =
+                        access_of_probe(probe, wanted, facts, NULL);
+                look->tree = sim_see_workers(sim, access);
+        }
         if (!sim->kafka && mr_strings_has(&probe->also, "/cluster/id")) {
                 mr_tree_free(look->tree);
                 look->tree = see_sessions(sim);

@@ -26,6 +26,7 @@ sim_sources += files(
   'volumes.c',
   'wire.c',
   'worker.c',
+  'workers.c',
   'world.c',
 )
 

@@ -8,6 +8,7 @@
 #include "messages/kafka.h"
 #include "migration.h"
 #include "sdk/str.h"
+#include "workers.h"
 
 #define PARTITIONS 12
 /* Room for the clock of systemd, which tells whole seconds. */
@@ -82,12 +83,16 @@ static bool is_zookeeper(const SimNode *node) {
         return mr_streq(node->role, "zookeeper");
 }
 
+static bool is_worker(const SimNode *node) {
+        return mr_streq(node->role, "connect");
+}
+
 bool sim_node_has_role(const Sim *sim, const SimNode *node, const char *role) {
         _cleanup_free_ char *name = mr_strf("%s/server.properties", node->instance);
         const char *content = mr_tree_get_string(sim->contents, name),
                    *line = content ? strstr(content, "process.roles=") : NULL;
 
-        if (is_zookeeper(node))
+        if (is_zookeeper(node) || is_worker(node))
                 return false;
         if (!line)
                 return mr_streq(role, "broker");
@@ -148,7 +153,7 @@ static bool has_quorum(Sim *sim, const SimNode *node) {
 
         if (sim->kafka)
                 return sim_hosts_is_well(sim, node);
-        if (node->is_isolated || (has_zookeeper && !is_zookeeper(node)))
+        if (node->is_isolated || is_worker(node) || (has_zookeeper && !is_zookeeper(node)))
                 return !node->is_isolated;
         if (sim->has_server_lists && has_zookeeper)
                 return sim_ensemble_admits(sim, node);
@@ -281,6 +286,7 @@ static void begin_start(Sim *sim, SimNode *node) {
                 mr_tree_set(node->running, "settings", mr_tree_copy(mr_tree_get(unit, "settings")));
         set_state(sim, node, SIM_STARTING);
         sim_tls_load(sim, node);
+        sim_workers_check(sim);
         sim_note(sim, "%s starts", node->instance);
         after(sim, node, sim->start_usec / 2 + sim_random(sim, sim->start_usec), started);
 }

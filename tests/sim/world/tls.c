@@ -8,7 +8,7 @@
 #include "crypto/certificate-memo.h"
 #include "crypto/certificate.h"
 #include "sdk/str.h"
-#include "sim.h"
+#include "tls.h"
 
 #define OPERATOR "c-cluster-operator-certs"
 #define BUNDLE "c-trustbundle"
@@ -143,7 +143,7 @@ static int64_t trusted_until(const char *certificate, const char *bundle, int64_
 }
 
 /* Verifying takes long, and most of the time nothing has changed. */
-static bool is_trusted(Sim *sim, const char *certificate, const char *bundle) {
+bool sim_tls_is_trusted(Sim *sim, const char *certificate, const char *bundle) {
         int64_t now = now_realtime_sec(), until;
         char digest[MR_DIGEST_MAX];
 
@@ -166,9 +166,9 @@ typedef struct Side {
 
 static void check_link(Sim *sim, const Side *a, const Side *b) {
         sim->n_links++;
-        if (!is_trusted(sim, a->certificate, b->trust))
+        if (!sim_tls_is_trusted(sim, a->certificate, b->trust))
                 sim_violated(sim, "%s does not trust what %s shows", b->who, a->who);
-        if (!is_trusted(sim, b->certificate, a->trust))
+        if (!sim_tls_is_trusted(sim, b->certificate, a->trust))
                 sim_violated(sim, "%s does not trust what %s shows", a->who, b->who);
 }
 
@@ -254,7 +254,7 @@ static void check_user(Sim *sim, const SimNode *node, const char *who, const cha
         if (!trust || briefs.n == 0 || briefs.items[0].not_after <= now_realtime_sec())
                 return;
         sim->n_links++;
-        if (!is_trusted(sim, certificate, trust))
+        if (!sim_tls_is_trusted(sim, certificate, trust))
                 sim_violated(sim, "%s does not trust %s", node->instance, who);
 }
 

@@ -1,0 +1,70 @@
+# Mutual TLS for Connect's REST API is switched on and off while two workers run a connector.
+# worlds: one-host pods
+# needs: secured
+# leaves: cluster
+. "$worlds/connect.sh"
+
+if on_hosts; then
+        admin=/root/admin
+        near() { h1 "$@"; }
+        address_of() { echo "h1:$((8083 + 10 * $1))"; } # WORKER
+else
+        admin=$scratch/admin
+        near() { client "$@"; }
+        address_of() { echo "c-connect-$1-0.c-connect.default.svc:8083"; }
+fi
+
+plain() { near curl -fsS --noproxy '*' -m 30 "$@"; }
+as_admin() { plain --cacert "$admin/ca.crt" --cert "$admin/admin.pem" "$@"; }
+is_refused() { fails plain "http://$1/" && fails plain --cacert "$admin/ca.crt" "https://$1/"; } # ADDRESS
+
+# Only the leader writes. With forward=false the follower refuses, so its success shows that it has forwarded.
+forwards() { # CURL SCHEME
+        local i url refusals=0 put=(-X PUT -H 'Content-Type: application/json' -d "$("$1" "$2://$(address_of 0)/connectors/sink/config")")
+        for i in 0 1; do
+                url=$2://$(address_of "$i")/connectors/sink/config
+                "$1" "${put[@]}" "$url" || return
+                "$1" "${put[@]}" "$url?forward=false" || refusals=$((refusals + 1))
+        done
+        same 1 "$refusals"
+}
+has_line() { written out | grep -x "$1"; }
+flows() { echo "$1" >"$scratch/line" && kcat -P -t lines -l "$scratch/line" && wait_for 60 "the line $1" has_line "$1"; } # LINE
+is_at() { # SCHEME
+        is kafkaconnect/c "(.status.url | startswith(\"$1:\")) and all(.status.conditions[]; .reason != \"RestApiOpen\")" true
+}
+switches() { # ANNOTATION SCHEME
+        annotate kafkaconnect c "$1" && wait_for 240 "the API at $2" is_at "$2" && millctl wait kafkaconnect/c --timeout 4m
+}
+has_files() { millctl secret get c-connect-admin -o "$admin" && millctl secret get c-connect-rest-ca-cert -o "$admin"; }
+
+must "two workers are ready" eval 'apply connect_spec "$release" 2 true && settles_as kafkaconnect/c'
+must "a sink runs" eval 'put_connector sink "class: $sink_class, config: {file: out, topics: lines}" && flows open'
+
+must "mutual TLS is switched on" switches millrace.io/rest-mtls=true https
+must "an administrator gets the files for curl" has_files
+for worker in 0 1; do
+        check "worker $worker refuses a client without a certificate" is_refused "$(address_of "$worker")"
+done
+check "the status has a URL that takes the certificate" prints '["sink"]' as_admin "$(field kafkaconnect/c .status.url)/connectors"
+check "the follower forwards over TLS" wait_for 30 "a forwarded request" forwards as_admin https
+check "the sink goes on with TLS" flows locked
+check "the daemon creates a connector over TLS" put_connector second "class: $sink_class, config: {file: more, topics: lines}"
+
+before=$(workers)
+if on_hosts; then
+        check "a typo in the annotation is refused" fails annotate kafkaconnect c millrace.io/rest-mtls=ture
+else
+        annotate kafkaconnect c millrace.io/rest-mtls=ture
+        check "a typo in the annotation is refused" says kafkaconnect/c "does not say whether the REST API needs a certificate"
+fi
+check "a typo restarts no worker" still_run "$before"
+
+must "mutual TLS is switched off" switches millrace.io/rest-mtls- http
+check "the follower forwards without TLS" wait_for 30 "a forwarded request" forwards plain http
+check "the sink goes on without TLS" flows open-again
+
+must "the connectors and the workers are deleted" eval \
+        'res delete kafkaconnector sink second && res delete kafkaconnect c && worker_goes c-connect-0 && worker_goes c-connect-1'
+! on_hosts || check "the Secrets of the API go with the workers" lacks c-connect -- millctl secret list
+connect_end

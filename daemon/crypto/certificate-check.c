@@ -23,7 +23,8 @@ typedef struct Check {
         const char *issuers;  /* the accepted issuers */
         PemCache *read;       /* certificates parsed earlier; may be NULL */
         CertificateNeed need; /* the result if the current stage finds a problem */
-        X509 *x509;           /* the certificate, read once for all stages */
+        bool lacks_name;
+        X509 *x509; /* the certificate, read once for all stages */
         CertificateFacts facts;
 } Check;
 
@@ -121,6 +122,15 @@ static void check_load(Check *check) {
         }
 }
 
+/* Some issuers let a certificate outlast the CAs of its chain. */
+static void end_with(Check *check, X509 *authority) {
+        _cleanup_certificate_facts_ CertificateFacts facts = {};
+
+        if (certificate_facts_of(authority, &facts, NULL) >= 0 &&
+            facts.not_after < check->facts.not_after)
+                check->facts.not_after = facts.not_after;
+}
+
 static char *check_pair(Check *check) {
         _cleanup_(EVP_PKEY_freep) EVP_PKEY *key = NULL;
         _cleanup_(x509_stack_freep) STACK_OF(X509) *chain = NULL;
@@ -130,6 +140,8 @@ static char *check_pair(Check *check) {
                 check->x509 = sk_X509_shift(chain);
         if (!check->x509 || certificate_facts_of(check->x509, &check->facts, NULL) < 0)
                 return mr_strf("%s is damaged", check->certificate_key);
+        for (int i = 0; check->terms->is_from_issuer && i < sk_X509_num(chain); i++)
+                end_with(check, sk_X509_value(chain, i));
         /* A masked key comes from a recorded pass. The match was checked at recording time. */
         if (secret_text_is_masked(check->key))
                 return NULL;
@@ -180,8 +192,10 @@ static char *check_names(Check *check) {
         /* An adopted certificate lacks the bare name of its node, which no client uses. */
         for (size_t i = 0; i < names->n; i++)
                 if (!certificate_facts_has_name(&check->facts, names->items[i]) &&
-                    !mr_streq(names->items[i], check->wanted->name))
+                    !mr_streq(names->items[i], check->wanted->name)) {
+                        check->lacks_name = true;
                         return mr_strf("name %s is missing", names->items[i]);
+                }
         for (size_t i = 0; !check->terms->is_from_issuer && i < check->facts.n_names; i++)
                 if (!is_wanted_name(names, check->facts.names[i]))
                         return mr_strf("name %s is no longer wanted", check->facts.names[i]);
@@ -304,6 +318,7 @@ static CertificateVerdict check_stored(Check *check) {
         for (size_t i = 0; i < MR_ELEMENTS(stages) && !verdict.reason; i++)
                 verdict.reason = stages[i](check);
         verdict.need = verdict.reason ? check->need : CERTIFICATE_SERVES;
+        verdict.lacks_name = check->lacks_name;
         verdict.until = check->facts.not_after - window_sec(check);
         certificate_facts_done(&check->facts);
         X509_free(check->x509);

@@ -67,7 +67,8 @@ typedef struct CertificateVerdict {
          * kafka.example.com is missing", "its CA has a new key", "the key does not match the
          * certificate", "my-user.crt is damaged". NULL if nothing is needed. */
         char *reason;
-        int64_t until; /* if nothing is needed: when the verdict for the same input changes */
+        bool lacks_name; /* that is the reason */
+        int64_t until;   /* if nothing is needed: when the verdict for the same input changes */
 } CertificateVerdict;
 
 /* One of the reasons. */

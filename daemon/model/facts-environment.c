@@ -2,6 +2,7 @@
 
 #include "aside.h"
 #include "facts-private.h"
+#include "issuer.h"
 #include "str.h"
 
 static const MrFactField distribution_fields[] = {
@@ -152,4 +153,10 @@ const MrTree *mr_facts_host(const MrFacts *facts) {
 
 const char *mr_facts_domain(const MrFacts *facts) {
         return facts->environment.domain ?: "cluster.local";
+}
+
+const char *facts_issuer(const MrFacts *facts, const char *issuer, const char *key) {
+        const MrTree *issuers = mr_tree_get(mr_facts_host(facts), MR_ISSUERS_FACT);
+
+        return issuer ? mr_tree_get_string(mr_tree_get(issuers, issuer), key) : NULL;
 }

@@ -45,6 +45,8 @@ MrFacts *facts_of_tree(const MrTree *tree);
 /* How many seconds a day of a certificate's life lasts; 0: as many as a real one. */
 void facts_set_day(MrFacts *facts, int64_t sec);
 int64_t facts_day(const MrFacts *facts);
+/* A text of an entry in MR_ISSUERS_FACT, or NULL. */
+const char *facts_issuer(const MrFacts *facts, const char *issuer, const char *key);
 /* A certificate cache from earlier passes. It is borrowed, and opaque to the model. */
 struct CertificateMemo;
 void facts_set_certificate_memo(MrFacts *facts, struct CertificateMemo *memo);

@@ -15,6 +15,8 @@ typedef struct MrIssuer {
         const char *name, *kind, *group; /* as in cert-manager's issuerRef */
         const char *secret, *key;        /* the user's Secret with the CA's certificate */
         const char *field;               /* for messages: "spec.clusterCa.certManager" */
+        bool is_shared;                  /* others may get certificates of its CA */
+        const char *waits; /* why a running cluster may not trust it yet; may be NULL */
 } MrIssuer;
 
 /* The strings are borrowed, and must live as long as the parts. */
@@ -24,8 +26,11 @@ const MrIssuer *mr_parts_issuer(const MrParts *parts, const char *authority);
 
 /* An issuer chooses the subjects. This key of a trust bundle lists those that the certificates of
  * its nodes have, had or will have. Each line is "SECRET SUBJECT", with the subject as Java writes
- * a principal. The key is absent while millrace signs all of them. */
+ * a principal. The key comes with the first issuer, and stays. From then on the subjects differ
+ * between clusters, also where millrace signs. */
 #define MR_SUBJECTS_KEY "subjects"
+/* Its first line while nodes trust the CA of a shared issuer. */
+#define MR_SUBJECTS_SHARED "#shared\n"
 /* Its lines, as pairs that may repeat a secret. `text` may be NULL. */
 MrPairs mr_subjects_read(MrArena *arena, const char *text);
 

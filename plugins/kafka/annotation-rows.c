@@ -8,7 +8,8 @@ const MrAnnotation kafka_annotations[] = {
          .doc = "makes new CAs or credentials instead of [waiting for lost "
                 "ones](recovery.md), and is removed"},
         {"millrace.io/dedicated-issuer", .value = "true", .kinds = "Kafka",
-         .doc = "declares that the [issuer's CA](issuers.md#a-shared-ca) signs for nobody else"},
+         .doc = "declares that the [issuers' CAs](issuers.md#a-shared-ca) sign only for this "
+                "cluster"},
         {MR_TASK_ANNOTATION, .kinds = "KafkaRebalance", .use = MR_ANNOTATION_ACTION,
          .doc = "`approve`, `stop` or `refresh` for its [proposal](scaling.md#kafkarebalance)"},
         {"strimzi.io/next-node-ids", .kinds = "KafkaNodePool",

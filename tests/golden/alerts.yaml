@@ -141,10 +141,10 @@
   summary: A certificate on port tls of Kafka ns/c expires within 14 days
 - alert: MillraceIssuerFailing
   series:
-  - millrace_issuer_deadline_timestamp_seconds{@,issuer="vault",state="denied",message="no role"} _ 94500
+  - millrace_issuer_deadline_timestamp_seconds{@,issuer="vault",state="denied",message="forbidden"} _ 94500
   minutes: 15
-  labels: '@,issuer="vault",state="denied",message="no role"'
-  summary: "The issuer vault of Kafka ns/c does not sign, with 1d 0h 0m 0s left: no role"
+  labels: '@,issuer="vault",state="denied",message="forbidden"'
+  summary: "The issuer vault of Kafka ns/c does not sign, with 1d 0h 0m 0s left: forbidden"
 - alert: MillraceDiskLow
   series:
   - millrace_claim_available_bytes{@,claim="d"} 16 10

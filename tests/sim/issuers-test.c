@@ -16,6 +16,9 @@
 #define PATIENT_KRAFT(rest) WITHOUT_ZOOKEEPER_AND(GRACE("wait") EC, ACLS rest)
 #define DEDICATED ", millrace.io/dedicated-issuer: 'true'"
 #define ZOOKEEPER(rest) WITH_ZOOKEEPER_AND(GRACE("0") EC DEDICATED, rest)
+#define UNIQUE(organization)                                                                       \
+        "User:CN=c-kafka-[0-9a-f]{8},O=" organization                                              \
+        ";User:CN=cluster-operator-[0-9a-f]{8},O=" organization
 #define ADD_ACLS "spec: {kafka: {authorization: {type: simple}}}"
 
 static void declare(Sim *sim, const char *name) {
@@ -121,9 +124,7 @@ static void a_new_cluster_starts_each_node_once_and_has_no_ca_key(void **state _
         assert_true(has_value(sim, "u", "user.p12"));
         assert_int_equal(sim_issuer(sim, "nodes")->n_issued, 4);
         assert_string_equal(sim_issuer(sim, "nodes")->last_names, "DNS:h1.example.com");
-        assert_true(mr_matches(super_users(sim, "c-p-0"),
-                               "User:CN=c-kafka-[0-9a-f]{8},O=io.strimzi;"
-                               "User:CN=cluster-operator-[0-9a-f]{8},O=io.strimzi"));
+        assert_true(mr_matches(super_users(sim, "c-p-0"), UNIQUE("io.strimzi")));
         sim_check_settled(sim);
         assert_well(sim);
 }
@@ -380,8 +381,6 @@ static void a_second_declared_ca_is_trusted_for_as_long_as_it_is_shown(void **st
 
 static void check_there_and_back(Sim *sim, const char *there, const char *back, const char *node,
                                  bool crashes) {
-        _cleanup_free_ char *usual = mr_strdup(super_users(sim, node));
-
         sim_issuer(sim, "nodes")->organization = "Acme";
         sim_issuer(sim, "nodes")->has_intermediate = true;
         for (int way = 0; way < 2; way++) {
@@ -395,9 +394,8 @@ static void check_there_and_back(Sim *sim, const char *there, const char *back, 
                 assert_int_equal(has_value(sim, "c-cluster-ca", "ca.key"), way == 1);
                 assert_int_equal(is_signed_by(sim, "u", sim_issuer_ca(sim, "users")), way == 0);
                 assert_int_equal(bundled(sim, "cluster-ca.crt"), 1);
-                assert_int_equal(mr_streq(super_users(sim, node), usual), way == 1);
-                assert_true(way == 1 || !strstr(super_users(sim, node), "io.strimzi"));
-                assert_null(strstr(super_users(sim, node), "zookeeper"));
+                assert_true(mr_matches(super_users(sim, node),
+                                       way == 0 ? UNIQUE("Acme") : UNIQUE("io.strimzi")));
                 sim_check_settled(sim);
                 assert_well(sim);
         }
@@ -425,13 +423,13 @@ static void a_cluster_with_zookeeper_goes_to_an_issuer_and_back(void **state _un
 
 static void clients_get_both_cas_and_a_faulty_issuer_can_be_taken_back(void **state _unused_) {
         _cleanup_(sim_freep) Sim *sim = begin_with(PATIENT_KRAFT(""));
-        _cleanup_free_ char *own = value_of(sim, "c-cluster-ca-cert", "ca.crt"),
-                            *node = certificate_of(sim, "c-p-0");
+        _cleanup_free_ char *own = value_of(sim, "c-cluster-ca-cert", "ca.crt");
 
         sim_issuer(sim, "nodes")->answer = SIM_DENIES;
         sim_apply(sim, PATIENT_KRAFT(ISSUER("clusterCa", "nodes")));
         sim_run(sim, 120 * SIM_SEC);
         _cleanup_free_ char *both = value_of(sim, "c-cluster-ca-cert", "ca.crt");
+        _cleanup_free_ char *node = certificate_of(sim, "c-p-0");
         assert_has(both, own);
         assert_has(both, sim_issuer_ca(sim, "nodes"));
         assert_says(sim, "CertificateGracePeriod");
@@ -443,6 +441,7 @@ static void clients_get_both_cas_and_a_faulty_issuer_can_be_taken_back(void **st
                             *node_now = certificate_of(sim, "c-p-0");
         assert_string_equal(own_now, own);
         assert_string_equal(node_now, node);
+        assert_false(has_value(sim, "c-p-0_request", "request.key"));
         assert_int_equal(bundled(sim, "cluster-ca.crt"), 1);
 }
 
@@ -460,6 +459,67 @@ static void a_renewal_waits_for_clients_until_its_last_tenth(void **state _unuse
         sim_run(sim, 4 * MINUTE);
         assert_true(is_signed_by(sim, "c-p-0", sim_issuer_ca(sim, "nodes")));
         assert_well(sim);
+}
+
+static void an_issuer_that_signs_nothing_can_be_taken_back_after_the_grace(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin_with(KRAFT(""));
+        _cleanup_free_ char *nodes = value_of(sim, "c-cluster-ca-cert", "ca.crt"),
+                            *users = value_of(sim, "c-clients-ca-cert", "ca.crt");
+
+        sim_issuer(sim, "nodes")->answer = sim_issuer(sim, "users")->answer = SIM_DENIES;
+        sim_apply(sim, KRAFT(BOTH));
+        sim_run(sim, 2 * MINUTE);
+        assert_says(sim, "(denied)");
+        sim_apply(sim, KRAFT(""));
+        settle(sim);
+        assert_true(is_signed_by(sim, "c-p-0", nodes));
+        assert_true(is_signed_by(sim, "u", users));
+}
+
+static void a_certificate_is_renewed_before_its_chain_expires(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = prepare();
+        SimIssuer *issuer = sim_issuer(sim, "nodes");
+
+        issuer->has_intermediate = true;
+        sim_issuer_renew_intermediate(sim, "nodes", 900);
+        sim_apply(sim, KRAFT(BOTH));
+        settle(sim);
+        sim_run(sim, 11 * MINUTE);
+        assert_says(sim, "the issuer's CA may be about to expire");
+        sim_issuer_renew_intermediate(sim, "nodes", 86400);
+        sim_run(sim, 3 * MINUTE);
+        assert_int_equal(most_starts(sim), 2);
+        assert_well(sim);
+}
+
+#define NEW_NAME                                                                                   \
+        "spec: {kafka: {listeners: [{name: tls, port: 9093, type: internal, tls: true, "           \
+        "authentication: {type: tls}, configuration: {brokers: [{broker: 0, advertisedHost: "      \
+        "new.example.com}]}}]}}"
+
+static void a_node_advertises_no_name_that_its_certificate_lacks(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin_with(KRAFT(BOTH));
+
+        sim_issuer(sim, "nodes")->answer = SIM_DENIES;
+        sim_patch(sim, "Kafka", "c", NEW_NAME);
+        sim_run(sim, MINUTE);
+        assert_int_equal(most_starts(sim), 1);
+        sim_issuer(sim, "nodes")->answer = SIM_ISSUES;
+        settle(sim);
+        assert_int_equal(most_starts(sim), 2);
+        assert_has(sim_issuer(sim, "nodes")->last_names, "new.example.com");
+}
+
+static void a_new_name_does_not_end_the_grace_period(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin_with(PATIENT_KRAFT(BOTH));
+
+        sim_issuer_replace_ca(sim, "nodes");
+        declare(sim, "nodes");
+        sim_run(sim, MINUTE);
+        sim_patch(sim, "Kafka", "c", NEW_NAME);
+        sim_run(sim, MINUTE);
+        assert_false(is_signed_by(sim, "c-p-0", sim_issuer_ca(sim, "nodes")));
+        assert_int_equal(most_starts(sim), 2);
 }
 
 static void a_deleted_cluster_leaves_no_request(void **state _unused_) {
@@ -495,6 +555,44 @@ static void a_cluster_that_would_admit_strangers_is_refused(void **state _unused
                 assert_says(sim, rows[i].says);
                 assert_int_equal(sim->n_nodes, 0);
         }
+}
+
+/* Any Strimzi on the same CA has a certificate with that subject. */
+static void no_node_trusts_a_shared_ca_while_the_usual_subjects_are_super_users(
+        void **state _unused_) {
+        static const char *const specs[] = {KRAFT(ISSUER("clusterCa", "nodes")),
+                                            KRAFT(ISSUER("clientsCa", "users"))};
+
+        for (size_t i = 0; i < MR_ELEMENTS(specs); i++) {
+                _cleanup_(sim_freep) Sim *sim = begin_with(KRAFT(""));
+                const char *ca = sim_issuer_ca(sim, i == 0 ? "nodes" : "users");
+                size_t n_trusting = 0;
+                sim_apply(sim, specs[i]);
+                for (size_t k = 0; k < 1200; k++) {
+                        const SimNode *node = sim->nodes[k % 3];
+                        const char *trust = mr_tree_get_string(
+                                node->loaded, i == 0 ? "cluster-ca.crt" : "clients-ca.crt");
+                        if (node->running && trust && strstr(trust, ca) && ++n_trusting)
+                                assert_true(mr_matches(super_users(sim, node->instance),
+                                                       UNIQUE("io.strimzi")));
+                        sim_run(sim, 100 * SIM_MSEC);
+                }
+                assert_true(n_trusting > 0);
+                assert_well(sim);
+        }
+}
+
+static void authorization_stays_until_the_shared_ca_is_no_longer_trusted(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin_with(KRAFT(BOTH));
+
+        sim_apply(sim, WITHOUT_ZOOKEEPER(""));
+        sim_run(sim, 30 * SIM_SEC);
+        assert_says(sim, "the nodes still trust the issuer's CA");
+        sim_apply(sim, KRAFT(""));
+        settle(sim);
+        sim_apply(sim, WITHOUT_ZOOKEEPER(""));
+        settle(sim);
+        assert_null(super_users(sim, "c-p-0"));
 }
 
 static void one_ca_in_both_roles_and_a_cluster_issuer_get_warnings(void **state _unused_) {
@@ -549,8 +647,15 @@ int main(void) {
                 cmocka_unit_test(a_cluster_with_zookeeper_goes_to_an_issuer_and_back),
                 cmocka_unit_test(clients_get_both_cas_and_a_faulty_issuer_can_be_taken_back),
                 cmocka_unit_test(a_renewal_waits_for_clients_until_its_last_tenth),
+                cmocka_unit_test(an_issuer_that_signs_nothing_can_be_taken_back_after_the_grace),
+                cmocka_unit_test(a_certificate_is_renewed_before_its_chain_expires),
+                cmocka_unit_test(a_node_advertises_no_name_that_its_certificate_lacks),
+                cmocka_unit_test(a_new_name_does_not_end_the_grace_period),
                 cmocka_unit_test(a_deleted_cluster_leaves_no_request),
                 cmocka_unit_test(a_cluster_that_would_admit_strangers_is_refused),
+                cmocka_unit_test(
+                        no_node_trusts_a_shared_ca_while_the_usual_subjects_are_super_users),
+                cmocka_unit_test(authorization_stays_until_the_shared_ca_is_no_longer_trusted),
                 cmocka_unit_test(one_ca_in_both_roles_and_a_cluster_issuer_get_warnings),
                 cmocka_unit_test(a_recorded_pass_has_no_key_of_a_request),
         };

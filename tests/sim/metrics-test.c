@@ -142,6 +142,7 @@ static void a_broker_reports_the_disk_that_the_platform_cannot_measure(void **st
                         "default/data-c-zookeeper-0: *a}");
         _cleanup_(facts_freep) MrFacts *facts = facts_new(0, "kubernetes");
         _cleanup_(mr_parts_freep) MrParts *parts = mr_parts_new();
+        _cleanup_(mr_manifests_freep) MrManifests *wanted = mr_manifests_new();
         MrArena *arena = mr_parts_arena(parts);
         MrProbe probe = {.name = "kafka", .protocol = "kafka"};
 
@@ -154,7 +155,7 @@ static void a_broker_reports_the_disk_that_the_platform_cannot_measure(void **st
         facts_set_view(facts, "kafka", view);
         facts_set_claims(facts, "default", claims);
         meter_note_pass(cache_get_key(sim->engine->cache, "Kafka/default/c"),
-                        &(Desire){.parts = parts, .probes = {&probe, 1}}, facts);
+                        &(Desire){.parts = parts, .wanted = wanted, .probes = {&probe, 1}}, facts);
         assert_exports(sim, "millrace_claim_used_bytes" CLUSTER
                             ",node=\"c-kafka-0\",claim=\"data-c-kafka-0\"} 70\n");
         assert_int_equal(occurrences(sim, "millrace_claim_available_bytes{"), 1);

@@ -188,14 +188,30 @@ static bool is_postponed(const PlanInput *input, const char *node) {
                mr_foreign_fact(input->facts, node).state == MR_FOREIGN_NONE;
 }
 
-/* A new node may wait for an issuer for long, and the issuer's answer may wait for a roll. */
-static bool awaits_issuer(const PlanInput *input, const char *node) {
+/* The manifest of the node's certificate, if its body has this flag. */
+static const MrManifest *certificate_with(const PlanInput *input, const char *node,
+                                          const char *flag) {
         const MrNodeWanted *wanted = mr_manifests_find_node(input->wanted, node);
         const MrManifest *secret =
                 wanted ? mr_manifests_find(input->wanted, "Secret", wanted->ns, node) : NULL;
 
-        return gates_state(input, node) == MR_NODE_ABSENT && secret &&
-               mr_tree_get(secret->body, AWAITS_ISSUER);
+        return secret && mr_tree_get(secret->body, flag) ? secret : NULL;
+}
+
+/* A new node may wait for an issuer for long, and the issuer's answer may wait for a roll. */
+static bool awaits_issuer(const PlanInput *input, const char *node) {
+        return gates_state(input, node) == MR_NODE_ABSENT &&
+               certificate_with(input, node, AWAITS_ISSUER);
+}
+
+const char *gates_name(const PlanInput *input, Plan *plan, const char *node) {
+        const MrManifest *secret = certificate_with(input, node, AWAITS_NAME);
+        const MrNodeHealth *health = gates_health(input, node);
+
+        if (!secret || !health || !health->is_ready)
+                return NULL;
+        return plan_waitf(plan, (Wait){WAIT_DEPENDENCY, "Pending", node},
+                          "its certificate lacks a new name, and waits for %s", secret->pending);
 }
 
 /* Whether the node does its work, and only its platform calls it unready. */

@@ -38,3 +38,6 @@ const char *gates_discard(const PlanInput *input, Plan *plan, const char *node);
 const char *gates_empty_start(const PlanInput *input, Plan *plan, const MrNodeWanted *wanted);
 /* A node that is due to restart or about to stop, or NULL. It has the disruption lock. */
 const char *gates_who_stops(const PlanInput *input, const Plan *plan);
+/* Why a ready node keeps its configuration: clients would refuse its certificate under a new name.
+ * NULL: it need not. */
+const char *gates_name(const PlanInput *input, Plan *plan, const char *node);

@@ -319,8 +319,11 @@ static Delay turn_of(Order *order, const Roll *roll, const MrNodeWanted *wanted,
 }
 
 static void plan_restart(Order *order, Roll *roll, const MrNodeWanted *wanted, int64_t weight) {
-        Delay window = pace_window(order->input, order->plan, wanted->node,
-                                   restarts_for_config(order, wanted)),
+        bool is_for_config = restarts_for_config(order, wanted);
+        const char *name =
+                is_for_config ? gates_name(order->input, order->plan, wanted->node) : NULL;
+        Delay window = name ? (Delay){name}
+                            : pace_window(order->input, order->plan, wanted->node, is_for_config),
               turn = window.waits ? window : turn_of(order, roll, wanted, weight);
         const char *waits = turn.waits ? turn.waits : wait_for_object(order, wanted->pending);
 
@@ -333,7 +336,7 @@ static void plan_restart(Order *order, Roll *roll, const MrNodeWanted *wanted, i
                                       .role = wanted->role,
                                       .subject = wanted->node,
                                       .reason = roll_reason(order, wanted),
-                                      .follows_spec = restarts_for_config(order, wanted),
+                                      .follows_spec = is_for_config,
                                       .waits = waits,
                                       .delay_sec = turn.sec,
                                       .outcome = OUTCOME_ROLL,

@@ -72,7 +72,7 @@ static bool is_any_stored(Lowering *lowering, const MrCertificate *certificate) 
 }
 
 /* It passes for a user's until the adoption has labelled it, and no step runs before that. */
-static bool awaits_adoption(const Lowering *lowering, const char *name) {
+bool certificate_awaits_adoption(const Lowering *lowering, const char *name) {
         const MrResource *secret = mr_facts_resource(lowering->facts, "Secret", name);
         _cleanup_free_ char *owner = secret ? mr_foreign_owner(secret->tree) : NULL;
 
@@ -85,7 +85,8 @@ static int check_written(Lowering *lowering, const MrCertificate *certificate, c
         const char *secret;
 
         for (size_t i = 0; certificate_key_at(certificate, i, lowering->arena, &secret); i++)
-                if (facts_is_written(lowering->facts, secret) && !awaits_adoption(lowering, secret))
+                if (facts_is_written(lowering->facts, secret) &&
+                    !certificate_awaits_adoption(lowering, secret))
                         return mr_fail(err, MR_INVALID, NULL,
                                        "the Secret %s, which a user supplied, is not usable: %s; "
                                        "correct it, or rename this resource if the Secret serves "
@@ -182,14 +183,15 @@ static bool has_usable_key(Lowering *lowering, const char *name) {
 }
 
 /* A former certificate is dropped when nothing needs it. Its key is dropped as soon as the present
- * key signs. */
+ * key signs. But an issuer may turn out to sign nothing, and that key is then the way back. */
 static void choose_formers(Lowering *lowering, const Authority *authority,
                            CertificateTerms *terms) {
         for (size_t i = 0; i < authority->formers.n; i++)
                 if (authority_keeps(&lowering->loading, authority, authority->formers.items[i]))
                         mr_strings_add(lowering->arena, &terms->formers,
                                        authority->formers.items[i]);
-        for (size_t i = 0; authority->waits && i < authority->former_keys.n; i++)
+        for (size_t i = 0; (authority->waits || terms->declared) && i < authority->former_keys.n;
+             i++)
                 mr_strings_add(lowering->arena, &terms->former_keys,
                                authority->former_keys.items[i]);
 }
@@ -260,71 +262,17 @@ static char *reason_to_issue(Lowering *lowering, const MrCertificate *certificat
         return TAKE(reason);
 }
 
-/* --- the CA of an issuer */
-
-static const char *issuer_note(Lowering *lowering, const MrCertificate *certificate,
-                               const MrIssuer *issuer) {
-        _cleanup_(mr_tree_freep) MrTree *note = mr_tree_new_map();
-        _cleanup_buf_ MrBuf text = {};
-
-        mr_tree_set_string(note, "name", issuer->name);
-        mr_tree_set_string(note, "kind", issuer->kind);
-        mr_tree_set_string(note, "group", issuer->group);
-        mr_tree_set_string(note, "key_type", certificate->key_type);
-        mr_json_write(note, 0, &text);
-        return mr_arena_strdup(lowering->arena, mr_buf_text(&text));
-}
-
-/* Returns only the certificates of the user's Secret. If they do not serve, it warns, sets
- * *ret_fault and returns those from before, or NULL. */
-static const char *read_declared(Lowering *lowering, const Authority *authority,
-                                 const MrIssuer *issuer, const char **ret_fault) {
-        const char *text = mr_facts_secret(lowering->facts, issuer->secret, issuer->key),
-                   *fault = text ? lower_declared_fault(lowering, authority, text)
-                                 : "it does not exist",
-                   *all = "";
-
-        if (fault) {
-                *ret_fault = mr_arena_strf(lowering->arena,
-                                           "%s of the Secret %s is not used, because %s",
-                                           issuer->key, issuer->secret, fault);
-                mr_manifests_block(lowering->wanted, "UnusableAuthority",
-                                   "%s.caCertRef: %s; put the certificate of the issuer's CA there",
-                                   issuer->field, *ret_fault);
-                return authority->issuer ? authority->certificate : NULL;
-        }
-        CertificateList list = authority_list(&lowering->loading, text);
-        for (size_t i = 0; i < list.n; i++)
-                all = mr_arena_strf(lowering->arena, "%s%s", all, list.items[i].text);
-        return all;
-}
-
-static char *reason_to_copy(Lowering *lowering, const Authority *authority,
-                            CertificateTerms *terms) {
-        const char *public = certificate_public_secret(lowering->arena, authority->name);
-        const CertificateBrief *brief = authority_brief(&lowering->loading, terms->declared);
-
-        terms->has_new_key =
-                brief && authority->key && !mr_streq(brief->key_digest, authority->key);
-        if (!authority->issuer || !mr_streq(terms->declared, authority->certificate))
-                return mr_strdup(authority->issuer ? "the issuer's CA has changed"
-                                                   : "an issuer signs from now on");
-        terms->is_kept = true;
-        if (!mr_streq(terms->issuer, authority->issuer))
-                return mr_strdup("its issuer has changed");
-        return mr_facts_secret(lowering->facts, public, "ca.p12") &&
-                               mr_facts_secret(lowering->facts, public, "ca.password")
-                       ? NULL
-                       : mr_strdup("its trust store is missing");
-}
-
-/* The user has taken the edit back before the issuer signed, so clients need no new CA. */
+/* Our former CA is still trusted, so clients need no new one. */
 static int reinstate(Lowering *lowering, const MrCertificate *certificate,
                      const Authority *authority, MrManifest manifest, MrError *err) {
-        CertificateTerms terms = {.signer = authority->signer, .is_kept = true};
+        CertificateTerms terms = {
+                .signer = authority_signs_with_former(authority)
+                                  ? authority->signer
+                                  : authority->former_keys.items[authority->former_keys.n - 1],
+                .is_kept = true};
 
         for (size_t i = 0; i < authority->formers.n; i++)
-                if (!mr_streq(authority->formers.items[i], authority->signer))
+                if (!mr_streq(authority->formers.items[i], terms.signer))
                         mr_strings_add(lowering->arena, &terms.formers,
                                        authority->formers.items[i]);
         count_generations(lowering, authority, false, &terms);
@@ -332,8 +280,6 @@ static int reinstate(Lowering *lowering, const MrCertificate *certificate,
                                "its own key stays, because the spec no longer names an issuer",
                                err);
 }
-
-/* --- any CA */
 
 static char *reason_of_own(Lowering *lowering, const MrCertificate *certificate,
                            const Authority *authority, CertificateTerms *terms) {
@@ -355,22 +301,17 @@ static int lower_authority(Lowering *lowering, const MrCertificate *certificate,
         const char *fault = NULL;
 
         if (issuer && is_written(lowering, certificate)) {
-                mr_manifests_block(lowering->wanted, "UnusableAuthority",
-                                   "%s is not used while your Secrets %s and %s-cert exist; give "
-                                   "the Secret of caCertRef another name, and delete them",
-                                   issuer->field, certificate->name, certificate->name);
+                declared_warn_of_written(lowering, issuer);
                 return 0;
         }
-        if (!issuer && authority.issuer && authority_signs_with_former(&authority))
+        if (!issuer && authority.issuer && authority.former_keys.n > 0)
                 return reinstate(lowering, certificate, &authority, manifest, err);
-        if (issuer) {
-                terms.declared = read_declared(lowering, &authority, issuer, &fault);
-                terms.issuer = issuer_note(lowering, certificate, issuer);
-        }
+        if (issuer)
+                fault = declared_choose(lowering, certificate, &authority, &terms);
         if (fault && !authority.key)
                 manifest.pending = mr_arena_strf(lowering->arena, "the issuer's CA: %s", fault);
         _cleanup_free_ char *reason =
-                terms.declared ? reason_to_copy(lowering, &authority, &terms)
+                terms.declared ? declared_reason(lowering, &authority, &terms)
                                : reason_of_own(lowering, certificate, &authority, &terms);
         bool is_anew = reason && authority.key && !terms.is_kept;
 

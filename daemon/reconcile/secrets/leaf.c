@@ -10,8 +10,22 @@
 /* In this last share of its life, a certificate of an issuer waits for no window and no client. */
 #define URGENT_SHARE 10
 
-bool leaf_is_from_issuer(const Lowering *lowering, const char *secret) {
+static bool leaf_is_from_issuer(const Lowering *lowering, const char *secret) {
         return mr_streq(facts_annotation(lowering->facts, secret, ISSUED_NOTE), "true");
+}
+
+const CertificateBrief *leaf_brief(const Lowering *lowering, const char *chain) {
+        CertificateBriefs all = certificate_memo_briefs(facts_certificate_memo(lowering->facts),
+                                                        chain, lowering->arena);
+        CertificateBrief *brief = mr_arena_new_array(lowering->arena, CertificateBrief, 1);
+
+        if (all.n == 0)
+                return NULL;
+        *brief = all.items[0];
+        for (size_t i = 1; i < all.n; i++)
+                if (all.items[i].not_after < brief->not_after)
+                        brief->not_after = all.items[i].not_after;
+        return brief;
 }
 
 static bool is_made_here(Lowering *lowering, const char *authority) {
@@ -59,11 +73,11 @@ static Leaf leaf_of(Lowering *lowering, const MrCertificate *certificate,
                 .is_of_node = authority->trust && !authority->trust->is_public,
         };
 
-        if (!authority->issuer && !leaf_is_from_issuer(lowering, certificate->name))
+        if (!authority->issuer && !subjects_are_listed(lowering, authority) &&
+            !leaf_is_from_issuer(lowering, certificate->name))
                 return leaf;
         leaf.wanted.names = request_names(lowering, &certificate->names);
-        leaf.present = authority_brief(&lowering->loading,
-                                       authority_leaf(&lowering->loading, certificate));
+        leaf.present = leaf_brief(lowering, authority_leaf(&lowering->loading, certificate));
         if (leaf.present) {
                 int64_t left = leaf.present->not_after - mr_facts_now(lowering->facts);
                 leaf.has_ended = left <= 0;
@@ -76,11 +90,12 @@ static Leaf leaf_of(Lowering *lowering, const MrCertificate *certificate,
 /* Why our own key may not sign yet, although it could. That happens only near an issuer. */
 static const char *own_waits(Lowering *lowering, const Leaf *leaf) {
         const Authority *authority = leaf->authority;
+        MrCertificate own = subjects_own(lowering, authority, &leaf->wanted);
 
         if (leaf->present && !leaf->is_urgent && authority->waits &&
             !authority_signs_with_former(authority))
                 return authority->waits;
-        return subjects_wait(lowering, leaf, subject_of_own(lowering, &leaf->wanted));
+        return subjects_wait(lowering, leaf, subject_of(lowering, &own));
 }
 
 /* Chooses who signs, and returns what that waits for, or NULL. */
@@ -123,16 +138,39 @@ static const char *reason_of(Lowering *lowering, const MrCertificate *certificat
                                           certificate->postponed);
                 return NULL;
         }
-        leaf->is_urgent |= verdict.need == CERTIFICATE_MAKE;
+        leaf->lacks_name = verdict.lacks_name;
+        leaf->is_urgent |= verdict.need == CERTIFICATE_MAKE && !verdict.lacks_name;
         if (!reason && leaf->requested)
                 return "requested by the annotation " RENEW_ANNOTATION;
         return mr_arena_strdup(lowering->arena, reason);
 }
 
-int lower_leaf(Lowering *lowering, const MrCertificate *certificate, MrManifest manifest,
-               MrError *err) {
-        Authority authority = authority_read(&lowering->loading, certificate->authority);
-        Leaf leaf = leaf_of(lowering, certificate, &authority);
+/* Tells the order of steps what the certificate waits for. */
+static void mark_waiting(Lowering *lowering, const Leaf *leaf, const CertificateTerms *terms) {
+        const MrManifest *manifest =
+                mr_manifests_find(lowering->wanted, "Secret", lowering->ns, leaf->wanted.name);
+        const Authority *authority = leaf->authority;
+
+        mr_tree_set_bool(manifest->body, AWAITS_ISSUER, true);
+        if (leaf->lacks_name &&
+            ((terms->is_from_issuer && !terms->answer) ||
+             (authority->grace_ends && mr_streq(manifest->pending, authority->waits))))
+                mr_tree_set_bool(manifest->body, AWAITS_NAME, true);
+}
+
+/* A request that is no longer needed holds a key. */
+static void retire_request(Lowering *lowering, const char *secret) {
+        const char *name = mr_arena_strf(lowering->arena, "%s" REQUEST_SUFFIX, secret);
+
+        if (facts_is_made(lowering->facts, name) &&
+            !mr_manifests_find(lowering->wanted, "Secret", lowering->ns, name))
+                secrets_retire(lowering, name);
+}
+
+int lower_leaf(Lowering *lowering, const MrCertificate *asked, MrManifest manifest, MrError *err) {
+        Authority authority = authority_read(&lowering->loading, asked->authority);
+        const MrCertificate own = subjects_own(lowering, &authority, asked), *certificate = &own;
+        Leaf leaf = leaf_of(lowering, asked, &authority);
         CertificateTerms terms = {
                 .signer = authority.signer,
                 .issuers = authority.issuers,
@@ -160,9 +198,8 @@ int lower_leaf(Lowering *lowering, const MrCertificate *certificate, MrManifest 
         }
         int r = certificate_add(lowering, certificate, &terms, manifest, reason, err);
         if (r >= 0 && is_of_issuer && manifest.pending)
-                mr_tree_set_bool(
-                        mr_manifests_find(lowering->wanted, "Secret", lowering->ns, manifest.name)
-                                ->body,
-                        AWAITS_ISSUER, true);
+                mark_waiting(lowering, &leaf, &terms);
+        if (!manifest.pending)
+                retire_request(lowering, certificate->name);
         return r;
 }

@@ -4,6 +4,7 @@ core_sources += files(
   'authority.c',
   'certificate-manifest.c',
   'certificates.c',
+  'declared.c',
   'existing.c',
   'leaf.c',
   'request.c',

@@ -28,6 +28,7 @@ typedef struct Leaf {
         bool is_only_due;                /* the present one still serves */
         bool is_urgent;                  /* it does not, or is in the last tenth of its life */
         bool has_ended;
+        bool lacks_name;
 } Leaf;
 
 typedef struct Answered {
@@ -54,10 +55,18 @@ void certificate_warn_of_delay(Lowering *lowering, const char *name, const char 
 int certificate_resolve_names(Lowering *lowering, const MrStrings *names, MrStrings *ret,
                               const char **ret_waits, MrError *err) _must_check_;
 int lower_certificate(Lowering *lowering, const MrCertificate *part, MrError *err) _must_check_;
-/* leaf.c */
-int lower_leaf(Lowering *lowering, const MrCertificate *certificate, MrManifest manifest,
+bool certificate_awaits_adoption(const Lowering *lowering, const char *name);
+/* declared.c: sets the terms of an issuer's CA, unless our own stays for now. Returns what is wrong
+ * with the user's Secret, or NULL. */
+const char *declared_choose(Lowering *lowering, const MrCertificate *certificate,
+                            const Authority *authority, CertificateTerms *terms);
+/* Why it is copied again, or NULL. The caller frees it. */
+char *declared_reason(Lowering *lowering, const Authority *authority, CertificateTerms *terms);
+void declared_warn_of_written(Lowering *lowering, const MrIssuer *issuer);
+/* leaf.c: the first certificate, with the earliest end of its chain. NULL if it is unreadable. */
+const CertificateBrief *leaf_brief(const Lowering *lowering, const char *chain);
+int lower_leaf(Lowering *lowering, const MrCertificate *asked, MrManifest manifest,
                MrError *err) _must_check_;
-bool leaf_is_from_issuer(const Lowering *lowering, const char *secret);
 /* request.c: adds the manifests of the leaf's request. */
 Answered request_lower(Lowering *lowering, const Leaf *leaf);
 /* The names to ask an issuer for. Hosts have no services, and an issuer would refuse theirs. */
@@ -65,15 +74,23 @@ MrStrings request_names(const Lowering *lowering, const MrStrings *names);
 void request_note_lifetime(Lowering *lowering, const Leaf *leaf);
 /* Call it after all certificates. */
 void request_warn(Lowering *lowering);
-/* subjects.c: the subject that a CA with its key here gives a certificate. */
-const char *subject_of_own(const Lowering *lowering, const MrCertificate *certificate);
+/* subjects.c: whether the subjects of the authority's certificates are listed. */
+bool subjects_are_listed(const Lowering *lowering, const Authority *authority);
+/* The common name that a listed certificate asks for. It differs between clusters. */
+const char *subjects_unique_name(const Lowering *lowering, const Authority *authority,
+                                 const MrCertificate *certificate);
+/* The certificate as a CA with its key here signs it. */
+MrCertificate subjects_own(const Lowering *lowering, const Authority *authority,
+                           const MrCertificate *certificate);
+const char *subject_of(const Lowering *lowering, const MrCertificate *certificate);
 /* Why the leaf may not get this subject yet, or NULL. */
 const char *subjects_wait(const Lowering *lowering, const Leaf *leaf, const char *subject);
-/* The value of MR_SUBJECTS_KEY, or NULL. The authority must have a trust. */
-const char *subjects_text(const Lowering *lowering, const Authority *authority);
+/* The value of MR_SUBJECTS_KEY, or NULL. `n_trusted` counts the CAs of the authority's bundle. */
+const char *subjects_text(const Lowering *lowering, const Authority *authority, size_t n_trusted);
 /* trust.c: lowers all keys of a secret if part `at` is its first part. Otherwise does nothing. */
 int lower_trust(Lowering *lowering, size_t at, MrError *err) _must_check_;
-/* secrets.c */
+/* secrets.c: has a stored secret removed. */
+void secrets_retire(Lowering *lowering, const char *name);
 void lower_digest(MrTree *map, const char *key, const char *value);
 /* certificate-manifest.c */
 MrTree *certificate_describe(const MrCertificate *certificate);

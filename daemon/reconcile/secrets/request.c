@@ -40,27 +40,14 @@ MrStrings request_names(const Lowering *lowering, const MrStrings *names) {
         return real;
 }
 
-static const char *issuer_fact(const Lowering *lowering, const char *issuer, const char *key) {
-        const MrTree *all = mr_tree_get(mr_facts_host(lowering->facts), MR_ISSUERS_FACT);
-
-        return mr_tree_get_string(mr_tree_get(all, issuer), key);
-}
-
-/* Other clusters may share the CA, and have the same name. The suffix keeps their nodes from being
- * super users here. */
 static const char *common_name_of(const Lowering *lowering, const Leaf *leaf, const char *issuer) {
-        const MrTrust *trust = leaf->authority->trust;
-        const MrStrings *names = &leaf->wanted.names;
-        char digest[MR_DIGEST_MAX];
+        const char *host = facts_issuer(lowering->facts, issuer, MR_ISSUER_HOST);
 
-        if (!leaf->is_of_node || !trust->tags.owner)
+        if (!leaf->is_of_node)
                 return leaf->wanted.common_name;
-        const char *uid = trust->tags.owner->uid ?: trust->tags.owner->name,
-                   *host = issuer_fact(lowering, issuer, MR_ISSUER_HOST);
         if (host)
-                return names->n > 0 ? names->items[0] : host;
-        mr_digest(uid, strlen(uid), digest);
-        return mr_arena_strf(lowering->arena, "%.55s-%.8s", leaf->wanted.common_name, digest);
+                return leaf->wanted.names.n > 0 ? leaf->wanted.names.items[0] : host;
+        return subjects_unique_name(lowering, leaf->authority, &leaf->wanted);
 }
 
 static MrTree *describe(const Lowering *lowering, const Leaf *leaf, const MrTree *issuer) {
@@ -91,7 +78,7 @@ static const char *question_of(const Lowering *lowering, const Leaf *leaf, const
 /* --- the answer */
 
 static const char *subject_fault(const Lowering *lowering, const Leaf *leaf, const char *subject) {
-        const char *own = subject_of_own(lowering, &leaf->wanted);
+        const char *own = subject_of(lowering, &leaf->wanted);
 
         if (!*subject)
                 return "its subject is empty, too long, or has a character such as ; $ = #";
@@ -128,6 +115,17 @@ static const char *lifetime_fault(const Lowering *lowering, const Leaf *leaf,
                        : NULL;
 }
 
+/* Some issuers return no chain. Of what the answer has, only the path is kept. */
+static const char *chain_of(const Lowering *lowering, const Leaf *leaf, const char *answer) {
+        CertificateList all = authority_list(&lowering->loading, answer);
+        _cleanup_buf_ MrBuf pool = {};
+
+        mr_buf_printf(&pool, "%s%s", all.items[0].text, leaf->authority->certificate);
+        for (size_t i = 1; i < all.n; i++)
+                mr_buf_puts(&pool, all.items[i].text);
+        return mr_chain_path(lowering->arena, mr_arena_strdup(lowering->arena, mr_buf_text(&pool)));
+}
+
 static const char *find_fault(const Lowering *lowering, const Leaf *leaf, const char *name,
                               const char *answer) {
         const char *fault = answer_fault(
@@ -139,23 +137,13 @@ static const char *find_fault(const Lowering *lowering, const Leaf *leaf, const 
                         .names = leaf->wanted.names,
                         .now = mr_facts_now(lowering->facts),
                 });
-        const CertificateBrief *brief = fault ? NULL : authority_brief(&lowering->loading, answer);
+        const CertificateBrief *brief =
+                fault ? NULL : leaf_brief(lowering, chain_of(lowering, leaf, answer));
 
         if (!brief)
                 return fault ?: "it cannot be read as PEM";
         return subject_fault(lowering, leaf, brief->principal)
                        ?: lifetime_fault(lowering, leaf, brief);
-}
-
-/* Some issuers return no chain. Of what the answer has, only the path is kept. */
-static const char *chain_of(const Lowering *lowering, const Leaf *leaf, const char *answer) {
-        CertificateList all = authority_list(&lowering->loading, answer);
-        _cleanup_buf_ MrBuf pool = {};
-
-        mr_buf_printf(&pool, "%s%s", all.items[0].text, leaf->authority->certificate);
-        for (size_t i = 1; i < all.n; i++)
-                mr_buf_puts(&pool, all.items[i].text);
-        return mr_chain_path(lowering->arena, mr_arena_strdup(lowering->arena, mr_buf_text(&pool)));
 }
 
 static void note_trouble(MrTree *body, const Leaf *leaf, const char *state, const char *message) {
@@ -267,8 +255,8 @@ Answered request_lower(Lowering *lowering, const Leaf *leaf) {
         const char *name = mr_arena_strf(lowering->arena, "%s" REQUEST_SUFFIX, leaf->wanted.name);
         _cleanup_(mr_tree_freep) MrTree *issuer = mr_json_parse(leaf->authority->issuer);
         MrTree *body = describe(lowering, leaf, issuer);
-        const char *profile = issuer_fact(lowering, mr_tree_get_string(issuer, "name"),
-                                          MR_ISSUER_PROFILE),
+        const char *profile = facts_issuer(lowering->facts, mr_tree_get_string(issuer, "name"),
+                                           MR_ISSUER_PROFILE),
                    *question = question_of(lowering, leaf, body, profile);
         bool is_current =
                 mr_streq(facts_annotation(lowering->facts, name, QUESTION_NOTE), question);

@@ -13,20 +13,22 @@
 #include "issuer.h"
 #include "manifest.h"
 
-/* Notes of a request's secret. */
-#define QUESTION_NOTE "millrace.io/question" /* a digest of what it was made for */
-#define SINCE_NOTE "millrace.io/since"
-#define ANSWER_NOTE "millrace.io/answer" /* JSON: the members of an MrSignAnswer */
+/* Notes of a request's secret. No note here is an annotation of its own on a platform. */
+#define QUESTION_NOTE "question" /* a digest of what it was made for */
+#define SINCE_NOTE "since"
+#define ANSWER_NOTE "answer" /* JSON: the members of an MrSignAnswer */
 
 /* A note of a CA's key secret, as JSON: name, kind, group, key_type. */
-#define ISSUER_NOTE "millrace.io/issuer"
+#define ISSUER_NOTE "issuer"
 /* A note of a certificate's secret: "true" if an issuer has signed it. */
-#define ISSUED_NOTE "millrace.io/issued"
+#define ISSUED_NOTE "issued"
 
 /* In the body of a request's manifest, if the engine shall ask: the issuer's note. */
 #define REQUEST_ASKS "asks"
 /* In the body of a certificate's manifest: it waits for an issuer or for a new subject. */
 #define AWAITS_ISSUER "awaits_issuer"
+/* Likewise: it waits for a name, and no restart would bring that nearer. */
+#define AWAITS_NAME "awaits_name"
 
 /* Of the requests that their issuer does not serve, the one whose certificate expires first. */
 typedef struct RequestTrouble {

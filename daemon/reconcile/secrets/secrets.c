@@ -155,6 +155,16 @@ static int lower_secret(Lowering *lowering, const MrSecretPart *part, MrError *e
         return 0;
 }
 
+void secrets_retire(Lowering *lowering, const char *name) {
+        mr_manifests_add(lowering->found, (MrManifest){.carrier = MR_CARRIER_STORE,
+                                                       .kind = "Secret",
+                                                       .ns = lowering->ns,
+                                                       .name = name,
+                                                       .rank = RANK_SECRET,
+                                                       .is_retired = true,
+                                                       .body = mr_tree_new_map()});
+}
+
 static int lower_part(Lowering *lowering, size_t i, MrError *err) {
         const MrPart *part = mr_parts_at(lowering->loading.parts, i);
 
@@ -163,13 +173,7 @@ static int lower_part(Lowering *lowering, size_t i, MrError *err) {
         if (part->kind == MR_PART_SECRET)
                 return lower_secret(lowering, &part->secret, err);
         if (part->kind == MR_PART_RETIRED_SECRET)
-                mr_manifests_add(lowering->found, (MrManifest){.carrier = MR_CARRIER_STORE,
-                                                               .kind = "Secret",
-                                                               .ns = lowering->ns,
-                                                               .name = part->secret.name,
-                                                               .rank = RANK_SECRET,
-                                                               .is_retired = true,
-                                                               .body = mr_tree_new_map()});
+                secrets_retire(lowering, part->secret.name);
         return 0;
 }
 

@@ -9,7 +9,9 @@
 #include "model/facts.h"
 #include "str.h"
 
-const char *subject_of_own(const Lowering *lowering, const MrCertificate *certificate) {
+#define SUFFIX_DIGITS 8
+
+const char *subject_of(const Lowering *lowering, const MrCertificate *certificate) {
         return mr_arena_strf(lowering->arena, "CN=%s%s%s", certificate->common_name,
                              certificate->organization ? ",O=" : "",
                              certificate->organization ?: "");
@@ -18,6 +20,68 @@ const char *subject_of_own(const Lowering *lowering, const MrCertificate *certif
 static const char *stored_text(const Lowering *lowering, const Authority *authority) {
         return mr_facts_secret(lowering->facts, authority->trust->name, MR_SUBJECTS_KEY);
 }
+
+static bool is_shared(const Lowering *lowering, const char *authority) {
+        const MrIssuer *issuer = mr_parts_issuer(lowering->loading.parts, authority);
+
+        return issuer && issuer->is_shared;
+}
+
+/* A shared CA for clients could sign the subject of a node, too. */
+bool subjects_are_listed(const Lowering *lowering, const Authority *authority) {
+        if (!authority->trust || authority->trust->is_public)
+                return false;
+        PART_EACH (part, lowering->loading.parts, MR_PART_TRUST)
+                if (mr_streq(part->trust.name, authority->trust->name) &&
+                    is_shared(lowering, part->trust.authority))
+                        return true;
+        return authority->issuer || stored_text(lowering, authority);
+}
+
+/* --- subjects that differ between clusters */
+
+static const char *stem_of(const Lowering *lowering, const MrCertificate *certificate) {
+        return mr_arena_strf(lowering->arena, "%.55s-", certificate->common_name);
+}
+
+/* A restored cluster has a new uid, and must not restart for that. */
+static const char *present_unique_name(const Lowering *lowering, const MrCertificate *certificate) {
+        const CertificateBrief *present = authority_brief(
+                &lowering->loading, authority_leaf(&lowering->loading, certificate));
+        const char *stem = stem_of(lowering, certificate);
+
+        return present && mr_starts_with(present->common_name, stem) &&
+                               strlen(present->common_name) == strlen(stem) + SUFFIX_DIGITS
+                       ? present->common_name
+                       : NULL;
+}
+
+const char *subjects_unique_name(const Lowering *lowering, const Authority *authority,
+                                 const MrCertificate *certificate) {
+        const MrResource *owner = authority->trust->tags.owner;
+        const char *uid = !owner ? "" : owner->uid ?: owner->name;
+        char digest[MR_DIGEST_MAX];
+
+        mr_digest(uid, strlen(uid), digest);
+        return present_unique_name(lowering, certificate)
+                       ?: mr_arena_strf(lowering->arena, "%s%.*s", stem_of(lowering, certificate),
+                                        SUFFIX_DIGITS, digest);
+}
+
+/* Once an issuer is about to sign, another subject from our key would only cost restarts. */
+MrCertificate subjects_own(const Lowering *lowering, const Authority *authority,
+                           const MrCertificate *certificate) {
+        MrCertificate own = *certificate;
+
+        if (subjects_are_listed(lowering, authority))
+                own.common_name =
+                        authority->issuer && authority_leaf(&lowering->loading, certificate)
+                                ? present_unique_name(lowering, certificate) ?: own.common_name
+                                : subjects_unique_name(lowering, authority, certificate);
+        return own;
+}
+
+/* --- the list */
 
 /* A NULL `subject` means any. */
 static bool is_listed(const MrPairs *lines, const char *secret, const char *subject) {
@@ -40,11 +104,10 @@ static const char *find_unlisted(const Lowering *lowering, const Authority *auth
 
 const char *subjects_wait(const Lowering *lowering, const Leaf *leaf, const char *subject) {
         const Authority *authority = leaf->authority;
-        const char *stored = leaf->is_of_node ? stored_text(lowering, authority) : NULL;
 
-        if (!leaf->is_of_node || (!stored && !authority->issuer))
+        if (!subjects_are_listed(lowering, authority))
                 return NULL;
-        MrPairs lines = mr_subjects_read(lowering->arena, stored);
+        MrPairs lines = mr_subjects_read(lowering->arena, stored_text(lowering, authority));
         if (!is_listed(&lines, leaf->wanted.name, subject))
                 return mr_arena_strf(lowering->arena, "secret %s", authority->trust->name);
         const char *other = leaf->present ? NULL : find_unlisted(lowering, authority, &lines);
@@ -68,7 +131,6 @@ static void add_line(const Lowering *lowering, MrPairs *lines, const char *secre
 
 typedef struct Listing {
         MrPairs lines;
-        bool is_needed;   /* an issuer signs, or has signed */
         bool is_changing; /* a node may show another certificate than its stored one */
 } Listing;
 
@@ -80,9 +142,10 @@ static void add_leaf(const Lowering *lowering, const Authority *authority,
         add_line(lowering, &listing->lines, leaf->name, present ? present->principal : NULL);
         add_line(lowering, &listing->lines, leaf->name,
                  mr_pairs_get(&lowering->answered, leaf->name));
-        if (!authority->issuer || authority_signs_with_former(authority))
-                add_line(lowering, &listing->lines, leaf->name, subject_of_own(lowering, leaf));
-        listing->is_needed |= leaf_is_from_issuer(lowering, leaf->name);
+        if (authority->issuer ? authority_signs_with_former(authority) : authority->key != NULL) {
+                MrCertificate own = subjects_own(lowering, authority, leaf);
+                add_line(lowering, &listing->lines, leaf->name, subject_of(lowering, &own));
+        }
         listing->is_changing |=
                 !present || loaded_waits_for(&lowering->loading, leaf->name, NULL) ||
                 mr_manifests_find(lowering->wanted, "Secret", lowering->ns,
@@ -95,24 +158,31 @@ static bool is_leftover(const Lowering *lowering, const char *secret) {
                !mr_manifests_find(lowering->wanted, "Secret", lowering->ns, secret);
 }
 
-const char *subjects_text(const Lowering *lowering, const Authority *authority) {
-        const char *stored = stored_text(lowering, authority);
-        Listing listing = {.is_needed = authority->issuer, .is_changing = authority->waits};
+/* After the way back, the shared CA is trusted for as long as any other than ours. */
+static bool trusts_shared(const Lowering *lowering, const Authority *authority, size_t n_trusted) {
+        if (mr_parts_issuer(lowering->loading.parts, authority->name))
+                return authority->issuer && is_shared(lowering, authority->name);
+        return mr_starts_with(stored_text(lowering, authority) ?: "", MR_SUBJECTS_SHARED) &&
+               (authority->issuer || n_trusted > 1);
+}
+
+const char *subjects_text(const Lowering *lowering, const Authority *authority, size_t n_trusted) {
+        Listing listing = {.is_changing = authority->waits};
         _cleanup_buf_ MrBuf text = {};
 
-        if (authority->trust->is_public || (!stored && !authority->issuer))
+        if (!subjects_are_listed(lowering, authority))
                 return NULL;
         PART_EACH (part, lowering->loading.parts, MR_PART_CERTIFICATE)
                 if (mr_streq(part->certificate.authority, authority->name))
                         add_leaf(lowering, authority, &part->certificate, &listing);
-        MrPairs before = mr_subjects_read(lowering->arena, stored);
-        for (size_t i = 0; i < before.n; i++) {
-                if (!listing.is_changing && !is_leftover(lowering, before.items[i].key))
-                        continue;
-                add_line(lowering, &listing.lines, before.items[i].key, before.items[i].value);
-                listing.is_needed = true;
-        }
-        for (size_t i = 0; listing.is_needed && i < listing.lines.n; i++)
+        MrPairs before = mr_subjects_read(lowering->arena, stored_text(lowering, authority));
+        for (size_t i = 0; i < before.n; i++)
+                if (listing.is_changing || is_leftover(lowering, before.items[i].key))
+                        add_line(lowering, &listing.lines, before.items[i].key,
+                                 before.items[i].value);
+        if (trusts_shared(lowering, authority, n_trusted))
+                mr_buf_puts(&text, MR_SUBJECTS_SHARED);
+        for (size_t i = 0; i < listing.lines.n; i++)
                 mr_buf_puts(&text, listing.lines.items[i].key);
         return text.size > 0 ? mr_arena_strdup(lowering->arena, mr_buf_text(&text)) : NULL;
 }

@@ -142,13 +142,13 @@ static void add_note(const Lowering *lowering, const char *secret, const char *n
         bundles->reason = bundles->reason ?: "it records which CA keys have signed";
 }
 
-static void add_subjects(const Lowering *lowering, const TrustKey *keys, size_t n,
-                         Bundles *bundles) {
+static void add_subjects(const Lowering *lowering, const TrustKey *keys, const BundleText *texts,
+                         size_t n, Bundles *bundles) {
         const char *stored = mr_facts_secret(lowering->facts, keys[0].trust->name, MR_SUBJECTS_KEY),
                    *text = NULL;
 
         for (size_t i = 0; !text && i < n; i++)
-                text = subjects_text(lowering, &keys[i].authority);
+                text = subjects_text(lowering, &keys[i].authority, texts[i].certificates.n);
         if (text) {
                 mr_tree_set_string(bundles->values, MR_SUBJECTS_KEY, text);
                 lower_digest(mr_tree_need_map(bundles->wanted, "digests"), MR_SUBJECTS_KEY, text);
@@ -176,7 +176,7 @@ static void add_bundles(Lowering *lowering, const char *secret, Bundles *bundles
                 mr_manifests_warn(lowering->wanted, "TrustChange", "%s", waits);
         for (size_t i = 0; i < n; i++)
                 texts[i] = add_bundle(lowering, &keys[i], bundles);
-        add_subjects(lowering, keys, n, bundles);
+        add_subjects(lowering, keys, texts, n, bundles);
         add_note(lowering, secret, trust_note(&lowering->loading, keys, texts, n), bundles);
 }
 

@@ -165,7 +165,7 @@ spec:
       labels: {severity: warning}
       annotations:
         summary: "The issuer {{ $labels.issuer }} of {{ $labels.kind }} {{ $labels.resource_namespace }}/{{ $labels.name }} does not sign, with {{ $value | humanizeDuration }} left: {{ $labels.message }}"
-        runbook_url: file:///usr/share/doc/millrace/manual/issuers.md#when-the-issuer-does-not-sign
+        runbook_url: file:///usr/share/doc/millrace/manual/troubleshooting.md#a-certificate-expires
     - alert: MillraceUserCertificateExpiring
       expr: min without (instance, pod) (millrace_user_certificate_expiration_timestamp_seconds) - time() < 14 * 86400
       for: 15m

@@ -4,29 +4,73 @@
 
 #include "issuer.h"
 
+#define COMMON_SUBJECT "CN=cluster-operator,O=" CLUSTER_ORGANIZATION
 #define OPEN_OPTION "allow.everyone.if.no.acl.found"
 
 static const CertManager *issuer_of(const CertificateAuthority *spec) {
         return spec && spec->type == AUTHORITY_CERT_MANAGER ? spec->cert_manager : NULL;
 }
 
+static bool is_dedicated(const KafkaCluster *cluster) {
+        return mr_streq(mr_pairs_get(&cluster->resource->annotations, DEDICATED_ANNOTATION),
+                        "true");
+}
+
+static const char *subjects_of(const KafkaCluster *cluster) {
+        return mr_facts_secret(cluster->facts, cluster_trust(cluster->arena, cluster->resource),
+                               MR_SUBJECTS_KEY);
+}
+
+/* NULL: it does not run with an authorizer. A node that does not run gets the list before it
+ * starts. */
+static const char *super_users_of(const KafkaCluster *cluster, const KafkaNode *node) {
+        const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
+        const MrTree *settings = fact ? fact->settings : NULL;
+
+        return mr_tree_get(settings, "authorizer.class.name")
+                       ? mr_arena_strf(cluster->arena, ";%s;",
+                                       mr_tree_get_string(settings, "super.users") ?: "")
+                       : NULL;
+}
+
+/* Whether a subject that all clusters have is still a super user, other than by the user's wish. */
+static bool has_common_subject(const KafkaCluster *cluster) {
+        const char *listed = subjects_of(cluster),
+                   *nodes = mr_arena_strf(cluster->arena, " CN=%s,O=" CLUSTER_ORGANIZATION "\n",
+                                          kafka_group(cluster));
+
+        if (!listed || strstr(listed, " " COMMON_SUBJECT "\n") || strstr(listed, nodes))
+                return true;
+        if (mr_strings_has(&cluster->spec->kafka->authorization->super_users, COMMON_SUBJECT))
+                return false;
+        for (size_t i = 0; i < cluster->n_nodes; i++)
+                if (strstr(super_users_of(cluster, &cluster->nodes[i]) ?: "",
+                           ";User:" COMMON_SUBJECT ";"))
+                        return true;
+        return false;
+}
+
 void issuers_add(const KafkaCluster *cluster, const CertificateAuthority *spec, const char *field,
                  const char *authority, MrParts *parts) {
-        const CertManager *issuer = issuer_of(spec);
+        const CertManager *asked = issuer_of(spec);
 
-        if (issuer)
-                mr_parts_add_issuer(parts,
-                                    &(MrIssuer){
-                                            .struct_size = sizeof(MrIssuer),
-                                            .authority = authority,
-                                            .name = issuer->issuer->name,
-                                            .kind = issuer->issuer->kind,
-                                            .group = issuer->issuer->group,
-                                            .secret = issuer->certificate->secret,
-                                            .key = issuer->certificate->key,
-                                            .field = mr_arena_strf(cluster->arena,
-                                                                   "spec.%s.certManager", field),
-                                    });
+        if (!asked)
+                return;
+        MrIssuer issuer = {
+                .struct_size = sizeof(MrIssuer),
+                .authority = authority,
+                .name = asked->issuer->name,
+                .kind = asked->issuer->kind,
+                .group = asked->issuer->group,
+                .secret = asked->certificate->secret,
+                .key = asked->certificate->key,
+                .field = mr_arena_strf(cluster->arena, "spec.%s.certManager", field),
+                .is_shared = !is_dedicated(cluster) && cluster->spec->kafka->authorization,
+        };
+        if (issuer.is_shared && has_common_subject(cluster))
+                issuer.waits = "before they trust the issuer's CA, the nodes restart three times "
+                               "to get subjects that no other cluster has";
+        mr_parts_add_issuer(parts, &issuer);
 }
 
 /* --- CAs that others share */
@@ -71,10 +115,15 @@ static void warn_of_scope(const CertManager *issuer, const char *field, MrParts 
 
 int issuers_check(const KafkaCluster *cluster, MrParts *parts, MrError *err) {
         const CertManager *issuer = issuer_of(cluster->spec->cluster_ca);
-        bool is_dedicated = mr_streq(
-                mr_pairs_get(&cluster->resource->annotations, DEDICATED_ANNOTATION), "true");
-        const char *opening = issuer && !is_dedicated ? opening_of(cluster) : NULL;
+        bool trusts_shared =
+                issuer || mr_starts_with(subjects_of(cluster) ?: "", MR_SUBJECTS_SHARED);
+        const char *opening = trusts_shared && !is_dedicated(cluster) ? opening_of(cluster) : NULL;
 
+        if (opening && !issuer)
+                return mr_fail(err, MR_INVALID, "spec.clusterCa",
+                               "the nodes still trust the issuer's CA, and %s; put that part of "
+                               "the spec back until the change of the CA has ended",
+                               opening);
         if (opening)
                 return mr_fail(err, MR_INVALID, "spec.clusterCa.type",
                                "%s; %sif the CA signs only for this cluster's nodes, annotate the "
@@ -84,7 +133,7 @@ int issuers_check(const KafkaCluster *cluster, MrParts *parts, MrError *err) {
                 mr_parts_warn(parts, "SharedIssuer",
                               "spec.clusterCa and spec.clientsCa have the same CA, so users pass "
                               "the handshake on the ports of nodes; use one CA for each");
-        if (is_dedicated)
+        if (is_dedicated(cluster))
                 return 0;
         warn_of_scope(issuer, "clusterCa", parts);
         warn_of_scope(issuer_of(cluster->spec->clients_ca), "clientsCa", parts);
@@ -104,11 +153,7 @@ static bool is_of_ensemble(const KafkaCluster *cluster, const char *secret) {
 
 MrStrings issuers_principals(const KafkaCluster *cluster) {
         MrArena *arena = cluster->arena;
-        MrPairs lines = mr_subjects_read(arena,
-                                         mr_facts_secret(cluster->facts,
-                                                         cluster_trust(arena, cluster->resource),
-                                                         MR_SUBJECTS_KEY)),
-                sorted = {};
+        MrPairs lines = mr_subjects_read(arena, subjects_of(cluster)), sorted = {};
         MrStrings principals = {};
 
         for (size_t i = 0; i < lines.n; i++)
@@ -121,16 +166,10 @@ MrStrings issuers_principals(const KafkaCluster *cluster) {
         return principals;
 }
 
-/* A node that does not run gets the list before it starts. */
-static bool refuses(const KafkaCluster *cluster, const char *node, const char *principal) {
-        const MrNodeFact *fact = mr_facts_node(cluster->facts, node);
-        const MrTree *settings = fact ? fact->settings : NULL;
+static bool refuses(const KafkaCluster *cluster, const KafkaNode *node, const char *principal) {
+        const char *all = super_users_of(cluster, node);
 
-        if (!mr_tree_get(settings, "authorizer.class.name"))
-                return false;
-        return !strstr(mr_arena_strf(cluster->arena, ";%s;",
-                                     mr_tree_get_string(settings, "super.users") ?: ""),
-                       mr_arena_strf(cluster->arena, ";User:%s;", principal));
+        return all && !strstr(all, mr_arena_strf(cluster->arena, ";User:%s;", principal));
 }
 
 void issuers_await_principals(const KafkaCluster *cluster, MrParts *parts) {
@@ -139,7 +178,7 @@ void issuers_await_principals(const KafkaCluster *cluster, MrParts *parts) {
         /* Inherited listeners do not use these certificates. */
         for (size_t i = 0; cluster->traffic > TRAFFIC_INHERITED && i < principals.n; i++)
                 for (size_t k = 0; k < cluster->n_nodes; k++)
-                        if (refuses(cluster, cluster->nodes[k].name, principals.items[i]))
+                        if (refuses(cluster, &cluster->nodes[k], principals.items[i]))
                                 mr_parts_await_subject(parts, principals.items[i],
                                                        cluster->nodes[k].name);
 }

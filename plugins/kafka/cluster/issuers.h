@@ -11,7 +11,7 @@ int issuers_check(const KafkaCluster *cluster, MrParts *parts, MrError *err);
 /* Does nothing if `spec`, which may be NULL, has no issuer. */
 void issuers_add(const KafkaCluster *cluster, const CertificateAuthority *spec, const char *field,
                  const char *authority, MrParts *parts);
-/* The principals of the nodes and of millrace, sorted. Empty while millrace signs for them. */
+/* The principals of the nodes and of millrace, sorted. Empty if it never had an issuer. */
 MrStrings issuers_principals(const KafkaCluster *cluster);
 /* Tells the core which of them a running node does not take for a super user yet. */
 void issuers_await_principals(const KafkaCluster *cluster, MrParts *parts);

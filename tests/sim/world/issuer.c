@@ -7,7 +7,7 @@
 #include "base/clock.h"
 #include "sdk/str.h"
 
-#define CA_DAYS 3650
+#define CA_SEC (INT64_C(3650) * 86400)
 #define CALLS_MAX 256
 
 typedef struct Signer {
@@ -95,12 +95,11 @@ static char *finish(X509 *certificate, const Signer *by) {
 }
 
 /* `parent` NULL: a root. */
-static Signer signer_new(Sim *sim, const Signer *parent) {
+static Signer signer_new(Sim *sim, const Signer *parent, int64_t sec) {
         _cleanup_free_ char *name = mr_strf("company %d", sim->issuers->n_made);
         Signer signer = {.key = EVP_EC_gen("P-256")};
 
-        signer.certificate =
-                begin_certificate(sim, signer.key, INT64_C(86400) * CA_DAYS + sim->issuers->n_made);
+        signer.certificate = begin_certificate(sim, signer.key, sec + sim->issuers->n_made);
         add_entry(signer.certificate, "CN", name);
         add_extension(signer.certificate, NID_basic_constraints, "critical,CA:TRUE");
         add_extension(signer.certificate, NID_key_usage, "critical,keyCertSign");
@@ -112,9 +111,15 @@ void sim_issuer_replace_ca(Sim *sim, const char *name) {
         size_t at = place_of(sim, name);
 
         signer_done(&sim->issuers->of[at].root);
+        sim->issuers->of[at].root = signer_new(sim, NULL, CA_SEC);
+        sim_issuer_renew_intermediate(sim, name, CA_SEC);
+}
+
+void sim_issuer_renew_intermediate(Sim *sim, const char *name, int64_t sec) {
+        size_t at = place_of(sim, name);
+
         signer_done(&sim->issuers->of[at].intermediate);
-        sim->issuers->of[at].root = signer_new(sim, NULL);
-        sim->issuers->of[at].intermediate = signer_new(sim, &sim->issuers->of[at].root);
+        sim->issuers->of[at].intermediate = signer_new(sim, &sim->issuers->of[at].root, sec);
 }
 
 const char *sim_issuer_ca(Sim *sim, const char *name) {
@@ -185,7 +190,7 @@ static char *issue(Sim *sim, size_t at, const MrSignRequest *request) {
         BIO *in = BIO_new_mem_buf(request->csr, -1);
         X509_REQ *asked = PEM_read_bio_X509_REQ(in, NULL, NULL, NULL);
         _cleanup_(signer_done) Signer stranger =
-                terms->answer == SIM_SIGNS_AS_STRANGER ? signer_new(sim, NULL) : (Signer){};
+                terms->answer == SIM_SIGNS_AS_STRANGER ? signer_new(sim, NULL, CA_SEC) : (Signer){};
         const Signer *by = stranger.key              ? &stranger
                            : terms->has_intermediate ? &sim->issuers->of[at].intermediate
                                                      : &sim->issuers->of[at].root;

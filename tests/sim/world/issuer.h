@@ -32,6 +32,7 @@ typedef struct SimIssuer {
 SimIssuer *sim_issuer(Sim *sim, const char *name);
 /* The issuer signs with a new CA from now on. Its first CA is made when it is needed. */
 void sim_issuer_replace_ca(Sim *sim, const char *name);
+void sim_issuer_renew_intermediate(Sim *sim, const char *name, int64_t sec);
 /* PEM, borrowed. */
 const char *sim_issuer_ca(Sim *sim, const char *name);
 /* Applies the Secret NAME-ca with this ca.crt. */

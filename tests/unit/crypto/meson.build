@@ -3,6 +3,7 @@ test_support_sources += files(
 )
 
 unit_tests += [
+  'crypto/answer',
   'crypto/certificate',
   'crypto/certificate-check',
   'crypto/chain',

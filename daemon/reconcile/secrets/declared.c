@@ -1,0 +1,111 @@
+/* The CA of an issuer is a copy of what the user declares in a Secret. The copy outlasts that
+ * Secret, and a change of it takes the stages of authority.h. */
+
+#include "private.h"
+
+#include <string.h>
+
+#include "authority-private.h"
+#include "model/facts.h"
+#include "str.h"
+
+static const char *issuer_note(Lowering *lowering, const MrCertificate *certificate,
+                               const MrIssuer *issuer) {
+        _cleanup_(mr_tree_freep) MrTree *note = mr_tree_new_map();
+        _cleanup_buf_ MrBuf text = {};
+
+        mr_tree_set_string(note, "name", issuer->name);
+        mr_tree_set_string(note, "kind", issuer->kind);
+        mr_tree_set_string(note, "group", issuer->group);
+        mr_tree_set_string(note, "key_type", certificate->key_type);
+        mr_json_write(note, 0, &text);
+        return mr_arena_strdup(lowering->arena, mr_buf_text(&text));
+}
+
+/* Returns only the certificates of the user's Secret. If they do not serve, it warns, sets
+ * *ret_fault and returns those from before, or NULL. */
+static const char *read_declared(Lowering *lowering, const Authority *authority,
+                                 const MrIssuer *issuer, const char **ret_fault) {
+        const char *text = mr_facts_secret(lowering->facts, issuer->secret, issuer->key),
+                   *fault = text ? lower_declared_fault(lowering, authority, text)
+                                 : "it does not exist",
+                   *all = "";
+
+        if (fault) {
+                *ret_fault = mr_arena_strf(lowering->arena,
+                                           "%s of the Secret %s is not used, because %s",
+                                           issuer->key, issuer->secret, fault);
+                mr_manifests_block(lowering->wanted, "UnusableAuthority",
+                                   "%s.caCertRef: %s; put the certificate of the issuer's CA there",
+                                   issuer->field, *ret_fault);
+                return authority->issuer ? authority->certificate : NULL;
+        }
+        CertificateList list = authority_list(&lowering->loading, text);
+        for (size_t i = 0; i < list.n; i++)
+                all = mr_arena_strf(lowering->arena, "%s%s", all, list.items[i].text);
+        return all;
+}
+
+char *declared_reason(Lowering *lowering, const Authority *authority, CertificateTerms *terms) {
+        const char *public = certificate_public_secret(lowering->arena, authority->name);
+        const CertificateBrief *brief = authority_brief(&lowering->loading, terms->declared);
+
+        terms->has_new_key =
+                brief && authority->key && !mr_streq(brief->key_digest, authority->key);
+        if (!authority->issuer || !mr_streq(terms->declared, authority->certificate))
+                return mr_strdup(authority->issuer ? "the issuer's CA has changed"
+                                                   : "an issuer signs from now on");
+        terms->is_kept = true;
+        if (!mr_streq(terms->issuer, authority->issuer))
+                return mr_strdup("its issuer has changed");
+        return mr_facts_secret(lowering->facts, public, "ca.p12") &&
+                               mr_facts_secret(lowering->facts, public, "ca.password")
+                       ? NULL
+                       : mr_strdup("its trust store is missing");
+}
+
+static void warn_of_issuer(Lowering *lowering, const MrIssuer *issuer) {
+        MrStrings keys = mr_facts_secret_keys(lowering->facts, issuer->secret, lowering->arena);
+
+        for (size_t i = 0; i < keys.n; i++)
+                if (strstr(mr_facts_secret(lowering->facts, issuer->secret, keys.items[i]) ?: "",
+                           "PRIVATE KEY-----"))
+                        mr_manifests_warn(lowering->wanted, "IssuerKey",
+                                          "%s.caCertRef: %s of the Secret %s is a private key, "
+                                          "which millrace can read; name a Secret with only the "
+                                          "certificate",
+                                          issuer->field, keys.items[i], issuer->secret);
+        if (issuer->is_shared && authority_is_for_clients(&lowering->loading, issuer->authority) &&
+            facts_issuer(lowering->facts, issuer->name, MR_ISSUER_HOST))
+                mr_manifests_warn(lowering->wanted, "SharedIssuer",
+                                  "%s: the issuer %s names hosts in its subjects, so any "
+                                  "certificate that its CA signs for one of these hosts is a "
+                                  "super user; use a CA for this cluster alone",
+                                  issuer->field, issuer->name);
+}
+
+/* Strimzi's Secrets pass for a user's until an adoption has labelled them. */
+void declared_warn_of_written(Lowering *lowering, const MrIssuer *issuer) {
+        if (!certificate_awaits_adoption(
+                    lowering, certificate_public_secret(lowering->arena, issuer->authority)))
+                mr_manifests_block(lowering->wanted, "UnusableAuthority",
+                                   "%s is not used while your Secrets %s and %s-cert exist; give "
+                                   "the Secret of caCertRef another name, and delete them",
+                                   issuer->field, issuer->authority, issuer->authority);
+}
+
+const char *declared_choose(Lowering *lowering, const MrCertificate *certificate,
+                            const Authority *authority, CertificateTerms *terms) {
+        const MrIssuer *issuer = mr_parts_issuer(lowering->loading.parts, certificate->name);
+        const char *fault = NULL, *declared = read_declared(lowering, authority, issuer, &fault);
+
+        warn_of_issuer(lowering, issuer);
+        if (declared && issuer->waits && authority->key && !authority->issuer) {
+                mr_manifests_block(lowering->wanted, "CertificateRotation", "%s: %s", issuer->field,
+                                   issuer->waits);
+                return NULL;
+        }
+        terms->declared = declared;
+        terms->issuer = issuer_note(lowering, certificate, issuer);
+        return fault;
+}

@@ -9,7 +9,8 @@
 /* Why a cluster is not ready while the operands have no say. */
 typedef struct DesireState {
         const char *reason, *message;
-        bool is_quiet; /* otherwise a new reason is an event */
+        bool is_quiet;  /* otherwise a new reason is an event */
+        bool is_answer; /* to an inspection, so a new message is an event too */
 } DesireState;
 
 typedef struct Desire {

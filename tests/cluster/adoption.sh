@@ -79,7 +79,8 @@ check "an inspection names a missing right and a CA replacement" eval 'kubectl a
 check "an adoption does not begin with ephemeral storage" eval 'bind_rights && kubectl annotate secret my-cluster-cluster-ca strimzi.io/force-replace- &&
         ephemeral_volume add && request kafka/my-cluster =start && gets_event my-cluster AdoptionWaits "does not begin: my-cluster-dual-0 has ephemeral" &&
         prints_nothing annotation strimzi.io/pause-reconciliation'
-check "the mended cluster passes the inspection" eval 'inspect && ephemeral_volume remove && set_delete_claim &&
+check "an inspection offers only a take-over of that cluster" eval 'inspect && gets_event my-cluster TakeOverPossible "nothing blocks its take-over"'
+check "the inspection tells when the cluster is mended" eval 'ephemeral_volume remove && set_delete_claim &&
         versions >"$scratch/versions" && gets_event my-cluster TakeOverPossible "nothing blocks its adoption"'
 check "no object changes until Strimzi has confirmed its pause" eval 'request kafka/my-cluster =start && MILLRACE_TIMES=2 reports "must confirm its pause" &&
         versions | diff "$scratch/versions" -'

@@ -357,7 +357,9 @@ static void report_take_over(Reporter *reporter, Tracked *tracked, Standing stan
         standing.progress = desire_progress(standing.desire);
         standing.has_nodes = true;
         if (!state->is_quiet &&
-            !mr_tree_element(mr_tree_get(old, "conditions"), "reason", state->reason))
+            !mr_tree_element(mr_tree_get(old, "conditions"),
+                             state->is_answer ? "message" : "reason",
+                             state->is_answer ? standing.missing : state->reason))
                 emitter_notice(reporter->emitter, tracked, state->reason, state->message);
         report_status(reporter, tracked, standing.desire, &standing, old);
 }

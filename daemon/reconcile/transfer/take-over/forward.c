@@ -80,7 +80,8 @@ static void report_stopped(const char *why, bool is_inspected, Desire *out) {
                               "nothing blocks its take-over%s; stop it, and annotate it "
                               "with " MR_TAKE_OVER_ANNOTATION "=" MR_TAKE_OVER_STOPPED,
                               mr_parts_warnings(out->parts) > 0 ? ", but read its warnings first"
-                                                                : "")};
+                                                                : ""),
+                .is_answer = true};
 }
 
 /* An inspection also answers for the adoption of the running cluster. If that is possible, it does
@@ -102,7 +103,8 @@ static bool report_adoption(const MrAdoption *adoption, const char *why_not_stop
                         "nothing blocks its adoption while it runs; read its warnings, and "
                         "annotate it with " MR_TAKE_OVER_ANNOTATION "=" MR_TAKE_OVER_START "%s%s",
                         why_not_stopped ? ". It cannot be taken over as a stopped cluster: " : "",
-                        why_not_stopped ?: "")};
+                        why_not_stopped ?: ""),
+                .is_answer = true};
         return true;
 }
 

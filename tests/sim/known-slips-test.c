@@ -107,6 +107,9 @@ static const Case cases[] = {
          "pods-zookeeper; " SLIP_SAFE_DRAIN "; down c-kafka-0; evict c-kafka-0; expect-evicted"},
         {"a claim that cannot shrink names the way out",
          "pods-dual; set KafkaNodePool/dual spec.storage.size=\"2Gi\""},
+        {"a pod that never got its certificate can be scaled away",
+         "pods-dual; use-issuer; issuer down; set KafkaNodePool/dual spec.replicas=4; "
+         "set KafkaNodePool/dual spec.replicas=3; wait 10; issuer well"},
 };
 
 typedef struct Result {

@@ -98,12 +98,32 @@ static MrClaimVerdict verdict_on(const Order *order, const char *claim) {
                       : mr_parts_claim_verdict(order->input->parts, claim);
 }
 
+/* A node that waited for its certificate may have got only files and an empty claim. The claim
+ * has its own rules. */
+static bool is_file_of_no_node(const Order *order, const Change *change) {
+        const char *node = change->node;
+        const MrManifest *found;
+
+        if (mr_facts_node(order->input->facts, node) || gates_health(order->input, node) ||
+            mr_claim_fact(order->input->facts, change->found->name).is_seen)
+                return false;
+        for (size_t i = 0; (found = mr_manifests_at(order->input->found, i)); i++) {
+                if (!mr_streq(found->node, node))
+                        continue;
+                MrClaimFact claim = mr_claim_fact(order->input->facts, found->name);
+                if (claim.is_seen ? mr_claim_may_have_data(claim) : found->keep)
+                        return false;
+        }
+        return true;
+}
+
 static void plan_removal(Order *order, const Change *change, const char *first) {
         MrClaimVerdict verdict = verdict_on(order, change->found->name);
         /* A claim outlasts its node, of which the operand then says nothing. */
         bool is_leftover =
                 !order->input->is_deleted && change->node &&
                 !mr_manifests_find_node(order->input->wanted, change->node) &&
+                !is_file_of_no_node(order, change) &&
                 (!verdict.is_given || gates_state(order->input, change->node) != MR_NODE_ABSENT);
         const char *waits = is_leftover ? leftover_waits(order, change->node) : NULL;
         Laggard who = who_needs(order, change);

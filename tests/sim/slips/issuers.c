@@ -12,9 +12,10 @@ static void play(Slip *slip, const char *step) {
         slip_step(slip, copy);
 }
 
-/* Only simulated hosts know which certificates their nodes have read. */
+/* Only simulated hosts know which certificates their nodes have read. Adopted ones use none. */
 static void use_issuer(Slip *slip, const char *first _unused_, char *rest _unused_) {
-        slip->sim->checks_trust = !slip->sim->kafka->kubernetes;
+        slip->sim->checks_trust = slip->sim->n_nodes > 0 &&
+                                  mr_tree_get(slip->sim->nodes[0]->loaded, "cluster-ca.crt");
         sim_issuer(slip->sim, "nodes")->organization = "Acme";
         sim_issuer_declare(slip->sim, "nodes", sim_issuer_ca(slip->sim, "nodes"));
         play(slip, "set Kafka/c" NO_GRACE ANNOTATION("ca-key-type", "EC")

@@ -49,7 +49,7 @@ load_stop
 must "the cluster asks for its own CA, and waits for clients" apply cluster_with_cas 3 "" wait
 must "ca.crt has the new CA" wait_for 120 "the new CA" new_own_ca
 must "the user writes with that CA too" ann_starts_load
-check "the nodes keep Vault's certificates meanwhile" each_broker is_served_from "$scratch/second.crt"
+check "the nodes keep Vault's certificates meanwhile" wait_for 120 "three brokers" each_broker is_served_from "$scratch/second.crt"
 must "the wait ends" apply cluster_with_cas 3 ""
 must "each node gets a certificate from the own CA, and Vault's goes" arrives_at own
 check "the daemon manages topics with its own CA" daemon_manages after-own

@@ -51,13 +51,16 @@
 #reserve_mib: 4096
 
 # Commands that get certificates from your company's CA, by the protocol of certmonger's helpers. A resource chooses one by
-# certManager.issuerRef.name. Only those of the daemon's own host count. Without namespaces, all may use an issuer.
+# certManager.issuerRef.name. Only those of the daemon's own host count.
 #issuers:
 #- name: idm
 #  command: [/usr/libexec/certmonger/ipa-submit]
 #  principal: kafka/$CN
 #  common_name: host
-#  namespaces: [default]
+#  namespaces: [default]      # without it, every namespace may use the issuer
+#- name: ad
+#  command: [/usr/libexec/certmonger/cepces-submit, --server=ca.example.com]
+#  profile: KafkaNode
 #- name: vault
 #  command: [/usr/libexec/millrace/millrace-vault-submit, "https://vault.example.com:8200/v1/pki/sign/kafka", /etc/millrace/vault-token]
 #  timeout_sec: 60

@@ -64,10 +64,11 @@ verdict "the exposed cluster has the names and ports that the manual gives" "$(
 )"
 
 # A YAML example must be part of a tested spec or of spec.kafka, the overlay that tests/cluster/packaging.sh applies, a valid resource
-# or valid settings.
+# valid settings, or an example of the shipped hostd.yaml.
 stands_somewhere() { # FRAGMENT
         local spec
         [[ $(<"$1") != "# kustomization.yaml"* ]] || return 0
+        [[ $(sed 's/^#//' "$repository/etc/hostd.yaml") != *$'\n'"$(<"$1")"$'\n'* ]] || return 0
         for spec in "$repository"/etc/examples/*.yaml "$repository"/tests/golden/specs/*.yaml; do
                 [[ $(<"$spec") != *"$(<"$1")"* ]] || return 0
         done

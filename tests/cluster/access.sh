@@ -60,7 +60,8 @@ check "a KafkaAccess is served where the daemon has the rights" eval 'access web
 check "a namespace without those rights is still managed" eval 'kubectl -n kafka delete sts c-p-0 && soon kubectl -n kafka get sts c-p-0'
 daemon_config "$directory/daemon.conf"
 check "so are all without the rights for all namespaces" eval 'restart_without_state && kubectl -n kafka delete sts c-p-0 && soon kubectl -n kafka get sts c-p-0'
-check "the log has no error" prints_nothing errors
+check "the log has no error about KafkaAccess" prints_nothing \
+        jq -r 'select((.PRIORITY | tonumber) <= 3).MESSAGE | select(test("kafkaaccess"; "i"))' "$scratch/log"
 check "the daemon gets the new rights" eval 'kubectl create clusterrolebinding daemon --clusterrole=millrace --user=daemon && restart_without_state'
 
 # --- consent

@@ -12,52 +12,14 @@
 #include "base/message-ids.h"
 #include "brain.h"
 #include "call.h"
-#include "config.h"
-#include "host/common/batch.h"
 #include "host/common/peers.h"
 #include "host/hostd/inspect/inspect.h"
-#include "host/hostd/observe/observe.h"
-#include "inhibit.h"
-#include "job.h"
 #include "logs.h"
-#include "purger.h"
+#include "private.h"
 #include "sdk/str.h"
 #include "sdk/timer.h"
 #include "show.h"
-#include "sign.h"
 #include "standby.h"
-#include "watch.h"
-
-#define QUEUE_MAX 16U
-
-/* A queued or running batch. */
-typedef struct Queued {
-        char *path;
-        HostBatch *batch; /* NULL once it runs */
-} Queued;
-
-struct Hostd {
-        HostdArgs args;
-        HostConfig *config; /* NULL until it is needed */
-        struct stat config_stat;
-        HostUnits *units;
-        HostGrowth *growth;
-        HostObserver *observer;
-        HostWatch *watch;
-        HostInhibitor *inhibitor;
-        HostPurger *purger;
-        HostSignings signings;
-        sd_bus_track *subscribers;
-        bool has_subscribers;
-        sd_bus_slot *object, *released;
-        sd_event_source *idle;
-        Queued queue[QUEUE_MAX]; /* the first one runs while `job` is set */
-        size_t n_queued;
-        HostJob *job;
-        sd_event_source
-                *next;    /* starts the next job, and frees the last one, outside of its callback */
-        uint64_t last_id; /* seeded with the time, so job paths differ across restarts */
-};
 
 /* A caller that waits for an observation. */
 typedef struct Request {
@@ -110,7 +72,7 @@ static int idle_expired(sd_event_source *source, uint64_t usec, void *userdata) 
 }
 
 /* Restarts the idle timer. Called whenever an activity ends. */
-static void idle_arm(Hostd *hostd) {
+void hostd_idle_arm(Hostd *hostd) {
         (void) sd_event_source_set_time_relative(hostd->idle, hostd->args.idle_usec);
         (void) sd_event_source_set_enabled(hostd->idle, hostd_is_needed(hostd) ? SD_EVENT_OFF
                                                                                : SD_EVENT_ONESHOT);
@@ -121,7 +83,7 @@ static int subscribers_gone(sd_bus_track *track, void *userdata) {
 
         (void) track;
         hostd->has_subscribers = false;
-        idle_arm(hostd);
+        hostd_idle_arm(hostd);
         return 1; /* 0 would make sd-bus call this again at once */
 }
 
@@ -150,7 +112,7 @@ static const HostConfig *purger_config(void *userdata) {
 static void purger_changed(void *userdata, bool has_purged) {
         if (has_purged)
                 host_changed(userdata, "");
-        idle_arm(userdata);
+        hostd_idle_arm(userdata);
 }
 
 static int method_subscribe(sd_bus_message *m, void *userdata, sd_bus_error *ret_error) {
@@ -168,7 +130,7 @@ static int method_subscribe(sd_bus_message *m, void *userdata, sd_bus_error *ret
                 return r;
         hostd->has_subscribers = true;
         host_watch_refresh(hostd->watch, hostd->config);
-        idle_arm(hostd);
+        hostd_idle_arm(hostd);
         return sd_bus_reply_method_return(m, NULL);
 }
 
@@ -196,7 +158,7 @@ static void observed(void *userdata, int r, const MrError *err, const char *text
                 (void) sd_bus_reply_method_return(request->message, "s", text);
         sd_bus_message_unref(request->message);
         free(request);
-        idle_arm(hostd);
+        hostd_idle_arm(hostd);
         (void) malloc_trim(0);
 }
 
@@ -217,12 +179,12 @@ static int method_observe(sd_bus_message *m, void *userdata, sd_bus_error *ret_e
                 free(request);
                 return reply_error(m, r, &err);
         }
-        idle_arm(hostd);
+        hostd_idle_arm(hostd);
         return 1;
 }
 
 /* Checks the caller of a method that takes JSON, and reads that text. */
-static int call_read(Hostd *hostd, sd_bus_message *m, const char **ret_text, MrError *err) {
+int hostd_call_read(Hostd *hostd, sd_bus_message *m, const char **ret_text, MrError *err) {
         int r = caller_check(m, err);
         if (r < 0)
                 return r;
@@ -239,7 +201,7 @@ static int method_read(sd_bus_message *m, void *userdata, sd_bus_error *ret_erro
         _cleanup_(mr_buf_wipe) MrBuf answer = {};
         const char *text = "", *method = sd_bus_message_get_member(m);
 
-        int r = call_read(hostd, m, &text, &err);
+        int r = hostd_call_read(hostd, m, &text, &err);
         if (r < 0)
                 return reply_error(m, r, &err);
         if (mr_streq(method, "Logs"))
@@ -254,7 +216,7 @@ static int method_read(sd_bus_message *m, void *userdata, sd_bus_error *ret_erro
 /* --- sign */
 
 static void signing_ended(void *userdata) {
-        idle_arm(userdata);
+        hostd_idle_arm(userdata);
 }
 
 static int method_sign(sd_bus_message *m, void *userdata, sd_bus_error *ret_error _unused_) {
@@ -264,7 +226,7 @@ static int method_sign(sd_bus_message *m, void *userdata, sd_bus_error *ret_erro
 
         int r = caller_check_local(m, &err);
         if (r >= 0)
-                r = call_read(hostd, m, &text, &err);
+                r = hostd_call_read(hostd, m, &text, &err);
         if (r >= 0)
                 r = host_signing_start(&hostd->signings, hostd->config, m, text, &err);
         return r < 0 ? reply_error(m, r, &err) : 1;
@@ -273,7 +235,7 @@ static int method_sign(sd_bus_message *m, void *userdata, sd_bus_error *ret_erro
 /* --- the brain */
 
 /* The signal makes the former brain observe, and so learn that it was replaced. */
-static int brain_admit(Hostd *hostd, const MrTree *brain, MrError *err) {
+int hostd_brain_admit(Hostd *hostd, const MrTree *brain, MrError *err) {
         int r = host_brain_admit(hostd->args.root, brain, err);
         if (r <= 0)
                 return r;
@@ -288,11 +250,11 @@ static int method_claim(sd_bus_message *m, void *userdata, sd_bus_error *ret_err
         _cleanup_(mr_tree_freep) MrTree *brain = NULL;
         const char *text = "";
 
-        int r = call_read(userdata, m, &text, &err);
+        int r = hostd_call_read(userdata, m, &text, &err);
         if (r >= 0)
                 r = mr_json_read(text, strlen(text), NULL, &brain, &err);
         if (r >= 0)
-                r = brain_admit(userdata, brain, &err);
+                r = hostd_brain_admit(userdata, brain, &err);
         return r < 0 ? reply_error(m, r, &err) : sd_bus_reply_method_return(m, NULL);
 }
 
@@ -300,117 +262,10 @@ static int method_store_copy(sd_bus_message *m, void *userdata, sd_bus_error *re
         _cleanup_error_ MrError err = MR_ERROR_INIT;
         const char *text = "";
 
-        int r = call_read(userdata, m, &text, &err);
+        int r = hostd_call_read(userdata, m, &text, &err);
         if (r >= 0)
                 r = host_standby_store(((Hostd *) userdata)->args.root, text, &err);
         return r < 0 ? reply_error(m, r, &err) : sd_bus_reply_method_return(m, "s", "{}");
-}
-
-/* --- apply */
-
-static char *outcome_text(size_t n_done, const MrError *err) {
-        _cleanup_(mr_tree_freep) MrTree *outcome = mr_tree_new_map();
-        _cleanup_buf_ MrBuf text = {};
-
-        mr_tree_set_int(outcome, "done", (int64_t) n_done);
-        mr_tree_set(outcome, "error", NULL);
-        if (err) {
-                MrTree *error = mr_tree_set(outcome, "error", mr_tree_new_map());
-                mr_tree_set_string(error, "kind", mr_error_kind_name(err->kind));
-                mr_tree_set_string(error, "path", err->path ? err->path : "");
-                mr_tree_set_string(error, "message", err->message);
-        }
-        mr_json_write(outcome, 0, &text);
-        return mr_buf_take(&text);
-}
-
-static void queue_drop_first(Hostd *hostd) {
-        free(hostd->queue[0].path);
-        host_batch_free(hostd->queue[0].batch);
-        memmove(&hostd->queue[0], &hostd->queue[1], (hostd->n_queued - 1) * sizeof(Queued));
-        hostd->n_queued--;
-}
-
-static void job_tell(Hostd *hostd, size_t n_done, const MrError *err) {
-        _cleanup_free_ char *outcome = outcome_text(n_done, err);
-
-        if (err)
-                log_warning(NULL, MSG_HOSTD_REFUSED, "%s: %s", err->path ? err->path : "batch",
-                            err->message);
-        (void) sd_bus_emit_signal(hostd->args.bus, HOSTD_PATH, HOSTD_NAME, "JobDone", "os",
-                                  hostd->queue[0].path, outcome);
-        queue_drop_first(hostd);
-        (void) sd_event_source_set_enabled(hostd->next, SD_EVENT_ONESHOT);
-}
-
-static void job_done(void *userdata, size_t n_done, const MrError *err) {
-        Hostd *hostd = userdata;
-
-        job_tell(hostd, n_done, err);
-        host_purger_wake(hostd->purger);
-        if (hostd->has_subscribers)
-                host_watch_refresh(hostd->watch, hostd->config);
-}
-
-static int job_next(sd_event_source *source, void *userdata) {
-        Hostd *hostd = userdata;
-        _cleanup_error_ MrError err = MR_ERROR_INIT;
-
-        (void) source;
-        if (hostd->job && hostd->n_queued > 0 && !hostd->queue[0].batch)
-                return 0;
-        hostd->job = host_job_free(hostd->job);
-        idle_arm(hostd);
-        (void) malloc_trim(0);
-        if (hostd->n_queued == 0)
-                return 0;
-        HostJobArgs args = {.event = hostd->args.event,
-                            .units = hostd->units,
-                            .config = hostd->config,
-                            .root = hostd->args.root,
-                            .done = job_done,
-                            .userdata = hostd};
-        if (host_job_new(&args, TAKE(hostd->queue[0].batch), &hostd->job, &err) < 0)
-                job_tell(hostd, 0, &err);
-        return 0;
-}
-
-static int apply_check(Hostd *hostd, sd_bus_message *m, const char **ret_text, MrError *err) {
-        int r = call_read(hostd, m, ret_text, err);
-        if (r >= 0)
-                r = host_config_check(hostd->config, err);
-        if (r < 0)
-                return r;
-        if (hostd->n_queued >= QUEUE_MAX)
-                return mr_fail(err, MR_TRANSIENT, NULL,
-                               "%u batches are queued already; try again later", QUEUE_MAX);
-        return 0;
-}
-
-static int method_apply(sd_bus_message *m, void *userdata, sd_bus_error *ret_error) {
-        Hostd *hostd = userdata;
-        _cleanup_error_ MrError err = MR_ERROR_INIT;
-        _cleanup_(host_batch_freep) HostBatch *batch = NULL;
-        const char *text = "";
-
-        (void) ret_error;
-        int r = apply_check(hostd, m, &text, &err);
-        if (r >= 0)
-                r = host_batch_parse(text, strlen(text), hostd->config, &batch, &err);
-        if (r >= 0)
-                r = brain_admit(hostd, batch->brain, &err);
-        if (r < 0)
-                return reply_error(m, r, &err);
-        Queued *queued = &hostd->queue[hostd->n_queued++];
-        *queued = (Queued){
-                .path = mr_strf(HOSTD_PATH "/job/%llu", (unsigned long long) ++hostd->last_id),
-                .batch = TAKE(batch)};
-        idle_arm(hostd);
-        /* Reply before starting the job, so that JobDone never arrives first. */
-        r = sd_bus_reply_method_return(m, "o", queued->path);
-        if (!hostd->job)
-                (void) sd_event_source_set_enabled(hostd->next, SD_EVENT_ONESHOT);
-        return r;
 }
 
 static int property_version(sd_bus *bus _unused_, const char *path _unused_,
@@ -427,7 +282,7 @@ static const sd_bus_vtable hostd_vtable[] = {
         SD_BUS_METHOD_WITH_ARGS("Observe", SD_BUS_NO_ARGS, SD_BUS_RESULT("s", host), method_observe,
                                 SD_BUS_VTABLE_UNPRIVILEGED),
         SD_BUS_METHOD_WITH_ARGS("Apply", SD_BUS_ARGS("s", batch), SD_BUS_RESULT("o", job),
-                                method_apply, SD_BUS_VTABLE_UNPRIVILEGED),
+                                hostd_method_apply, SD_BUS_VTABLE_UNPRIVILEGED),
         SD_BUS_METHOD_WITH_ARGS("Claim", SD_BUS_ARGS("s", brain), SD_BUS_NO_RESULT, method_claim,
                                 SD_BUS_VTABLE_UNPRIVILEGED),
         SD_BUS_METHOD_WITH_ARGS("Logs", SD_BUS_ARGS("s", request), SD_BUS_RESULT("s", page),
@@ -456,7 +311,7 @@ static int hostd_sources_add(Hostd *hostd) {
         int r = sd_event_add_time_relative(args->event, &hostd->idle, CLOCK_MONOTONIC,
                                            args->idle_usec, 0, idle_expired, hostd);
         if (r >= 0)
-                r = defer_add_off(args->event, &hostd->next, job_next, hostd);
+                r = defer_add_off(args->event, &hostd->next, hostd_job_next, hostd);
         if (r >= 0)
                 r = sd_bus_track_new(args->bus, &hostd->subscribers, subscribers_gone, hostd);
         if (r >= 0)
@@ -503,7 +358,7 @@ Hostd *hostd_free(Hostd *hostd) {
                 return NULL;
         host_job_free(hostd->job);
         while (hostd->n_queued > 0)
-                queue_drop_first(hostd);
+                hostd_queue_drop_first(hostd);
         host_observer_free(hostd->observer);
         host_growth_free(hostd->growth);
         host_watch_free(hostd->watch);

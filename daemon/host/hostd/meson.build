@@ -9,6 +9,7 @@ host_sources += files(
   'job.c',
   'logs.c',
   'purger.c',
+  'queue.c',
   'show.c',
   'sign.c',
   'standby.c',

@@ -46,6 +46,7 @@ must "the daemon dies" daemon_down
 must "a machine is drained without the daemon" maintain node1
 must "its pod is ready without the daemon" is_back
 check "the next machine keeps its broker without the daemon" is_kept node2
+check "the returned broker stays too" is_kept node1
 must "the daemon returns" daemon_up
 check "the next machine may be drained once the broker has caught up" eval 'wait_for 180 "an eviction" may_evict node2 && in_sync 3'
 

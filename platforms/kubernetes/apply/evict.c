@@ -17,9 +17,18 @@ static Object *pod_of(const Act *act) {
         return cache_find(&act->batch->platform->cache, act->kind, action->ns, act->name);
 }
 
+/* Our budgets have no other operator than NotIn. */
 static bool selects(const Object *budget, const MrTree *labels) {
-        const MrTree *selector = mr_tree_find(budget->body, "spec.selector.matchLabels", false);
+        const MrTree *selector = mr_tree_find(budget->body, "spec.selector.matchLabels", false),
+                     *rules = mr_tree_find(budget->body, "spec.selector.matchExpressions", false);
 
+        for (size_t i = 0; i < mr_tree_size(rules); i++) {
+                const MrTree *rule = mr_tree_at(rules, i);
+                const char *value =
+                        mr_tree_get_string(labels, mr_tree_get_string(rule, "key") ?: "");
+                if (value && mr_tree_has_string(mr_tree_get(rule, "values"), value))
+                        return false;
+        }
         for (size_t i = 0; i < mr_tree_size(selector); i++)
                 if (!mr_tree_equal(mr_tree_at(selector, i),
                                    mr_tree_get(labels, mr_tree_key(selector, i))))

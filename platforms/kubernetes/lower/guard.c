@@ -3,11 +3,13 @@
  * It uses minAvailable. For maxUnavailable, the disruption controller counts only sets that have a
  * pod. It would miss a node whose pod cannot be created, and allow a second eviction.
  *
- * A budget that follows the restart rules has two forms; see sdk/drain.h:
+ * To follow the restart rules (sdk/drain.h), a group has two budgets that share no pod:
  *
- * - Closed, it needs all pods. It does not select the exempt ones, so those can be evicted.
- * - Open, it selects only pods with CAUGHT_UP_LABEL, which no template has. So the successor of an
- *   evicted pod does not count when it becomes ready, however late the daemon is. */
+ * - The first selects the pods with CAUGHT_UP_LABEL, which no template has. So the successor of an
+ *   evicted pod does not count when it becomes ready, however late the daemon is.
+ * - The second selects the other pods, and is always closed.
+ *
+ * A closed budget needs all pods. It does not select the exempt ones, so those can be evicted. */
 
 #include "lower.h"
 #include "owner.h"
@@ -61,7 +63,7 @@ static void label_pod(Lowering *lowering, const MrNodeFact *fact) {
         mr_manifests_gate_drains(lowering->out, pod, NULL);
 }
 
-/* The open budget would not guard a pod without the label. Returns why it must wait, or NULL. */
+/* Returns why the first budget must stay closed, or NULL. */
 static const char *label_pods(Lowering *lowering, const MrStrings *nodes) {
         const char *waits = NULL;
 
@@ -86,52 +88,96 @@ static const char *first_terminating(const Lowering *lowering, const MrStrings *
         return why;
 }
 
-static void leave_out(const Lowering *lowering, const MrStrings *exempt, MrTree *selector) {
-        _cleanup_(mr_tree_freep) MrTree *rule = mr_tree_new_map();
-
-        mr_tree_set_string(rule, "key", POD_NAME_LABEL);
+static void leave_out(MrTree *body, const char *label, const MrStrings *values) {
+        if (values->n == 0)
+                return;
+        MrTree *rule = mr_tree_append(
+                mr_tree_need_list(mr_tree_find(body, "spec.selector", false), "matchExpressions"),
+                mr_tree_new_map());
+        mr_tree_set_string(rule, "key", label);
         mr_tree_set_string(rule, "operator", "NotIn");
-        for (size_t i = 0; i < exempt->n; i++)
-                if (!lower_terminating(lowering, exempt->items[i]))
-                        mr_tree_append(mr_tree_need_list(rule, "values"),
-                                       mr_tree_new_string(pod_name(lowering, exempt->items[i])));
-        if (mr_tree_get(rule, "values"))
-                mr_tree_append(mr_tree_need_list(selector, "matchExpressions"), TAKE(rule));
+        for (size_t i = 0; i < values->n; i++)
+                mr_tree_append(mr_tree_need_list(rule, "values"),
+                               mr_tree_new_string(values->items[i]));
 }
 
-/* Gives the budget one of its two forms. Returns why it is closed, or NULL. */
-static const char *follow(Lowering *lowering, const MrDrain *drain, const MrStrings *nodes,
-                          MrTree *body) {
-        const char *waits = first_terminating(lowering, nodes) ?: drain->waits ?: label_pods(lowering, nodes);
-        MrTree *spec = mr_tree_get(body, "spec"), *selector = mr_tree_get(spec, "selector");
+static void close_budget(const Lowering *lowering, const MrDrain *drain, const MrStrings *nodes,
+                         MrTree *body) {
+        MrStrings exempt = {};
 
-        if (!waits) {
-                mr_tree_set_string(mr_tree_need_map(selector, "matchLabels"), CAUGHT_UP_LABEL,
-                                   "true");
-                return NULL;
-        }
         mr_tree_set_string(mr_tree_need_map(mr_tree_get(body, "metadata"), "annotations"),
                            CLOSED_ANNOTATION, "true");
-        mr_tree_set_int(spec, "minAvailable", (int64_t) nodes->n);
-        leave_out(lowering, &drain->exempt, selector);
-        return waits;
+        mr_tree_set_int(mr_tree_get(body, "spec"), "minAvailable", (int64_t) nodes->n);
+        for (size_t i = 0; i < drain->exempt.n; i++)
+                if (!lower_terminating(lowering, drain->exempt.items[i]))
+                        mr_strings_add(lowering->arena, &exempt,
+                                       pod_name(lowering, drain->exempt.items[i]));
+        leave_out(body, POD_NAME_LABEL, &exempt);
+}
+
+static MrTree *budget_new(const Lowering *lowering, const MrGuard *guard, const char *name) {
+        MrTree *body = object_new(lowering, "policy/v1", "PodDisruptionBudget", name, &guard->tags);
+
+        object_set_labels(mr_tree_need_map(mr_tree_need_map(body, "spec"), "selector"),
+                          "matchLabels", &guard->selector);
+        return body;
+}
+
+static const MrManifest *add_budget(Lowering *lowering, MrTree *take_body, int rank) {
+        return mr_manifests_add(lowering->out,
+                                (MrManifest){.kind = "PodDisruptionBudget",
+                                             .ns = lowering->ns,
+                                             .name = mr_tree_string(mr_tree_find(
+                                                     take_body, "metadata.name", false)),
+                                             .rank = rank,
+                                             .body = take_body});
+}
+
+/* The second budget is made first, so that no pod is ever without one. */
+static void follow(Lowering *lowering, const MrGuard *guard, const MrDrain *drain,
+                   const MrStrings *nodes, MrTree *take_first) {
+        const char *waits = first_terminating(lowering, nodes) ?: drain->waits ?: label_pods(lowering, nodes);
+        MrTree *second = budget_new(lowering, guard,
+                                    mr_arena_strf(lowering->arena, "%s-returning", guard->group));
+
+        mr_tree_set_string(
+                mr_tree_need_map(mr_tree_find(take_first, "spec.selector", false), "matchLabels"),
+                CAUGHT_UP_LABEL, "true");
+        if (waits)
+                close_budget(lowering, drain, nodes, take_first);
+        close_budget(lowering, drain, nodes, second);
+        leave_out(second, CAUGHT_UP_LABEL, &(MrStrings){(const char *[]){"true"}, 1});
+        mr_manifests_gate_drains(lowering->out, add_budget(lowering, second, RANK_SHARED - 1),
+                                 waits);
+        mr_manifests_gate_drains(lowering->out, add_budget(lowering, take_first, RANK_SHARED),
+                                 waits);
 }
 
 /* No daemon would ever open a budget that is printed for a user to apply. */
-static const MrDrain *drain_of(const Lowering *lowering, const MrGuard *guard) {
-        return guard->max_unavailable > 0 && !mr_environment(lowering->facts)->is_printed
-                       ? mr_parts_drain(lowering->parts, guard->group)
-                       : NULL;
+static const MrDrain *drain_of(Lowering *lowering, const MrGuard *guard) {
+        const MrDrain *drain = mr_environment(lowering->facts)->is_printed
+                                       ? NULL
+                                       : mr_parts_drain(lowering->parts, guard->group);
+        const char *obstacle =
+                lowering->kube.disruption_budgets.no ? "the daemon is set to make no budgets"
+                : guard->max_unavailable <= 0 ? "maxUnavailable of its podDisruptionBudget is 0"
+                                              : NULL;
+
+        if (drain && obstacle)
+                mr_manifests_warn(lowering->out, "SafeDrainIgnored",
+                                  "drains of %s do not follow the restart rules, because %s; "
+                                  "change that, or remove the annotation millrace.io/safe-drain",
+                                  guard->group, obstacle);
+        return obstacle ? NULL : drain;
 }
 
 void lower_guard(Lowering *lowering, const MrGuard *guard) {
+        const MrDrain *drain = drain_of(lowering, guard);
+
         if (lowering->kube.disruption_budgets.no)
                 return;
-        MrTree *body = object_new(lowering, "policy/v1", "PodDisruptionBudget", guard->group,
-                                  &guard->tags);
-        MrTree *spec = mr_tree_need_map(body, "spec");
+        MrTree *body = budget_new(lowering, guard, guard->group), *spec = mr_tree_get(body, "spec");
         const MrStrings nodes = nodes_of(lowering, guard);
-        const MrDrain *drain = drain_of(lowering, guard);
         const int64_t least = (int64_t) nodes.n - guard->max_unavailable;
 
         /* Drain tools and apply/evict.c recognize maxUnavailable 0 as "never evict". */
@@ -139,14 +185,8 @@ void lower_guard(Lowering *lowering, const MrGuard *guard) {
                 mr_tree_set_int(spec, "maxUnavailable", 0);
         else
                 mr_tree_set_int(spec, "minAvailable", least > 0 ? least : 0);
-        object_set_labels(mr_tree_need_map(spec, "selector"), "matchLabels", &guard->selector);
-        const char *waits = drain ? follow(lowering, drain, &nodes, body) : NULL;
-        const MrManifest *budget =
-                mr_manifests_add(lowering->out, (MrManifest){.kind = "PodDisruptionBudget",
-                                                             .ns = lowering->ns,
-                                                             .name = guard->group,
-                                                             .rank = RANK_SHARED,
-                                                             .body = body});
         if (drain)
-                mr_manifests_gate_drains(lowering->out, budget, waits);
+                follow(lowering, guard, drain, &nodes, body);
+        else
+                (void) add_budget(lowering, body, RANK_SHARED);
 }

@@ -61,6 +61,7 @@ bool evictions_refuse_restart(const SimKafka *kafka, const MrTree *pod) {
         return is_healthy(pod) &&
                find(budget_of(kafka, pod),
                     "spec.selector.matchLabels[\"millrace.io/caught-up\"]") &&
+               !find(budget_of(kafka, pod), "metadata.annotations[\"millrace.io/closed\"]") &&
                !evictions_allow(kafka, pod);
 }
 

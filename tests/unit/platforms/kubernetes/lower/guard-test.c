@@ -108,6 +108,9 @@ static void an_open_budget_counts_only_pods_that_have_caught_up(void **state _un
         assert_int_equal(least(&w), 2);
         assert_string_equal(kube_text_at(&w, BUDGET, "c-db", COUNTS_CAUGHT_UP), "true");
         assert_null(drains_wait(w.out));
+        assert_string_equal(
+                kube_text_at(&w, BUDGET, "c-db-returning", "spec.selector.matchExpressions[0].key"),
+                "millrace.io/caught-up");
 }
 
 static void a_budget_stays_closed_until_each_pod_has_its_label(void **state _unused_) {
@@ -118,7 +121,7 @@ static void a_budget_stays_closed_until_each_pod_has_its_label(void **state _unu
         see_nodes(&w, seen);
         drains_set(w.parts, "c-db", (MrDrain){});
         assert_int_equal(least(&w), 3);
-        assert_null(kube_text_at(&w, BUDGET, "c-db", COUNTS_CAUGHT_UP));
+        assert_int_equal(kube_number_at(&w, BUDGET, "c-db-returning", "spec.minAvailable"), 3);
         assert_string_equal(
                 kube_text_at(&w, "Pod", "c-db-1-0", "labels[\"millrace.io/caught-up\"]"), "true");
         assert_null(kube_find(&w, "Pod", "c-db-0-0"));
@@ -145,6 +148,7 @@ static void a_budget_of_zero_follows_no_verdict(void **state _unused_) {
         drains_set(w.parts, "c-db", (MrDrain){});
         assert_int_equal(least(&w), -1);
         assert_false(drains_are_gated(w.out));
+        assert_int_equal(mr_manifests_warnings(w.out), 1);
 }
 
 static void a_printed_budget_follows_no_verdict(void **state _unused_) {

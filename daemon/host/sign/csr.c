@@ -1,5 +1,5 @@
 /* Some CAs copy whatever a request asks for. So the daemon must not ask for a CA, for another
- * template than root's, or for a name with which one logs in to a domain. */
+ * template than root's, or for other names than those of hosts. Which hosts, the CA must decide. */
 
 #include <arpa/inet.h>
 #include <openssl/pem.h>

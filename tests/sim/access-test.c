@@ -176,6 +176,31 @@ static void a_wrong_listener_keeps_the_secret_but_delays_no_revocation(void **st
         assert_keys(sim, "a", "");
 }
 
+static void credentials_go_with_their_user_although_nothing_else_changes(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim =
+                begin(CLUSTER SHARING("t", "tls", "shop") ACCESS(IN_SHOP, OF("") AS("t")));
+
+        assert_copied(sim, "ssl.keystore.key", "t", "user.key");
+        change(sim, SHARING("t", "tls-external", "shop"));
+        assert_value(sim, "ssl.keystore.key", "none");
+        assert_listener(sim, "tls");
+}
+
+static void a_waiting_secret_keeps_no_former_user_and_follows_the_ca(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin(SHOP SHARING("t", "tls", "shop"));
+
+        change(sim, ACCESS(IN_SHOP, OF(", listener: scram") AS("t")));
+        assert_status(sim, "conditions[Ready].reason", "NoListener");
+        assert_value(sim, "password", "none");
+        assert_listener(sim, "scram");
+        sim_apply(sim, ASK("c-cluster-ca", "force-replace", "true"));
+        sim_run(sim, 60 * SIM_SEC);
+        _cleanup_(mr_tree_freep) MrTree *values = in_shop(sim, "a");
+        _cleanup_free_ char *authority = value_of(sim, "c-cluster-ca-cert", "ca.crt");
+        assert_authority(sim, "c-cluster-ca-cert", "cluster-ca v1");
+        assert_non_null(strstr(mr_tree_get_string(values, "ssl.truststore.crt"), authority));
+}
+
 static void a_renamed_or_deleted_resource_leaves_no_secret(void **state _unused_) {
         _cleanup_(sim_freep) Sim *sim = begin(SHOP);
 
@@ -259,6 +284,8 @@ int main(void) {
                 cmocka_unit_test(the_secret_follows_a_new_password_and_new_brokers),
                 cmocka_unit_test(a_copy_exists_only_while_its_user_consents),
                 cmocka_unit_test(a_wrong_listener_keeps_the_secret_but_delays_no_revocation),
+                cmocka_unit_test(credentials_go_with_their_user_although_nothing_else_changes),
+                cmocka_unit_test(a_waiting_secret_keeps_no_former_user_and_follows_the_ca),
                 cmocka_unit_test(a_renamed_or_deleted_resource_leaves_no_secret),
                 cmocka_unit_test(the_secret_of_another_resource_is_neither_changed_nor_deleted),
                 cmocka_unit_test(nodes_switch_to_a_new_ca_only_when_the_secret_has_it),

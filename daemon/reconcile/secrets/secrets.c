@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "binding.h"
 #include "model/facts.h"
 #include "reconcile/references.h"
 #include "str.h"
@@ -105,6 +106,16 @@ static int check_own(const Lowering *lowering, const MrSecretPart *part, MrError
         return 0;
 }
 
+/* A key that a binding no longer wants may hold a credential. */
+static void add_surplus(const Lowering *lowering, const MrSecretPart *part, MrTree *found) {
+        if (!part->tags.owner || !mr_kind_is_binding(part->tags.owner->kind))
+                return;
+        MrStrings keys = mr_facts_secret_keys(lowering->facts, part->name, lowering->arena);
+        for (size_t i = 0; i < keys.n; i++)
+                if (!mr_pairs_get(&part->values, keys.items[i]))
+                        lower_digest(mr_tree_need_map(found, "digests"), keys.items[i], "");
+}
+
 static int lower_secret(Lowering *lowering, const MrSecretPart *part, MrError *err) {
         if (facts_is_written(lowering->facts, part->name))
                 return check_own(lowering, part, err);
@@ -129,6 +140,7 @@ static int lower_secret(Lowering *lowering, const MrSecretPart *part, MrError *e
                         lower_digest(mr_tree_need_map(found, "digests"), key, stored);
                 is_found = is_found || stored;
         }
+        add_surplus(lowering, part, found);
         const char *request =
                 mr_secret_request(lowering->facts, part->name, RENEW_ANNOTATION, lowering->arena);
         if (request) {

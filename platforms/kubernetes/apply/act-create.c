@@ -76,10 +76,13 @@ static bool belongs(const Act *act, const MrTree *found) {
                                      mr_tree_get(wanted, "subjects"));
         if (named)
                 return is_key_of(named, kind, name);
+        /* The labels of a binding's Secret are the user's, so they prove nothing. */
+        bool has_own_labels =
+                !mr_starts_with(mr_tree_get_string(wanted, "type") ?: "", "servicebinding.io/");
         /* Users create claims to bring a disk back. */
         return is_claim(act) ||
                mr_streq(mr_tree_get_string(mr_tree_element(owners, "kind", kind), "name"), name) ||
-               (has_same_label(found, wanted, "app.kubernetes.io/instance") &&
+               (has_own_labels && has_same_label(found, wanted, "app.kubernetes.io/instance") &&
                 has_same_label(found, wanted, "app.kubernetes.io/part-of"));
 }
 

@@ -29,12 +29,13 @@ typedef struct KafkaAccess {
         const MrFacts *facts;
         MrDesired *out;
         MrArena *arena;
-        MrPairs values; /* of its Secret */
+        MrPairs values;  /* of its Secret */
+        bool knows_user; /* they have the credentials of the spec's user, if there are any */
 } KafkaAccess;
 
 typedef enum AccessState {
         ACCESS_COMPLETE,
-        ACCESS_WAITS,   /* a Secret that exists stays as it is */
+        ACCESS_WAITS,   /* a Secret that exists stays */
         ACCESS_REVOKED, /* its user or that user's consent is gone, so its Secret goes too */
 } AccessState;
 
@@ -43,6 +44,8 @@ extern const MrKind kafka_access_kind;
 
 /* values.c: fills `values`. Unless they are complete, it reports what they lack. */
 AccessState kafka_access_collect(KafkaAccess *access);
+/* After a wait: applications keep the addresses that they have, but follow the user and the CA. */
+MrPairs kafka_access_keep(KafkaAccess *access, MrPairs stored);
 
 /* secret.c */
 int kafka_access_desire(const MrResource *resource, const MrFacts *facts, MrDesired *ret,

@@ -55,10 +55,9 @@ static int publish(const KafkaAccess *access, const char *name, const char *form
         return 0;
 }
 
-/* Applications go on with the Secret that they have. */
-static void keep(const KafkaAccess *access, const char *name) {
+static void keep(KafkaAccess *access, const char *name) {
         if (is_own(access, name))
-                add_secret(access, name, stored(access, name).values);
+                add_secret(access, name, kafka_access_keep(access, stored(access, name).values));
 }
 
 int kafka_access_desire(const MrResource *resource, const MrFacts *facts, MrDesired *ret,

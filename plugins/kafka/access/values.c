@@ -8,6 +8,7 @@
 #include "plugins/kafka/listeners/listener.h"
 
 #define UNKNOWN_RECHECK_SEC 15
+#define TRUST_KEY "ssl.truststore.crt"
 #define PEM_BEGIN "-----BEGIN CERTIFICATE-----"
 
 static void set(KafkaAccess *access, const char *key, const char *value) {
@@ -124,22 +125,31 @@ static const Listener *choose_listener(const char *named, const KafkaSpec *kafka
         return named || !user || user->authentication ? best : NULL;
 }
 
-/* A user who replaces their own CA leaves only the new certificate in its Secret. The nodes' bundle
- * has the former one for as long as nodes present it. */
-static const char *with_bundle(KafkaAccess *access, const MrResource *kafka, const char *text) {
+static MrStrings bundled(KafkaAccess *access, const MrResource *kafka) {
         MrBoundName name = {kafka->ns, cluster_trust(access->arena, kafka)};
         MrPairs bundle = mr_facts_bound(access->facts, "Secret", name).values;
+        MrStrings all = {};
 
         for (const char *at = strstr(mr_pairs_get(&bundle, CLUSTER_TRUST_KEY) ?: "", PEM_BEGIN),
                         *next;
              at; at = next) {
                 next = strstr(at + 1, PEM_BEGIN);
-                const char *one =
-                        next ? mr_arena_strndup(access->arena, at, (size_t) (next - at)) : at;
-                if (!strstr(text, one))
-                        text = mr_arena_strf(access->arena, "%s%s%s", text,
-                                             mr_ends_with(text, "\n") ? "" : "\n", one);
+                mr_strings_add(access->arena, &all,
+                               next ? mr_arena_strndup(access->arena, at, (size_t) (next - at))
+                                    : at);
         }
+        return all;
+}
+
+/* A user who replaces their own CA leaves only the new certificate in its Secret. The nodes' bundle
+ * has the former one for as long as nodes present it. */
+static const char *with_bundle(KafkaAccess *access, const MrResource *kafka, const char *text) {
+        MrStrings all = bundled(access, kafka);
+
+        for (size_t i = 0; i < all.n; i++)
+                if (!strstr(text, all.items[i]))
+                        text = mr_arena_strf(access->arena, "%s%s%s", text,
+                                             mr_ends_with(text, "\n") ? "" : "\n", all.items[i]);
         return text;
 }
 
@@ -163,8 +173,7 @@ static AccessState add_listener(KafkaAccess *access, const MrResource *kafka,
         set(access, "bootstrap-servers", servers);
         set(access, "security.protocol", listener_protocol(listener));
         set(access, "securityProtocol", listener_protocol(listener));
-        set(access, "ssl.truststore.crt",
-            trusted && !has_own ? with_bundle(access, kafka, trusted) : trusted);
+        set(access, TRUST_KEY, trusted && !has_own ? with_bundle(access, kafka, trusted) : trusted);
         return ACCESS_COMPLETE;
 }
 
@@ -191,7 +200,35 @@ AccessState kafka_access_collect(KafkaAccess *access) {
         const UserSpec *user = NULL;
         AccessState state = access->spec->user ? add_user(access, &user) : ACCESS_COMPLETE;
 
+        access->knows_user = !access->spec->user || user;
         set(access, "type", "kafka");
         set(access, "provider", "strimzi");
         return state == ACCESS_COMPLETE ? add_cluster(access, user) : state;
+}
+
+static bool is_credential(const char *key) {
+        return mr_matches(key, "user|username|password|sasl.*|ssl\\.keystore\\..*");
+}
+
+/* A listener with its own certificate has nothing in common with the nodes' bundle. */
+static const char *with_new_authority(KafkaAccess *access, const char *trusted) {
+        MrBoundName name = name_at(access, kafka_access_kind.about_label);
+        const MrResource *kafka = mr_facts_bound(access->facts, kafka_kind.name, name).resource;
+        MrStrings all = kafka ? bundled(access, kafka) : (MrStrings){};
+
+        for (size_t i = 0; kafka && i < all.n; i++)
+                if (strstr(trusted, all.items[i]))
+                        return with_bundle(access, kafka, trusted);
+        return trusted;
+}
+
+MrPairs kafka_access_keep(KafkaAccess *access, MrPairs stored) {
+        for (size_t i = 0; i < stored.n; i++) {
+                const MrPair *pair = &stored.items[i];
+                if (mr_streq(pair->key, TRUST_KEY))
+                        set(access, pair->key, with_new_authority(access, pair->value));
+                else if (!access->knows_user || !is_credential(pair->key))
+                        set(access, pair->key, pair->value);
+        }
+        return access->values;
 }

@@ -45,9 +45,13 @@ static void a_principal_is_spelled_as_in_java(void **state _unused_) {
 }
 
 static void a_subject_cannot_add_a_super_user_or_an_option(void **state _unused_) {
-        static const char *const subjects[] = {
-                "/",        "/CN=n;User:ANONYMOUS", "/CN=n\nsuper.users", "/CN=${env:HOME}",
-                "/CN= n",   "/O=A/+OU=B/CN=n",      "/CN=a=b"};
+        static const char *const subjects[] = {"/",
+                                               "/CN=n;User:ANONYMOUS",
+                                               "/CN=n\nsuper.users",
+                                               "/CN=${env:HOME}",
+                                               "/CN= n",
+                                               "/O=A/+OU=B/CN=n",
+                                               "/CN=a=b"};
 
         for (size_t i = 0; i < MR_ELEMENTS(subjects); i++) {
                 _cleanup_free_ char *principal = principal_of(subjects[i]);

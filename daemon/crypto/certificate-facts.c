@@ -193,7 +193,8 @@ int certificate_facts_of(X509 *certificate, CertificateFacts *ret, MrError *err)
         facts.digest = digest_text(certificate);
         facts.name_digest = name_digest_text(certificate);
         facts.key_digest = key_digest_text(certificate);
-        facts.is_authority = X509_check_ca(certificate) == 1;
+        /* Old roots have no basic constraints, and TLS libraries take them for CAs. */
+        facts.is_authority = X509_check_ca(certificate) != 0;
         read_names(certificate, &facts);
         ERR_clear_error();
         *ret = facts;

@@ -522,6 +522,23 @@ static void a_new_name_does_not_end_the_grace_period(void **state _unused_) {
         assert_int_equal(most_starts(sim), 2);
 }
 
+static void the_way_back_from_a_root_of_version_1_leaves_clients_their_time(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = prepare();
+
+        sim_issuer(sim, "nodes")->has_intermediate = sim_issuer(sim, "nodes")->has_old_root = true;
+        sim_issuer_replace_ca(sim, "nodes");
+        declare(sim, "nodes");
+        sim_apply(sim, PATIENT_KRAFT(BOTH));
+        settle(sim);
+        _cleanup_free_ char *before = certificate_of(sim, "c-p-0");
+        sim_apply(sim, PATIENT_KRAFT(""));
+        sim_run(sim, MINUTE);
+        assert_well(sim);
+        _cleanup_free_ char *after = certificate_of(sim, "c-p-0");
+        assert_string_equal(after, before);
+        assert_int_equal(bundled(sim, "cluster-ca.crt"), 2);
+}
+
 static void a_deleted_cluster_leaves_no_request(void **state _unused_) {
         _cleanup_(sim_freep) Sim *sim = prepare();
 
@@ -651,6 +668,7 @@ int main(void) {
                 cmocka_unit_test(a_certificate_is_renewed_before_its_chain_expires),
                 cmocka_unit_test(a_node_advertises_no_name_that_its_certificate_lacks),
                 cmocka_unit_test(a_new_name_does_not_end_the_grace_period),
+                cmocka_unit_test(the_way_back_from_a_root_of_version_1_leaves_clients_their_time),
                 cmocka_unit_test(a_deleted_cluster_leaves_no_request),
                 cmocka_unit_test(a_cluster_that_would_admit_strangers_is_refused),
                 cmocka_unit_test(

@@ -101,8 +101,12 @@ static Signer signer_new(Sim *sim, const Signer *parent, int64_t sec) {
 
         signer.certificate = begin_certificate(sim, signer.key, sec + sim->issuers->n_made);
         add_entry(signer.certificate, "CN", name);
-        add_extension(signer.certificate, NID_basic_constraints, "critical,CA:TRUE");
-        add_extension(signer.certificate, NID_key_usage, "critical,keyCertSign");
+        if (!parent && sim->issuers->of[0].terms.has_old_root) {
+                X509_set_version(signer.certificate, X509_VERSION_1);
+        } else {
+                add_extension(signer.certificate, NID_basic_constraints, "critical,CA:TRUE");
+                add_extension(signer.certificate, NID_key_usage, "critical,keyCertSign");
+        }
         signer.pem = finish(signer.certificate, parent ?: &signer);
         return signer;
 }

@@ -24,6 +24,7 @@ typedef struct SimIssuer {
         const char *organization; /* replaces the requested one; NULL: none */
         bool names_secret;        /* each certificate gets its secret's name as its common name */
         bool has_intermediate;    /* which only its answers have */
+        bool has_old_root;        /* new roots are of version 1, without extensions */
         int64_t lifetime_sec;     /* 0: as requested */
         size_t n_calls, n_issued, n_polls; /* a poll has the cookie */
         char *last_names;                  /* of the last request that had any, with commas */

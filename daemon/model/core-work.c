@@ -46,7 +46,7 @@ static const MrStage hand_back[] = {
 const MrWork hand_back_work = {MR_WORK(MR_HAND_BACK_PROCEDURE, 1, "the hand-back", hand_back),
                                MR_CHANGE_SUPERVISOR, MR_CHANGE_ALL, .cancel = MR_WORK_PAUSE};
 
-#define NEW_KEY "the CA's Secret has the new key already"
+#define NEW_KEY "the CA's Secret has the new key already; for an issuer, edit the spec back"
 
 static const MrStage ca_key[] = {
         [CA_KEY_TRUSTING] = {"Trusting", "the nodes restart to trust the new key",

@@ -316,6 +316,15 @@ static void a_certificate_that_ends_no_later_restarts_no_node(void **state _unus
         assert_int_equal(most_starts(sim), 1);
 }
 
+static void no_node_restarts_for_a_ca_whose_secret_is_missing(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin_with(KRAFT(""));
+
+        sim_apply(sim, KRAFT(ISSUER("clusterCa", "typo")));
+        sim_run(sim, MINUTE);
+        assert_says(sim, "ca.crt of the Secret typo-ca is not used");
+        assert_int_equal(most_starts(sim), 1);
+}
+
 static void a_lost_or_damaged_ca_secret_changes_no_trust(void **state _unused_) {
         _cleanup_(sim_freep) Sim *sim = begin_with(KRAFT(BOTH));
 
@@ -655,6 +664,7 @@ int main(void) {
                 cmocka_unit_test(a_user_is_refused_another_subject),
                 cmocka_unit_test(a_pending_request_outlasts_the_daemon),
                 cmocka_unit_test(a_certificate_that_ends_no_later_restarts_no_node),
+                cmocka_unit_test(no_node_restarts_for_a_ca_whose_secret_is_missing),
                 cmocka_unit_test(a_lost_or_damaged_ca_secret_changes_no_trust),
                 cmocka_unit_test(a_new_ca_is_trusted_before_it_is_shown),
                 cmocka_unit_test(an_issuer_may_change_its_ca_before_the_secret),

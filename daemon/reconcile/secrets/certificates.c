@@ -238,7 +238,10 @@ static char *reason_to_issue(Lowering *lowering, const MrCertificate *certificat
                 terms->done_public = requested->renewal;
         }
         if (is_urgent)
-                return TAKE(reason);
+                return authority->issuer
+                               ? mr_strdup("the spec names no issuer any more, so millrace "
+                                           "makes a new CA")
+                               : TAKE(reason);
         if (is_written(lowering, certificate))
                 return NULL;
         if (verdict.need == CERTIFICATE_COPY) {

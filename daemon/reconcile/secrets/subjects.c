@@ -21,10 +21,12 @@ static const char *stored_text(const Lowering *lowering, const Authority *author
         return mr_facts_secret(lowering->facts, authority->trust->name, MR_SUBJECTS_KEY);
 }
 
-static bool is_shared(const Lowering *lowering, const char *authority) {
+/* No node restarts for a CA that is not there yet. */
+static bool awaits_shared(const Lowering *lowering, const char *authority) {
         const MrIssuer *issuer = mr_parts_issuer(lowering->loading.parts, authority);
 
-        return issuer && issuer->is_shared;
+        return issuer && issuer->is_shared &&
+               mr_facts_secret(lowering->facts, issuer->secret, issuer->key);
 }
 
 /* A shared CA for clients could sign the subject of a node, too. */
@@ -33,7 +35,7 @@ bool subjects_are_listed(const Lowering *lowering, const Authority *authority) {
                 return false;
         PART_EACH (part, lowering->loading.parts, MR_PART_TRUST)
                 if (mr_streq(part->trust.name, authority->trust->name) &&
-                    is_shared(lowering, part->trust.authority))
+                    awaits_shared(lowering, part->trust.authority))
                         return true;
         return authority->issuer || stored_text(lowering, authority);
 }
@@ -160,8 +162,10 @@ static bool is_leftover(const Lowering *lowering, const char *secret) {
 
 /* After the way back, the shared CA is trusted for as long as any other than ours. */
 static bool trusts_shared(const Lowering *lowering, const Authority *authority, size_t n_trusted) {
-        if (mr_parts_issuer(lowering->loading.parts, authority->name))
-                return authority->issuer && is_shared(lowering, authority->name);
+        const MrIssuer *issuer = mr_parts_issuer(lowering->loading.parts, authority->name);
+
+        if (issuer)
+                return authority->issuer && issuer->is_shared;
         return mr_starts_with(stored_text(lowering, authority) ?: "", MR_SUBJECTS_SHARED) &&
                (authority->issuer || n_trusted > 1);
 }

@@ -413,6 +413,7 @@ static void the_client_uses_tls_with_all_but_the_plain_workers(void **state) {
         Fixture *f = *state;
         _cleanup_(http_tls_freep) HttpTls *tls = add_locked_worker(f);
 
+        assert_non_null(tls);
         mr_tree_set_bool(mr_tree_at(mr_tree_get(f->access, "addresses"), 1), "plain", true);
         assert_true(answers(f, "live", "w.example.com", SCRIPT({"GET /", 200, "{}"})));
         assert_true(answers(f, "locked", "w.example.com", SCRIPT({"GET /", 200, "{}"})));

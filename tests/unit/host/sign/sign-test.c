@@ -128,8 +128,8 @@ static void each_format_gives_the_certificate_before_its_issuers(void **state) {
                 "sed 's/$/\\r/' chain",
                 "openssl crl2pkcs7 -nocrl -certfile ca -certfile leaf",
                 "openssl crl2pkcs7 -nocrl -certfile ca -certfile leaf -outform der",
-                "printf '{\"certificate\": \"%s\", \"chain\": [{\"certificate\": \"%s\"}]}' "
-                "\"$(sed -z 's/\\n/\\\\n/g' leaf)\" \"$(sed -z 's/\\n/\\\\n/g' ca)\"",
+                ("printf '{\"certificate\": \"%s\", \"chain\": [{\"certificate\": \"%s\"}]}' "
+                 "\"$(sed -z 's/\\n/\\\\n/g' leaf)\" \"$(sed -z 's/\\n/\\\\n/g' ca)\""),
                 "sleep 600 & cat chain",
         };
         const HostFixture *f = *state;
@@ -196,7 +196,7 @@ static void only_a_request_for_tls_reaches_the_command(void **state) {
                 "-addext 'subjectAltName=otherName:msUPN;UTF8:admin@corp'",
                 "-addext 'subjectAltName=DNS:a b'",
                 "-addext 1.2.3.4=ASN1:NULL",
-                TEMPLATE("SubCA"),
+                (TEMPLATE("SubCA")),
         };
         const HostFixture *f = *state;
 

@@ -7,9 +7,9 @@
 drain() { # MACHINE: the pods of DNS stay
         kubectl drain "$1" --pod-selector strimzi.io/cluster=my-cluster --delete-emptydir-data --timeout "${2:-300s}"
 }
-# The broker misses 4 MB, which takes it 40 seconds to fetch.
+# The broker misses 10 MB. The throttle lets about 2 MB through in each of its windows of 11 seconds.
 maintain() { # MACHINE
-        drain "$1" && seq -f %01000g 4000 | kcat -P -t counted -p 0 -X acks=1 -X batch.size=50000 && kubectl uncordon "$1"
+        drain "$1" && seq -f %01000g 10000 | kcat -P -t counted -p 0 -X acks=1 -X batch.size=50000 && kubectl uncordon "$1"
 }
 throttle_broker() { kafka_tool kafka.admin.ConfigCommand --alter --entity-type brokers --entity-name "$1" --add-config leader.replication.throttled.rate=100000; }
 in_sync() { partitions_have counted '.[0].isrs | length' "$1"; }
@@ -33,8 +33,10 @@ must "the load starts" load_start counted -X message.timeout.ms=15000
 must "the first machine is drained" maintain node1
 must "its broker's pod is ready again" is_back
 check "that broker still lags" in_sync 2
-check "the status says what a drain waits for" eval "status 'conditions[] | select(.type == \"Drainable\").message' | contains 'is not ready'"
-check "the metric says so too" eval 'metrics | grep "^millrace_drainable.* 0$"'
+if [ "${MILLRACE_SAFE_DRAIN:-}" != false ]; then
+        check "the status says what a drain waits for" eval "status 'conditions[] | select(.type == \"Drainable\").message' | contains 'is not ready'"
+        check "the metric says so too" eval 'metrics | grep "^millrace_drainable.* 0$"'
+fi
 must "the second machine is drained" maintain node2
 must "the third machine is drained" maintain node3
 must "the cluster settles after the drains" settles

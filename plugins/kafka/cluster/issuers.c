@@ -80,13 +80,15 @@ static const char *opening_of(const KafkaCluster *cluster) {
         const char *open = mr_pairs_get(&cluster->spec->kafka->config, OPEN_OPTION);
 
         if (!cluster->is_kraft || cluster->migration.is_active)
-                return "ZooKeeper admits every certificate of this CA";
+                return "ZooKeeper admits every certificate of the issuer's CA";
         if (!cluster->spec->kafka->authorization)
-                return "without spec.kafka.authorization, every certificate of this CA may do "
+                return "without spec.kafka.authorization, every certificate of the issuer's CA may "
+                       "do "
                        "everything";
-        return open && !mr_streq(open, "false") ? "with " OPEN_OPTION
-                                                  ", every certificate of this CA may act as a node"
-                                                : NULL;
+        return open && !mr_streq(open, "false")
+                       ? "with " OPEN_OPTION
+                         ", every certificate of the issuer's CA may act as a node"
+                       : NULL;
 }
 
 static const char *declared_text(const KafkaCluster *cluster, const CertManager *issuer) {
@@ -125,7 +127,10 @@ int issuers_check(const KafkaCluster *cluster, MrParts *parts, MrError *err) {
                                "the spec back until the change of the CA has ended",
                                opening);
         if (opening)
-                return mr_fail(err, MR_INVALID, "spec.clusterCa.type",
+                return mr_fail(err, MR_INVALID,
+                               cluster->is_kraft && !cluster->spec->kafka->authorization
+                                       ? "spec.kafka.authorization"
+                                       : "spec.clusterCa.type",
                                "%s; %sif the CA signs only for this cluster's nodes, annotate the "
                                "Kafka with " DEDICATED_ANNOTATION "=true",
                                opening, cluster->is_kraft ? "change that, or " : "");

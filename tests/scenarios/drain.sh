@@ -7,9 +7,9 @@
 drain() { # MACHINE: the pods of DNS stay
         kubectl drain "$1" --pod-selector strimzi.io/cluster=my-cluster --delete-emptydir-data --timeout "${2:-300s}"
 }
-# The broker misses 10 MB. The throttle lets about 2 MB through in each of its windows of 11 seconds.
+# The broker misses 8 MB. The throttle lets about 2 MB through in each of its windows of 11 seconds.
 maintain() { # MACHINE
-        drain "$1" && seq -f %01000g 10000 | kcat -P -t counted -p 0 -X acks=1 -X batch.size=50000 && kubectl uncordon "$1"
+        drain "$1" && seq -f %01000g 8000 | kcat -P -t counted -p 0 -X acks=1 -X batch.size=50000 && kubectl uncordon "$1"
 }
 throttle_broker() { kafka_tool kafka.admin.ConfigCommand --alter --entity-type brokers --entity-name "$1" --add-config leader.replication.throttled.rate=100000; }
 in_sync() { partitions_have counted '.[0].isrs | length' "$1"; }
@@ -23,7 +23,9 @@ is_kept() { { may_evict "$1" || true; } | contains "disruption budget"; } # MACH
 drainable() { status_becomes 'conditions[] | select(.type == "Drainable").status' "$1" 180; }
 is_back() { wait_for 180 "three ready pods" are_ready 3; }
 
-must "a topic throttles the replicas that lag" new_topic counted 1 3 "min.insync.replicas: 2, leader.replication.throttled.replicas: '*'"
+# millrace would clear the throttle of a KafkaTopic.
+must "a topic throttles the replicas that lag" kafka_tool org.apache.kafka.tools.TopicCommand --create --topic counted --replication-factor 3 \
+        --partitions 1 --config min.insync.replicas=2 --config 'leader.replication.throttled.replicas=*'
 must "another topic has one replica, and a third has no spare one" eval 'new_topic single 3 1 && new_topic pairs 3 2 "min.insync.replicas: 2"'
 must "the brokers get the throttle" eval 'throttle_broker 0 && throttle_broker 1 && throttle_broker 2'
 must "the cluster asks for safe drains" annotate kafka my-cluster "millrace.io/safe-drain=${MILLRACE_SAFE_DRAIN:-true}"

@@ -255,6 +255,8 @@ static void workers_stay_ready_during_a_roll(void **state) {
         Sim *sim = *state;
         size_t n_updating = 0;
 
+        /* MirrorMaker 1 has no readiness probe, so a worker counts as back once it runs. */
+        sim->catch_up_usec = 0;
         sim_apply(sim, MIRROR("2", "512m"));
         sim_run(sim, 100 * SIM_MSEC);
         assert_true(mirror_says(sim, "conditions[Ready].reason", "Creating"));

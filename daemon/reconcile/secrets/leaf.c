@@ -160,7 +160,7 @@ static void mark_waiting(Lowering *lowering, const Leaf *leaf, const Certificate
 
 /* A request that is no longer needed holds a key. */
 static void retire_request(Lowering *lowering, const char *secret) {
-        const char *name = mr_arena_strf(lowering->arena, "%s" REQUEST_SUFFIX, secret);
+        const char *name = request_secret(lowering, secret);
 
         if (facts_is_made(lowering->facts, name) &&
             !mr_manifests_find(lowering->wanted, "Secret", lowering->ns, name))

@@ -69,6 +69,8 @@ int lower_leaf(Lowering *lowering, const MrCertificate *asked, MrManifest manife
                MrError *err) _must_check_;
 /* request.c: adds the manifests of the leaf's request. */
 Answered request_lower(Lowering *lowering, const Leaf *leaf);
+/* The secret that holds the request for the certificate in `secret`. */
+const char *request_secret(const Lowering *lowering, const char *secret);
 /* The names to ask an issuer for. Hosts have no services, and an issuer would refuse theirs. */
 MrStrings request_names(const Lowering *lowering, const MrStrings *names);
 void request_note_lifetime(Lowering *lowering, const Leaf *leaf);

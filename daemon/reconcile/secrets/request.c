@@ -16,6 +16,10 @@
 #define PATIENCE_SEC 30
 #define SHORT_LIFE_DAYS 7
 
+const char *request_secret(const Lowering *lowering, const char *secret) {
+        return mr_arena_strf(lowering->arena, "%s" REQUEST_SUFFIX, secret);
+}
+
 /* --- the question */
 
 static bool is_of_service(const MrStrings *names, const char *name) {
@@ -252,7 +256,7 @@ static const char *issuer_waits(const Lowering *lowering, const MrTree *issuer,
 }
 
 Answered request_lower(Lowering *lowering, const Leaf *leaf) {
-        const char *name = mr_arena_strf(lowering->arena, "%s" REQUEST_SUFFIX, leaf->wanted.name);
+        const char *name = request_secret(lowering, leaf->wanted.name);
         _cleanup_(mr_tree_freep) MrTree *issuer = mr_json_parse(leaf->authority->issuer);
         MrTree *body = describe(lowering, leaf, issuer);
         const char *profile = facts_issuer(lowering->facts, mr_tree_get_string(issuer, "name"),

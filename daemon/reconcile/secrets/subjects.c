@@ -148,10 +148,10 @@ static void add_leaf(const Lowering *lowering, const Authority *authority,
                 MrCertificate own = subjects_own(lowering, authority, leaf);
                 add_line(lowering, &listing->lines, leaf->name, subject_of(lowering, &own));
         }
-        listing->is_changing |=
-                !present || loaded_waits_for(&lowering->loading, leaf->name, NULL) ||
-                mr_manifests_find(lowering->wanted, "Secret", lowering->ns,
-                                  mr_arena_strf(lowering->arena, "%s" REQUEST_SUFFIX, leaf->name));
+        listing->is_changing |= !present ||
+                                loaded_waits_for(&lowering->loading, leaf->name, NULL) ||
+                                mr_manifests_find(lowering->wanted, "Secret", lowering->ns,
+                                                  request_secret(lowering, leaf->name));
 }
 
 /* A node that the spec no longer has may still run, to give up its data. */

@@ -27,8 +27,8 @@ static char *name_of(const char *secret) {
 
 static void set_metadata(MrTree *metadata, const MrSignRequest *request) {
         _cleanup_free_ char *name = name_of(request->secret),
-                            *resource = mr_strf("%s/%s/%s", request->owner_kind, request->ns,
-                                                request->owner_name);
+                            *resource = mr_resource_key(request->owner_kind, request->ns,
+                                                        request->owner_name);
 
         mr_tree_set_string(metadata, "name", name);
         mr_tree_set_string(metadata, "namespace", request->ns);

@@ -136,7 +136,8 @@ static const MrManifest *add_budget(Lowering *lowering, MrTree *take_body, int r
 /* The second budget is made first, so that no pod is ever without one. */
 static void follow(Lowering *lowering, const MrGuard *guard, const MrDrain *drain,
                    const MrStrings *nodes, MrTree *take_first) {
-        const char *waits = first_terminating(lowering, nodes) ?: drain->waits ?: label_pods(lowering, nodes);
+        const char *obstacle = first_terminating(lowering, nodes) ?: drain->waits;
+        const char *waits = obstacle ?: label_pods(lowering, nodes);
         MrTree *second = budget_new(lowering, guard,
                                     mr_arena_strf(lowering->arena, "%s-returning", guard->group));
 

@@ -17,7 +17,7 @@ MrTree *sign_failure(const MrError *err) {
         return answer_of("unreachable", err);
 }
 
-/* A cookie that does not open is of another command, so the request begins anew. */
+/* A cookie with a wrong MAC came from another command, so the request is submitted again. */
 static void variables_add(const char *root, const HostSignRequest *request, MrTree *variables) {
         _cleanup_free_ char *duration = mr_strf("%" PRId64, request->duration_sec);
         _cleanup_buf_ MrBuf cookie = {};

@@ -25,7 +25,6 @@ static inline void general_names_free(GENERAL_NAMES *names) {
 }
 DEFINE_CLEANUP(GENERAL_NAMES *, general_names_free);
 DEFINE_CLEANUP(BIGNUM *, BN_free);
-DEFINE_CLEANUP(BIO *, BIO_free);
 DEFINE_CLEANUP(X509_REQ *, X509_REQ_free);
 DEFINE_CLEANUP(X509_EXTENSION *, X509_EXTENSION_free);
 

@@ -5,6 +5,7 @@ core_sources += files(
   'certificate-expiry.c',
   'certificate-memo.c',
   'certificate.c',
+  'envelope.c',
   'fips.c',
   'issue.c',
   'key-store.c',

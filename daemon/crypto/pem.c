@@ -8,11 +8,6 @@
 
 #include "crypto/secret.h"
 
-static inline void bio_free(BIO *bio) {
-        BIO_free(bio);
-}
-DEFINE_CLEANUP(BIO *, bio_free);
-
 int openssl_fail(MrError *err, const char *what) {
         const char *reason = ERR_reason_error_string(ERR_peek_last_error());
         int r = mr_fail(err, MR_BUG, NULL, "cannot %s: %s", what,
@@ -48,7 +43,7 @@ static int no_passphrase(char *buf, int size, int rwflag, void *userdata) {
 }
 
 int pem_read_key(const char *pem, const char *what, EVP_PKEY **ret, MrError *err) {
-        _cleanup_(bio_freep) BIO *bio = NULL;
+        _cleanup_(BIO_freep) BIO *bio = NULL;
         int r = pem_open(pem, what, &bio, err);
 
         if (r < 0)
@@ -111,7 +106,7 @@ static X509 *next_certificate(PemCache *cache, BIO *bio) {
 
 int pem_cache_read(PemCache *cache, const char *pem, const char *what, STACK_OF(X509) * *ret,
                    MrError *err) {
-        _cleanup_(bio_freep) BIO *bio = NULL;
+        _cleanup_(BIO_freep) BIO *bio = NULL;
         int r = pem_open(pem, what, &bio, err);
 
         if (r < 0)
@@ -159,7 +154,7 @@ static char *bio_text(BIO *bio) {
 }
 
 int pem_write_key(EVP_PKEY *key, char **ret, MrError *err) {
-        _cleanup_(bio_freep) BIO *bio = BIO_new(BIO_s_secmem());
+        _cleanup_(BIO_freep) BIO *bio = BIO_new(BIO_s_secmem());
 
         if (!bio || PEM_write_bio_PKCS8PrivateKey(bio, key, NULL, NULL, 0, NULL, NULL) != 1)
                 return openssl_fail(err, "write a key");
@@ -168,7 +163,7 @@ int pem_write_key(EVP_PKEY *key, char **ret, MrError *err) {
 }
 
 int pem_write_certificate(X509 *certificate, char **ret, MrError *err) {
-        _cleanup_(bio_freep) BIO *bio = BIO_new(BIO_s_mem());
+        _cleanup_(BIO_freep) BIO *bio = BIO_new(BIO_s_mem());
 
         if (!bio || PEM_write_bio_X509(bio, certificate) != 1)
                 return openssl_fail(err, "write a certificate");

@@ -12,6 +12,7 @@
 /* None of our certificates or keys is larger than this. */
 #define PEM_SIZE_MAX (256U * 1024)
 
+DEFINE_CLEANUP(BIO *, BIO_free);
 DEFINE_CLEANUP(EVP_PKEY *, EVP_PKEY_free);
 DEFINE_CLEANUP(X509 *, X509_free);
 

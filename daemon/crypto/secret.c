@@ -144,3 +144,10 @@ char *secret_password_new(size_t length) {
         }
         return TAKE(password);
 }
+
+void secret_value_text(const char *key, const void *data, size_t size, MrBuf *out) {
+        if (secret_key_is_binary(key))
+                mr_base64(data, size, out);
+        else
+                mr_buf_append(out, data, size);
+}

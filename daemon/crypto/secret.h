@@ -7,6 +7,7 @@
 #include <stdbool.h>
 
 #include "sdk/alloc.h"
+#include "sdk/buf.h"
 #include "sdk/inline-secrets.h"
 
 typedef struct Secret Secret;
@@ -24,6 +25,8 @@ size_t secret_size(const Secret *secret);
 const char *secret_key_at(const Secret *secret, size_t i);
 const char *secret_value_at(const Secret *secret, size_t i);
 bool secret_key_is_binary(const char *key);
+/* Appends the text of a value that is stored as bytes. */
+void secret_value_text(const char *key, const void *data, size_t size, MrBuf *out);
 
 /* A value that must not leave the host is replaced by this prefix and the value's location. */
 #define SECRET_MASK MR_SECRET_MASK

@@ -9,7 +9,6 @@
 
 #define CERTIFICATES_MAX 32
 
-DEFINE_CLEANUP(BIO *, BIO_free);
 DEFINE_CLEANUP(PKCS7 *, PKCS7_free);
 
 static void add(STACK_OF(X509) * all, X509 *certificate) {

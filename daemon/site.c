@@ -100,6 +100,7 @@ static const ApiOps api_ops = {
         .preview = engine_preview,
         .describe = engine_describe,
         .verdicts = engine_verdicts,
+        .hand_over = engine_hand_over,
         .traffic = engine_traffic,
         .events = engine_events,
         .events_after = engine_events_after,

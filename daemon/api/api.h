@@ -40,7 +40,7 @@ typedef struct ApiOps {
         int (*admit)(void *userdata, const MrTree *resource, MrTree *warnings, MrError *err);
         /* `plan` returns the steps of the next pass, `describe` the state of the resource. -ENOENT
          * becomes 404. */
-        ApiView plan, describe, verdicts, record, traffic, events;
+        ApiView plan, describe, verdicts, record, traffic, events, hand_over;
         /* Plans as if these resources, from store_preview(), were stored. Returns a list of maps
          * {resource, steps, warnings, procedure, error}. */
         int (*preview)(Engine *engine, const MrTree *resources, MrTree **ret, MrError *err);

@@ -42,6 +42,7 @@ const Route api_routes[] = {
         {"GET", OWN "/{ns}/{plural}/{name}/traffic", ROLE_VIEW, 0, api_handle_view},
         {"GET", OWN "/{ns}/{plural}/{name}/record", ROLE_EDIT, ROUTE_ALL_NAMESPACES,
          api_handle_view},
+        {"GET", OWN "/{ns}/{plural}/{name}/hand-over", ROLE_LOCAL, 0, api_handle_view},
         {"GET POST", OWN "/{ns}/{plural}/{name}/draft", ROLE_EDIT, ROUTE_READS, api_handle_draft},
         {"PUT", OWN "/{ns}/{plural}/{name}/spec", ROLE_EDIT, 0, api_handle_draft},
         {"GET", OWN "/{ns}/{plural}/{name}/fresh", ROLE_VIEW, 0, api_handle_fresh},

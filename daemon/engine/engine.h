@@ -27,6 +27,9 @@ int engine_preview(Engine *engine, const MrTree *resources, MrTree **ret, MrErro
 /* The next pass over it as data, without secrets; see reconcile/report/record.h. */
 int engine_record(Engine *engine, const char *kind, const char *ns, const char *name, MrTree **ret,
                   MrError *err) _must_check_;
+/* The Secret with which another daemon joins the cluster; see sdk/relocation.h. */
+int engine_hand_over(Engine *engine, const char *kind, const char *ns, const char *name,
+                     MrTree **ret, MrError *err) _must_check_;
 /* The verdicts of a cluster's entities: {entities: {NAME: STATE}, others: STATE}. */
 int engine_verdicts(Engine *engine, const char *kind, const char *ns, const char *name,
                     MrTree **ret, MrError *err);

@@ -5,6 +5,7 @@
 
 #include "claim.h"
 #include "facts-private.h"
+#include "relocation.h"
 #include "str.h"
 
 #define HELD_DATA "prepared"
@@ -187,4 +188,14 @@ size_t mr_claim_cursor(const MrFacts *facts, const char *name) {
         _cleanup_free_ char *key = mr_strf("%s/%s", facts->ns ? facts->ns : "default", name);
 
         return mr_tree_place(facts->claims, key) - facts->first_claim;
+}
+
+const char *mr_claim_handed_over(const MrFacts *facts, const char *claim) {
+        return mr_tree_get_string(mr_facts_claim(facts, claim), MR_HANDED_OVER_KEY);
+}
+
+MrTree *mr_claim_carry_mark(MrTree *claim, const MrTree *record) {
+        mr_tree_set_string(claim, MR_HANDED_OVER_KEY,
+                           mr_tree_get_string(record, MR_HANDED_OVER_KEY));
+        return claim;
 }

@@ -16,6 +16,7 @@
 #include "owner.h"
 #include "retained.h"
 #include "sdk/empty.h"
+#include "sdk/relocation.h"
 #include "sdk/restart.h"
 #include "str.h"
 #include "verdict.h"
@@ -56,6 +57,7 @@ struct MrParts {
         MrOrigin *origins;
         size_t n_origins, allocated_origins;
         MrAdoption *adoption;
+        MrRelocation *relocation;
         WorkList *work;
         bool guards_drains;
         Drain *drains;
@@ -93,15 +95,35 @@ const char *mr_part_kind_name(MrPartKind kind) {
         return names[kind];
 }
 
+MrTags *mr_part_tags(MrPart *part) {
+        MrTags *const tags[_MR_PART_KIND_MAX] = {
+                [MR_PART_CERTIFICATE] = &part->certificate.tags,
+                [MR_PART_SECRET] = &part->secret.tags,
+                [MR_PART_TRUST] = &part->trust.tags,
+                [MR_PART_VOLUME] = &part->volume.tags,
+                [MR_PART_WORKLOAD] = &part->workload.tags,
+                [MR_PART_GUARD] = &part->guard.tags,
+                [MR_PART_SERVICE] = &part->service.tags,
+                [MR_PART_FIREWALL] = &part->firewall.tags,
+                [MR_PART_ACCOUNT] = &part->account.tags,
+        };
+        return tags[part->kind];
+}
+
 MrParts *mr_parts_new(void) {
         MrParts *parts = mr_new(MrParts, 1);
 
         parts->arena = mr_arena_new();
         parts->adoption = mr_new(MrAdoption, 1);
         parts->adoption->parts = parts;
+        parts->relocation = mr_arena_new_array(parts->arena, MrRelocation, 1);
         parts->work = mr_arena_new_array(parts->arena, WorkList, 1);
         parts->work->arena = parts->arena;
         return parts;
+}
+
+MrRelocation *mr_parts_relocation(const MrParts *parts) {
+        return parts->relocation;
 }
 
 MrParts *mr_parts_free(MrParts *parts) {

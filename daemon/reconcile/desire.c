@@ -14,10 +14,12 @@
 #include "reconcile/secrets/existing.h"
 #include "reconcile/secrets/secrets.h"
 #include "reconcile/transfer/adoption/adoption.h"
+#include "reconcile/transfer/relocation.h"
 #include "reconcile/transfer/transfer.h"
 #include "reconcile/work.h"
 #include "references.h"
 #include "retained.h"
+#include "sdk/relocation.h"
 #include "str.h"
 
 Desire *desire_free(Desire *desire) {
@@ -296,8 +298,10 @@ int desire_plan(Desire *desire, const PlanInput *input, Plan **ret, MrError *err
                 return adoption_plan(input, desire, ret, err);
         if (!desire->plan) {
                 int r = plan_make(input, ret, err);
-                if (r >= 0)
-                        drain_await_views(&desire->probes, input, *ret);
+                if (r < 0)
+                        return r;
+                drain_await_views(&desire->probes, input, *ret);
+                relocation_hold(input, *ret);
                 return r;
         }
         *ret = TAKE(desire->plan);
@@ -305,6 +309,10 @@ int desire_plan(Desire *desire, const PlanInput *input, Plan **ret, MrError *err
                 plan_hold(*ret,
                           plan_wait(*ret, (Wait){WAIT_HOLD, "Paused", .message = input->paused}));
         return 0;
+}
+
+bool desire_defers_deletion(const Desire *desire) {
+        return desire->adoption || mr_parts_relocation(desire->parts)->is_deleted;
 }
 
 const MrProbe *desire_probe(const Desire *desire, const char *protocol) {

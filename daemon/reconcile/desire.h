@@ -49,6 +49,8 @@ typedef struct DesireInput {
 Desire *desire_new(void);
 /* It wants nothing, and keeps the stored status, which another operator may read. */
 Desire *desire_new_unchanged(const MrResource *resource, const MrFacts *facts);
+/* Whether other work must end before a deletion of the resource begins. */
+bool desire_defers_deletion(const Desire *desire);
 /* Writes `procedure` into `status`. */
 void desire_record_procedure(Desire *desire);
 /* The two halves of an ordinary desire: what the operands want, and which observed objects concern

@@ -1,4 +1,5 @@
 #include "readiness.h"
+#include "sdk/relocation.h"
 #include "sdk/retained.h"
 #include "sdk/str.h"
 
@@ -34,7 +35,8 @@ bool desire_has_running_node(const Desire *desire, const MrFacts *facts) {
                 if (fact && fact->state == MR_NODE_RUNNING)
                         return true;
         }
-        return desire_has_node_in(desire, facts, MR_NODE_RUNNING);
+        return mr_parts_relocation(desire->parts)->probes_peer ||
+               desire_has_node_in(desire, facts, MR_NODE_RUNNING);
 }
 
 bool desire_all_ready(const Desire *desire) {

@@ -6,8 +6,8 @@
  * Text in a part may hold references that only the platform can resolve:
  *
  *      @{addr:NODE}            the name or address under which other nodes and clients reach NODE
- *      @{host:NODE/ENDPOINT}   the name or address under which clients reach NODE's endpoint; in
- *                              names of certificates also that of a service, SERVICE/ENDPOINT
+ *      @{host:NODE/ENDPOINT}   the name or address under which clients reach NODE's endpoint, or a
+ *                              service as SERVICE/ENDPOINT
  *      @{port:NODE/ENDPOINT}   the port on which NODE's endpoint is reached (hosts may move it)
  *      @{bind:ENDPOINT}        the port this node itself listens on for its endpoint
  *      @{dir:VOLUME}           the directory of this node's volume, as the process sees it
@@ -382,6 +382,8 @@ size_t mr_parts_size(const MrParts *parts);
 const MrPart *mr_parts_at(const MrParts *parts, size_t i);
 /* Returns a mutable part, for example to set tags on several parts. */
 MrPart *mr_parts_edit(MrParts *parts, size_t i);
+/* NULL if its kind has none. */
+MrTags *mr_part_tags(MrPart *part);
 const MrPart *mr_parts_find_workload(const MrParts *parts, const char *node);
 const MrVolume *mr_parts_find_volume(const MrParts *parts, const char *node, const char *name);
 /* The next part of a kind, or NULL. The cursor starts at 0. */

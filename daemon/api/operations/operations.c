@@ -274,6 +274,8 @@ static ApiView view_named(const ApiOps *ops, const char *name) {
                 return ops->verdicts;
         if (mr_streq(name, "traffic"))
                 return ops->traffic;
+        if (mr_streq(name, "hand-over"))
+                return ops->hand_over;
         if (mr_streq(name, "record"))
                 return ops->record;
         return mr_streq(name, "describe") ? ops->describe : ops->events;

@@ -35,6 +35,7 @@ typedef struct Tracked {
         MrTree *followed; /* map "Secret/NS/NAME" → null: data of users */
         MrTree *secrets;  /* map NAME → null: generated secrets */
         CertificateMemo *certificates;
+        bool has_hand_over; /* see sdk/relocation.h */
 
         /* The result of its last pass. */
         MrTree *steps;

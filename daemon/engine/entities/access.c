@@ -6,6 +6,7 @@
 #include "protocols/access.h"
 #include "sdk/adoption.h"
 #include "sdk/environment.h"
+#include "sdk/relocation.h"
 
 static char *not_running(const Tracked *cluster) {
         return mr_strf("the cluster %s does not answer yet", cluster->document->resource.name);
@@ -128,19 +129,24 @@ System *system_of_tenant(Tenants *tenants, const MrResource *resource) {
 static Custody custody_of(const Desire *desire, const MrFacts *facts) {
         MrAdoptionPhase phase = desire->procedure.kind ? (MrAdoptionPhase) desire->procedure.phase
                                                        : mr_adoption_phase(facts);
+        const MrRelocation *relocation = mr_parts_relocation(desire->parts);
 
+        if (relocation->tenants_wait)
+                return relocation->drops_tenants ? CUSTODY_FOREIGN : CUSTODY_MOVING;
         if (!desire->adoption)
-                return CUSTODY_OURS;
+                return relocation->shared ? CUSTODY_SHARED : CUSTODY_OURS;
         if (phase == MR_ADOPTION_ADOPTED || phase == MR_ADOPTION_FINISHING)
                 return mr_environment(facts)->foreign ? CUSTODY_SHARED : CUSTODY_OURS;
         return phase == MR_ADOPTION_NONE ? CUSTODY_FOREIGN : CUSTODY_MOVING;
 }
 
-static void set_custody(System *system, Custody custody) {
-        static const char why[] = "the adoption of its cluster has another phase";
+static void set_custody(System *system, Custody custody, const char *reason) {
+        static const char why[] = "the adoption or relocation of its cluster has another phase";
 
-        if (system->custody == custody)
+        if (system->custody == custody && mr_streq(system->left_alone, reason))
                 return;
+        free(system->left_alone);
+        system->left_alone = mr_strdup(reason);
         system->custody = custody;
         tenant_release_all(&system->to_write, 0, why);
         TRACKED_EACH (tracked, cache_tenants(system->tenants->cache))
@@ -166,7 +172,8 @@ void system_follow_cluster(Tenants *tenants, Tracked *cluster, const Desire *des
                                  ? access_of_probe(probe, desire->wanted, facts, NULL)
                                  : NULL;
         _cleanup_free_ char *down = access ? NULL : not_running(cluster);
-        set_custody(system, custody_of(desire, facts));
+        set_custody(system, custody_of(desire, facts),
+                    mr_parts_relocation(desire->parts)->tenants_wait);
         system->sweep_ms = desire->sweep_ms;
         system_connect(system, access, down);
         system_retry_own(system);

@@ -117,9 +117,10 @@ static MrTree *view_of_entry(const System *system, const Entry *entry, const Ten
         if (manager && manager != tenant)
                 mr_tree_set_string(view, "owner", manager->tracked->key);
         if (system->custody >= CUSTODY_MOVING)
-                mr_tree_set_string(
-                        view, "unknown",
-                        "it is left alone until millrace has adopted all nodes of its cluster");
+                mr_tree_set_string(view, "unknown",
+                                   system->left_alone
+                                           ?: "it is left alone until millrace has adopted all "
+                                              "nodes of its cluster");
         else if (system_trouble(system) || error)
                 mr_tree_set_string(view, "unknown",
                                    system_trouble(system) ? system_trouble(system) : error);

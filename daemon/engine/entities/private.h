@@ -32,7 +32,7 @@ struct Tenant {
                        */
 };
 
-/* Who manages the entities of tenants, as far as an adoption of the cluster decides it. */
+/* Who manages the entities of tenants, as far as an adoption or a relocation decides it. */
 typedef enum Custody {
         CUSTODY_OURS,
         CUSTODY_SHARED, /* ours, but the platform may withhold tenants, so nothing counts as a stray
@@ -59,8 +59,9 @@ struct System {
         Link *link;
         bool is_link_outdated;
         Custody custody;
-        char *down;  /* why it cannot be asked; NULL: it can */
-        char *error; /* why the last read failed; NULL: it did not */
+        char *left_alone; /* why a relocation keeps the tenants waiting, or NULL */
+        char *down;       /* why it cannot be asked; NULL: it can */
+        char *error;      /* why the last read failed; NULL: it did not */
         unsigned failures;
         char *id;
         Inventory inventory;

@@ -4,6 +4,7 @@
 
 #include "base/clock.h"
 #include "crypto/certificate.h"
+#include "engine/secrets/hand-over.h"
 #include "private.h"
 #include "reconcile/report/record.h"
 #include "reconcile/report/summary.h"
@@ -165,6 +166,24 @@ int engine_describe(Engine *engine, const char *kind, const char *ns, const char
         mr_tree_set(*ret, "summary", summary_lines(mr_tree_get(*ret, "steps")));
         mr_tree_set(*ret, "events", emitter_events(engine->emitter, tracked));
         return 0;
+}
+
+int engine_hand_over(Engine *engine, const char *kind, const char *ns, const char *name,
+                     MrTree **ret, MrError *err) {
+        _cleanup_(desire_freep) Desire *desire = NULL;
+        Tracked *tracked;
+
+        int r = find(engine, kind, ns, name, &tracked, err);
+        if (r < 0)
+                return r;
+        if (tracked->tenant || !tracked->document || observer_seen(engine->observer) == 0)
+                return mr_fail(err, MR_TRANSIENT, NULL, "%s has not been handed over", name);
+        _cleanup_(facts_freep) MrFacts *facts = planner_facts(&engine->planner, tracked, err);
+        r = facts ? desire_make(engine->args.registry, engine->args.platform->platform,
+                                tracked->document, facts, observer_last(engine->observer)->found,
+                                &desire, err)
+                  : -EAGAIN;
+        return r < 0 ? r : hand_over_make(&engine->secrets, tracked, desire, ret, err);
 }
 
 int engine_verdicts(Engine *engine, const char *kind, const char *ns, const char *name,

@@ -7,6 +7,7 @@
 #include "attempts.h"
 #include "base/clock.h"
 #include "base/message-ids.h"
+#include "engine/secrets/hand-over.h"
 #include "private.h"
 #include "reconcile/readiness.h"
 
@@ -109,9 +110,12 @@ void engine_steps_ended(void *userdata, Tracked *tracked, const Failure *failure
 static int prepare_cluster(Engine *engine, Pass *pass, MrError *err) {
         if (!engine->are_ports_checked)
                 engine->are_ports_checked = records_free_ports(&engine->records);
+        int r = hand_over_receive(&engine->secrets, pass->tracked, err);
+        if (r < 0)
+                return r;
         pass->facts = planner_facts(&engine->planner, pass->tracked, err);
-        int r = pass->facts ? requests_follow_annotations(engine->requests, pass->tracked, err)
-                            : -EAGAIN;
+        r = pass->facts ? requests_follow_annotations(engine->requests, pass->tracked, err)
+                        : -EAGAIN;
         return r < 0 ? r : requests_end_renewals(engine->requests, pass->tracked->ns, err);
 }
 
@@ -337,7 +341,7 @@ static int run_pass(Engine *engine, Tracked *tracked, MrError *err) {
         if (!is_making_secrets(pass.plan))
                 workqueue_set_priority(tracked, PRIORITY_NORMAL);
         if (tracked->document->resource.is_deleted && plan_size(pass.plan) == 0 &&
-            !pass.desire->adoption)
+            !desire_defers_deletion(pass.desire))
                 return hooks->finalize(engine, &pass, err);
         r = hooks->follow(engine, &pass, err);
         if (r != PASS_GOES_ON)

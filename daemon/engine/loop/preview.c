@@ -8,6 +8,7 @@
 #include "reconcile/ignored.h"
 #include "reconcile/readiness.h"
 #include "sdk/loss.h"
+#include "sdk/relocation.h"
 
 /* A view may be a minute old. Meanwhile a broker to be removed may have gained partitions, or lost
  * its last one. */
@@ -162,6 +163,9 @@ static int plan_trial(Engine *engine, Tracked *trial, MrTree *preview, MrError *
         mr_tree_set(preview, "warnings", warnings_of(engine, trial->document, desire));
         _cleanup_(mr_tree_freep) MrTree *approvals = planner_asked(desire, plan);
         status_add_approvals(approvals, preview);
+        if (mr_tree_get(desire->status, MR_RELOCATION_KEY))
+                mr_tree_set(preview, MR_RELOCATION_KEY,
+                            mr_tree_copy(mr_tree_get(desire->status, MR_RELOCATION_KEY)));
         state_claims(plan, facts, desire->parts);
         add_losses(desire->parts, preview);
         /* A procedure has steps only once its record is saved. */

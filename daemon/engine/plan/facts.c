@@ -19,10 +19,7 @@ static int add_value(void *userdata, const char *ns, const char *name, const cha
         _cleanup_(mr_buf_wipe) MrBuf text = {};
 
         (void) ns;
-        if (secret_key_is_binary(key))
-                mr_base64(data, size, &text);
-        else
-                mr_buf_append(&text, data, size);
+        secret_value_text(key, data, size, &text);
         facts_add_secret(userdata, name, key, mr_buf_text(&text));
         return 0;
 }

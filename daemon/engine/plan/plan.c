@@ -98,7 +98,7 @@ int planner_plan(Planner *planner, Tracked *tracked, MrFacts *facts, Desire **re
                 .paused = planner_pause_reason(planner, tracked),
                 .unsaved = waits,
                 .grace_sec = planner->args->grace_sec,
-                .is_deleted = resource->is_deleted && !(*ret_desire)->adoption,
+                .is_deleted = resource->is_deleted && !desire_defers_deletion(*ret_desire),
         };
         r = desire_plan(*ret_desire, &input, ret_plan, err);
         if (r >= 0)

@@ -1,4 +1,5 @@
 core_sources += files(
   'aside.c',
+  'hand-over.c',
   'secrets.c',
 )

@@ -59,8 +59,8 @@ int secret_sync_drop_request(SecretSync *secrets, const char *ns, const char *na
         return store_secret_remove(secrets->args->store, ns, request, err);
 }
 
-static int take(SecretSync *secrets, const char *ns, const char *name, const MrTree *kept,
-                MrError *err) {
+int secret_sync_store(SecretSync *secrets, const char *ns, const char *name, const MrTree *kept,
+                      MrError *err) {
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
         MrPairs labels = mr_pairs_of(arena, mr_tree_get(kept, "labels")),
                 notes = mr_pairs_of(arena, mr_tree_get(kept, "notes"));
@@ -157,10 +157,7 @@ static int compare_value(void *userdata, const char *ns _unused_, const char *na
         Comparison *comparison = userdata;
         _cleanup_(mr_buf_wipe) MrBuf text = {};
 
-        if (secret_key_is_binary(key))
-                mr_base64(data, size, &text);
-        else
-                mr_buf_append(&text, data, size);
+        secret_value_text(key, data, size, &text);
         comparison->n_stored++;
         comparison->n_equal +=
                 mr_streq(mr_tree_get_string(comparison->values, key), mr_buf_text(&text));
@@ -189,7 +186,7 @@ static int follow_copy(SecretSync *secrets, const char *ns, const char *name, co
         else if (owner)
                 workqueue_delay(owner, now_usec() + RESTORE_USEC);
         workqueue_add_all(secrets->queue, ns, NULL, WORK_OBSERVE, "a Secret was restored");
-        return take(secrets, ns, name, kept, err);
+        return secret_sync_store(secrets, ns, name, kept, err);
 }
 
 static bool is_orphan(const SecretSync *secrets, const char *ns, const char *name) {
@@ -216,7 +213,7 @@ void secret_sync_take(SecretSync *secrets, const char *ns, const char *name, con
 
         int r = !secret ? follow_deletion(secrets, ns, name, &err)
                 : observer_is_recovering(secrets->observer, ns)
-                        ? take(secrets, ns, name, secret, &err)
+                        ? secret_sync_store(secrets, ns, name, secret, &err)
                         : follow_copy(secrets, ns, name, secret, &err);
         if (r < 0)
                 log_error(NULL, NULL, "Secret %s/%s of the cluster cannot be taken over: %s", ns,

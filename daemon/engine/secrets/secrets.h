@@ -33,6 +33,9 @@ void stored_secret_done(StoredSecret *stored);
 /* Puts one secret into the store; `labels` and `notes` may be NULL. */
 int secret_sync_put(SecretSync *secrets, const char *ns, const Secret *secret,
                     const MrPairs *labels, const MrPairs *notes, MrError *err);
+/* The same for a map of values, labels, notes, owner and signs; see MrKept. */
+int secret_sync_store(SecretSync *secrets, const char *ns, const char *name, const MrTree *kept,
+                      MrError *err) _must_check_;
 /* Called with the first observation, before recovery ends. */
 void secret_sync_begin(SecretSync *secrets);
 /* Recovers a secret from the platform; see MrKept. */

@@ -54,6 +54,8 @@ static const MrField claim_create_fields[] = {
                 .doc = "The data goes when the node is no longer wanted."),
         MR_STRING("marker", HostStep, marker,
                   .doc = "File beneath data/ that exists once the claim holds data."),
+        MR_STRING("handed_over", HostStep, handed_over, .pattern = ID_PATTERN,
+                  .doc = "The relocation in which its cluster went to another daemon."),
         MR_BOOL("anew", HostStep, begins_anew, .fallback = "false",
                 .doc = "Data that was there once may be missing from now on."),
         MR_STRING("instance", HostStep, instance, .doc = "Its node, if that has an origin."),

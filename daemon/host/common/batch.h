@@ -127,10 +127,11 @@ typedef struct HostStep {
         int is_deleted_with_node;
         const char *marker; /* file beneath data/ that exists once the claim holds data; may be NULL
                              */
-        int begins_anew;    /* the claim may start empty after losing its data */
-        int purges;         /* a removal sets nothing aside */
-        const char *group;  /* the id that the claims of a deleted cluster share; may be NULL */
-        const char *aside;  /* the name of data that is set aside */
+        const char *handed_over; /* the relocation that has frozen the claim; may be NULL */
+        int begins_anew;         /* the claim may start empty after losing its data */
+        int purges;              /* a removal sets nothing aside */
+        const char *group;     /* the id that the claims of a deleted cluster share; may be NULL */
+        const char *aside;     /* the name of data that is set aside */
         const char *directory; /* of an adopted claim */
         const char *service, *owner;
         MrList volumes; /* HostMarker */

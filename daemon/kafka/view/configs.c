@@ -72,6 +72,9 @@ void kafka_view_defaults(const MrTree *configs, const char *broker, MrTree *view
                 const MrTree *entry = mr_tree_at(configs, i);
                 const char *name = mr_tree_get_string(entry, "name"),
                            *value = mr_tree_get_string(entry, "value");
+                /* Kafka hides the value of an option that it does not know. */
+                if (name && mr_starts_with(name, "millrace."))
+                        value = "true";
                 if (name && value &&
                     mr_tree_get_int(entry, "config_source", 0) == SOURCE_DYNAMIC_DEFAULT)
                         mr_tree_set_string(defaults, name, value);

@@ -1,4 +1,4 @@
-core_sources += files('transfer.c')
+core_sources += files('relocation.c', 'transfer.c')
 
 subdir('adoption')
 subdir('take-over')

@@ -2,7 +2,9 @@
 
 #include "adoption/adoption.h"
 #include "model/approvals.h"
+#include "relocation.h"
 #include "sdk/adoption.h"
+#include "sdk/relocation.h"
 #include "take-over/take-over.h"
 
 static const Document *as_not_deleted(const Document *document, MrArena *arena) {
@@ -16,7 +18,10 @@ static const Document *as_not_deleted(const Document *document, MrArena *arena) 
 static int ask_operands(DesireInput input, Desire *desire, MrError *err) {
         const MrResource *resource = &input.document->resource;
 
-        if (adoption_precedes_deletion(resource, input.facts))
+        mr_parts_relocation(desire->parts)->is_deleted =
+                relocation_precedes_deletion(resource, input.facts);
+        if (adoption_precedes_deletion(resource, input.facts) ||
+            mr_parts_relocation(desire->parts)->is_deleted)
                 input.document = as_not_deleted(input.document, desire->arena);
         *mr_parts_adoption(desire->parts) =
                 (MrAdoption){desire->parts, &input.document->resource, input.observed};

@@ -26,13 +26,23 @@ static int resolve_address(Scope *scope, const char *node, MrBuf *out, MrError *
         return 0;
 }
 
-/* "NODE/ENDPOINT" */
+static bool reach_shared(const Lowering *lowering, const char *name, Reached *ret) {
+        PART_EACH (part, lowering->parts, MR_PART_SERVICE)
+                if (mr_streq(part->service.name, name) && part->service.n_ports == 1) {
+                        lower_reach_service(lowering, &part->service, part->service.ports, ret);
+                        return true;
+                }
+        return false;
+}
+
+/* "NODE/ENDPOINT", or "SERVICE/ENDPOINT" of a service with one port. */
 static int reach(Scope *scope, const char *argument, Reached *ret, MrError *err) {
         const char *slash = strchr(argument, '/');
         _cleanup_free_ char *node =
                 mr_strndup(argument, slash ? (size_t) (slash - argument) : strlen(argument));
 
-        if (!slash || !lower_reach(scope->lowering, node, slash + 1, ret))
+        if (!slash || !(lower_reach(scope->lowering, node, slash + 1, ret) ||
+                        reach_shared(scope->lowering, node, ret)))
                 return mr_fail(err, MR_BUG, NULL, "no endpoint is called %s", argument);
         if (ret->pending)
                 scope->pending = ret->pending;

@@ -6,6 +6,7 @@
 
 #include "claim.h"
 #include "kubernetes/observe/reader.h"
+#include "relocation.h"
 #include "tracking.h"
 
 /* How long a claim may stay unbound before a warning. */
@@ -25,6 +26,8 @@ static void set_identity(const Lowering *lowering, MrTree *body, const MrVolume 
 
         mr_tree_set_string(identity, "node", volume->node);
         mr_tree_set_string(identity, "aliases", lowering->aliases);
+        mr_tree_set_string(identity, MR_HANDED_OVER_KEY,
+                           mr_parts_relocation(lowering->parts)->mark);
         reader_copy_owner(identity, found.identity);
         mr_json_write(identity, 0, &text);
         mr_tree_set_string(mr_tree_need_map(metadata, "annotations"), IDENTITY_ANNOTATION,

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "observe.h"
+#include "relocation.h"
 #include "state.h"
 
 static void relate(Seen *seen, const char *ns, const char *node, const char *claim) {
@@ -157,7 +158,10 @@ void observe_claim(Seen *seen, const char *ns, const char *name, const Object *o
         note_terminating(seen, key, node, object);
         observe_content(seen, key, object, &claim);
         if (claim.is_seen)
-                mr_tree_set(seen->out->claims, key, mr_claim_write(&claim));
+                mr_tree_set(seen->out->claims, key,
+                            mr_claim_carry_mark(mr_claim_write(&claim),
+                                                object ? mr_tree_get(object->state, "identity")
+                                                       : NULL));
         else
                 mr_tree_remove(seen->out->claims, key);
 }

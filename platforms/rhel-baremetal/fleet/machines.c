@@ -10,6 +10,7 @@
 #include "environment.h"
 #include "node-fact.h"
 #include "node-version.h"
+#include "relocation.h"
 #include "rhel-baremetal/names.h"
 #include "str.h"
 
@@ -291,7 +292,9 @@ static bool take_claim(const Merge *merge, const MrManifest *volume) {
         if (other.node || (!volume->node && (other.is_seen || merge->known.replaced_by)))
                 return false;
         claim.host = volume->machine;
-        mr_tree_set(merge->out->claims, key, mr_claim_write(&claim));
+        mr_tree_set(
+                merge->out->claims, key,
+                mr_claim_carry_mark(mr_claim_write(&claim), mr_tree_get(merge->part.claims, key)));
         return true;
 }
 

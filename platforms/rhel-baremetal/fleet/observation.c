@@ -10,6 +10,7 @@
 #include "node-fact.h"
 #include "node-version.h"
 #include "owner.h"
+#include "relocation.h"
 #include "rhel-baremetal/lower/lower.h"
 #include "rhel-baremetal/names.h"
 #include "str.h"
@@ -236,6 +237,7 @@ static MrTree *claim_body(const MrTree *claim) {
         mr_tree_set_int(body, "size", mr_tree_get_int(claim, "size", 0));
         mr_tree_set_bool(body, "delete", mr_tree_get_bool(claim, "delete", false));
         mr_tree_set_string(body, "marker", mr_tree_get_string(claim, "marker"));
+        mr_tree_set_string(body, MR_HANDED_OVER_KEY, mr_tree_get_string(claim, MR_HANDED_OVER_KEY));
         if (mr_tree_get_bool(claim, "lost", false))
                 mr_tree_set_bool(body, "lost", true);
         if (mr_tree_get_bool(claim, "outgrown", false))
@@ -264,7 +266,7 @@ static void add_claim(Seen *seen, const char *name, const MrTree *claim) {
                                  .owner = mr_owner_read(seen->arena, fact.identity.cluster),
                          });
         mr_tree_set(seen->out->claims, mr_arena_strf(seen->arena, "%s/%s", ns, plain),
-                    mr_claim_write(&fact));
+                    mr_claim_carry_mark(mr_claim_write(&fact), claim));
 }
 
 static bool convert_aside(const Seen *seen, MrTree *entry) {

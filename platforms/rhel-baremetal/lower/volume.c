@@ -9,6 +9,7 @@
 #include "lower.h"
 #include "owner.h"
 #include "quantity.h"
+#include "relocation.h"
 #include "rhel-baremetal/names.h"
 #include "space.h"
 #include "str.h"
@@ -57,6 +58,7 @@ static void add_making(Lowering *lowering, const MrVolume *volume, const char *c
         mr_tree_set_int(making, "size", (int64_t) volume->size);
         mr_tree_set_bool(making, "delete", volume->delete_claim);
         mr_tree_set_string(making, "marker", volume->marker);
+        mr_tree_set_string(making, MR_HANDED_OVER_KEY, mr_parts_relocation(lowering->parts)->mark);
         if (mr_claim_is_lost(lowering->facts, lowering->ns, volume))
                 mr_tree_set_bool(making, "anew", true);
         mr_tree_set_string(making, "directory", lower_adopted_directory(lowering, volume));
@@ -77,13 +79,14 @@ static MrTree *identity_of(const MrVolume *volume, MrClaimFact found) {
         return mr_volume_identity(&kept);
 }
 
-static MrTree *body_of(const MrVolume *volume, MrClaimFact found) {
+static MrTree *body_of(const Lowering *lowering, const MrVolume *volume, MrClaimFact found) {
         MrTree *body = mr_tree_new_map();
 
         mr_tree_set(body, "identity", identity_of(volume, found));
         mr_tree_set_int(body, "size", (int64_t) volume->size);
         mr_tree_set_bool(body, "delete", volume->delete_claim);
         mr_tree_set_string(body, "marker", volume->marker);
+        mr_tree_set_string(body, MR_HANDED_OVER_KEY, mr_parts_relocation(lowering->parts)->mark);
         return body;
 }
 
@@ -102,7 +105,7 @@ void lower_volume(Lowering *lowering, const MrVolume *volume) {
                                     .rank = RANK_VOLUME,
                                     .keep = !volume->delete_claim && !volume->is_ephemeral,
                                     .pending = lower_volume_problem(lowering, volume),
-                                    .body = body_of(volume, found),
+                                    .body = body_of(lowering, volume, found),
                                     .payload = mr_buf_text(&payload),
                             });
 }

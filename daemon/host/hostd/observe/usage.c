@@ -122,8 +122,9 @@ static MrTree *json_of(const HostDir *claim, const char *name, char **message) {
 }
 
 static void copy_members(MrTree *to, const MrTree *from) {
-        static const char *const names[] = {"class",  "storage_class", "ephemeral", "size",
-                                            "delete", "marker",        "disk",      "restored"};
+        static const char *const names[] = {"class", "storage_class", "ephemeral",
+                                            "size",  "delete",        "marker",
+                                            "disk",  "restored",      "handed_over"};
 
         for (size_t i = 0; i < MR_ELEMENTS(names); i++)
                 if (mr_tree_get(from, names[i]))

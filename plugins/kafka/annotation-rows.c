@@ -46,6 +46,13 @@ const MrAnnotation kafka_annotations[] = {
         {"millrace.io/quorum", .value = "dynamic", .kinds = "Kafka",
          .doc = "[makes a static quorum dynamic](scaling.md#making-a-static-quorum-dynamic). "
                 "**This cannot be undone**"},
+        {"millrace.io/join", .value = "true", .kinds = "Kafka",
+         .doc = "a new cluster waits to [join one of another daemon](relocation.md)"},
+        {"millrace.io/hand-over", .kinds = "Kafka", .use = MR_ANNOTATION_ACTION,
+         .doc = "the description of the target of a [relocation](relocation.md), in base64"},
+        {"millrace.io/node-addresses", .kinds = "Kafka",
+         .doc = "`route`, `loadbalancer` or `routable`: how [nodes "
+                "outside](relocation.md#the-network) reach the pods"},
         {"strimzi.io/rebalance-auto-approval", .value = "true", .kinds = "KafkaRebalance",
          .doc = "runs its proposals without an approval"},
         {"strimzi.io/rebalance-template", .value = "true", .kinds = "KafkaRebalance",

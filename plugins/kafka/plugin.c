@@ -12,6 +12,7 @@
 #include "plugins/kafka/rebalance/demotion.h"
 #include "plugins/kafka/rebalance/request.h"
 #include "plugins/kafka/rebalance/scale-down.h"
+#include "plugins/kafka/relocation/relocation.h"
 #include "plugins/kafka/topic/topic.h"
 #include "plugins/kafka/user/user.h"
 #include "written.h"
@@ -52,6 +53,8 @@ static int admit(const MrResource *resource, const void *spec, MrError *err) {
                 r = demotion_admit(resource, err);
         if (r >= 0)
                 r = dynamic_admit(resource, err);
+        if (r >= 0)
+                r = relocation_admit(resource, err);
         if (r < 0 || resource->kind == &pool_kind || resource->kind == &kafka_access_kind)
                 return r;
         if (resource->kind == &kafka_kind)

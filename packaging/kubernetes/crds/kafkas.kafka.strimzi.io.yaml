@@ -6589,6 +6589,10 @@ spec:
                   format: int64
                   type: integer
                 type: array
+              relocation:
+                description: 'A move to or from another daemon: its phase, and what each side tells the other.'
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
               requests:
                 description: Pending requests and held nodes.
                 items:
@@ -13212,6 +13216,10 @@ spec:
                   format: int64
                   type: integer
                 type: array
+              relocation:
+                description: 'A move to or from another daemon: its phase, and what each side tells the other.'
+                type: object
+                x-kubernetes-preserve-unknown-fields: true
               requests:
                 description: Pending requests and held nodes.
                 items:

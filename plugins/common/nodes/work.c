@@ -93,6 +93,48 @@ static const MrStage tls[] = {
         {},
 };
 
+#define VOTED "the voters have begun to change; the way back is another relocation"
+#define UNDO RELOCATION_UNDOING
+
+static const MrStage source[] = {
+        [RELOCATION_NONE] = {""},
+        [RELOCATION_CHECKING] = {"Checking", "the hand-over is being checked", RELOCATION_FREEZING,
+                                 END},
+        [RELOCATION_FREEZING] = {"Freezing", "the claims and Kafka record the hand-over",
+                                 RELOCATION_HANDED_OVER, RELOCATION_RETURNING},
+        [RELOCATION_HANDED_OVER] = {"HandedOver", "the target manages the cluster",
+                                    RELOCATION_LEAVING, RELOCATION_RETURNING},
+        [RELOCATION_LEAVING] = {"Leaving", "the nodes stop once Kafka no longer needs them", END,
+                                .no_way_back = VOTED},
+        [RELOCATION_LEFT] = {"Left", "the cluster has moved to another daemon", END,
+                             .no_way_back = VOTED},
+        [RELOCATION_RETURNING] = {"Returning", "the replicas move back from the target", END,
+                                  RELOCATION_RETURNING, MR_STAGE_UNDOES},
+        {},
+};
+
+static const MrStage target[] = {
+        [RELOCATION_NONE... RELOCATION_RETURNING] = {""},
+        [RELOCATION_WAITING] = {"Waiting", "it waits for the hand-over", RELOCATION_JOINING,
+                                .no_way_back = "nothing has begun; delete this Kafka"},
+        [RELOCATION_JOINING] = {"Joining", "the nodes join the cluster", RELOCATION_COPYING, UNDO},
+        [RELOCATION_COPYING] = {"Copying", "the replicas move here", RELOCATION_AWAITING_FINISH,
+                                UNDO},
+        [RELOCATION_AWAITING_FINISH] = {"AwaitingFinish", "all replicas are here",
+                                        RELOCATION_CHANGING_VOTERS, UNDO, MR_STAGE_NEEDS_FINISH},
+        [RELOCATION_CHANGING_VOTERS] = {"ChangingVoters", "the quorum moves here",
+                                        RELOCATION_CLEANING, .no_way_back = VOTED},
+        [RELOCATION_CLEANING] = {"Cleaning", "the source's brokers are unregistered", END,
+                                 .no_way_back = VOTED},
+        [RELOCATION_JOINED] = {"Joined", "the cluster has moved here", END, .no_way_back = VOTED},
+        [RELOCATION_UNDOING] =
+                {"Undoing", "the cluster goes back to the source, and so must its bootstrap name",
+                 RELOCATION_RETURNED, UNDO, MR_STAGE_UNDOES},
+        [RELOCATION_RETURNED] = {"Returned", "the source manages the cluster again", END,
+                                 RELOCATION_RETURNED, MR_STAGE_UNDOES},
+        {},
+};
+
 /* What each kind changes, and then what it forbids. An adoption forbids everything. */
 
 const MrWork migration_work = {
@@ -114,3 +156,11 @@ const MrWork voters_work = {MR_WORK("Voters", 0, "the change of voters", voters)
 const MrWork dynamic_quorum_work = {
         MR_WORK("DynamicQuorum", 0, "the change to a dynamic quorum", dynamic_quorum),
         MR_CHANGE_QUORUM};
+const MrWork hand_over_work = {MR_WORK("HandOver", 0, "the hand-over", source),
+                               MR_CHANGE_SUPERVISOR, MR_CHANGE_ALL, .cancel = MR_WORK_PAUSE};
+const MrWork take_back_work = {MR_WORK("TakeBack", 0, "the return from the target", source),
+                               MR_CHANGE_SUPERVISOR, MR_CHANGE_VERSION | MR_CHANGE_SUPERVISOR,
+                               .cancel = MR_WORK_PAUSE};
+const MrWork join_work = {MR_WORK("Join", 0, "the relocation", target), MR_CHANGE_SUPERVISOR,
+                          MR_CHANGE_ALL & ~(MR_CHANGE_VOTERS | MR_CHANGE_REPLICAS),
+                          .cancel = MR_WORK_PAUSE};

@@ -32,8 +32,31 @@ enum { UPGRADE_ROLLING, UPGRADE_RAISING };
 enum { DYNAMIC_CONVERTING, DYNAMIC_ROLLING };
 enum { VOTERS_ADDING, VOTERS_REMOVING };
 
+/* The phases of a relocation. The source has the first ones, and the target those from WAITING. */
+typedef enum RelocationPhase {
+        RELOCATION_NONE,
+        RELOCATION_CHECKING,
+        RELOCATION_FREEZING,
+        RELOCATION_HANDED_OVER,
+        RELOCATION_LEAVING,
+        RELOCATION_LEFT,
+        RELOCATION_RETURNING,
+        RELOCATION_WAITING,
+        RELOCATION_JOINING,
+        RELOCATION_COPYING,
+        RELOCATION_AWAITING_FINISH,
+        RELOCATION_CHANGING_VOTERS,
+        RELOCATION_CLEANING,
+        RELOCATION_JOINED,
+        RELOCATION_UNDOING,
+        RELOCATION_RETURNED,
+        _RELOCATION_MAX,
+} RelocationPhase;
+
 /* These two have a record. */
 extern const MrWork migration_work, moves_work;
 extern const MrWork upgrade_work, voters_work, dynamic_quorum_work, ensemble_size_work;
+/* They share one table, by RelocationPhase. */
+extern const MrWork hand_over_work, take_back_work, join_work;
 /* Each has one phase for each of its three rolls. */
 extern const MrWork traffic_work, ensemble_tls_work;

@@ -7,6 +7,7 @@
 #include "plugins/kafka/config/entity.h"
 #include "plugins/kafka/config/metrics.h"
 #include "plugins/kafka/listeners/listener.h"
+#include "plugins/kafka/relocation/outer.h"
 
 #include <ctype.h>
 #include <inttypes.h>
@@ -157,6 +158,7 @@ static void add_certificate(const KafkaCluster *cluster, const KafkaNode *node, 
         cluster_add_service_names(cluster->arena, cluster->facts, &certificate.names, brokers, ns);
         if (node->is_broker)
                 listeners_add_names(cluster, node, &certificate.names);
+        outer_add_names(cluster, node, &certificate.names);
         mr_parts_add(parts, (MrPart){.kind = MR_PART_CERTIFICATE, .certificate = certificate});
 }
 

@@ -12,6 +12,7 @@
 #include "plugins/common/version-choice.h"
 #include "plugins/kafka/adoption/inherited.h"
 #include "plugins/kafka/migration/migration.h"
+#include "plugins/kafka/relocation/relocation.h"
 #include "sdk/adoption.h"
 #include "sdk/stored.h"
 
@@ -257,7 +258,7 @@ int kafka_cluster_make(const MrResource *resource, const KafkaSpec *spec, const 
                 r = kafka_nodes_make(&cluster, err);
         if (r >= 0)
                 r = migration_select_nodes(&cluster, err);
-        if (r >= 0 && !resource->is_deleted)
+        if (r >= 0 && !relocation_is_deleted(&cluster))
                 r = check_roles(&cluster, err);
         if (r >= 0)
                 r = inherited_settle(&cluster, err);
@@ -267,6 +268,8 @@ int kafka_cluster_make(const MrResource *resource, const KafkaSpec *spec, const 
                 r = kafka_quorum_check(&cluster, err);
         if (r >= 0)
                 r = migration_settle(&cluster, err);
+        if (r >= 0)
+                relocation_settle(&cluster);
         if (r >= 0 && !resource->is_deleted)
                 r = inherited_check(&cluster, err);
         if (r >= 0)

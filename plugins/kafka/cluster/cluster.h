@@ -96,6 +96,7 @@ typedef struct KafkaCluster {
         const SeenQuorum *quorum;
         Migration migration;
         bool is_adopting; /* its nodes may be foreign; kafka_forbidden() says what must wait */
+        struct Relocation *relocation; /* NULL until its nodes are known */
         Traffic traffic;
         const char *replication_listener, *control_listener; /* the names of millrace's own */
         MrPairs inherited;                                   /* the options of an adopted broker */

@@ -37,6 +37,7 @@
 #include "plugins/kafka/migration/migration.h"
 #include "plugins/kafka/policy.h"
 #include "plugins/kafka/rebalance/moves.h"
+#include "plugins/kafka/relocation/relocation.h"
 #include "sdk/drain.h"
 #include "sdk/spelling.h"
 #include "serving.h"
@@ -280,7 +281,7 @@ static int check_name(const MrResource *resource, MrError *err) {
 static void add_settings(const KafkaCluster *cluster, const LogFile *log, MrParts *parts) {
         if (kafka_forbidden(cluster, MR_CHANGE_SETTINGS)) {
                 kafka_add_members(cluster, parts);
-                return frozen_report(cluster, parts);
+                return cluster->is_adopting ? frozen_report(cluster, parts) : (void) 0;
         }
         options_add_settings(cluster, parts);
         kafka_add_metadata(cluster, parts);
@@ -382,10 +383,12 @@ int kafka_desire(const MrResource *resource, const KafkaSpec *spec, const MrFact
         ret->health.roll = kafka_pace(&cluster);
         dynamic_convert(&cluster, ret);
         kafka_serving(&cluster, ret);
-        kafka_findings(&cluster, ret->parts);
+        if (!relocation_is_frozen(&cluster) || cluster.relocation->phase == RELOCATION_HANDED_OVER)
+                kafka_findings(&cluster, ret->parts);
         migration_desire(&cluster, ret);
-        if (!cluster.is_adopting)
+        if (!cluster.is_adopting && !relocation_is_frozen(&cluster))
                 moves_desire(&cluster, ret);
+        relocation_desire(&cluster, ret);
         kafka_status(&cluster, ret->status);
         overrides_record(&cluster, ret->status);
         losses_state(&cluster, ret->parts);

@@ -5,6 +5,8 @@
 #include "plugins/kafka/adoption/inherited.h"
 #include "plugins/kafka/config/entity.h"
 #include "plugins/kafka/health/look.h"
+#include "plugins/kafka/relocation/outer.h"
+#include "plugins/kafka/relocation/relocation.h"
 
 #define FEATURE "kraft.version"
 
@@ -107,12 +109,15 @@ const char *dynamic_listener(const KafkaCluster *cluster, const MrTree *settings
 
 static bool is_listed(const KafkaCluster *cluster, const KafkaNode *controller,
                       const char *servers) {
-        const char *listener = dynamic_listener(cluster, told(cluster, controller->name));
+        const MrTree *settings = told(cluster, controller->name);
+        const char *listener = dynamic_listener(cluster, settings);
 
         if (!listener || !servers || look_former_address(cluster, controller))
                 return false;
         _cleanup_free_ char *all = mr_strf(",%s,", servers),
-                            *one = mr_strf(",%s,", strstr(listener, "://") + strlen("://"));
+                            *one = mr_strf(",%s,",
+                                           mr_tree_get_string(settings, OUTER_SETTING)
+                                                   ?: strstr(listener, "://") + strlen("://"));
         return strstr(all, one);
 }
 
@@ -138,6 +143,9 @@ const char *dynamic_kept_servers(const KafkaCluster *cluster, const KafkaNode *n
         /* An upgrade or a change of listeners restarts the node anyway. */
         if (!servers || !inherited_is_secured(cluster) ||
             (fact->version && !mr_streq(fact->version, cluster->version->name)))
+                return NULL;
+        /* The source's controllers are gone, and each would delay the search for a leader. */
+        if (!relocation_is_target(cluster) && mr_tree_get(mr_node_told(fact), JOIN_SETTING))
                 return NULL;
         /* A voter has the other voters in its log. */
         bool is_kept = node->is_controller || (!dynamic_listener(cluster, mr_node_told(fact)) &&

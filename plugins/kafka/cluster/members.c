@@ -10,6 +10,7 @@
 
 #include "claim-fact.h"
 #include "plugins/kafka/adoption/inherited.h"
+#include "plugins/kafka/relocation/relocation.h"
 
 #define CAUGHT_UP 1000 /* records; the leader itself waits for the rest */
 
@@ -103,6 +104,10 @@ static bool has_voter(const KafkaCluster *cluster) {
 
 /* Removes one leaving voter. Called after all new voters have joined. */
 static void take_vote(const KafkaCluster *cluster, MrParts *parts) {
+        const KafkaNode foreign = {.id = relocation_next_voter(cluster)};
+
+        if (foreign.id >= 0 && take_vote_of(cluster, &foreign, parts))
+                return;
         for (size_t i = cluster->n_nodes; i-- > 0;)
                 if (cluster->nodes[i].leaves && dismiss(cluster, &cluster->nodes[i], parts))
                         return;
@@ -196,7 +201,7 @@ static void repair_votes(const KafkaCluster *cluster, MrParts *parts) {
 static void change_voters(const KafkaCluster *cluster, MrParts *parts) {
         const char *paused = mr_work_pause(&voters_work, cluster->resource);
         size_t n_voters = mr_tree_size(view_tree(cluster->view->votes, ""));
-        bool adds = false, removes = false;
+        bool adds = false, removes = relocation_next_voter(cluster) >= 0;
 
         for (size_t i = 0; i < cluster->n_nodes; i++) {
                 const KafkaNode *node = &cluster->nodes[i];
@@ -219,7 +224,7 @@ void kafka_add_members(const KafkaCluster *cluster, MrParts *parts) {
                 return;
         if (cluster->is_adopting)
                 return repair_votes(cluster, parts);
-        if (kafka_forbidden(cluster, voters_work.changes))
+        if (kafka_forbidden(cluster, voters_work.changes) || !relocation_changes_members(cluster))
                 return;
         if (cluster->is_dynamic)
                 change_voters(cluster, parts);

@@ -8,6 +8,7 @@
 
 #include "plugins/common/nodes/pools.h"
 #include "plugins/kafka/rebalance/moves.h"
+#include "plugins/kafka/relocation/relocation.h"
 #include "strays.h"
 
 #define RESIZING_ANNOTATION "strimzi.io/in-place-resizing"
@@ -214,7 +215,7 @@ int kafka_nodes_make(KafkaCluster *cluster, MrError *err) {
         }
         if (!cluster->is_kraft)
                 return make_set(cluster, err);
-        if (cluster->resource->is_deleted)
+        if (relocation_is_deleted(cluster))
                 return 0;
         return fail_without_nodes(cluster, err);
 }

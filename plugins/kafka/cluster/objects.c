@@ -4,6 +4,7 @@
 
 #include "plugins/common/java/classes.h"
 #include "plugins/common/nodes/pools.h"
+#include "plugins/kafka/relocation/outer.h"
 
 #define OWN_CERTIFICATE "cluster-operator-certs"
 
@@ -203,6 +204,9 @@ static MrAccess internal_access(const KafkaCluster *cluster, int64_t port, bool 
         MrPeer *peers = mr_arena_new_array(cluster->arena, MrPeer, 2 + MR_ELEMENTS(helpers));
         size_t n = 0;
 
+        /* Nodes outside have no labels. They still need a certificate of the cluster's CA. */
+        if (outer_is_open(cluster))
+                return (MrAccess){.port = port};
         peers[n++] =
                 (MrPeer){.labels = cluster_selector(cluster->arena, cluster->resource, "kafka")};
         peers[n] = (MrPeer){.is_anywhere = true};
@@ -262,4 +266,5 @@ void kafka_add_objects(const KafkaCluster *cluster, MrParts *parts) {
         add_account(cluster, parts);
         add_firewall(cluster, parts);
         kafka_add_services(cluster, parts);
+        outer_add_services(cluster, parts);
 }

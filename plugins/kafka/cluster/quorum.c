@@ -11,6 +11,7 @@
 #include "ids.h"
 #include "plugins/kafka/adoption/inherited.h"
 #include "plugins/kafka/rebalance/moves.h"
+#include "plugins/kafka/relocation/relocation.h"
 #include "sdk/adoption.h"
 
 /* The founders' directory ids. Recorded on every node until the quorum has formed. */
@@ -163,7 +164,7 @@ static bool is_founder(const KafkaCluster *cluster, const KafkaNode *node) {
         const char *directory = kafka_directory_id(cluster, node);
 
         if (!directory || cluster->spec->inherited || voters_seen(cluster) ||
-            !is_told_of(cluster, directory))
+            relocation_is_target(cluster) || !is_told_of(cluster, directory))
                 return false;
         for (size_t i = 0; i < cluster->n_nodes; i++)
                 if (is_left_behind(cluster, &cluster->nodes[i]))
@@ -289,7 +290,8 @@ static bool may_be_made(KafkaCluster *cluster, KafkaNode *node, const char *vote
                 node->joins = !kafka_may_vote(cluster, node->id) || has_new_disk(cluster, node);
                 return true;
         }
-        if (inherited_is_adopted(node->entry))
+        node->joins = relocation_is_target(cluster);
+        if (node->joins || inherited_is_adopted(node->entry))
                 return true;
         /* The voters are unknown, so a node with a claim keeps its role. */
         MrClaimFact claim = metadata_claim(cluster, node);
@@ -329,7 +331,8 @@ void kafka_roles_settle(KafkaCluster *cluster) {
                         leave_out(cluster, node);
                         continue;
                 }
-                if (kafka_is_joining(cluster, node) && !metadata_claim(cluster, node).is_unread)
+                if (kafka_is_joining(cluster, node) && !metadata_claim(cluster, node).is_unread &&
+                    relocation_changes_members(cluster))
                         kafka_note(cluster, "ControllerScaling",
                                    "%s does not vote yet: it becomes a voter once it has caught up",
                                    node->name);

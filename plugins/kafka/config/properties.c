@@ -15,6 +15,8 @@
 #include "plugins/kafka/health/look.h"
 #include "plugins/kafka/listeners/listener.h"
 #include "plugins/kafka/listeners/oauth.h"
+#include "plugins/kafka/relocation/outer.h"
+#include "plugins/kafka/relocation/relocation.h"
 #include "providers.h"
 #include "quotas.h"
 #include "readers.h"
@@ -131,8 +133,9 @@ static void advertise(const Writer *writer, Addresses *addresses, const char *id
 static const char *address_of(const Writer *writer, const char *endpoint) {
         const char *node = writer->node->name;
 
-        return mr_arena_strf(writer->cluster->arena, "@{addr:%s}:@{port:%s/%s}", node, node,
-                             endpoint);
+        return outer_address(writer->cluster, writer->node, endpoint)
+                       ?: mr_arena_strf(writer->cluster->arena, "@{addr:%s}:@{port:%s/%s}", node,
+                                        node, endpoint);
 }
 
 static void add_listener_address(Writer *writer, Addresses *addresses, const Listener *listener) {
@@ -269,6 +272,9 @@ static void set_quorum(Writer *writer) {
                 former ? former
                        : list_controllers(cluster, writer->node, !cluster->is_dynamic, false);
 
+        if (!former && relocation_servers(cluster))
+                list = list ? list_append(cluster->arena, relocation_servers(cluster), list)
+                            : relocation_servers(cluster);
         /* The list is empty while every controller still waits to be created. */
         if (list)
                 set(writer, cluster->is_dynamic ? BOOTSTRAP_SERVERS : "controller.quorum.voters",
@@ -424,5 +430,9 @@ ServerProperties kafka_properties(const KafkaCluster *cluster, const KafkaNode *
                         mr_pairs_set(cluster->arena, &result.restart, key, value);
         }
         inherited_record(cluster, node, &result.restart);
+        outer_record(cluster, node, &result.restart);
+        if (!node->is_controller && relocation_servers(cluster))
+                mr_pairs_set(cluster->arena, &result.restart, JOIN_SETTING,
+                             cluster->relocation->id);
         return result;
 }

@@ -7,6 +7,8 @@
 #include "plugins/kafka/cluster/findings.h"
 #include "plugins/kafka/cluster/ids.h"
 #include "plugins/kafka/config/logging.h"
+#include "plugins/kafka/relocation/outer.h"
+#include "plugins/kafka/relocation/relocation.h"
 #include "probe.h"
 #include "retained.h"
 #include "sdk/restart.h"
@@ -51,10 +53,10 @@ static const char *waits_of_controller(const KafkaCluster *cluster, const KafkaN
 
         if (view_leader(cluster->quorum) < 0)
                 return "the controllers have no leader yet";
-        /* It gets no vote during a pause, and must not hold up restarts and reboots for that. */
+        /* It gets no vote during a pause or a copy, and must not hold up other work for that. */
         if (node->joins && !kafka_may_vote(cluster, node->id) &&
             MR_FIND(cluster->view->observers, ID_KEY(node->id)) &&
-            mr_work_pause(&voters_work, cluster->resource))
+            (mr_work_pause(&voters_work, cluster->resource) || relocation_work(cluster)))
                 return NULL;
         /* A joining controller is unready too: the quorum is smaller than planned until it votes.
          */
@@ -114,6 +116,8 @@ static int64_t active_controller(const KafkaCluster *cluster) {
 }
 
 static bool has_broker_that_stays(const KafkaCluster *cluster) {
+        if (relocation_work(cluster) && cluster->relocation->peer.nodes.n > 0)
+                return true;
         for (size_t i = 0; i < cluster->n_nodes; i++)
                 if (view_lists_broker(cluster->view, cluster->nodes[i].id))
                         return true;
@@ -244,7 +248,8 @@ static void add_leftovers(const KafkaCluster *cluster, MrParts *parts, MrProbe *
                                             cluster->replication_listener, &address.host,
                                             &address.port))
                         continue;
-                address.at = mr_facts_node(cluster->facts, address.node)->address;
+                const MrNodeFact *fact = mr_facts_node(cluster->facts, address.node);
+                address.at = mr_tree_get(mr_node_told(fact), OUTER_SETTING) ? NULL : fact->address;
                 address.at_port = address.port;
                 mr_parts_add_address(parts, address);
                 mr_strings_add(cluster->arena, &probe->nodes, address.node);
@@ -278,6 +283,7 @@ void kafka_probes(const KafkaCluster *cluster, MrParts *parts, MrProbes *ret) {
                         mr_strings_add(arena, &probe.nodes, cluster->nodes[i].name);
         add_leftovers(cluster, parts, &probe);
         inherited_redirect(cluster, &probe, parts);
+        relocation_redirect(cluster, &probe);
         mr_strings_add(arena, &probe.also, "quotas");
         mr_strings_add(arena, &probe.also, "space");
         probe.exporter = mr_tree_find(resource->tree, "spec.kafkaExporter", false);

@@ -9,6 +9,7 @@
 #include "plugins/kafka/cluster/certificates.h"
 #include "plugins/kafka/cluster/findings.h"
 #include "plugins/kafka/listeners/listener.h"
+#include "plugins/kafka/relocation/relocation.h"
 #include "sdk/adoption.h"
 #include "sessions.h"
 
@@ -100,6 +101,14 @@ const char *stop_uncounted_loss(const KafkaCluster *cluster, const KafkaNode *no
                                              "%s %s, and the cluster does not know it yet",
                                              other.name, fault);
         }
+        /* No platform of this daemon sees the nodes of the other side of a relocation. */
+        MR_EACH (id, cluster->relocation->foreign)
+                if (view_lists_broker(cluster->view, id->value) &&
+                    may_be_frozen(cluster, &(KafkaNode){.id = id->value}, node))
+                        return mr_arena_strf(cluster->arena,
+                                             "broker %" PRId64 " does not answer, and the cluster "
+                                             "does not know it yet",
+                                             id->value);
         return NULL;
 }
 

@@ -9,6 +9,7 @@
 #include "lowered.h"
 #include "plugins/kafka/health/faults.h"
 #include "plugins/kafka/health/probe.h"
+#include "plugins/kafka/relocation/relocation.h"
 #include "scale-down.h"
 #include "scale-up.h"
 #include "sdk/stored.h"
@@ -17,7 +18,7 @@
 
 /* The most urgent comes first. */
 static const Purpose *const purposes[] = {
-        &demotion_purpose,     &factor_purpose,   &scale_down_purpose,
+        &relocation_purpose,   &demotion_purpose, &factor_purpose,  &scale_down_purpose,
         &disk_removal_purpose, &scale_up_purpose, &request_purpose,
 };
 
@@ -327,6 +328,13 @@ void moves_desire(const KafkaCluster *cluster, MrDesired *out) {
                                     procedure->phase != BATCH_PLANNING &&
                                     is_current(&mover, purposes[i]);
                 jobs[i].is_wanted = purposes[i]->wants(&jobs[i]);
+                /* Only that purpose knows the brokers of the other side. */
+                if (jobs[i].is_wanted && relocation_work(cluster) &&
+                    purposes[i] != &relocation_purpose) {
+                        jobs[i].is_wanted = false;
+                        mr_parts_block(out->parts, "ProcedureWaits", "the %s waits: %s",
+                                       purposes[i]->name, relocation_work(cluster)->reason);
+                }
                 if (jobs[i].is_wanted && mover.run.undoes) {
                         jobs[i].is_wanted = false;
                         mr_parts_block(out->parts, "ProcedureWaits",

@@ -324,6 +324,9 @@ static const MrField kafka_status_fields[] = {
         MR_TREE(MR_PROCEDURE_KEY, MrUnread, tree, .flags = MR_ONLY_MAP,
                 .doc = "Long work under way, such as a scale-down: its kind, phase and progress, "
                        "and what it must undo."),
+        MR_TREE("relocation", MrUnread, tree, .flags = MR_ONLY_MAP,
+                .doc = "A move to or from another daemon: its phase, and what each side tells the "
+                       "other."),
         MR_MAP("internalTopics", MrUnread, pairs,
                .doc = "For each of Kafka's own topics, FACTOR/BROKERS as the spec last had them. "
                       "If either rises, the topic gets the replicas that it lacks."),

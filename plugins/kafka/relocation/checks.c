@@ -1,0 +1,237 @@
+/* What keeps a relocation from beginning. */
+
+#include "relocation.h"
+
+#include <inttypes.h>
+
+#include "environment.h"
+#include "outer.h"
+#include "plugins/kafka/adoption/inherited.h"
+#include "plugins/kafka/rebalance/layout.h"
+#include "sdk/stored.h"
+
+#define CERTIFICATE_DAYS 30
+
+typedef struct Problems {
+        MrArena *arena;
+        MrStrings *texts;
+} Problems;
+
+_printf_(2, 3) static void add(Problems problems, const char *format, ...) {
+        va_list args;
+
+        va_start(args, format);
+        _cleanup_free_ char *text = mr_vstrf(format, args);
+        va_end(args);
+        if (!mr_strings_has(problems.texts, text))
+                mr_strings_add(problems.arena, problems.texts,
+                               mr_arena_strdup(problems.arena, text));
+}
+
+/* --- one side */
+
+static bool has_issuer(const CertificateAuthority *spec) {
+        return spec && spec->type == AUTHORITY_CERT_MANAGER;
+}
+
+static void check_either(const KafkaCluster *cluster, Problems p) {
+        const MrPairs *annotations = &cluster->resource->annotations;
+
+        if (!cluster->is_kraft || cluster->migration.is_active)
+                add(p, "it uses ZooKeeper; migrate it to KRaft with 'millctl migrate'");
+        else if (!cluster->is_dynamic)
+                add(p, "its quorum is static; use Kafka 4.1 or newer, and for a running cluster "
+                       "the annotation millrace.io/quorum=dynamic");
+        else if (mr_environment(cluster->facts)->has_services && outer_kind(cluster) == OUTER_NONE)
+                add(p, "the other side cannot reach its nodes; set the annotation " OUTER_ANNOTATION
+                       " to " OUTER_KINDS);
+        for (size_t i = 0; i < cluster->n_nodes; i++)
+                if (storage_volume_at(cluster->nodes[i].storage, cluster->nodes[i].metadata)
+                            ->type == STORAGE_EPHEMERAL)
+                        add(p, "its storage is ephemeral; use pools with persistent storage");
+        if (!inherited_is_secured(cluster))
+                add(p, "its nodes use inherited listeners; " SECURE_FIRST);
+        if (has_issuer(cluster->spec->cluster_ca) || has_issuer(cluster->spec->clients_ca))
+                add(p, "an issuer signs its certificates; use generated CAs for the relocation");
+        if (mr_pairs_get(annotations, MR_PROCEDURE_ANNOTATION))
+                add(p, "it has the annotation " MR_PROCEDURE_ANNOTATION "; remove it");
+        if (mr_pairs_get(annotations, MR_PAUSE_ANNOTATION) &&
+            !mr_streq(mr_pairs_get(annotations, MR_PAUSE_ANNOTATION), "false"))
+                add(p, "it is paused; remove the annotation " MR_PAUSE_ANNOTATION);
+}
+
+static void check_target(const KafkaCluster *cluster, Problems p) {
+        const MrList *listeners = &cluster->spec->kafka->listeners;
+        const bool is_closed = mr_environment(cluster->facts)->has_services &&
+                               outer_kind(cluster) != OUTER_ROUTABLE;
+
+        for (size_t i = 0; is_closed && i < listeners->n; i++) {
+                const Listener *listener = (const Listener *) listeners->items + i;
+                if (listener->type == LISTENER_INTERNAL || listener->type == LISTENER_CLUSTER_IP)
+                        add(p,
+                            "clients outside cannot reach its listener %s; give that a type such "
+                            "as route or loadbalancer",
+                            listener->name);
+        }
+        HOLDER_EACH (holder, cluster->holders)
+                if (!holder->fact && mr_claim_handed_over(cluster->facts, holder->claim))
+                        add(p, "its claim %s is from an earlier relocation; delete it",
+                            holder->claim);
+}
+
+static void check_certificates(const KafkaCluster *cluster, Problems p) {
+        const MrTree *nodes = mr_facts_view(cluster->facts, "tls");
+        const int64_t limit = mr_facts_now(cluster->facts) + INT64_C(86400) * CERTIFICATE_DAYS;
+        static const char *const authorities[] = {"-cluster-ca", "-clients-ca"};
+
+        for (size_t i = 0; i < mr_tree_size(nodes); i++) {
+                const MrTree *shown = mr_tree_get(mr_tree_at(nodes, i), ENDPOINT_REPLICATION);
+                if (mr_tree_get_int(shown, "not_after", limit) < limit)
+                        add(p,
+                            "its certificates expire within %d days; raise validityDays, or renew "
+                            "them with the annotation strimzi.io/force-renew",
+                            CERTIFICATE_DAYS);
+        }
+        for (size_t i = 0; i < MR_ELEMENTS(authorities); i++) {
+                const char *name = relocation_secret(cluster, authorities[i]);
+                MrStrings keys = mr_facts_secret_keys(cluster->facts, name, cluster->arena);
+                for (size_t k = 0; k < keys.n; k++)
+                        if (mr_matches(keys.items[k], "ca-.*\\.key"))
+                                add(p, "the key of %s is being replaced; let that end", name);
+        }
+}
+
+static void check_nodes(const KafkaCluster *cluster, const MrHealth *health, Problems p) {
+        for (size_t i = 0; i < cluster->n_nodes; i++) {
+                const KafkaNode *node = &cluster->nodes[i];
+                if (!health->items[i].is_ready)
+                        add(p, "%s is not ready: %s", node->name, health->items[i].waits);
+                else if (!outer_is_in_force(cluster, node))
+                        add(p, "its nodes restart for their new addresses; let that end");
+        }
+        if (cluster->n_leftovers > 0)
+                add(p, "%s is in no pool; put it back, or let its removal end",
+                    cluster->leftovers[0].name);
+}
+
+static void check_source(const KafkaCluster *cluster, const MrDesired *out, Problems p) {
+        const MrUnderWay *work = mr_work_declared(cluster->parts);
+        const Relocation *r = cluster->relocation;
+
+        check_nodes(cluster, &out->health, p);
+        check_certificates(cluster, p);
+        if (work || cluster->is_adopting)
+                add(p, "%s", kafka_forbidden(cluster, MR_CHANGE_SUPERVISOR) ?: work->work->reason);
+        if (cluster->view->reassignments.n > 0)
+                add(p, "partitions are being reassigned; let that end");
+        /* A take-back removes all throttles, because it cannot tell whose they are. */
+        MR_EACH (broker, cluster->view->rates)
+                if (!work && mr_tree_size(broker->tree) > 0)
+                        add(p, "broker %s has a throttle; delete its rates with kafka-configs.sh",
+                            broker->key);
+        if (mr_pairs_get(&cluster->resource->annotations, "millrace.io/namespaces") ||
+            mr_tree_find(cluster->resource->tree,
+                         "spec.entityOperator.userOperator.watchedNamespace", false))
+                add(p, "it accepts users from other namespaces, whose Secrets cannot be handed "
+                       "over; move those users into its own namespace");
+        if (r->foreign.n + r->foreign_voters > 0)
+                add(p, "Kafka has nodes that are in no pool; remove them");
+        if (cluster->is_kraft && r->id && !r->is_seen)
+                add(p, "Kafka cannot be read: %s", cluster->view->error ?: "it has no quorum");
+}
+
+MrStrings relocation_problems(const KafkaCluster *cluster, const MrDesired *out) {
+        MrStrings texts = {};
+        Problems p = {cluster->arena, &texts};
+
+        check_either(cluster, p);
+        if (relocation_is_target(cluster))
+                check_target(cluster, p);
+        else
+                check_source(cluster, out, p);
+        return texts;
+}
+
+/* --- both sides */
+
+static void compare_terms(const Side *source, const Side *target, const MrTree *keys, Problems p) {
+        for (size_t i = 0; i < mr_tree_size(keys); i++) {
+                const char *key = mr_tree_key(keys, i),
+                           *from = mr_tree_get_string(source->terms, key),
+                           *to = mr_tree_get_string(target->terms, key);
+                if (!mr_streq(from, to))
+                        add(p, "%s is %s at the source, and %s at the target; make them equal", key,
+                            from ?: "absent", to ?: "absent");
+        }
+}
+
+static void add_problems(const Side *side, const char *name, Problems p) {
+        for (size_t i = 0; i < mr_tree_size(side->problems); i++)
+                add(p, "the %s: %s", name, mr_tree_string(mr_tree_at(side->problems, i)) ?: "");
+}
+
+void relocation_compare(const Side *source, const Side *target, MrArena *arena,
+                        MrStrings *blockers) {
+        Problems p = {arena, blockers};
+
+        add_problems(source, "source", p);
+        add_problems(target, "target", p);
+        compare_terms(source, target, source->terms, p);
+        compare_terms(source, target, target->terms, p);
+        for (size_t i = 0; i < mr_tree_size(source->names); i++) {
+                const char *name = mr_tree_string(mr_tree_at(source->names, i));
+                if (name && !mr_tree_has_string(target->names, name))
+                        add(p,
+                            "the target lacks the bootstrap name %s; add it to "
+                            "configuration.bootstrap of a "
+                            "listener, as the host of a route or ingress, or else to "
+                            "alternativeNames",
+                            name);
+        }
+        MR_EACH (node, target->nodes) {
+                MR_EACH (old, source->nodes)
+                        if (old->id.value == node->id.value)
+                                add(p,
+                                    "both sides have the node id %" PRId64 "; delete the target's "
+                                    "pools, and apply them with other ids in the annotation "
+                                    "strimzi.io/next-node-ids",
+                                    node->id.value);
+                if ((node->is_broker && !node->replication) ||
+                    (node->is_controller && !node->control))
+                        add(p, "%s has no address yet; see 'millctl describe' at the target",
+                            node->name);
+        }
+}
+
+void relocation_check_room(const KafkaCluster *cluster, MrTree *status, MrStrings *blockers) {
+        const Side *target = &cluster->relocation->peer;
+        const size_t n = side_count_brokers(target);
+        Problems p = {cluster->arena, blockers};
+        int64_t bytes = 0;
+        Layout layout;
+
+        if (!layout_read(cluster, &layout)) {
+                if (cluster->relocation->is_seen)
+                        add(p, "the sizes of the partitions are being read; wait a moment");
+                return;
+        }
+        const RebalancePartition *widest = NULL;
+        for (const RebalancePartition *at = layout.partitions; at < layout.partitions + layout.n;
+             at++) {
+                if (bytes < INT64_MAX / 2)
+                        bytes += at->bytes * (int64_t) at->replicas.n;
+                widest = widest && widest->replicas.n >= at->replicas.n ? widest : at;
+        }
+        if (widest && widest->replicas.n > n)
+                add(p, "%s has %zu replicas, and the target has %zu brokers; add brokers there",
+                    widest->topic, widest->replicas.n, n);
+        if (target->room.is_known && target->room.value < bytes)
+                add(p, "the replicas have %s, and the target's volumes only %s; enlarge those",
+                    mr_size_text(cluster->arena, bytes),
+                    mr_size_text(cluster->arena, target->room.value));
+        /* The throttle holds for each broker that sends or receives. */
+        const size_t lanes = n < kafka_brokers(cluster) ? n : kafka_brokers(cluster);
+        mr_tree_set_int(status, "bytes", bytes);
+        if (mr_number_or(target->rate, 0) > 0 && lanes > 0)
+                mr_tree_set_int(status, "seconds", bytes / target->rate.value / (int64_t) lanes);
+}

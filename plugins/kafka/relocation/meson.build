@@ -1,0 +1,10 @@
+kafka_sources += files(
+  'checks.c',
+  'drain.c',
+  'outer.c',
+  'phases.c',
+  'side.c',
+  'source.c',
+  'steps.c',
+  'target.c',
+)

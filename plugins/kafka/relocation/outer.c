@@ -1,0 +1,135 @@
+#include "outer.h"
+
+#include "environment.h"
+#include "plugins/kafka/cluster/objects.h"
+#include "relocation.h"
+#include "sdk/stored.h"
+
+static const char *const kinds[] = {
+        [OUTER_ROUTABLE] = "routable",
+        [OUTER_ROUTE] = "route",
+        [OUTER_BALANCER] = "loadbalancer",
+};
+
+static OuterKind kind_of(const char *name) {
+        for (OuterKind kind = OUTER_ROUTABLE; kind < MR_ELEMENTS(kinds); kind++)
+                if (mr_streq(name, kinds[kind]))
+                        return kind;
+        return OUTER_NONE;
+}
+
+int outer_admit(const MrResource *resource, MrError *err) {
+        const char *name = mr_pairs_get(&resource->annotations, OUTER_ANNOTATION);
+
+        if (!name || kind_of(name) != OUTER_NONE)
+                return 0;
+        return mr_fail(err, MR_INVALID, "metadata.annotations",
+                       OUTER_ANNOTATION " has an unknown value; use " OUTER_KINDS);
+}
+
+/* A change during a relocation would cut the link. */
+const char *outer_name(const KafkaCluster *cluster) {
+        const MrTree *stored =
+                mr_tree_get(mr_facts_status(cluster->facts, cluster->resource), MR_RELOCATION_KEY);
+        const char *kept =
+                relocation_work(cluster) && relocation_phase(cluster) != RELOCATION_WAITING
+                        ? mr_tree_get_string(stored, OUTER_KEY)
+                        : NULL;
+
+        return kept ?: mr_pairs_get(&cluster->resource->annotations, OUTER_ANNOTATION);
+}
+
+OuterKind outer_kind(const KafkaCluster *cluster) {
+        return mr_environment(cluster->facts)->has_services && cluster->is_dynamic
+                       ? kind_of(outer_name(cluster))
+                       : OUTER_NONE;
+}
+
+bool outer_is_open(const KafkaCluster *cluster) {
+        HOLDER_EACH (holder, cluster->holders)
+                if (holder->fact && mr_tree_get(holder->fact->settings, OUTER_SETTING))
+                        return true;
+        return outer_kind(cluster) != OUTER_NONE;
+}
+
+static const char *const endpoints[] = {ENDPOINT_CONTROL, ENDPOINT_REPLICATION};
+
+/* NULL if the node has no such service. */
+static const char *service_of(const KafkaCluster *cluster, const KafkaNode *node,
+                              const char *endpoint) {
+        const bool is_control = mr_streq(endpoint, ENDPOINT_CONTROL);
+
+        if (outer_kind(cluster) < OUTER_ROUTE ||
+            !(is_control ? node->is_controller : node->is_broker))
+                return NULL;
+        return mr_arena_strf(cluster->arena, "%s-%s", node->name, is_control ? "ctrl" : "repl");
+}
+
+const char *outer_address(const KafkaCluster *cluster, const KafkaNode *node,
+                          const char *endpoint) {
+        const char *service = service_of(cluster, node, endpoint);
+
+        return service ? mr_arena_strf(cluster->arena, "@{host:%s/%s}:@{port:%s/%s}", service,
+                                       endpoint, service, endpoint)
+                       : NULL;
+}
+
+void outer_add_names(const KafkaCluster *cluster, const KafkaNode *node, MrStrings *names) {
+        for (size_t i = 0; i < MR_ELEMENTS(endpoints); i++) {
+                const char *service = service_of(cluster, node, endpoints[i]);
+                if (service)
+                        mr_strings_add(cluster->arena, names,
+                                       mr_arena_strf(cluster->arena, "@{host:%s/%s}", service,
+                                                     endpoints[i]));
+        }
+}
+
+/* The service names no node. So the node's own address stays in use for probes and bootstrap
+ * servers, and the service is removed only after the last restart. */
+static void add_service(const KafkaCluster *cluster, const KafkaNode *node, const char *endpoint,
+                        MrParts *parts) {
+        const bool is_route = outer_kind(cluster) == OUTER_ROUTE;
+        MrServicePort *port = mr_arena_new_array(cluster->arena, MrServicePort, 1);
+        MrService service = {
+                .name = service_of(cluster, node, endpoint),
+                .reach = is_route ? MR_REACH_INSIDE : MR_REACH_BALANCER,
+                .routing = is_route ? MR_ROUTING_ROUTE : MR_ROUTING_NONE,
+                .selector = cluster_selector(cluster->arena, cluster->resource, "kafka"),
+                .ports = port,
+                .n_ports = 1,
+                .with_unready = true,
+                .template = kafka_template(cluster, node, "perPodService"),
+                .tags = cluster_tags(cluster->arena, cluster->resource, NULL, "kafka"),
+                .route_tags = cluster_tags(cluster->arena, cluster->resource, NULL, "kafka"),
+        };
+
+        if (!service.name)
+                return;
+        *port = (MrServicePort){endpoint, mr_streq(endpoint, ENDPOINT_CONTROL) ? 9090 : 9091};
+        mr_pairs_set(cluster->arena, &service.selector, POD_NAME_LABEL, node->name);
+        service.route = service.name;
+        service.tags.template = service.template;
+        service.route_tags.template = kafka_template(cluster, node, "perPodRoute");
+        mr_parts_add(parts, (MrPart){.kind = MR_PART_SERVICE, .service = service});
+}
+
+void outer_add_services(const KafkaCluster *cluster, MrParts *parts) {
+        KafkaNode node;
+
+        for (size_t i = 0; kafka_member_at(cluster, i, &node); i++)
+                for (size_t k = 0; k < MR_ELEMENTS(endpoints); k++)
+                        add_service(cluster, &node, endpoints[k], parts);
+}
+
+void outer_record(const KafkaCluster *cluster, const KafkaNode *node, MrPairs *settings) {
+        if (outer_kind(cluster) >= OUTER_ROUTE)
+                mr_pairs_set(cluster->arena, settings, OUTER_SETTING,
+                             mr_arena_strf(cluster->arena, "@{addr:%s}:9090", node->name));
+}
+
+bool outer_is_in_force(const KafkaCluster *cluster, const KafkaNode *node) {
+        const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
+
+        return (outer_kind(cluster) >= OUTER_ROUTE) ==
+               (fact && mr_tree_get(fact->settings, OUTER_SETTING));
+}

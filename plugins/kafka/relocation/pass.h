@@ -1,0 +1,32 @@
+#pragma once
+
+/* What the phases of both sides share within one pass. */
+
+#include "relocation.h"
+
+typedef struct Pass {
+        const KafkaCluster *cluster;
+        Relocation *r;
+        MrDesired *out;
+        MrRelocation *core;
+        MrTree *status;
+        const char *waits; /* what the phase waits for, or NULL */
+        bool is_blocked;   /* only the user can end that */
+} Pass;
+
+/* steps.c */
+void pass_block(Pass *p, const char *why);
+void pass_set_mark(const Pass *p, const char *mark, bool is_set);
+void pass_remove_marks(const Pass *p);
+/* Returns false while the view lacks them. */
+bool pass_read_replicas(const Pass *p);
+void pass_set_side(const Pass *p, const char *key, const Side *side);
+void pass_list_blockers(Pass *p, MrStrings blockers);
+const char *pass_count_replicas(const Pass *p, int64_t moved);
+/* NULL if no broker of the other side runs. */
+const char *pass_await_stop(const Pass *p, bool with_voters);
+
+/* source.c */
+void source_advance(Pass *p);
+/* target.c */
+void target_advance(Pass *p);

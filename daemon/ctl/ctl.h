@@ -120,6 +120,8 @@ int verb_rebalance(Ctl *ctl);
 int verb_list(Ctl *ctl);
 int verb_recover_quorum(Ctl *ctl);
 int verb_recovery_step(Ctl *ctl);
+int verb_relocate(Ctl *ctl);
+int verb_relocation_step(Ctl *ctl);
 int verb_start_empty(Ctl *ctl);
 int verb_delete_data(Ctl *ctl);
 int verb_renew(Ctl *ctl);

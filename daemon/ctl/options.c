@@ -54,6 +54,10 @@ const Option ctl_options[] = {
         {"keep-groups", "LIST", "groups that a node keeps although they amount to root", 0,
          AT(keep_groups)},
         {"cluster-id", "ID", "which cluster, if the hosts run several", 0, AT(cluster_id)},
+        {"source", "COMMAND", "runs a program beside the source's daemon", 0, AT(source)},
+        {"target", "COMMAND", "runs a program beside the target's daemon", 0, AT(target)},
+        {"target-namespace", "NAME", "the namespace at the target (default: that of -n)", 0,
+         AT(target_ns)},
         {"help", NULL, "this text", 'h', AT(help)},
         {},
 };

@@ -80,13 +80,20 @@ static const Verb changes[] = {
          "to\n"
          "keep. It stops before the last step. 'millctl procedure' finishes or undoes it.\n",
          verb_migrate},
+        {"relocate", "namespace source target target-namespace timeout", "check|hand-over NAME",
+         "move a running cluster to another daemon or platform (preview)",
+         "check       list everything that blocks the move; it changes nothing\n"
+         "hand-over   freeze the source, and print the Secret with which the target joins\n"
+         "COMMAND is 'ssh root@HOST', or 'kubectl exec -i -n millrace deploy/millrace --'.\n"
+         "A side without one is this daemon. 'millctl procedure' finishes or undoes the move.\n",
+         verb_relocate},
         {"procedure", "namespace no-wait timeout dry-run", "[COMMAND] KIND NAME",
          "show, pause, resume, finish or undo long work, such as moves or a migration",
          "status   show its phases, its way back and what it holds up; the default\n"
          "pause    let the current batch, phase or node end, and start nothing further\n"
          "resume   go on after a pause or an undo, or retry a failed adoption\n"
-         "finish   take the last step of a migration or an adoption; this cannot be undone\n"
-         "undo     cancel moves, or take back a migration, an adoption or a take-over\n"
+         "finish   end a migration, an adoption or a relocation; this cannot be undone\n"
+         "undo     cancel moves, or take back one of those three or a take-over\n"
          "Each applies to all long work of the cluster, and follows it. The exit code is 1 if the\n"
          "work needs your help, and 3 after a timeout.\n",
          verb_procedure},
@@ -241,7 +248,9 @@ static const Verb former[] = {
         {"recover", "namespace lose-data user timeout dry-run", "CLUSTER",
          "the former name of recover-quorum; --lose-data stands for --yes", NULL,
          verb_recover_quorum},
-        /* No former name, but no user needs it either. */
+        /* No former names, but no user needs them either. */
+        {"relocation-step", "", "", "what relocate runs beside another daemon", NULL,
+         verb_relocation_step},
         {"recovery-step", "namespace", "CLUSTER STEP [WORD]",
          "what recover-quorum runs in the daemon's pod", NULL, verb_recovery_step},
         {},

@@ -75,7 +75,8 @@ int filter_run(char *const argv[], const void *input, size_t size, MrBuf *out, M
         pid_t pid;
 
         int r = pipes_open(&pipes);
-        if (r >= 0 && size > 4096)
+        if (r >= 0 && size > 4096 &&
+            (size > SIZE_MAX_KIB * 1024 || fcntl(pipes.in[1], F_SETPIPE_SZ, (int) size) < 0))
                 r = -EFBIG;
         if (r >= 0)
                 r = spawn(argv, &pipes, &pid);

@@ -18,7 +18,7 @@ static const char *text_of(const MrTree *procedure, const char *key) {
 
 /* The command can be repeated, so it also follows work that is past its point of no return. */
 static bool is_finishing(const MrTree *procedure) {
-        return mr_matches(text_of(procedure, "kind"), "Migration|" MR_ADOPTION_PROCEDURE) &&
+        return mr_matches(text_of(procedure, "kind"), "Migration|Join|" MR_ADOPTION_PROCEDURE) &&
                !has(procedure, "needsFinish") && !has(procedure, "isUndoing");
 }
 
@@ -45,7 +45,8 @@ static int refuse_idle(const Follower *cluster, ProcedureVerb verb, MrError *err
         static const char *const advice[] = {
                 [PROCEDURE_PAUSE] = "'millctl pause' pauses the whole resource",
                 [PROCEDURE_RESUME] = "'millctl resume' ends a pause of the whole resource",
-                [PROCEDURE_FINISH] = "only a migration and an adoption wait for a finish",
+                [PROCEDURE_FINISH] =
+                        "only a migration, an adoption and a relocation wait for a finish",
                 [PROCEDURE_UNDO] = "work that has ended cannot be undone",
         };
 

@@ -53,6 +53,26 @@ static int end_undo(ProcedureCommand *command, MrError *err) {
         return 0;
 }
 
+/* False if the command has followed no relocation. */
+static bool end_relocation(const ProcedureCommand *command) {
+        FILE *out = command->cluster.ctl->out;
+
+        if (mr_tree_get(command->followed, "HandOver") ||
+            mr_tree_get(command->followed, "TakeBack"))
+                fputs("This side manages the cluster again. Delete the target's Kafka and "
+                      "claims.\n",
+                      out);
+        else if (!mr_tree_get(command->followed, "Join"))
+                return false;
+        else if (command->verb == PROCEDURE_UNDO)
+                fputs("The source manages the cluster again. Delete this Kafka and its claims.\n",
+                      out);
+        else
+                fputs("The cluster has moved here. Delete the source's Kafka; its claims stay.\n",
+                      out);
+        return true;
+}
+
 int procedure_end(ProcedureCommand *command, MrError *err) {
         const Follower *cluster = &command->cluster;
         Ctl *ctl = cluster->ctl;
@@ -60,6 +80,8 @@ int procedure_end(ProcedureCommand *command, MrError *err) {
         _cleanup_free_ char *resume =
                 procedures_command(ctl, "resume", cluster->kind->name, cluster->name);
 
+        if (command->verb >= PROCEDURE_FINISH && end_relocation(command))
+                return 0;
         if (command->verb == PROCEDURE_UNDO)
                 return end_undo(command, err);
         if (command->verb == PROCEDURE_FINISH && mr_tree_get(command->followed, "Migration"))

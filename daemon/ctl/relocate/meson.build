@@ -1,0 +1,1 @@
+ctl_sources += files('connect.c', 'step.c', 'verb.c')

@@ -43,6 +43,7 @@ sim_tests += [
   'preview-losses',
   'rebalance',
   'reboots',
+  'relocation',
   'renewals',
   'replay',
   'rest-tls',
@@ -73,4 +74,4 @@ subdir('slips')
 subdir('world')
 
 # These simulate hours or weeks. Under sanitizers they take as long as all other test programs.
-simulates_weeks = ['adoption', 'authorities', 'empty', 'ensemble', 'factors', 'fleet', 'full_disks', 'going_on', 'ids', 'issuers', 'machines', 'majority', 'migration', 'moves', 'outages', 'pairs', 'rebalance', 'reboots', 'renewals', 'rolls', 'rotation', 'scale_down', 'second_checks', 'shapes', 'slips', 'volumes', 'votes']
+simulates_weeks = ['adoption', 'authorities', 'empty', 'ensemble', 'factors', 'fleet', 'full_disks', 'going_on', 'ids', 'issuers', 'machines', 'majority', 'migration', 'moves', 'outages', 'pairs', 'rebalance', 'reboots', 'relocation', 'renewals', 'rolls', 'rotation', 'scale_down', 'second_checks', 'shapes', 'slips', 'volumes', 'votes']

@@ -59,9 +59,11 @@ void sim_at(Sim *sim, uint64_t usec, SimFunction run, void *data) {
 }
 
 void sim_note(Sim *sim, const char *format, ...) {
+        const char *where = sim->world ? "in pods: " : "";
         va_list args;
 
-        mr_buf_printf(&sim->trace, "%10.3f  ", (double) (sim->now - sim->start) / 1e6);
+        sim = sim->world ?: sim;
+        mr_buf_printf(&sim->trace, "%10.3f  %s", (double) (sim->now - sim->start) / 1e6, where);
         va_start(args, format);
         mr_buf_vprintf(&sim->trace, format, args);
         va_end(args);
@@ -74,6 +76,7 @@ void sim_note(Sim *sim, const char *format, ...) {
 void sim_violated(Sim *sim, const char *format, ...) {
         va_list args;
 
+        sim = sim->world ?: sim;
         if (sim->violation || sim->n_muted > 0)
                 return;
         va_start(args, format);

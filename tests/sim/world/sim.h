@@ -93,7 +93,9 @@ struct Sim {
         MrPlatformOps ops;
         const MrTree *standalone; /* the section of millraced.yaml, for the next start; borrowed */
         size_t n_replaced;        /* parts of the core */
-        unsigned life;            /* of the daemon: counts its starts */
+        /* A second daemon, in pods. Its Sim has only the members of the program. */
+        Sim *peer, *world;
+        unsigned life; /* of the daemon: counts its starts */
         /* The host. */
         MrTree *instances, *claims, *distributions, *contents;
         SimNode *nodes[SIM_NODES_MAX];
@@ -187,6 +189,9 @@ void sim_happened(Sim *sim, const char *verb, const char *kind);
 Sim *sim_new(uint64_t seed);
 Sim *sim_free(Sim *sim);
 DEFINE_CLEANUP(Sim *, sim_free);
+/* A second daemon on OpenShift, for a world whose Kafka is on hosts. The functions that talk to a
+ * store or an engine take either Sim. */
+Sim *sim_add_peer(Sim *sim);
 void sim_start(Sim *sim); /* the daemon */
 void sim_stop(Sim *sim);
 void sim_crash(Sim *sim); /* everything it had in memory is gone, and it is started again */

@@ -78,6 +78,24 @@ Sim *sim_new(uint64_t seed) {
         return sim;
 }
 
+Sim *sim_add_peer(Sim *sim) {
+        Sim *peer = sim->peer = mr_new(Sim, 1);
+        _cleanup_error_ MrError err = {};
+
+        *peer = (Sim){.world = sim, .kafka = sim->kafka, .registry = sim->registry};
+        if (store_open(":memory:", &peer->store, &err) < 0 || sd_event_new(&peer->event) < 0)
+                die("cannot begin", &err);
+        sim_kafka_add_pods(peer);
+        return peer;
+}
+
+static void peer_free(Sim *peer) {
+        store_unsubscribe(peer->subscription);
+        store_free(peer->store);
+        sd_event_unref(peer->event);
+        free(peer);
+}
+
 void sim_start(Sim *sim) {
         _cleanup_error_ MrError err = {};
 
@@ -134,7 +152,7 @@ static void run_event(Sim *sim, SimEvent *first) {
 /* When the engine's timer goes off, in the time of this world. */
 static uint64_t timer_at(const Sim *sim) {
         int enabled = SD_EVENT_OFF;
-        uint64_t at = 0, base = now_usec() - sim->now;
+        uint64_t at = 0, base = now_usec() - sim_now->now;
 
         if (!sim->engine)
                 return UINT64_MAX;
@@ -145,10 +163,12 @@ static uint64_t timer_at(const Sim *sim) {
 
 /* One thing more happens, at `limit` at the latest. */
 static bool run_one(Sim *sim, uint64_t limit) {
-        while (sd_event_run(sim->event, 0) > 0)
+        while (sd_event_run(sim->event, 0) > 0 ||
+               (sim->peer && sd_event_run(sim->peer->event, 0) > 0))
                 ;
         SimEvent *first = first_event(sim);
-        uint64_t timer = timer_at(sim), at = first ? first->at : UINT64_MAX;
+        const Sim *due = sim->peer && timer_at(sim->peer) < timer_at(sim) ? sim->peer : sim;
+        uint64_t timer = timer_at(due), at = first ? first->at : UINT64_MAX;
 
         if (timer > limit && at > limit) {
                 sim->now = limit > sim->now ? limit : sim->now;
@@ -156,8 +176,8 @@ static bool run_one(Sim *sim, uint64_t limit) {
         }
         if (timer < at) {
                 sim->now = timer > sim->now ? timer : sim->now;
-                (void) sd_event_source_set_enabled(sim->engine->timer, SD_EVENT_OFF);
-                workqueue_expire(sim->engine->queue);
+                (void) sd_event_source_set_enabled(due->engine->timer, SD_EVENT_OFF);
+                workqueue_expire(due->engine->queue);
                 return true;
         }
         sim->now = at > sim->now ? at : sim->now;
@@ -170,6 +190,7 @@ static bool run_one(Sim *sim, uint64_t limit) {
 }
 
 void sim_run(Sim *sim, uint64_t usec) {
+        sim = sim->world ?: sim;
         uint64_t limit = sim->now + usec, instant = sim->now;
         unsigned n = 0;
 
@@ -463,6 +484,8 @@ Sim *sim_free(Sim *sim) {
         sim_now = sim;
         sim->is_ending = true;
         sim_stop(sim);
+        if (sim->peer)
+                sim_stop(sim->peer);
         store_unsubscribe(sim->subscription);
         while (sim->n_nodes > 0)
                 sim_node_remove(sim, sim->nodes[0]->instance);
@@ -470,6 +493,8 @@ Sim *sim_free(Sim *sim) {
                 run_event(sim, first_event(sim));
         sim_machines_free(sim);
         sim_kafka_free(sim->kafka);
+        if (sim->peer)
+                peer_free(sim->peer);
         store_free(sim->store);
         sd_event_unref(sim->event);
         registry_free(sim->registry);

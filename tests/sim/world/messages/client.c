@@ -22,15 +22,18 @@ struct KafkaCall {
 
 struct KafkaClient {
         unsigned n_refs;
+        Sim *daemon;
         MrTree *addresses, *unseen;
         KafkaCall *calls;
 };
 
-int kafka_client_new(sd_event *event _unused_, const KafkaClientArgs *args, KafkaClient **ret,
+int kafka_client_new(sd_event *event, const KafkaClientArgs *args, KafkaClient **ret,
                      MrError *err _unused_) {
         KafkaClient *client = *ret = mr_new(KafkaClient, 1);
 
-        *client = (KafkaClient){1, mr_tree_new_list(), mr_tree_new_map()};
+        *client = (KafkaClient){
+                1, sim_now->peer && event == sim_now->peer->event ? sim_now->peer : sim_now,
+                mr_tree_new_list(), mr_tree_new_map()};
         for (size_t i = 0; i < args->n_addresses; i++) {
                 const KafkaAddress *address = &args->addresses[i];
                 _cleanup_free_ char *text =
@@ -80,18 +83,24 @@ KafkaClient *kafka_client_free(KafkaClient *client) {
         return NULL;
 }
 
-sd_event *kafka_client_event(const KafkaClient *client _unused_) {
-        return sim_now->event;
+sd_event *kafka_client_event(const KafkaClient *client) {
+        return client->daemon->event;
 }
 
 MrTree *kafka_client_unseen(KafkaClient *client) {
         return client->unseen;
 }
 
+static bool is_beyond_split(const KafkaClient *client, const SimProcess *process) {
+        return sim_now->kafka->is_split &&
+               process_is_in_pod(process) != (client->daemon == sim_now->peer);
+}
+
 static SimProcess *first_answering(const SimKafka *kafka, const KafkaClient *client) {
         TREE_EACH (address, client->addresses)
                 RUNNING_EACH (process, kafka)
                         if (process->is_ready && process->cluster && !process->is_frozen &&
+                            !is_beyond_split(client, process) &&
                             process_listens(process, mr_tree_string(address)))
                                 return process;
         return NULL;
@@ -129,6 +138,7 @@ static uint64_t answer(Sim *sim, KafkaCall *call) {
                 sim_violated(sim, "the simulated Kafka does not know the request %s",
                              kafka_message(request->api)->name);
         if (!process || process->is_frozen || process->is_out_of_reach ||
+            is_beyond_split(call->client, process) ||
             (!read && (!write || !process->cluster->leader || process->is_cut_off)) ||
             sim_chance(sim, sim->look_fails)) {
                 (void) mr_fail(&call->failure.err, MR_TRANSIENT, NULL, "no broker answers");
@@ -136,6 +146,9 @@ static uint64_t answer(Sim *sim, KafkaCall *call) {
         }
         if (request->api == KAFKA_DESCRIBE_QUORUM && process->uses_zookeeper)
                 return 0;
+        if (write && sim->kafka->on_write)
+                sim->kafka->on_write(call->client->daemon, kafka_message(request->api)->name,
+                                     request->take_body);
         /* The user decides on options, also on a minimum that stops writes. */
         const bool is_step = write && request->api != KAFKA_INCREMENTAL_ALTER_CONFIGS;
         if (is_step)

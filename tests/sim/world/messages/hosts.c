@@ -45,16 +45,17 @@ void sim_hosts_review(SimKafka *kafka) {
         TREE_EACH (claim, sim->claims)
                 review_claim(kafka, mr_tree_key(sim->claims, claim_at), claim);
         SIM_EACH (disk, kafka->disks) {
-                const bool is_gone = !has_disk(sim->claims, disk_at) &&
-                                     !has_disk(sim->away, disk_at) &&
-                                     !has_disk(kafka->origins, disk_at);
+                const bool is_gone = disk->is_in_pod ? disk->is_gone
+                                                     : !has_disk(sim->claims, disk_at) &&
+                                                               !has_disk(sim->away, disk_at) &&
+                                                               !has_disk(kafka->origins, disk_at);
                 if (is_gone != disk->is_gone)
                         model_changed(kafka, "claim %s is %s", disk->name,
                                       is_gone ? "gone" : "back");
                 disk->is_gone = is_gone;
         }
         RUNNING_EACH (process, kafka)
-                if (process->failure)
+                if (process->failure && !process_is_in_pod(process))
                         sim_node_down(sim, sim_node(sim, process->name), SIM_FAILED);
 }
 

@@ -44,7 +44,7 @@ static void tick(Sim *sim, void *data _unused_) {
                 process_check_disks(kafka, process);
         if (kafka->kubernetes)
                 kubernetes_review(kafka);
-        else
+        if (!kafka->kubernetes || sim->peer)
                 sim_hosts_review(kafka);
         wishes_review(kafka);
         ledger_forgive(kafka);
@@ -71,8 +71,26 @@ void sim_kafka_init(Sim *sim, SimPlatform platform) {
                             .has_producer = true};
         kafka->subscription = store_subscribe(sim->store, wishes_follow, kafka);
         if (platform != SIM_HOSTS)
-                kubernetes_init(kafka, platform == SIM_OPENSHIFT ? "openshift" : "kubernetes");
+                kubernetes_init(sim, platform == SIM_OPENSHIFT ? "openshift" : "kubernetes");
         sim_at(sim, TICK_USEC, tick, NULL);
+}
+
+static void collect(void *userdata, const StoreEvent *event) {
+        _cleanup_(mr_tree_freep) MrTree *resource = event->json ? mr_json_parse(event->json) : NULL;
+
+        if (!event->is_status_only && mr_tree_find(resource, "metadata.deletionTimestamp", false))
+                kubernetes_collect(userdata,
+                                   mr_tree_string(mr_tree_find(resource, "metadata.uid", false)));
+}
+
+void sim_kafka_add_pods(Sim *peer) {
+        store_unsubscribe(TAKE(peer->kafka->subscription));
+        peer->subscription = store_subscribe(peer->store, collect, peer->kafka);
+        kubernetes_init(peer, "openshift");
+}
+
+static bool is_in_pod(Sim *sim, const char *node) {
+        return sim->kafka->kubernetes && !sim_node(sim, node);
 }
 
 bool sim_kafka_calm(Sim *sim, int64_t calm_sec, int64_t sec) {
@@ -91,7 +109,7 @@ void sim_kafka_take_down(Sim *sim, const char *node, bool is_clean) {
         sim_note(sim, "fault: %s is %s", node, is_clean ? "stopped" : "killed");
         sim->kafka->fault_usec = sim->now;
         sim->is_fault = true;
-        if (sim->kafka->kubernetes)
+        if (is_in_pod(sim, node))
                 kubernetes_take_down(sim->kafka, node, is_clean);
         else
                 hosts_take_down(sim, node, is_clean);
@@ -105,7 +123,7 @@ void sim_kafka_heal(Sim *sim, const char *node) {
                         disk->foreign_bytes = 0;
                 }
         process_heal(sim->kafka, process_find(sim->kafka, node));
-        if (sim->kafka->kubernetes)
+        if (is_in_pod(sim, node))
                 kubernetes_heal(sim->kafka, node);
         else
                 hosts_heal(sim, node);

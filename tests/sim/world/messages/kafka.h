@@ -49,6 +49,7 @@ typedef struct SimDisk {
         char *name; /* of its claim; an ephemeral one has the name that a claim would have */
         char *node; /* that last used it; may be NULL */
         bool is_ephemeral;
+        bool is_in_pod;
         bool is_gone;      /* deleted or set aside */
         bool is_offline;   /* it fails, and keeps its data */
         bool is_deletable; /* the user's last word on it was `deleteClaim: true` */
@@ -184,7 +185,10 @@ struct SimKafka {
         bool checks_service, checks_truth;
         uint64_t fault_usec;  /* of the last fault; 0: the user has asked for something since */
         uint64_t served_usec; /* when clients last got all that they need */
-        MrTree *status;       /* of the Kafka "c"; NULL: it must be read again */
+        /* With two daemons: */
+        bool is_split; /* hosts and pods cannot talk */
+        void (*on_write)(Sim *daemon, const char *api, const MrTree *body); /* may be NULL */
+        MrTree *status; /* of the Kafka "c"; NULL: it must be read again */
 };
 
 /* --- For tests. */
@@ -262,6 +266,8 @@ const char *sim_kubernetes_held_drain(const Sim *sim); /* a node whose drain wai
 /* --- For the rest of the world. */
 
 void sim_kafka_free(SimKafka *kafka);
+/* From now on, no change of a document counts as asking for a loss. */
+void sim_kafka_add_pods(Sim *peer);
 /* hosts.c. Starts the node's process if necessary, and returns whether its ports are open. */
 bool sim_hosts_run(Sim *sim, SimNode *node);
 void sim_hosts_end(Sim *sim, const SimNode *node, bool is_clean);

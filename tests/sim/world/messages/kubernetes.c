@@ -333,9 +333,9 @@ static void close_client(MrPlatform *platform) {
         sim_at(sim_now, SIM_SEC, free_client, platform);
 }
 
-void kubernetes_init(SimKafka *kafka, const char *platform) {
-        Sim *sim = kafka->sim;
-        const MrPlugin *plugin = plugins_find_platform(&sim->plugins, platform);
+void kubernetes_init(Sim *sim, const char *platform) {
+        SimKafka *kafka = sim->kafka;
+        const MrPlugin *plugin = plugins_find_platform(&kafka->sim->plugins, platform);
         const MrPlatformOps *real = plugin->platform;
 
         kafka->kubernetes = mr_new(SimKubernetes, 1);

@@ -86,6 +86,7 @@ static void review_claim(SimKafka *kafka, MrTree *claim) {
         if (!disk) {
                 mr_tree_set_int(hidden(claim), "disk", (int64_t) kafka->disks.n);
                 disk = disk_new(kafka, object_name(claim), false);
+                disk->is_in_pod = true;
                 model_changed(kafka, "claim %s is new", disk->name);
         }
         if (object_is_deleted(claim) && !is_in_use(kafka, disk)) {
@@ -220,7 +221,7 @@ static bool schedule(SimKafka *kafka, MrTree *pod) {
                         continue;
                 _cleanup_free_ char *full = mr_strf("%s-%s", name, node_of(pod));
                 mr_tree_set_int(disks, name, (int64_t) kafka->disks.n);
-                disk_new(kafka, full, true);
+                disk_new(kafka, full, true)->is_in_pod = true;
         }
         mr_tree_set(hidden(pod), "disks", TAKE(disks));
         return true;

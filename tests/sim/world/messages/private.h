@@ -41,6 +41,7 @@ int64_t disk_used(const SimKafka *kafka, const SimDisk *disk);
 void disk_erase(SimKafka *kafka, SimDisk *disk);
 SimProcess *process_find(const SimKafka *kafka, const char *name);
 SimProcess *process_start(SimKafka *kafka, const SimLaunch *launch);
+bool process_is_in_pod(const SimProcess *process);
 void process_end(SimKafka *kafka, SimProcess *process, bool is_clean);
 void process_check_disks(SimKafka *kafka, SimProcess *process);
 bool process_listens(const SimProcess *process, const char *address);
@@ -137,7 +138,7 @@ MrTree *ids_tree(const SimIds *ids);
 /* hosts.c and kubernetes.c */
 void hosts_take_down(Sim *sim, const char *name, bool is_clean);
 void hosts_heal(Sim *sim, const char *name);
-void kubernetes_init(SimKafka *kafka, const char *platform);
+void kubernetes_init(Sim *daemon, const char *platform);
 void kubernetes_free(SimKubernetes *kubernetes);
 void kubernetes_review(SimKafka *kafka);
 bool kubernetes_wants_pod(const SimKafka *kafka, const char *node);

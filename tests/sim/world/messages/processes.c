@@ -49,11 +49,23 @@ SimProcess *process_find(const SimKafka *kafka, const char *name) {
         return NULL;
 }
 
+bool process_is_in_pod(const SimProcess *process) {
+        return process->home && process->home->is_in_pod;
+}
+
+/* A pod that advertises a Route still answers at its own name. */
+static bool listens_inside(const SimProcess *process, const char *address) {
+        _cleanup_free_ char *name = mr_strf("%s-0.", process->name);
+
+        return sim_now->peer && process_is_in_pod(process) && mr_starts_with(address, name) &&
+               strstr(mr_tree_get_string(process->file, "listeners"), strrchr(address, ':'));
+}
+
 bool process_listens(const SimProcess *process, const char *address) {
         const char *all = mr_tree_get_string(process->file, "advertised.listeners");
         _cleanup_free_ char *list = mr_strf("%s,", all ?: ""), *item = mr_strf("://%s,", address);
 
-        return strstr(list, item);
+        return strstr(list, item) || listens_inside(process, address);
 }
 
 /* --- the configuration */

@@ -124,8 +124,8 @@ static bool is_to_run(const SimKafka *kafka, const char *name) {
 
         if (sim_origin_has_vanished(kafka->sim, name))
                 return false;
-        return kafka->kubernetes ? kubernetes_wants_pod(kafka, name)
-                                 : node && (node->state != SIM_DOWN || node->is_broken);
+        return kafka->kubernetes && !node ? kubernetes_wants_pod(kafka, name)
+                                          : node && (node->state != SIM_DOWN || node->is_broken);
 }
 
 static void review_partition(SimKafka *kafka, SimPartition *partition) {

@@ -155,7 +155,8 @@ def test_replicas_move_with_a_throttle_and_can_go_back(kafka):
     first = kafka.set("Topic", "moved", {"partitions": 1, "replicas": 1})
     kafka.produce("moved", ("x" * 9999 + "\n") * 2000)
     assert "running brokers" in kafka.change("Topic", {"moved": {"replicas": 9}})["moved"]["error"]
-    same(kafka.set("Topic", "moved", {"replicas": 2, "throttle": 1000}), {**first, "replicas": 2, "moving": 1, "throttled": True})
+    same(kafka.set("Topic", "moved", {"replicas": 2, "throttle": 1000}),
+         {**first, "replicas": 2, "moving": 1, "throttled": True, "under_replicated": 1})
     same((now()["moving"], rates(kafka)), (1, 2))
     same(kafka.set("Topic", "moved", {"replicas": 1}), {**first, "throttled": True})
     same(kafka.set("Topic", "moved", {"throttled": True}), {**first, "throttled": True})

@@ -27,9 +27,10 @@ moves_left_nothing() { lacks -e throttled -e bytes.per.second -e TOPIC_CONFIG:mi
 
 # Each partition gets so many messages of a kilobyte, with acks=all and without a retry.
 fill() { # TOPIC MESSAGES
-        local partition all
-        all=$(partitions "$1" '.[].partition') && [ -n "$all" ] || return
-        for partition in $all; do
+        local partition
+        # The broker that answers may not know a new topic yet.
+        wait_for 30 "the partitions of $1" eval "partitions $1 '.[].partition' | grep . >$scratch/partitions" || return
+        for partition in $(<"$scratch/partitions"); do
                 seq -f %01000g "$2" | kcat -P -t "$1" -p "$partition" -X acks=all -X retries=0 -X batch.size=50000 || return
         done
 }

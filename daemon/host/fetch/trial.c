@@ -63,9 +63,10 @@ static int trial_identity(const Trial *trial, MrError *err) {
         _cleanup_(secret_text_freep) char *key = NULL;
         _cleanup_(secret_text_freep) char *both = NULL;
         _cleanup_free_ char *certificate = NULL;
-        const char *names[] = {"127.0.0.1"};
+        /* Kafka 3.7 connects to a voter by the name of its address. */
+        const char *names[] = {"127.0.0.1", "localhost"};
         CertificateRequest request = {.common_name = "trial",
-                                      .names = {.items = names, .n = 1},
+                                      .names = {.items = names, .n = MR_ELEMENTS(names)},
                                       .now = time(NULL),
                                       .validity_days = 1};
 

@@ -87,7 +87,7 @@ static void each_verb_is_refused_while_nothing_is_under_way(void **state) {
 
         refused(fixture, "procedure pause kafka c", "under way; 'millctl pause' pauses");
         refused(fixture, "procedure resume kafka c", "under way; 'millctl resume' ends");
-        refused(fixture, "procedure finish kafka c", "only a migration and an adoption");
+        refused(fixture, "procedure finish kafka c", "only a migration, an adoption and a");
         refused(fixture, "procedure undo kafka c", "has ended cannot be undone");
         refused(fixture, "procedure undo kafka d", "there is no Kafka d");
         refused(fixture, "procedure undo kafkatopic c", "name its cluster");

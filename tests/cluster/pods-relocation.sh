@@ -139,16 +139,17 @@ stage_check() {
         check "a waiting target can be deleted" kubectl delete -f "$spec" --ignore-not-found --timeout=120s
 }
 
-hand_over_to_pods() { # FIRST-ID
-        in_pods "$1"
+hand_over_to_pods() {
+        in_pods 10
         kubectl apply -f "$spec" && wait_for 60 "the check" relocate host check && relocate host hand-over >"$scratch/hand-over.yaml" &&
                 kubectl create -f "$scratch/hand-over.yaml"
 }
 holds_restart() { h1 millctl plan kafka my-cluster | grep -A1 "^restart" | contains "handed over"; }
 stage_undo() {
-        check "the host hands the cluster over" hand_over_to_pods 10 || bail "there is no hand-over"
+        check "the host hands the cluster over" hand_over_to_pods || bail "there is no hand-over"
         check "the hand-over shows no key or password" lacks -e "PRIVATE KEY" -e "$(secret_of host ann password)" -- cat "$scratch/hand-over.yaml"
         check "all replicas move into pods" reaches pods AwaitingFinish || bail "the copy has not ended"
+        check "a finish at the source points to the target" eval '! h1 millctl procedure finish kafka my-cluster 2>"$scratch/said" && contains "at the target" <"$scratch/said"'
         check "the writes go on after the copy" writes_go_on
         check "the frozen source holds a restart back" eval 'h1 millctl restart my-cluster-old-0 && wait_for 30 "the plan" holds_restart &&
                 h1 millctl withdraw my-cluster-old-0'
@@ -161,7 +162,7 @@ stage_undo() {
 }
 
 stage_into_pods() {
-        check "the host hands the cluster over again" hand_over_to_pods 13 || bail "there is no hand-over"
+        check "the host hands the cluster over again" hand_over_to_pods || bail "there is no hand-over"
         check "the copy begins" reaches pods "Copying|AwaitingFinish"
         check "the link is cut" cut_link
         check "the source's topics are deleted, and its daemon restarts" eval 'h1 millctl delete kafkatopic orders-java orders-c orders-read && h1 systemctl restart millraced'
@@ -169,15 +170,15 @@ stage_into_pods() {
         nft delete table inet cut
         check "the copy ends when the link is back" reaches pods AwaitingFinish || bail "the copy has not ended"
         check "the writes go on when the link is back" writes_go_on
-        check "the source's brokers run until the finish" wait_for 60 "the brokers" brokers_are "0 1 2 13 14 15"
+        check "the source's brokers run until the finish" wait_for 60 "the brokers" brokers_are "0 1 2 10 11 12"
         note "with the cut link: longest gap $(producer gap h1) s for Java, longest wait $(longest_wait) s for librdkafka"
         calm_since=$(date +%s)
         sed -i '/^slow/d' "$scratch/load.log"
         bootstrap=kafka.$domain:443
-        check "the bootstrap name leads to the pods" brokers_are "0 1 2 13 14 15"
+        check "the bootstrap name leads to the pods" brokers_are "0 1 2 10 11 12"
         check "a finish moves the quorum into pods" eval 'kubectl annotate kafka my-cluster millrace.io/procedure=finish && reaches pods "Joined|null" && reaches host Left' ||
                 bail "the move has not ended"
-        check "only the brokers in pods are left" brokers_are "13 14 15"
+        check "only the brokers in pods are left" brokers_are "10 11 12"
         check "the pods keep the cluster id, topic ids, CA and credentials" is_the_same pods
         check "the cluster settles in pods" settled 300
         check "the source can be deleted, and keeps its disks" eval 'h1 millctl delete kafka my-cluster && h1 millctl delete kafkanodepool old && h1 millctl delete kafkauser my-user ann &&

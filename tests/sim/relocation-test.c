@@ -266,27 +266,25 @@ static void split(Move *m, bool is_split) {
         }
 }
 
-#define WAY_EACH(way) for (int way = 0; way < 2; way++)
-
 /* --- the move */
 
 static void test_a_cluster_moves_to_the_other_platform(void **state _unused_) {
-        WAY_EACH(way)
-        for (Shape shape = COMBINED; shape <= SEPARATE; shape++) {
-                _cleanup_move_ m;
-                begin(&m, way, shape, 1);
-                drive(&m, &m.target, "AwaitingFinish");
-                const size_t n = count_running(&m, &m.source);
-                run(&m, 600);
-                CHECK(m.sim, n == (shape == COMBINED ? 3 : 6));
-                CHECK(m.sim, count_running(&m, &m.source) == n);
-                finish(&m);
-                sim_delete(m.source.sim, "Kafka", "c");
-                run(&m, 120);
-                CHECK(m.sim, !sim_is_stored(m.source.sim, "Kafka", "c"));
-                SIM_EACH (disk, m.sim->kafka->disks)
-                        CHECK(m.sim, !disk->is_gone);
-        }
+        for (int way = 0; way < 2; way++)
+                for (Shape shape = COMBINED; shape <= SEPARATE; shape++) {
+                        _cleanup_move_ m;
+                        begin(&m, way, shape, 1);
+                        drive(&m, &m.target, "AwaitingFinish");
+                        const size_t n = count_running(&m, &m.source);
+                        run(&m, 600);
+                        CHECK(m.sim, n == (shape == COMBINED ? 3 : 6));
+                        CHECK(m.sim, count_running(&m, &m.source) == n);
+                        finish(&m);
+                        sim_delete(m.source.sim, "Kafka", "c");
+                        run(&m, 120);
+                        CHECK(m.sim, !sim_is_stored(m.source.sim, "Kafka", "c"));
+                        SIM_EACH (disk, m.sim->kafka->disks)
+                                CHECK(m.sim, !disk->is_gone);
+                }
 }
 
 static void test_a_move_ends_although_both_daemons_keep_crashing(void **state _unused_) {
@@ -301,23 +299,27 @@ static void test_a_move_ends_although_both_daemons_keep_crashing(void **state _u
 static const char *const undoable[] = {"Joining", "Copying", "AwaitingFinish"};
 
 static void test_an_undo_brings_everything_back(void **state _unused_) {
-        WAY_EACH(way)
-        for (size_t i = 0; i < 2 * MR_ELEMENTS(undoable); i += getenv("MILLRACE_QUICK") ? 5 : 1) {
-                _cleanup_move_ m;
-                begin(&m, way, COMBINED, i);
-                drive(&m, &m.target, undoable[i / 2]);
-                m.sim->kafka->is_slow = i == 2;
-                run(&m, i == 2 ? 60 : 0);
-                m.crash_percent = i % 2 * 60;
-                sim_patch(m.target.sim, "Kafka", "c", ASK("undo"));
-                drive(&m, &m.target, "Returned");
-                m.sim->kafka->is_slow = false;
-                await_return(&m);
-        }
+        for (int way = 0; way < 2; way++)
+                for (size_t i = 0; i < 2 * MR_ELEMENTS(undoable);
+                     i += getenv("MILLRACE_QUICK") ? 5 : 1) {
+                        _cleanup_move_ m;
+                        begin(&m, way, COMBINED, i);
+                        drive(&m, &m.target, undoable[i / 2]);
+                        m.sim->kafka->is_slow = i == 2;
+                        run(&m, i == 2 ? 60 : 0);
+                        m.crash_percent = i % 2 * 60;
+                        sim_patch(m.target.sim, "Kafka", "c", ASK("undo"));
+                        drive(&m, &m.target, "Returned");
+                        m.sim->kafka->is_slow = false;
+                        await_return(&m);
+                        TREE_EACH (options, cluster_of(&m)->configs)
+                                CHECK(m.sim,
+                                      !mr_tree_get(options, "leader.replication.throttled.rate"));
+                }
 }
 
 static void test_the_source_takes_a_cluster_back_only_with_an_approval(void **state _unused_) {
-        WAY_EACH(way) {
+        for (int way = 0; way < 2; way++) {
                 _cleanup_move_ m;
                 begin(&m, way, COMBINED, 1);
                 drive(&m, &m.target, "Copying");
@@ -377,6 +379,13 @@ static void test_a_blocker_keeps_the_source_from_freezing(void **state _unused_)
         CHECK(m.sim, m.hand_over.size == 0 && count_running(&m, &m.target) == 0);
 }
 
+static void begin_again(Move *m) {
+        m->is_annotated = false;
+        mr_buf_done(&m->hand_over);
+        memcpy(m->writers, (char[sizeof(m->writers)]){"S"}, sizeof(m->writers));
+        finish(m);
+}
+
 static void test_a_hand_over_works_only_for_its_target(void **state _unused_) {
         _cleanup_move_ m;
 
@@ -390,6 +399,29 @@ static void test_a_hand_over_works_only_for_its_target(void **state _unused_) {
         CHECK(m.sim, count_running(&m, &m.target) == 0);
         CHECK(m.sim, status_says(&m.target, "the Secret c-hand-over cannot be used"));
         check_all_on(&m, &m.source);
+        begin_again(&m);
+}
+
+static void test_the_claims_of_an_undone_target_block_the_next_move(void **state _unused_) {
+        _cleanup_move_ m;
+
+        begin(&m, true, COMBINED, 1);
+        run(&m, 5);
+        sim_patch(m.target.sim, "KafkaNodePool", "p10", "{spec: {storage: {deleteClaim: false}}}");
+        drive(&m, &m.target, "AwaitingFinish");
+        sim_delete(m.target.sim, "Kafka", "c");
+        await_return(&m);
+        apply_side(m.target.sim, COMBINED, true);
+        run(&m, 120);
+        CHECK(m.sim, is_in(&m.target, "Waiting") && count_running(&m, &m.target) == 0);
+        CHECK(m.sim, status_says(&m.target, "delete this Kafka, then its claims"));
+        sim_delete(m.target.sim, "Kafka", "c");
+        run(&m, 30);
+        CLUSTER_EACH(claim, "data-c-p10-10", "data-c-p10-11", "data-c-p10-12")
+        sim_kubernetes_delete_claim(m.sim, *claim);
+        run(&m, 30);
+        apply_side(m.target.sim, COMBINED, true);
+        begin_again(&m);
 }
 
 static void test_a_malformed_annotation_freezes_nothing(void **state _unused_) {
@@ -574,6 +606,7 @@ int main(void) {
                 cmocka_unit_test(test_a_take_back_names_the_topics_that_only_the_lost_target_has),
                 cmocka_unit_test(test_a_blocker_keeps_the_source_from_freezing),
                 cmocka_unit_test(test_a_hand_over_works_only_for_its_target),
+                cmocka_unit_test(test_the_claims_of_an_undone_target_block_the_next_move),
                 cmocka_unit_test(test_a_malformed_annotation_freezes_nothing),
                 cmocka_unit_test(test_no_slip_on_either_side_harms_a_move),
         };

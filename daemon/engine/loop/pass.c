@@ -21,6 +21,7 @@ typedef struct Pass {
         MrFacts *facts;
         Desire *desire;
         Plan *plan;
+        MrError unusable; /* why its hand-over cannot be read */
 } Pass;
 
 /* The results of a pass and of its hooks, beside a negative errno. */
@@ -42,6 +43,7 @@ typedef struct PassHooks {
 } PassHooks;
 
 static void pass_done(Pass *pass) {
+        mr_error_done(&pass->unusable);
         plan_free(pass->plan);
         desire_free(pass->desire);
         facts_free(pass->facts);
@@ -110,12 +112,11 @@ void engine_steps_ended(void *userdata, Tracked *tracked, const Failure *failure
 static int prepare_cluster(Engine *engine, Pass *pass, MrError *err) {
         if (!engine->are_ports_checked)
                 engine->are_ports_checked = records_free_ports(&engine->records);
-        int r = hand_over_receive(&engine->secrets, pass->tracked, err);
-        if (r < 0)
-                return r;
+        /* The pass goes on, because its status is needed for another hand-over. */
+        (void) !hand_over_receive(&engine->secrets, pass->tracked, &pass->unusable);
         pass->facts = planner_facts(&engine->planner, pass->tracked, err);
-        r = pass->facts ? requests_follow_annotations(engine->requests, pass->tracked, err)
-                        : -EAGAIN;
+        int r = pass->facts ? requests_follow_annotations(engine->requests, pass->tracked, err)
+                            : -EAGAIN;
         return r < 0 ? r : requests_end_renewals(engine->requests, pass->tracked->ns, err);
 }
 
@@ -136,6 +137,8 @@ static int follow_cluster(Engine *engine, Pass *pass, MrError *err) {
                 return r < 0 ? r : PASS_WAITS;
         system_follow_cluster(engine->tenants, tracked, pass->desire, pass->facts);
         standby_warn(engine->standbys, pass->desire);
+        if (pass->unusable.message)
+                mr_parts_warn(pass->desire->parts, "Relocation", "%s", pass->unusable.message);
         monitor_warn_if_slow(tracked, pass->desire, pass->plan);
         monitor_note_contact(&engine->monitor, tracked, pass->desire);
         if (plan_recheck(pass->plan) > 0)

@@ -9,6 +9,7 @@
 #include "model/manifests.h"
 #include "reconcile/identity.h"
 #include "records.h"
+#include "sdk/relocation.h"
 #include "secrets.h"
 #include "str.h"
 
@@ -217,7 +218,9 @@ static int check_authorities(const MrResource *resource, const MrFacts *facts,
                 return 0;
         }
         /* An adopted cluster has data, but has had a CA only where secrets have copies. */
+        /* The target of a relocation makes no CA. */
         if (!loss || resource_is_paused(resource) ||
+            mr_parts_relocation(desire->parts)->only_secrets ||
             (mr_adoption_phase(facts) == MR_ADOPTION_MOVING && !has_copies(facts)))
                 return 0;
         const char *past = find_past(resource, facts, observed, desire);

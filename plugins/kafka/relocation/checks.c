@@ -74,8 +74,12 @@ static void check_target(const KafkaCluster *cluster, Problems p) {
                             listener->name);
         }
         HOLDER_EACH (holder, cluster->holders)
-                if (!holder->fact && mr_claim_handed_over(cluster->facts, holder->claim))
-                        add(p, "its claim %s is from an earlier relocation; delete it",
+                if (!holder->fact && (relocation_phase(cluster) == RELOCATION_WAITING ||
+                                      mr_claim_handed_over(cluster->facts, holder->claim)))
+                        add(p,
+                            "its claim %s is from an earlier cluster or relocation; delete this "
+                            "Kafka, "
+                            "then its claims, and apply it again",
                             holder->claim);
 }
 

@@ -77,10 +77,17 @@ static const char *mark_of_claims(const KafkaCluster *cluster) {
 static bool asks_to_join(const KafkaCluster *cluster) {
         if (cluster->relocation->before == RELOCATION_WAITING && cluster->relocation->has_nodes)
                 return true;
+        if (!mr_pairs_get(&cluster->resource->annotations, JOIN_ANNOTATION))
+                return false;
+        /* Claims without the CA were left by an undo. */
+        if (!cluster->relocation->has_nodes &&
+            !mr_facts_secret(cluster->facts, relocation_secret(cluster, "-cluster-ca-cert"),
+                             "ca.crt"))
+                return true;
         HOLDER_EACH (holder, cluster->holders)
                 if (holder->fact || !mr_claim_handed_over(cluster->facts, holder->claim))
                         return false;
-        return mr_pairs_get(&cluster->resource->annotations, JOIN_ANNOTATION);
+        return true;
 }
 
 /* --- the view */
@@ -263,9 +270,18 @@ static void join(KafkaCluster *cluster, const char *description) {
 
 /* --- the nodes */
 
+/* Kafka keeps the throttle of a stopped broker for the next one with its id. */
+static bool may_have_throttle(const KafkaCluster *cluster, int64_t id) {
+        MR_EACH (broker, cluster->view->rates)
+                if (mr_streq(broker->key, ID_KEY(id)) && mr_tree_size(broker->tree) > 0)
+                        return true;
+        return !cluster->view->replicas;
+}
+
 bool relocation_releases(const KafkaCluster *cluster, int64_t id) {
         return (relocation_phase(cluster) == RELOCATION_LEAVING ||
-                relocation_phase(cluster) == RELOCATION_RETURNED) &&
+                (relocation_phase(cluster) == RELOCATION_RETURNED &&
+                 !may_have_throttle(cluster, id))) &&
                cluster->relocation->is_seen && kafka_hosted(cluster, id) == 0 &&
                !kafka_may_vote(cluster, id);
 }

@@ -79,10 +79,10 @@ static void await_hand_over(Pass *p) {
         pass_set_side(p, MR_DESCRIPTION_KEY, &own);
         p->core->only_secrets = relocation_secret(cluster, MR_JOIN_KEY_SECRET);
         hold_nodes(p, p->r->refused
-                              ?: mr_arena_strf(cluster->arena,
-                                               "the Secret %s is missing; make it with 'millctl "
-                                               "relocate hand-over', and apply it here",
-                                               name));
+                              ?: mr_arena_strf(
+                                         cluster->arena,
+                                         "it needs the Secret %s from 'millctl relocate hand-over'",
+                                         name));
 }
 
 static void join(Pass *p) {
@@ -156,6 +156,7 @@ void target_advance(Pass *p) {
         case RELOCATION_RETURNED:
                 if (!r->has_nodes)
                         return pass_block(p, "delete this Kafka and its claims");
+                (void) pass_read_replicas(p);
                 p->waits = pass_count_replicas(p, r->foreign_replicas);
                 return;
         default:

@@ -5,7 +5,7 @@
 
 #include "ctl/ctl.h"
 
-#define STEP_DESCRIBE "describe"   /* → {relocation, users} */
+#define STEP_DESCRIBE "describe"   /* → {relocation, tenants} */
 #define STEP_CHECK "check"         /* {target} → the same, as if the cluster were handed over */
 #define STEP_CONNECT "connect"     /* {addresses, mayRefuse} → {ADDRESS: FAULT} */
 #define STEP_HAND_OVER "hand-over" /* {target} → {secret}, or {relocation} until there is one */

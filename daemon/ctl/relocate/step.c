@@ -11,24 +11,31 @@ static const MrTree *stored_relocation(const Follower *kafka) {
         return mr_tree_find(kafka->tree, "status." MR_RELOCATION_KEY, false);
 }
 
-static int list_users(const Follower *kafka, MrTree *answer, MrError *err) {
+static int list_kind(const Follower *kafka, const char *name, MrTree *answer, MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *list = NULL;
         const MrKind *kind;
 
-        int r = ctl_kind(kafka->ctl, "KafkaUser", &kind, err);
+        int r = ctl_kind(kafka->ctl, name, &kind, err);
         if (r < 0)
                 return r;
         _cleanup_free_ char *target = api_target(kind, api_namespace(kafka->ctl), NULL);
         r = api_get(kafka->ctl, target, &list, err);
-        TREE_EACH_IN (user, list, "items") {
-                const MrTree *metadata = mr_tree_get(user, "metadata");
+        TREE_EACH_IN (item, list, "items") {
+                const MrTree *metadata = mr_tree_get(item, "metadata");
+                _cleanup_free_ char *key =
+                        mr_strf("%s %s", name, mr_tree_get_string(metadata, "name") ?: "");
                 if (mr_streq(mr_tree_get_string(mr_tree_get(metadata, "labels"),
                                                 "strimzi.io/cluster"),
                              kafka->name))
-                        mr_tree_set_bool(mr_tree_need_map(answer, "users"),
-                                         mr_tree_get_string(metadata, "name") ?: "", true);
+                        mr_tree_set_bool(mr_tree_need_map(answer, "tenants"), key, true);
         }
         return r;
+}
+
+static int list_tenants(const Follower *kafka, MrTree *answer, MrError *err) {
+        int r = list_kind(kafka, "KafkaUser", answer, err);
+
+        return r < 0 ? r : list_kind(kafka, "KafkaTopic", answer, err);
 }
 
 static int check(const Follower *kafka, const char *target, MrTree *answer, MrError *err) {
@@ -50,7 +57,7 @@ static int check(const Follower *kafka, const char *target, MrTree *answer, MrEr
                             mr_tree_copy(mr_tree_get(preview, MR_RELOCATION_KEY)));
                 break;
         }
-        return r < 0 ? r : list_users(kafka, answer, err);
+        return r < 0 ? r : list_tenants(kafka, answer, err);
 }
 
 static int annotate(Follower *kafka, const char *target, MrError *err) {
@@ -116,5 +123,5 @@ int relocate_step(Ctl *ctl, const MrTree *request, MrTree *answer, MrError *err)
         if (target && mr_streq(step, STEP_HAND_OVER))
                 return hand_over(&kafka, target, answer, err);
         mr_tree_set(answer, MR_RELOCATION_KEY, mr_tree_copy(stored_relocation(&kafka)));
-        return list_users(&kafka, answer, err);
+        return list_tenants(&kafka, answer, err);
 }

@@ -227,12 +227,11 @@ static int check(Relocate *r, MrError *err) {
                                "'millctl procedure undo kafka %s' there",
                                r->cluster);
         add_blockers(r);
-        const MrTree *users = mr_tree_get(r->source.answer, "users");
-        for (size_t i = 0; i < mr_tree_size(users); i++)
-                if (!mr_tree_get(mr_tree_get(r->target.answer, "users"), mr_tree_key(users, i)))
-                        mr_buf_printf(&r->blockers,
-                                      "- the target lacks the KafkaUser %s; apply it there\n",
-                                      mr_tree_key(users, i));
+        const MrTree *tenants = mr_tree_get(r->source.answer, "tenants");
+        for (size_t i = 0; i < mr_tree_size(tenants); i++)
+                if (!mr_tree_get(mr_tree_get(r->target.answer, "tenants"), mr_tree_key(tenants, i)))
+                        mr_buf_printf(&r->blockers, "- the target lacks the %s; apply it there\n",
+                                      mr_tree_key(tenants, i));
         result = connect_to(r, &r->target, &r->source, err);
         if (result >= 0)
                 result = connect_to(r, &r->source, &r->target, err);

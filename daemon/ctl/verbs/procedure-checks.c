@@ -76,6 +76,10 @@ static int check_finish(const Follower *cluster, const MrTree *procedures, const
                                        "there is nothing to finish during the undo of %s; let that "
                                        "end, and begin again",
                                        text_of(procedure, "title"));
+                if (mr_streq(text_of(procedure, "kind"), "HandOver"))
+                        return mr_fail(
+                                err, MR_INVALID, NULL,
+                                "this is the source of a relocation; finish it at the target");
                 if (!procedure_is_affected(procedure, PROCEDURE_FINISH))
                         continue;
                 if (has(procedure, "awaitsFinish") || is_finishing(procedure) ||

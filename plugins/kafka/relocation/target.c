@@ -150,6 +150,8 @@ void target_advance(Pass *p) {
                 return keep_running(p, "the voters change first");
         case RELOCATION_CLEANING:
                 p->waits = pass_await_stop(p, true);
+                if (!relocation_is_own(p->cluster, view_leader(p->cluster->quorum)))
+                        keep_running(p, "the new voters elect a leader first");
                 return r->foreign.n == 0 ? pass_remove_marks(p) : (void) 0;
         case RELOCATION_UNDOING:
                 return undo(p);

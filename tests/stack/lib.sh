@@ -101,6 +101,7 @@ fails() { ! "$@"; }
 
 # A failed query gives an empty string, so that is never a match. Use "prints" if the expected text may be empty.
 same() { # EXPECTED ACTUAL
+        set -- "${1:-}" "${2:-}" # an unquoted query may give no word
         [ -n "$1" ] || { echo "the expected text is empty; found: $2"; return 1; }
         [ "$1" = "$2" ] || { echo "expected: $1"; echo "found:    $2"; return 1; }
 }

@@ -144,6 +144,7 @@ static bool is_clean(const KafkaCluster *cluster) {
         const Relocation *r = cluster->relocation;
 
         return r->is_seen && r->foreign.n + r->foreign_voters == 0 && !is_moving(cluster) &&
+               relocation_is_own(cluster, view_leader(cluster->quorum)) &&
                !relocation_has_mark(cluster, MARK_OPEN) &&
                !relocation_has_mark(cluster, MARK_REACHED);
 }
@@ -272,6 +273,9 @@ static void join(KafkaCluster *cluster, const char *description) {
 
 /* Kafka keeps the throttle of a stopped broker for the next one with its id. */
 static bool may_have_throttle(const KafkaCluster *cluster, int64_t id) {
+        /* A source that has ended its return removes none. */
+        if (!relocation_has_mark(cluster, MARK_OPEN))
+                return false;
         MR_EACH (broker, cluster->view->rates)
                 if (mr_streq(broker->key, ID_KEY(id)) && mr_tree_size(broker->tree) > 0)
                         return true;

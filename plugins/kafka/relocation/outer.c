@@ -103,8 +103,6 @@ static void add_service(const KafkaCluster *cluster, const KafkaNode *node, cons
                 .route_tags = cluster_tags(cluster->arena, cluster->resource, NULL, "kafka"),
         };
 
-        if (!service.name)
-                return;
         *port = (MrServicePort){endpoint, mr_streq(endpoint, ENDPOINT_CONTROL) ? 9090 : 9091};
         mr_pairs_set(cluster->arena, &service.selector, POD_NAME_LABEL, node->name);
         service.route = service.name;
@@ -118,7 +116,8 @@ void outer_add_services(const KafkaCluster *cluster, MrParts *parts) {
 
         for (size_t i = 0; kafka_member_at(cluster, i, &node); i++)
                 for (size_t k = 0; k < MR_ELEMENTS(endpoints); k++)
-                        add_service(cluster, &node, endpoints[k], parts);
+                        if (service_of(cluster, &node, endpoints[k]))
+                                add_service(cluster, &node, endpoints[k], parts);
 }
 
 void outer_record(const KafkaCluster *cluster, const KafkaNode *node, MrPairs *settings) {

@@ -105,7 +105,7 @@ static const char *listener_text(MrArena *arena, const Listener *listener, const
                                      ?: "none");
 }
 
-/* A text may be a password, so only its digest is told. */
+/* A string value may be a password, so the description has only its digest. */
 static void set_term(MrArena *arena, MrTree *terms, const char *key, const MrTree *value) {
         _cleanup_buf_ MrBuf text = {};
 

@@ -87,12 +87,13 @@ static void await_hand_over(Pass *p) {
 
 static void join(Pass *p) {
         const KafkaCluster *cluster = p->cluster;
-        Side own = side_describe(cluster, relocation_problems(cluster, p->out));
         MrStrings blockers = {};
 
         /* Its spec may have changed since the source has checked it. */
-        if (!p->r->has_nodes)
+        if (!p->r->has_nodes) {
+                Side own = side_describe(cluster, relocation_problems(cluster, p->out));
                 relocation_compare(&p->r->peer, &own, cluster->arena, &blockers);
+        }
         pass_list_blockers(p, blockers);
         if (blockers.n > 0)
                 hold_nodes(p, "the spec no longer fits the source");

@@ -1,0 +1,88 @@
+# The ZooKeeper example migrates to KRaft under a load and a consumer group. The daemon is killed during a first migration, which is
+# undone from its last reversible step. The old file is refused after the second. On a host, the manual's commands do that with three
+# nodes of each kind, after a change to five brokers and back, and end with Kafka 4. In pods, Strimzi's annotations do it with one.
+# worlds: one-host pods
+# releases: 3.9.1 4.3.2
+# needs: nothing
+# leaves: changed
+
+size=3 smaller=
+on_hosts || size=1 smaller='s/\(replicas\|factor\|isr\): [23]$/\1: 1/; s/deleteClaim: false/deleteClaim: true/'
+cluster_example() {
+        example kafka-persistent | sed -e "$smaller" -e '/^    listeners:/i\    authorization: {type: simple, superUsers: [ANONYMOUS]}'
+        resource KafkaUser ann "authentication: {type: scram-sha-512}, quotas: {producerByteRate: 1000000, requestPercentage: 50},
+                authorization: {type: simple, acls: [{resource: {type: topic, name: counted}, operations: [Read, Write]}]}"
+}
+scale() { ctl scale kafka my-cluster --replicas "$1" && ctl wait kafka my-cluster --timeout 15m; } # BROKERS
+reach() { annotate kafka my-cluster "strimzi.io/kraft=$1" && status_becomes kafkaMetadataState "$2" 400; } # VALUE STATE
+forget_zookeeper() {
+        kubectl patch kafkas.v1beta2.kafka.strimzi.io my-cluster --type=merge \
+                -p '{"metadata": {"annotations": {"strimzi.io/kraft": null}}, "spec": {"zookeeper": null}}'
+}
+consume() { group_read counted -f '%p %o\n' "$@" >>"$scratch/group"; } # OPTION...
+clients_go_on() { check "the load and the group go on $1" eval 'load_goes_on && consume -c 100'; } # WHEN
+
+cluster_up example
+id=$(status clusterId)
+must "a user with an ACL, a quota and a password is ready" wait_for 60 "the user" is_resource_ready kafkauser/ann
+! on_hosts || must "the cluster grows to five brokers" scale 5
+must "the load starts" eval 'millctl kafka topics create counted -p 5 -r $size && load_start counted'
+clients_go_on "with ZooKeeper"
+if on_hosts; then
+        must "the cluster shrinks to three brokers" eval 'scale 3 && same 3 "$(brokers_listed)"'
+        check_fails "a migration cannot be finished before it has begun" ctl procedure finish kafka my-cluster
+        must "millctl migrate times out, and leaves the migration to the daemon" outputs "the daemon goes on" ctl migrate kafka my-cluster --timeout 2s
+else
+        must "two pools and an annotation begin the migration" eval 'apply pool kafka 1 broker "type: persistent-claim, size: 10Gi, deleteClaim: true" &&
+                apply pool controller 1 controller && annotate kafka my-cluster strimzi.io/kraft=migration'
+fi
+for phase in CopyingMetadata SwitchingBrokers; do
+        must "the migration reaches $phase" status_becomes procedure.phase $phase 600
+        check "the record of $phase has the user's ACL, quota and credential" status_is 'procedure.data.metadata | [.[] | keys[] | select(test("ann"))] | length' 3
+        must "the daemon is killed in $phase" kill_daemon
+done
+must "the next daemon reaches the last reversible step" status_becomes kafkaMetadataState KRaftPostMigration 600
+clients_go_on "after the first migration"
+must "KRaft creates a topic" millctl kafka topics create meanwhile -p 2 -r $size
+
+if on_hosts; then
+        must "the manual's command undoes the migration" follow_manual migration migration-back
+else
+        must "two annotations undo the migration" eval 'reach rollback KRaftDualWriting && reach disabled ZooKeeper'
+fi
+check "the state is ZooKeeper after the rollback" status_is kafkaMetadataState ZooKeeper
+check "no controller or claim of one remains after the rollback" wait_for 30 "their end" lacks controller -- eval 'nodes && claims'
+check "ZooKeeper has the topic that KRaft created" partitions_have meanwhile length 2
+clients_go_on "after the rollback"
+
+if on_hosts; then
+        must "the manual's commands migrate again, and finalize" eval 'follow_manual migration migration-begin && follow_manual migration migration-end'
+else
+        must "two annotations migrate again, and finalize" eval 'reach migration KRaftPostMigration && reach enabled KRaft'
+        check "ZooKeeper's objects go, with a claim that has deleteClaim" \
+                wait_for 120 "their end" lacks zookeeper -- kubectl get pods,statefulsets,services,pvc -o name
+fi
+before=$(processes)
+on_hosts || must "spec.zookeeper and the annotation are removed" forget_zookeeper
+must "the migrated cluster settles" settles
+check "the state is KRaft, and no ZooKeeper runs" eval 'status_is kafkaMetadataState KRaft && lacks zookeeper -- nodes'
+if on_hosts; then
+        check "ZooKeeper's claims stay, and can be discarded" eval 'claims | grep -x data-my-cluster-zookeeper-0 && ctl discard my-cluster-zookeeper-0'
+        check "the old file is refused after the migration" outputs "cannot go back" apply cluster_example
+        check_fails "a finished migration cannot be undone" ctl procedure undo kafka my-cluster
+else
+        check "the status refuses the old file" eval 'apply cluster_example && status_becomes "conditions | tostring | contains(\"cannot go back\")" true'
+        must "the old file is corrected" forget_zookeeper
+fi
+check "no node restarts for the new spec or for the old file" eval 'settles && still_run "$before"'
+clients_go_on "after the second migration"
+
+if on_hosts; then
+        must "the manual's commands upgrade the migrated cluster" follow_manual migration migration-upgrade
+        check "the upgraded cluster has the metadata of Kafka 4" status_becomes kafkaMetadataVersion 4.3-IV0 120
+        clients_go_on "with Kafka 4"
+fi
+check "the migrated cluster has kept its id" status_is clusterId "$id"
+check "the migrated cluster has the topic of the first migration" partitions_have meanwhile length 2
+load_stop
+check "the group has read each message once" eval 'consume -e && same "$(read_all counted -f "%p %o\n" | sort | cksum)" "$(sort "$scratch/group" | cksum)"'

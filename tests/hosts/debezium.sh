@@ -17,5 +17,4 @@ plugin=$("$MILLRACE_REPOSITORY/tests/stack/debezium") || bail "there is no Debez
 host_with_package h1
 h1 sh -c "mkdir -p /opt/kafka/plugins && tar -xf $plugin -C /opt/kafka/plugins"
 check "PostgreSQL runs" database_up || bail "there is no database"
-workers_up "$version" 1 true
-try_debezium 127.0.0.1
+try_debezium "$version" 127.0.0.1

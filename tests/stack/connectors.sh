@@ -27,11 +27,3 @@ connect_spec() { # VERSION REPLICAS USES-RESOURCES [FIELDS]
 connector() { tenant KafkaConnector "$@" | sed 's/strimzi.io\/cluster: my-cluster/strimzi.io\/cluster: c/'; } # NAME SPEC [ANNOTATIONS]
 write_connector() { connector "$@" | res apply -f -; }
 put_connector() { write_connector "$@" && ready "kafkaconnector/$1"; }
-
-# Kafka comes first, because the admin client of 4.3 spins while no broker answers.
-workers_up() { # VERSION REPLICAS USES-RESOURCES
-        kafka_spec "$1" | res apply -f - >/dev/null
-        check "Kafka is ready" wait_for 120 "Kafka" ready kafka/my-cluster || bail "there is no Kafka"
-        connect_spec "$@" | res apply -f - >/dev/null
-        check "the workers are ready" wait_for 120 "the workers" ready kafkaconnect/c || bail "there are no workers"
-}

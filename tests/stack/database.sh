@@ -18,9 +18,14 @@ database_up() {
                 password first-password
 }
 
-try_debezium() { # ADDRESS of the database
+# Kafka comes first, because the admin client of 4.3 spins while no broker answers.
+try_debezium() { # VERSION ADDRESS-OF-THE-DATABASE [FIELDS-OF-CONNECT]
+        kafka_spec "$1" | res apply -f - >/dev/null
+        check "Kafka is ready" settles_as kafka/my-cluster || return
+        connect_spec "$1" 1 true "${3:-}" | res apply -f - >/dev/null
+        check "the worker is ready" settles_as kafkaconnect/c || return
         write_connector shop "class: io.debezium.connector.postgresql.PostgresConnector, config: {
-  database.hostname: $1, database.user: reader, database.password: '\${strimzisecrets:default/db:password}', database.dbname: postgres,
+  database.hostname: $2, database.user: reader, database.password: '\${strimzisecrets:default/db:password}', database.dbname: postgres,
   topic.prefix: shop, plugin.name: pgoutput, errors.max.retries: 0,
   value.converter: org.apache.kafka.connect.json.JsonConverter, value.converter.schemas.enable: false}" >/dev/null
         check "Debezium's connector is ready" settles_as kafkaconnector/shop || return

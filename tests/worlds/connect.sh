@@ -1,4 +1,4 @@
-# What the scenarios of Connect share. Their KafkaConnect is "c".
+# What the scenarios of Connect and of mirrors share. Their KafkaConnect is "c".
 . "$worlds/../stack/tenants.sh"
 . "$worlds/../stack/connectors.sh"
 

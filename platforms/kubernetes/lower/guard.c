@@ -19,7 +19,7 @@
 
 /* The group's workloads, and its nodes that left the spec but still run. The budget's selector
  * matches their pods, so each would otherwise allow one more eviction while it still holds data or
- * a vote. */
+ * a vote. A group whose pools are all deleted has no role, and counts all nodes of its owner. */
 static MrStrings nodes_of(const Lowering *lowering, const MrGuard *guard) {
         const char *role = NULL;
         const MrNodeFact *fact;
@@ -31,13 +31,13 @@ static MrStrings nodes_of(const Lowering *lowering, const MrGuard *guard) {
                 role = part->workload.role;
                 mr_strings_add(lowering->arena, &nodes, part->workload.node);
         }
-        if (!role || !guard->tags.owner)
+        if (!guard->tags.owner)
                 return nodes;
         const char *owner = mr_owner_of_tags(lowering->arena, &guard->tags);
         const MrResource *cluster = guard->tags.whole ? guard->tags.whole : guard->tags.owner;
         for (size_t i = 0; (fact = mr_facts_next_node(lowering->facts, cluster->name, &i));)
                 if (fact->state != MR_NODE_ABSENT && fact->state != MR_NODE_STOPPED &&
-                    mr_streq(fact->role, role) && mr_streq(fact->owner, owner) &&
+                    (!role || mr_streq(fact->role, role)) && mr_streq(fact->owner, owner) &&
                     !mr_parts_find_workload(lowering->parts, fact->node))
                         mr_strings_add(lowering->arena, &nodes, fact->node);
         return nodes;

@@ -93,6 +93,17 @@ static void a_node_that_leaves_counts_until_it_has_ended(void **state _unused_) 
         assert_int_equal(least(&w), 4);
 }
 
+static void running_nodes_count_when_no_workload_is_left(void **state _unused_) {
+        _cleanup_(mr_tree_freep) MrTree *seen =
+                kube_json("{" NODE("c-db-0", "running", "Db/ns/c",
+                                   "db") "," NODE("c-db-1", "running", "Db/ns/c", "db") "}");
+        _cleanup_world_ w = kube_world("kubernetes");
+
+        add_guard(&w, 1);
+        see_nodes(&w, seen);
+        assert_int_equal(least(&w), 1);
+}
+
 #define POD(node, labels)                                                                          \
         "\"" node "\": {\"state\": \"running\", \"object\": {\"labels\": {" labels "}}}"
 #define CAUGHT_UP "\"millrace.io/caught-up\": \"true\""
@@ -165,6 +176,7 @@ int main(void) {
                 cmocka_unit_test(more_than_there_are_may_be_missing),
                 cmocka_unit_test(none_may_be_missing),
                 cmocka_unit_test(a_node_that_leaves_counts_until_it_has_ended),
+                cmocka_unit_test(running_nodes_count_when_no_workload_is_left),
                 cmocka_unit_test(an_open_budget_counts_only_pods_that_have_caught_up),
                 cmocka_unit_test(a_budget_stays_closed_until_each_pod_has_its_label),
                 cmocka_unit_test(a_closed_budget_leaves_out_the_exempt_pods),

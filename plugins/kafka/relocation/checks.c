@@ -8,6 +8,7 @@
 #include "outer.h"
 #include "plugins/kafka/adoption/inherited.h"
 #include "plugins/kafka/rebalance/layout.h"
+#include "sdk/chain.h"
 #include "sdk/stored.h"
 
 #define CERTIFICATE_DAYS 30
@@ -83,19 +84,31 @@ static void check_target(const KafkaCluster *cluster, Problems p) {
                             holder->claim);
 }
 
-static void check_certificates(const KafkaCluster *cluster, Problems p) {
-        const MrTree *nodes = mr_facts_view(cluster->facts, "tls");
-        const int64_t limit = mr_facts_now(cluster->facts) + INT64_C(86400) * CERTIFICATE_DAYS;
-        static const char *const authorities[] = {"-cluster-ca", "-clients-ca"};
+/* Of all faults, only the expiry depends on the time. */
+static bool expires_soon(const KafkaCluster *cluster, const char *secret, const char *key) {
+        const MrKeyPair pair = {mr_facts_secret(cluster->facts, secret, key)};
+        const int64_t now = mr_facts_now(cluster->facts),
+                      limit = now + INT64_C(86400) * CERTIFICATE_DAYS;
 
-        for (size_t i = 0; i < mr_tree_size(nodes); i++) {
-                const MrTree *shown = mr_tree_get(mr_tree_at(nodes, i), ENDPOINT_REPLICATION);
-                if (mr_tree_get_int(shown, "not_after", limit) < limit)
-                        add(p,
-                            "its certificates expire within %d days; raise validityDays, or renew "
-                            "them with the annotation strimzi.io/force-renew",
-                            CERTIFICATE_DAYS);
-        }
+        return !mr_streq(mr_key_pair_check(cluster->arena, pair, now).faults,
+                         mr_key_pair_check(cluster->arena, pair, limit).faults);
+}
+
+static void check_certificates(const KafkaCluster *cluster, Problems p) {
+        static const char *const authorities[] = {"-cluster-ca", "-clients-ca"};
+        bool is_old =
+                expires_soon(cluster, relocation_secret(cluster, "-cluster-ca-cert"), "ca.crt");
+
+        for (const KafkaNode *node = cluster->nodes; node < cluster->nodes + cluster->n_nodes;
+             node++)
+                is_old =
+                        is_old || expires_soon(cluster, node->name,
+                                               mr_arena_strf(cluster->arena, "%s.crt", node->name));
+        if (is_old)
+                add(p,
+                    "its certificates expire within %d days; raise validityDays, or renew "
+                    "them with the annotation strimzi.io/force-renew",
+                    CERTIFICATE_DAYS);
         for (size_t i = 0; i < MR_ELEMENTS(authorities); i++) {
                 const char *name = relocation_secret(cluster, authorities[i]);
                 MrStrings keys = mr_facts_secret_keys(cluster->facts, name, cluster->arena);

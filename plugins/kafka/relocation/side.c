@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "environment.h"
+#include "inline-secrets.h"
 #include "outer.h"
 #include "plugins/kafka/listeners/listener.h"
 #include "plugins/kafka/policy.h"
@@ -105,17 +106,24 @@ static const char *listener_text(MrArena *arena, const Listener *listener, const
                                      ?: "none");
 }
 
-/* A string value may be a password, so the description has only its digest. */
+static void note_secret(const char *name _unused_, const char *lead _unused_,
+                        const char *value _unused_, void *userdata) {
+        *(bool *) userdata = true;
+}
+
+/* Long values get a digest. A password gets none, because it could be guessed from that. */
 static void set_term(MrArena *arena, MrTree *terms, const char *key, const MrTree *value) {
         _cleanup_buf_ MrBuf text = {};
+        bool is_secret = mr_is_secret_name(key);
 
         if (!value)
                 return;
+        mr_find_secrets(value, note_secret, &is_secret);
         if (!mr_tree_text(value, &text))
                 mr_json_write(value, 0, &text);
         mr_tree_set_string(terms, key,
-                           mr_matches(mr_buf_text(&text), "[-0-9.]+|true|false|compact|delete") &&
-                                           !strstr(key, "password")
+                           is_secret ? "set"
+                           : mr_matches(mr_buf_text(&text), "[-0-9.]+|true|false|compact|delete")
                                    ? mr_arena_strdup(arena, mr_buf_text(&text))
                                    : mr_arena_strf(arena, "a value with the digest %s",
                                                    side_id_of_key(mr_buf_text(&text), arena)));

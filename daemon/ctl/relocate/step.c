@@ -4,6 +4,7 @@
 #include "ctl/relocate/relocate.h"
 #include "kafka/trees.h"
 #include "sdk/alloc.h"
+#include "sdk/foreign.h"
 #include "sdk/relocation.h"
 #include "sdk/str.h"
 
@@ -25,7 +26,7 @@ static int list_kind(const Follower *kafka, const char *name, MrTree *answer, Mr
                 _cleanup_free_ char *key =
                         mr_strf("%s %s", name, mr_tree_get_string(metadata, "name") ?: "");
                 if (mr_streq(mr_tree_get_string(mr_tree_get(metadata, "labels"),
-                                                "strimzi.io/cluster"),
+                                                MR_FOREIGN_CLUSTER_LABEL),
                              kafka->name))
                         mr_tree_set_bool(mr_tree_need_map(answer, "tenants"), key, true);
         }

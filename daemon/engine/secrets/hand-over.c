@@ -4,13 +4,13 @@
 
 #include "crypto/certificate.h"
 #include "crypto/envelope.h"
+#include "sdk/foreign.h"
 #include "sdk/relocation.h"
 #include "sdk/secret-notes.h"
 #include "store/credentials.h"
 #include "store/records.h"
 
 #define DATA_KEY "hand-over"
-#define CLUSTER_LABEL "strimzi.io/cluster"
 
 /* The cluster of the resource that has made the secret, or NULL. */
 static const char *cluster_of(const SecretSync *secrets, const MrTree *secret) {
@@ -18,9 +18,10 @@ static const char *cluster_of(const SecretSync *secrets, const MrTree *secret) {
         const Tracked *owner = key ? cache_get_key(secrets->cache, key) : NULL;
 
         return (owner && owner->document
-                        ? mr_pairs_get(&owner->document->resource.labels, CLUSTER_LABEL)
+                        ? mr_pairs_get(&owner->document->resource.labels, MR_FOREIGN_CLUSTER_LABEL)
                         : NULL)
-                       ?: mr_tree_get_string(mr_tree_get(secret, "labels"), CLUSTER_LABEL);
+                       ?: mr_tree_get_string(mr_tree_get(secret, "labels"),
+                                             MR_FOREIGN_CLUSTER_LABEL);
 }
 
 /* --- at the source */

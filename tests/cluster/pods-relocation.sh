@@ -133,6 +133,7 @@ stage_check() {
         check "a target waits for its hand-over" eval 'kubectl apply -f "$spec" && kubectl delete kafkauser ann && reaches pods Waiting'
         h1 nft 'add table inet test; add chain inet test in { type filter hook input priority 0; }; add rule inet test in iifname != lo tcp dport 9091 drop'
         check "the check lists a node id, a missing user and a closed port at once" wait_for 30 "the blockers" lists_all_blockers
+        check "the check estimates the time of the copy" grep -E "The copy has [0-9.]+ .iB, and takes at least 1 min" "$scratch/blockers"
         h1 nft delete table inet test
         check "the check has changed nothing" same null "$(relocation host .)"
         check "the waiting target has no pod" are_none
@@ -153,6 +154,7 @@ stage_undo() {
         check "the writes go on after the copy" writes_go_on
         check "the frozen source holds a restart back" eval 'h1 millctl restart my-cluster-old-0 && wait_for 30 "the plan" holds_restart &&
                 h1 millctl withdraw my-cluster-old-0'
+        check "the frozen source's host is not ok to stop" eval '! h1 millctl host ok-to-stop h1 >"$scratch/said" 2>&1 && contains "handed over" <"$scratch/said"'
         check "an undo gives the cluster back" eval 'kubectl annotate kafka my-cluster millrace.io/procedure=undo && reaches pods Returned && reaches host null'
         check "only the host's brokers are left after the undo" wait_for 60 "the brokers" brokers_are "0 1 2"
         check "the target can be deleted after the undo" remove_from_pods

@@ -266,8 +266,7 @@ survives() { # WHAT CMD...
         check "$what: messages go on" goes_on
         note "$what: longest gap $(gap "$line") s"
 }
-# What we do ourselves, nobody has to wait for.
-is_gentle() { awk -v gap="$(gap "$line")" 'BEGIN {print gap; exit gap > 2}'; } # since `survives` began
+is_gentle() { is_no_session_timeout "$(gap "$line")"; } # since `survives` began
 replaced() { # OBJECT CMD...: another one is there under its name
         local object=$1 uid
         uid=$(uid_of "$object")

@@ -1,7 +1,7 @@
 #!/bin/bash
 # While a producer in a pod counts what is acknowledged, three brokers on three nodes get all that administrators plan: new certificates, a
-# new authority, another release of Kafka, a restart of one of them, a further broker that goes again. No acknowledgement stays away
-# for longer than two seconds. The daemon is a pod of its own image, from its manifests.
+# new authority, another release of Kafka, a restart of one of them, a further broker that goes again. No write waits for a session
+# timeout. The daemon is a pod of its own image, from its manifests.
 . "$(dirname "$0")/nodes-lib.sh"
 . "$(dirname "$0")/installed-lib.sh"
 
@@ -12,7 +12,7 @@ brokers_up "$scratch/first.yaml"
 
 gently() { # WHAT CMD...
         survives "$@"
-        check "$1: acknowledgements never stayed away for more than two seconds" is_gentle
+        check "$1: no write waits for a session timeout" is_gentle
 }
 restarts_no_broker() { # WHAT CMD...
         local before

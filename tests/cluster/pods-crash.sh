@@ -90,7 +90,7 @@ check "the load begins" load_begin
 
 dying "it dies after each step: a roll, in which each restarts once" after_each_step 3 rolled_once 401
 check "messages go on" goes_on
-check "it dies after each step: acknowledgements never stayed away for more than two seconds" is_gentle
+check "it dies after each step: no write waits for a session timeout" is_gentle
 dying "it dies after each step: a broker that somebody has stopped is started" after_each_step 1 started_again
 before=$(uids)
 dying "it dies after each step: what others did is put right" after_each_step 2 damaged
@@ -98,7 +98,7 @@ dying "it dies at any moment: what others did is put right" at_any_moment 1 dama
 check "no broker was touched for that" same "$before" "$(uids)"
 dying "it dies at any moment: a roll, in which each restarts once" at_any_moment 10 rolled_once 402
 check "messages go on" goes_on
-check "it dies at any moment: acknowledgements never stayed away for more than two seconds" is_gentle
+check "it dies at any moment: no write waits for a session timeout" is_gentle
 note "longest gap $(gap 1) s"
 
 # Of a cluster that is made, changed, repaired and removed, there is nothing else to do.

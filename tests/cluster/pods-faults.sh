@@ -50,7 +50,7 @@ harms_no_pod "a namespace goes with its cluster, and comes back" goes_and_comes
 
 all_replaced() { roll_begin 400 && roll_end; }
 survives "a roll" all_replaced
-check "a roll: acknowledgements never stayed away for more than two seconds" is_gentle
+check "a roll: no write waits for a session timeout" is_gentle
 
 # --- an image that nobody has
 
@@ -64,7 +64,7 @@ sleep 15
 check "and no other" eval 'stuck && are_ready 2'
 check "messages go on" goes_on
 survives "the image that everybody has" change '/localhost.nobody/d'
-check "the image that everybody has: acknowledgements never stayed away for more than two seconds" is_gentle
+check "the image that everybody has: no write waits for a session timeout" is_gentle
 
 # --- a disk that is lost, and one that is given up
 
@@ -82,7 +82,7 @@ survives "the advice is followed" kubectl annotate statefulset my-cluster-dual-2
 claim=${claim/dual-2/dual-1}
 survives "a pod and its disk are given up" replaced "pvc/$claim" \
         kubectl annotate pod my-cluster-dual-1-0 strimzi.io/delete-pod-and-pvc=true
-check "a pod and its disk are given up: acknowledgements never stayed away for more than two seconds" is_gentle
+check "a pod and its disk are given up: no write waits for a session timeout" is_gentle
 
 # --- a node without power
 

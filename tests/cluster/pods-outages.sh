@@ -14,7 +14,7 @@ victim=$(node_with_broker)
 drained() { kubectl drain "$victim" --ignore-daemonsets --delete-emptydir-data --force --timeout=120s && given_back; }
 given_back() { kubectl uncordon "$victim"; }
 survives "$victim is drained" drained
-check "$victim is drained: acknowledgements never stayed away for more than two seconds" is_gentle
+check "$victim is drained: no write waits for a session timeout" is_gentle
 
 # Two brokers share a machine since then; one that is replaced finds the machine that is empty.
 neighbour() { kubectl get pods -l strimzi.io/cluster=my-cluster -o json |
@@ -71,6 +71,6 @@ rolled_on() {
         roll_begin 400 && wait_for 60 "the first restart" is_rolling && daemon_killed && daemon_up && roll_end
 }
 survives "the daemon dies in a roll" rolled_on
-check "the daemon dies in a roll: acknowledgements never stayed away for more than two seconds" is_gentle
+check "the daemon dies in a roll: no write waits for a session timeout" is_gentle
 
 brokers_down

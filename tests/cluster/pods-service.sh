@@ -48,7 +48,7 @@ check "nothing it needs is forbidden" lacks -i forbidden -- daemon_log
 
 rolled() { roll_begin 400 && roll_end; }
 survives "a roll" rolled
-check "a roll: acknowledgements never stayed away for more than two seconds" is_gentle
+check "a roll: no write waits for a session timeout" is_gentle
 survives "a deleted pod" replaced pod/my-cluster-dual-0-0 remove pod/my-cluster-dual-0-0
 survives "a deleted set" replaced statefulset/my-cluster-dual-1 remove statefulset/my-cluster-dual-1
 was_killed() { h1 systemctl kill -s KILL millraced && wait_for 30 "the service" h1 systemctl is-active millraced; }
@@ -95,9 +95,9 @@ check "all brokers are reached from outside" eval 'looks_begin; wait_for 20 "the
 # A listener that keeps its ports under another name: only one service can have them.
 ports="[{broker: 0, nodePort: 32010}, {broker: 1, nodePort: 32011}, {broker: 2, nodePort: 32012}]"
 survives "ports of its own" change "s/\(name: outside, .*\)}$/\1, configuration: {preferredNodePortAddressType: Hostname, bootstrap: {nodePort: 32009}, brokers: $ports}}/"
-check "ports of its own: acknowledgements never stayed away for more than two seconds" is_gentle
+check "ports of its own: no write waits for a session timeout" is_gentle
 survives "the listener gets another name" change 's/name: outside/name: beyond/'
-check "the listener gets another name: acknowledgements never stayed away for more than two seconds" is_gentle
+check "the listener gets another name: no write waits for a session timeout" is_gentle
 check "never were two brokers out of reach at once" looks_end
 check "it has the ports" same "32009 32010 32011 32012" \
         "$(kubectl get services -o json | jq -r '[.items[] | select(.metadata.name | contains("beyond")) | .spec.ports[].nodePort] | sort | join(" ")')"

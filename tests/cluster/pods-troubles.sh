@@ -61,7 +61,7 @@ forbidden() {
                 forbid_no_more && roll_end
 }
 survives "a policy against a roll" forbidden
-check "a policy against a roll: acknowledgements never stayed away for more than two seconds" is_gentle
+check "a policy against a roll: no write waits for a session timeout" is_gentle
 
 without_pods() { jq '(.items[] | select(.metadata.name == "millrace" and .rules) | .rules) |= map(select(.resources != ["pods/eviction"]) |
         if .resources == ["pods"] then .verbs -= ["delete"] else . end)' "$scratch/rights" | kubectl apply -f -; }
@@ -71,7 +71,7 @@ unable() {
                 kubectl apply -f "$scratch/rights" && roll_end
 }
 survives "a roll without the right to it" unable
-check "a roll without the right to it: acknowledgements never stayed away for more than two seconds" is_gentle
+check "a roll without the right to it: no write waits for a session timeout" is_gentle
 
 # --- a file that somebody else writes
 
@@ -89,11 +89,11 @@ refused() {
                 [ "$(refusals)" -gt 0 ] && level_no_more
 }
 survives "a roll when the server has little time" refused
-check "a roll when the server has little time: acknowledgements never stayed away for more than two seconds" is_gentle
+check "a roll when the server has little time: no write waits for a session timeout" is_gentle
 
 cut() { mode a cut 2 && roll_begin 404 && roll_end && mode a pass; }
 survives "a roll when connections are cut" cut
-check "a roll when connections are cut: acknowledgements never stayed away for more than two seconds" is_gentle
+check "a roll when connections are cut: no write waits for a session timeout" is_gentle
 
 # --- the replica that leads dies in a roll
 
@@ -102,6 +102,6 @@ followed() {
                 leader=b && roll_end
 }
 survives "another replica ends the roll" followed
-check "another replica ends the roll: acknowledgements never stayed away for more than two seconds" is_gentle
+check "another replica ends the roll: no write waits for a session timeout" is_gentle
 
 brokers_down

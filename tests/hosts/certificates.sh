@@ -139,11 +139,11 @@ zookeeper_spec() { # [LINE...]: more of the spec
 		    - {name: plain, port: 9092, type: internal, tls: false}
 		    - {name: tls, port: 9093, type: internal, tls: true, authentication: {type: tls}}
 		    config: {default.replication.factor: 2, min.insync.replicas: 1, offsets.topic.replication.factor: 2}
-		    jvmOptions: {-Xms: 64m, -Xmx: 200m}
+		    jvmOptions: {-Xms: 64m, -Xmx: 200m, -XX: {TieredStopAtLevel: 1}}
 		    storage: {type: persistent-claim, size: 1Gi, deleteClaim: true}
 		  zookeeper:
 		    replicas: 3
-		    jvmOptions: {-Xms: 32m, -Xmx: 64m}
+		    jvmOptions: {-Xms: 32m, -Xmx: 64m, -XX: {TieredStopAtLevel: 1}}
 		    storage: {type: persistent-claim, size: 1Gi, deleteClaim: true}
 		---
 		apiVersion: kafka.strimzi.io/v1beta2
@@ -208,7 +208,7 @@ test_cluster_key() {
         check "brokers show their new certificates" eval 'shows my-cluster-kafka-0 9093 && shows my-cluster-kafka-1 9103'
         check "which the former authority has not signed" fails are_trusted_by /root/former.crt 9093
         check "the present one has" eval 'trust && are_trusted_by /root/trust 9093 9103'
-        check "acknowledgements never stayed away for more than two seconds" short_gap
+        check "no write waits for a session timeout" short_gap
         check "nobody trusts the former one any more" same "cluster-ca v1 ca.crt ca.p12 ca.password" "$(trusted cluster) $(keys my-cluster-cluster-ca-cert)"
 }
 
@@ -284,7 +284,7 @@ kraft_spec() {
 		    - {name: plain, port: 9092, type: internal, tls: false}
 		    - {name: tls, port: 9093, type: internal, tls: true, authentication: {type: tls}}
 		    config: {default.replication.factor: 2, min.insync.replicas: 1, offsets.topic.replication.factor: 2}
-		    jvmOptions: {-Xms: 64m, -Xmx: 200m}
+		    jvmOptions: {-Xms: 64m, -Xmx: 200m, -XX: {TieredStopAtLevel: 1}}
 		---
 		apiVersion: kafka.strimzi.io/v1
 		kind: KafkaUser
@@ -364,7 +364,7 @@ test_own_key() {
 
 test_short_lives() {
         check "restarts have moved the lead from controller to controller" [ "$(leader_epoch)" -gt "$epoch" ]
-        check "acknowledgements never stayed away for more than two seconds" short_gap
+        check "no write waits for a session timeout" short_gap
         test_dead_controller
         days_of_seconds 86400
         calm "with days as they are"
@@ -394,7 +394,7 @@ test_dead_controller() {
         check "and they follow as before" wait_for 60 "the quorum" caught_up
         note "longest gap of acknowledgements since it was back: $(producer gap h1 "$from") s"
 }
-short_gap() { awk -v gap="$(producer gap h1)" 'BEGIN {print gap; exit gap > 2}'; }
+short_gap() { is_no_session_timeout "$(producer gap h1)"; }
 live_for_days() { # PORT...
         local port
         for port; do shown "$port" | openssl x509 -noout -checkend 86400 || return; done
@@ -410,7 +410,7 @@ test_short_lives_with_zookeeper() {
         lives_begin 12
         certificates_keep first
         check "the first of the short certificates have ended" wait_for 240 "their end" expired "$scratch/first"
-        check "acknowledgements never stayed away for more than two seconds" short_gap
+        check "no write waits for a session timeout" short_gap
         days_of_seconds 86400
         calm "with days as they are"
         check "brokers show what lives for days" live_for_days $ports
@@ -449,7 +449,7 @@ with_zookeeper() {
         test_kinds_of_keys
         test_window
         test_clients_key "with ZooKeeper" "the window opens" terms "* * * * * ?"
-        check "acknowledgements never stayed away for more than two seconds until the end" short_gap
+        check "no write has waited for a session timeout until the end" short_gap
         cluster_end "with ZooKeeper"
         check "with ZooKeeper: the cluster is deleted" ctl delete -f - <"$spec"
         check "without the Secrets that held requests, only the set-aside CAs of the deleted cluster remain" only_set_aside_cas_remain

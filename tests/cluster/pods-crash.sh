@@ -12,10 +12,11 @@ nodes_up 3 4.3.1
 # --- somebody who starts it again, as systemd or a Deployment does
 
 keeper=
+# A short life lasts up to two seconds at first. Later ones are longer, so that the work also ends on a busy machine.
 keep() {
         local life=0
         while [ ! -e "$scratch/enough" ]; do
-                [ ! -e "$scratch/short" ] || life=$(awk -v n="$(deaths)" 'BEGIN {print .2 + (n * 37 % 100) / 50}')
+                [ ! -e "$scratch/short" ] || life=$(awk -v n="$(deaths)" '{print (.2 + (n * 37 % 100) / 50) * (1 + int((n - $1) / 15))}' "$scratch/short")
                 [ -e "$scratch/short" ] || life=0
                 timeout -s KILL "$life" env "LD_PRELOAD=$scratch/crash.so" "MILLRACE_CRASH=$scratch/crash" \
                         "$MILLRACE_BUILD/millraced" --config "$scratch/millraced.yaml" >>"$scratch/log" 2>&1 &
@@ -44,7 +45,7 @@ daemon_down() {
 }
 
 after_each_step() { echo "millraced 1 9" >"$scratch/crash"; }
-at_any_moment() { touch "$scratch/short" && kill "$(cat "$scratch/pid")"; }
+at_any_moment() { deaths >"$scratch/first" && mv "$scratch/first" "$scratch/short" && kill "$(cat "$scratch/pid")"; }
 lives() { rm -f "$scratch/crash" "$scratch/short"; }
 
 # A case in which nothing died has shown nothing.

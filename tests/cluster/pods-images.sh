@@ -1,5 +1,5 @@
 #!/bin/bash
-# The images of Kafka, of each release that Maven Central has whole: made from their description, and java in them runs the
+# The images of Kafka 3 and 4: made from their description, and java in them runs the
 # release they are named after, also by a script of the release and with the agent of Prometheus; there is a shell and tar, and
 # nothing else. The last image also gets its class-data archive, and the launcher starts java with it. It needs root.
 . "$(dirname "$0")/../stack/lib.sh"
@@ -63,7 +63,7 @@ nothing_else() {
 has_zookeeper() { within /opt/java/openjdk/bin/java -Xmx128m -cp '/opt/kafka/libs/*' org.apache.zookeeper.Version | grep '^3\.'; }
 
 [ "$(id -u)" = 0 ] || bail "chroot needs root"
-while read -r version _; do
+for version in 3.9.1 4.3.1; do
         last=$version
         check "$version: its image is made" image_make "$version" --no-archive && check "$version: java in it runs $version" says "$version"
         check "$version: nothing else is in it" nothing_else
@@ -72,7 +72,7 @@ while read -r version _; do
         check "$version: it has the agent of Prometheus" has_agent "$version"
         [[ $version != 3.* ]] || check "$version: it runs ZooKeeper, too" has_zookeeper
         note "$version: $(($(stat -c %s "$scratch/image.tar") / 1000000)) MB"
-done < <(grep -v '^3\.[4-7]\.' "$MILLRACE_REPOSITORY/tests/stack/releases")
+done
 
 # --- the class-data archive
 

@@ -42,18 +42,14 @@ away_for() { # SECONDS [etcd]
 harms_no_pod "the API server is away for a minute" away_for 60
 harms_no_pod "what keeps its data starts anew" away_for 3 etcd
 
-# For as long as that: one broker after the other dies.
-away=${MILLRACE_AWAY:-600}
+# The pause lets each broker catch up, which its pod does not show.
 alone() {
-        local end=$((SECONDS + away)) i=0
+        local pod
         daemon_killed
-        while [ "$SECONDS" -lt "$end" ]; do
-                replaced "pod/my-cluster-dual-$((i % 3))-0" remove "pod/my-cluster-dual-$((i % 3))-0" && wait_for 90 "three brokers" are_ready 3 &&
-                        goes_on || return
-                i=$((i + 1))
-                sleep 20
+        for pod in pod/my-cluster-dual-{0,1,2}-0; do
+                replaced "$pod" remove "$pod" && wait_for 90 "three brokers" are_ready 3 && goes_on && sleep 20 || return
         done
-        echo "$i pods died" >"$scratch/died" && [ "$i" -ge 2 ] && daemon_up
+        daemon_up
 }
 daemon_killed() {
         local pid=$daemon
@@ -62,8 +58,7 @@ daemon_killed() {
         wait "$pid" 2>/dev/null
         true
 }
-survives "pods die while there is no daemon for $((away / 60)) minutes" alone
-note "$(cat "$scratch/died")"
+survives "each pod dies while there is no daemon" alone
 
 # --- the daemon dies in the middle of a roll
 

@@ -56,22 +56,15 @@ untouched() { # WORDS: it is told, and no broker restarts
         before=$(uids)
         wait_for 30 "the status" says "$1" && goes_on && same "$before" "$(uids)"
 }
-forbidden() {
-        forbid default "" configmaps && wait_for 20 "it" refuses && roll_begin 401 && untouched "no configmaps in this place" &&
-                forbid_no_more && roll_end
-}
-survives "a policy against a roll" forbidden
-check "a policy against a roll: no write waits for a session timeout" is_gentle
-
 without_pods() { jq '(.items[] | select(.metadata.name == "millrace" and .rules) | .rules) |= map(select(.resources != ["pods/eviction"]) |
         if .resources == ["pods"] then .verbs -= ["delete"] else . end)' "$scratch/rights" | kubectl apply -f -; }
 may_not() { ! kubectl auth can-i delete pods --as=a; }
-unable() {
-        without_pods && wait_for 10 "it" may_not && roll_begin 402 && untouched 'cannot delete resource "pods"' &&
-                kubectl apply -f "$scratch/rights" && roll_end
-}
-survives "a roll without the right to it" unable
-check "a roll without the right to it: no write waits for a session timeout" is_gentle
+forbidden() { forbid default "" configmaps && wait_for 20 "it" refuses && roll_begin 401 && untouched "no configmaps in this place"; }
+unable() { without_pods && wait_for 10 "it" may_not && forbid_no_more && untouched 'cannot delete resource "pods"'; }
+check "a policy against ConfigMaps holds a roll, and the status names it" forbidden
+check "a missing right to delete pods holds a roll, and the status names it" unable
+survives "the roll ends once it is allowed" eval 'kubectl apply -f "$scratch/rights" && roll_end'
+check "the held roll: no write waits for a session timeout" is_gentle
 
 # --- a file that somebody else writes
 

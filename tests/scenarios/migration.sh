@@ -84,5 +84,5 @@ if on_hosts; then
 fi
 check "the migrated cluster has kept its id" status_is clusterId "$id"
 check "the migrated cluster has the topic of the first migration" partitions_have meanwhile length 2
-load_stop
+if on_hosts; then load_stop; else load_stop may-fail; fi
 check "the group has read each message once" eval 'consume -e && same "$(read_all counted -f "%p %o\n" | sort | cksum)" "$(sort "$scratch/group" | cksum)"'

@@ -44,5 +44,5 @@ rm "$scratch/creating"
 wait "$creator"
 check "the cluster has kept its id" status_is clusterId "$id"
 check "each topic that was created during the changes exists" topics_remain
-load_stop
+load_stop may-fail
 check "the group reads each message once" eval 'group_read counted -e >>"$scratch/group" && holds counted "$(wc -l <"$scratch/group")"'

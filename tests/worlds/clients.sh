@@ -58,14 +58,16 @@ load_goes_on() { wait_for 60 "acknowledgements" acked_over $(($(acked) + 10)); }
 # In seconds. It is 0 if no message waited for over a second.
 longest_wait() { awk '$1 == "slow" && $2 > most {most = $2} END {print most + 0}' "$scratch/load.log"; }
 
-load_is_complete() {
+load_is_kept() {
         kill "$(cat "$scratch/load.pid")" && wait "$load_job" || return
         load_job=
         read_all "${load[@]}" | sort -u >"$scratch/read" &&
-                same "0 lost, 0 failed" "$(cut -d' ' -f2 "$scratch/acked" | sort | comm -23 - "$scratch/read" | wc -l) lost, $(grep -c ^failed "$scratch/load.log") failed" ||
-                { grep -v ^slow "$scratch/load.log" | sort | uniq -c | tail && false; }
+                same "0 lost" "$(cut -d' ' -f2 "$scratch/acked" | sort | comm -23 - "$scratch/read" | wc -l) lost"
 }
-load_stop() {
-        check "no write of the load failed, and each acknowledged message can be read" load_is_complete
+load_never_failed() { prints_nothing eval 'matching ^failed "$scratch/load.log" | sort | uniq -c'; }
+# With ZooKeeper, a broker answers before it knows its topics. If it is the only one, librdkafka then gives up what it has queued.
+load_stop() { # [may-fail]
+        check "each acknowledged message of the load can be read" load_is_kept
+        [ -n "${1:-}" ] || check "no write of the load has failed" load_never_failed
         note "$(acked) messages were acknowledged, and the longest wait was $(longest_wait) s"
 }

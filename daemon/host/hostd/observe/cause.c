@@ -121,11 +121,16 @@ static bool look_at_plain(HostCause *cause, const char *line) {
 }
 
 /* The exception is the cause. The log message is added if the exception has no text or belongs to
- * an earlier error. */
+ * an earlier error. One without a text often comes from the shutdown after a fatal error, so the
+ * search for that goes on. */
 static bool look_at_error(HostCause *cause, const char *text) {
-        _cleanup_free_ char *message = message_of(text);
-        const char *why = cause->thrown;
+        _cleanup_free_ char *message = message_of(text), *why = TAKE(cause->thrown);
+        const bool is_fatal = strcasestr(message, "fatal");
 
+        if (cause->seeks_fatal && (!why || !is_fatal))
+                return false;
+        if (cause->seeks_fatal)
+                free(TAKE(cause->said));
         if (!why) {
                 if (!cause->said)
                         cause->said = TAKE(message);
@@ -135,7 +140,8 @@ static bool look_at_error(HostCause *cause, const char *text) {
         char *both = first ? mr_strf("%s: %s", first, why) : mr_strdup(why);
         free(cause->said);
         cause->said = both;
-        return true;
+        cause->seeks_fatal = !is_fatal && !strchr(why, ':');
+        return !cause->seeks_fatal;
 }
 
 bool host_cause_look(HostCause *cause, const char *line, bool is_ours) {

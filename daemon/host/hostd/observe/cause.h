@@ -8,10 +8,11 @@
 #include "sdk/buf.h"
 
 typedef struct HostCause {
-        char *said;      /* the error's message; owned */
-        char *thrown;    /* the innermost exception of the current error; owned */
-        bool was_killed; /* a signal ended it, so no error in its log did */
-        bool is_vague;   /* the preceding line has the details */
+        char *said;       /* the error's message; owned */
+        char *thrown;     /* the innermost exception of the current error; owned */
+        bool was_killed;  /* a signal ended it, so no error in its log did */
+        bool is_vague;    /* the preceding line has the details */
+        bool seeks_fatal; /* only an earlier fatal error replaces `said` */
 } HostCause;
 
 void host_cause_done(HostCause *cause);

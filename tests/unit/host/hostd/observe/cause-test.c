@@ -59,6 +59,15 @@ static void the_cause_of_an_error_is_told(void **state _unused_) {
                 {"[" AT "] ERROR it is wrong (see above)", "it is wrong (see above)"},
                 {"ERROR it is wrong\njava.lang.NullPointerException\n\tat x",
                  "it is wrong: NullPointerException"},
+                /* an authorizer complains during the shutdown that follows a fatal error */
+                {"ERROR Exiting Kafka due to fatal exception during startup. (kafka.Kafka$)\n"
+                 "java.lang.ClassNotFoundException: no.such.Selector\n\tat x\nINFO shutting down\n"
+                 "ERROR Failed to complete initial ACL load process. (a.B)\n"
+                 "java.util.concurrent.TimeoutException\n\tat x",
+                 "ClassNotFoundException: no.such.Selector"},
+                {"ERROR earlier\njava.io.IOException: gone\nERROR it is wrong\n"
+                 "java.lang.NullPointerException",
+                 "it is wrong: NullPointerException"},
                 /* exceptions of warnings are none of errors */
                 {AT "ERROR it is wrong (a.B)\n" AT "WARN slow\njava.io.IOException: gone\n\tat x",
                  "it is wrong"},

@@ -137,8 +137,9 @@ stage_undo() {
 }
 
 stage_failure() {
-        h1 sed '/^  inherited:/,$ s/^    config:$/&\n      replica.selector.class: no.such.Selector/' /root/kafka.yaml >"$(root_of h1)/root/bad.yaml"
+        h1 sed '/^  inherited:/,$ s/^    config:$/&\n      kafka.metrics.reporters: no.such.Reporter/' /root/kafka.yaml >"$(root_of h1)/root/bad.yaml"
         must "a node with a wrong option fails" eval '{ ctl adopt start -f /root/bad.yaml --yes --timeout 10m 2>&1 || :; } | contains "handed back"'
+        check "the status names the class that the failed node lacks" eval 'ctl describe kafka my-cluster | grep AdoptionFailed | contains no.such.Reporter'
         must "its old unit runs it again" eventually supervise 3 0
 }
 

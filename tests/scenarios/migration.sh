@@ -19,6 +19,7 @@ forget_zookeeper() {
         kubectl patch kafkas.v1beta2.kafka.strimzi.io my-cluster --type=merge \
                 -p '{"metadata": {"annotations": {"strimzi.io/kraft": null}}, "spec": {"zookeeper": null}}'
 }
+is_refused() { kubectl get kafka my-cluster -o json | contains "cannot go back"; }
 consume() { group_read counted -f '%p %o\n' "$@" >>"$scratch/group"; } # OPTION...
 clients_go_on() { check "the load and the group go on $1" eval 'load_goes_on && consume -c 100'; } # WHEN
 
@@ -71,7 +72,7 @@ if on_hosts; then
         check "the old file is refused after the migration" outputs "cannot go back" apply cluster_example
         check_fails "a finished migration cannot be undone" ctl procedure undo kafka my-cluster
 else
-        check "the status refuses the old file" eval 'apply cluster_example && status_becomes "conditions | tostring | contains(\"cannot go back\")" true'
+        check "the status refuses the old file" eval 'apply cluster_example && wait_for 60 "the refusal" is_refused'
         must "the old file is corrected" forget_zookeeper
 fi
 check "no node restarts for the new spec or for the old file" eval 'settles && still_run "$before"'

@@ -127,7 +127,10 @@ static MrTree *look(Deletion *deletion, Target *target) {
                 say_deleted(deletion->ctl, target);
                 return NULL;
         }
-        approvals_report(deletion->ctl, title, object, deletion->shown);
+        /* An older status asks for approvals that the deletion has made pointless. */
+        if (mr_tree_equal(mr_tree_find(object, "status.observedGeneration", false),
+                          mr_tree_find(object, "metadata.generation", false)))
+                approvals_report(deletion->ctl, title, object, deletion->shown);
         return TAKE(object);
 }
 

@@ -35,7 +35,7 @@ file_has() { h1 grep -q "$1" /etc/millrace/nodes/my-cluster-kafka-0/server.prope
 has_process() { [ "$(property "$1" MainPID)" -gt 0 ]; }
 nothing_of() { # CLUSTER
         ctl get kafka -A -o json | jq -r '.items[].metadata.name' | prints_nothing matching -x "$1" &&
-                prints_nothing h1 find /etc/millrace/nodes /var/lib/millrace-data /etc/systemd/system -name "*$1-*"
+                prints_nothing h1 find /etc/millrace/nodes /var/lib/millrace-data /etc/systemd/system -name '.aside-*' -prune -o -name "*$1-*" -print
 }
 
 source_is() { ctl describe kafka my-cluster | contains "$(printf 'source      /etc/millrace/resources.d/%s' "$1")"; }

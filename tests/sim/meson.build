@@ -35,6 +35,7 @@ sim_tests += [
   'migration',
   'moves',
   'namesakes',
+  'old-controllers',
   'outages',
   'overrides',
   'owners',

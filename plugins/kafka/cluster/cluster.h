@@ -203,6 +203,9 @@ void kafka_note_upgrade(KafkaCluster *cluster);
 /* The metadata version of the running cluster if known, otherwise that of the spec. */
 const char *kafka_metadata_now(const KafkaCluster *cluster);
 bool kafka_metadata_is_seen(const KafkaCluster *cluster);
+/* Adds a restart setting for a broker that must register again after an upgrade. */
+void kafka_record_registration(const KafkaCluster *cluster, const KafkaNode *node,
+                               MrPairs *settings);
 /* Raises the metadata version once all nodes run the new release. */
 void kafka_add_metadata(const KafkaCluster *cluster, MrParts *parts);
 

@@ -11,6 +11,7 @@
 
 #define PROTOCOL "inter.broker.protocol.version"
 #define METADATA_FEATURE "metadata.version"
+#define REGISTRATION "registration"
 
 /* "3.9-IV0" → 3, 9. Returns false if the text does not start with MAJOR.MINOR. */
 static bool read_version(const char *text, int ret[2]) {
@@ -194,8 +195,42 @@ static const struct Feature {
         {"transaction.version", 2, 24},
 };
 
+static bool has_old_controller_besides(const KafkaCluster *cluster, const KafkaNode *node) {
+        for (const KafkaNode *other = cluster->nodes; other < cluster->nodes + cluster->n_nodes;
+             other++) {
+                const MrNodeFact *fact = mr_facts_node(cluster->facts, other->name);
+                if (other != node && other->is_controller && fact &&
+                    compare(fact->version, "3.9") < 0)
+                        return true;
+        }
+        return false;
+}
+
+static bool is_registered_in_part(const KafkaCluster *cluster, const KafkaNode *node) {
+        const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
+
+        return fact && (mr_tree_get(fact->settings, REGISTRATION) ||
+                        mr_tree_get(fact->applied, REGISTRATION));
+}
+
+/* A broker leaves out its optional features when it registers with a controller older than 3.9. The
+ * setting goes with the last such controller, and so the broker restarts and registers again. */
+void kafka_record_registration(const KafkaCluster *cluster, const KafkaNode *node,
+                               MrPairs *settings) {
+        const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
+
+        if (node->is_broker && cluster->version->major >= 4 &&
+            (!fact || !mr_streq(fact->version, cluster->version->name) ||
+             is_registered_in_part(cluster, node)) &&
+            has_old_controller_besides(cluster, node))
+                mr_pairs_set(cluster->arena, settings, REGISTRATION, "without features");
+}
+
 /* Kafka refuses a level that any registered broker lacks, even a broker removed long ago. */
 static bool may_be_raised(const KafkaCluster *cluster) {
+        for (size_t i = 0; i < cluster->n_nodes; i++)
+                if (is_registered_in_part(cluster, &cluster->nodes[i]))
+                        return false;
         return cluster->is_kraft && !kafka_forbidden(cluster, MR_CHANGE_VERSION) &&
                level_seen(cluster) >= 0 && is_rolled_out(cluster) && !is_any_coming_up(cluster) &&
                !kafka_has_gone(cluster);

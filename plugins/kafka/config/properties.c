@@ -431,6 +431,7 @@ ServerProperties kafka_properties(const KafkaCluster *cluster, const KafkaNode *
         }
         inherited_record(cluster, node, &result.restart);
         outer_record(cluster, node, &result.restart);
+        kafka_record_registration(cluster, node, &result.restart);
         if (!node->is_controller && relocation_servers(cluster))
                 mr_pairs_set(cluster->arena, &result.restart, JOIN_SETTING,
                              cluster->relocation->id);

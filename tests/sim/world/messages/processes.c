@@ -65,6 +65,10 @@ bool process_listens(const SimProcess *process, const char *address) {
         const char *all = mr_tree_get_string(process->file, "advertised.listeners");
         _cleanup_free_ char *list = mr_strf("%s,", all ?: ""), *item = mr_strf("://%s,", address);
 
+        /* Kafka 3.8 advertises no controller. On the only host, the port tells the nodes apart. */
+        if (mr_starts_with(process->version, "3.8") && !process_is_in_pod(process))
+                return strstr(mr_tree_get_string(process->file, "listeners"),
+                              strrchr(address, ':'));
         return strstr(list, item) || listens_inside(process, address);
 }
 

@@ -4,14 +4,9 @@
 . "$(dirname "$0")/../stack/lib.sh"
 . "$(dirname "$0")/../stack/cluster.sh"
 
-password=words-of-ann
-
 cluster() { ctl get kafka my-cluster -o json | jq -r "$1"; } # JQ
 bootstrap() { cluster ".status.listeners[] | select(.name == \"$1\").bootstrapServers"; } # LISTENER
-scram_set() {
-        java_tool kafka.admin.ConfigCommand --bootstrap-server "$(bootstrap plain)" --alter --add-config "SCRAM-SHA-512=[password=$password]" \
-                --entity-type users --entity-name ann
-}
+password() { ctl wait kafkauser/ann >&2 && ctl get secret ann -o json | jq -r '.data.password | @base64d'; }
 options() { # LISTENER
         case $(cluster ".spec.kafka.listeners[] | select(.name == \"$1\") | \"\(.tls) \(.authentication.type)\"") in
         "true tls") tls_options my-user ;;
@@ -21,7 +16,7 @@ options() { # LISTENER
 }
 listener_passes() { # LISTENER
         if [ "$1" = scram ]; then
-                scram_passes java_tool "$(bootstrap scram)" words /root/ca/ca.crt ann "$password"
+                scram_passes java_tool "$(bootstrap scram)" words /root/ca/ca.crt ann "$(password)"
         else
                 passes "$(bootstrap "$1")" demo "$(options "$1")"
         fi
@@ -38,7 +33,6 @@ test_file() { # VERSION NODES
         check "$name: each of its nodes runs" same "$2" "$(units | wc -l)"
         h1 sh -c "rm -rf /root/ca && umask 077 && millctl secret get my-cluster-cluster-ca-cert -o /root/ca" >/dev/null
         ! grep -q 'name: my-user' "$spec" || check "$name: a client has its certificate" secret_files my-user
-        ! grep -q 'type: scram-sha-512' "$spec" || check "$name: a password is made known" scram_set
         for listener in $(cluster '.spec.kafka.listeners[].name'); do
                 check "$name: messages pass over $listener" listener_passes "$listener"
         done

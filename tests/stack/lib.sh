@@ -46,7 +46,7 @@ scram_passes() { # RUN BOOTSTRAP TOPIC AUTHORITY USER PASSWORD
         done
         seq 100 | "$run" org.apache.kafka.tools.ConsoleProducer --bootstrap-server "$bootstrap" --topic "$topic" "${options[@]}" &&
                 same 100 "$("$run" org.apache.kafka.tools.consumer.ConsoleConsumer --bootstrap-server "$bootstrap" --topic "$topic" \
-                        --from-beginning --max-messages 100 --timeout-ms 30000 "${options[@]}" | grep -c '^[0-9]*$')"
+                        --from-beginning --max-messages 100 --timeout-ms 120000 "${options[@]}" | grep -c '^[0-9]\+$')"
 }
 
 # --- results

@@ -210,8 +210,8 @@ check "through all of this the cluster ran" kept
 kraft() { sed 's/version: 4.3.2/version: 3.9.1/' "$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml"; }
 mark
 kraft | put z.yaml
-check "a running cluster is not converted by another file" shows my-cluster "holds a cluster whose quorum is zookeeper, and the spec describes kraft"
-check "and it is said how that ends" says "change the spec back: a running cluster is not converted by editing it"
+check "a running cluster is not converted by another file" shows my-cluster "belongs to a cluster with ZooKeeper"
+check "the journal says how to take back a conversion" says "put spec.zookeeper and the annotation strimzi.io/kraft back"
 check "nothing of it was touched" nothing_harmed
 example kafka-single | put z.yaml
 check "changed back, it is ready" ready my-cluster

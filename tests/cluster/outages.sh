@@ -284,7 +284,8 @@ for what in "" etcd; do
         check "a spec changed then" budget one "$((2 + ${#what}))"
         check "is carried out" wait_for 30 "the budget" budget_is one "$((2 + ${#what}))"
         check "all of it" wait_for 20 "the plan" is_settled main one
-        check "told at most once" eval '[ "$(told main "Cannot observe")" -le 1 ]'
+        check "the log does not repeat an error of ${what:-the API server}" prints_nothing eval \
+                'tail -n "+$((seen[main] + 1))" "$scratch/main/log" | matching -o "Cannot observe.*works" | uniq -d'
         changes main "$start" | grep " 200" >"$scratch/changes"
         check "no object is written twice" prints_nothing eval 'cut -d" " -f2-4 "$scratch/changes" | sort | uniq -d'
 done

@@ -154,7 +154,6 @@ stage_undo() {
         check "the writes go on after the copy" writes_go_on
         check "the frozen source holds a restart back" eval 'h1 millctl restart my-cluster-old-0 && wait_for 30 "the plan" holds_restart &&
                 h1 millctl withdraw my-cluster-old-0'
-        check "the frozen source's host is not ok to stop" eval '! h1 millctl host ok-to-stop h1 >"$scratch/said" 2>&1 && contains "handed over" <"$scratch/said"'
         check "an undo gives the cluster back" eval 'kubectl annotate kafka my-cluster millrace.io/procedure=undo && reaches pods Returned && reaches host null'
         check "only the host's brokers are left after the undo" wait_for 60 "the brokers" brokers_are "0 1 2"
         check "the target can be deleted after the undo" remove_from_pods

@@ -141,7 +141,7 @@ static void test_a_blocker_keeps_the_source_from_freezing(void **state _unused_)
 static void test_the_check_names_old_certificates_and_too_little_room(void **state _unused_) {
         _cleanup_move_ m;
 
-        begin_daemons(&m, true, 1);
+        begin_daemons(&m, true, 0, 1);
         apply_pool(m.source.sim, "p", "controller, broker", 0);
         apply_kafka(m.source.sim, false, "clusterCa: {validityDays: 20, renewalDays: 5},");
         CHECK(m.sim, sim_kafka_calm(m.sim, 30, 600));
@@ -161,7 +161,7 @@ static void test_the_check_refuses_zookeeper_and_a_static_quorum(void **state _u
 
         for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
                 _cleanup_move_ m;
-                begin_daemons(&m, true, 1);
+                begin_daemons(&m, true, 0, 1);
                 sim_apply(m.source.sim, cluster_named(cases[i][0])->yaml);
                 CHECK(m.sim, sim_kafka_calm(m.sim, 30, 600));
                 apply_side(m.target.sim, COMBINED, true);
@@ -232,6 +232,20 @@ static void test_a_deleted_source_stops_and_starts_again_only_with_approvals(
         CHECK(m.sim, is_in(&m.source, "Left") && count_running(&m, &m.source) == 0);
         CHECK(m.sim, sim_approve(m.source.sim, "Kafka", "c", "StartNodes"));
         await_return(&m);
+}
+
+static void test_no_host_of_a_frozen_source_is_ok_to_stop(void **state _unused_) {
+        _cleanup_buf_ MrBuf text = {};
+        _cleanup_move_ m;
+
+        begin_daemons(&m, true, 3, 1);
+        begin_clusters(&m, COMBINED);
+        CHECK(m.sim, sim_user_may_stop(m.sim, m.sim->machines[1]));
+        drive(&m, &m.target, "AwaitingFinish");
+        _cleanup_(mr_tree_freep) MrTree *answer = sim_user_ok_to_stop(m.sim, m.sim->machines[1]);
+        mr_json_write(answer, 0, &text);
+        check(m.sim, strstr(mr_buf_text(&text), "handed over"), mr_buf_text(&text));
+        finish(&m);
 }
 
 static void begin_again(Move *m) {
@@ -309,6 +323,7 @@ int main(void) {
                 cmocka_unit_test(test_the_check_estimates_the_copy_at_the_target_s_throttle),
                 cmocka_unit_test(test_a_description_does_not_depend_on_a_password),
                 cmocka_unit_test(test_a_deleted_source_stops_and_starts_again_only_with_approvals),
+                cmocka_unit_test(test_no_host_of_a_frozen_source_is_ok_to_stop),
                 cmocka_unit_test(test_a_hand_over_works_only_for_its_target),
                 cmocka_unit_test(test_the_claims_of_an_undone_target_block_the_next_move),
                 cmocka_unit_test(test_a_malformed_annotation_freezes_nothing),

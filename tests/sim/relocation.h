@@ -145,7 +145,7 @@ static inline void apply_side(Sim *daemon, Shape shape, bool joins) {
         apply_kafka(daemon, joins, "");
 }
 
-static inline void begin_daemons(Move *m, bool is_into_pods, uint64_t seed) {
+static inline void begin_daemons(Move *m, bool is_into_pods, size_t n_hosts, uint64_t seed) {
         Sim *sim = sim_new(seed);
 
         sim_kafka_init(sim, SIM_HOSTS);
@@ -159,17 +159,25 @@ static inline void begin_daemons(Move *m, bool is_into_pods, uint64_t seed) {
         sim->may_delete_data = true;
         sim->kafka->on_write = note_write;
         sim->kafka->checks_service = true;
+        for (size_t i = 0; i < n_hosts; i++)
+                sim_machine_add(sim);
         sim_start(sim);
+        for (size_t i = 0; i < n_hosts; i++)
+                sim_machine_enrol(sim, sim->machines[i]);
         sim_start(sim->peer);
 }
 
-static inline void begin(Move *m, bool is_into_pods, Shape shape, uint64_t seed) {
-        begin_daemons(m, is_into_pods, seed);
+static inline void begin_clusters(Move *m, Shape shape) {
         apply_side(m->source.sim, shape, false);
         CHECK(m->sim, sim_kafka_calm(m->sim, 30, 600));
         memcpy(m->topic_id, topic_find(cluster_of(m), "orders")->id, sizeof(m->topic_id));
         slip_step(&m->source, (char[]){"backup"});
         apply_side(m->target.sim, shape, true);
+}
+
+static inline void begin(Move *m, bool is_into_pods, Shape shape, uint64_t seed) {
+        begin_daemons(m, is_into_pods, 0, seed);
+        begin_clusters(m, shape);
 }
 
 static inline MrTree *relocation_of(const Slip *side) {

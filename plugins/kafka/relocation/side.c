@@ -118,6 +118,13 @@ static void set_term(MrArena *arena, MrTree *terms, const char *key, const MrTre
 
         if (!value)
                 return;
+        if (mr_tree_type(value) == MR_TREE_MAP) {
+                for (size_t i = 0; i < mr_tree_size(value); i++)
+                        set_term(arena, terms,
+                                 mr_arena_strf(arena, "%s.%s", key, mr_tree_key(value, i)),
+                                 mr_tree_at(value, i));
+                return;
+        }
         mr_find_secrets(value, note_secret, &is_secret);
         if (!mr_tree_text(value, &text))
                 mr_json_write(value, 0, &text);
@@ -132,16 +139,11 @@ static void set_term(MrArena *arena, MrTree *terms, const char *key, const MrTre
 /* A broker applies its own options, such as a shorter retention, to the replicas that it gets. */
 static void add_options(MrArena *arena, const MrTree *kafka, MrTree *terms) {
         static const char *const fields[] = {"metadataVersion", "authorization", "tieredStorage",
-                                             "quotas"};
-        const MrTree *config = mr_tree_get(kafka, "config");
+                                             "quotas", "config"};
 
         for (size_t i = 0; i < MR_ELEMENTS(fields); i++)
                 set_term(arena, terms, mr_arena_strf(arena, "spec.kafka.%s", fields[i]),
                          mr_tree_get(kafka, fields[i]));
-        for (size_t i = 0; i < mr_tree_size(config); i++)
-                set_term(arena, terms,
-                         mr_arena_strf(arena, "spec.kafka.config.%s", mr_tree_key(config, i)),
-                         mr_tree_at(config, i));
 }
 
 static const MrTree *terms_of(const KafkaCluster *cluster) {

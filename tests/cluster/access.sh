@@ -53,22 +53,22 @@ earlier_rights() {
 check "Strimzi runs a cluster, and KafkaAccess has no CRD" eval 'strimzi_crds v1 && strimzi kafka v1 "$scratch" && earlier_rights' || bail "no cluster"
 daemon_config "$directory/daemon.conf" "namespaces: [default, kafka, web]"
 check "the daemon starts" daemon_up
-check "without the CRD a cluster is created" cluster kafka || bail "$(tail -n 5 "$scratch/log")"
-check "the CRD is installed" established "$crds"/kafkaaccesses.*.yaml
+check "a cluster is created without the KafkaAccess CRD" cluster kafka || bail "$(tail -n 5 "$scratch/log")"
+check "the KafkaAccess CRD is installed" established "$crds"/kafkaaccesses.*.yaml
 check "a KafkaAccess is served where the daemon has the rights" eval 'access web app "$ours" &&
         soon prints c-kafka-bootstrap.kafka.svc:9093 value web app bootstrap.servers'
-check "a namespace without those rights is still managed" eval 'kubectl -n kafka delete sts c-p-0 && soon kubectl -n kafka get sts c-p-0'
+check "a namespace without KafkaAccess rights is still managed" eval 'kubectl -n kafka delete sts c-p-0 && soon kubectl -n kafka get sts c-p-0'
 daemon_config "$directory/daemon.conf"
-check "so are all without the rights for all namespaces" eval 'restart_without_state && kubectl -n kafka delete sts c-p-0 && soon kubectl -n kafka get sts c-p-0'
+check "a daemon for all namespaces works without cluster-wide KafkaAccess rights" eval 'restart_without_state && kubectl -n kafka delete sts c-p-0 && soon kubectl -n kafka get sts c-p-0'
 check "the log has no error about KafkaAccess" prints_nothing \
         jq -r 'select((.PRIORITY | tonumber) <= 3).MESSAGE | select(test("kafkaaccess"; "i"))' "$scratch/log"
-check "the daemon gets the new rights" eval 'kubectl create clusterrolebinding daemon --clusterrole=millrace --user=daemon && restart_without_state'
+check "the daemon restarts with cluster-wide KafkaAccess rights" eval 'kubectl create clusterrolebinding daemon --clusterrole=millrace --user=daemon && restart_without_state'
 
 # --- consent
 
 check "a user's credentials are refused without its consent" eval 'access web app "$ours, $ann, template: {secret: {metadata:
         {labels: {app.kubernetes.io/part-of: shop}, annotations: {reload: \"true\"}}}}" && soon says app "False NotShared" && soon is_gone app'
-check "with its consent they are copied" eval 'consent =web && soon is_copied app && soon says app True'
+check "a user's credentials are copied with its consent" eval 'consent =web && soon is_copied app && soon says app True'
 check "the Secret has the cluster's CA" same "$(value kafka c-cluster-ca-cert ca.crt)" "$(value web app ssl.truststore.crt)"
 check "the Secret has its type, the template and its owner" prints "servicebinding.io/kafka shop true KafkaAccess" field web secret/app \
         '"\(.type) \(.metadata.labels["app.kubernetes.io/part-of"]) \(.metadata.annotations.reload) \(.metadata.ownerReferences[].kind)"'
@@ -85,13 +85,13 @@ check "a KafkaAccess for Strimzi's cluster is applied" access web strimzis "kafk
 untouched() { version web secret/mine && version web kafkaaccess/strimzis && version web secret/app; }
 before=$(untouched)
 check "a daemon without state starts" eval 'restart_without_state && access web later "$ours" && soon says later True'
-check "it changes neither the foreign Secret, nor Strimzi's resource, nor its own Secret" same "$before" "$(untouched)"
-check "Strimzi's resource has no status and no Secret" eval 'prints true field web kafkaaccess/strimzis ".status == null" && is_gone strimzis'
+check "a new daemon changes no Secret, foreign or its own, nor Strimzi's KafkaAccess" same "$before" "$(untouched)"
+check "the KafkaAccess for Strimzi's cluster has no status and no Secret" eval 'prints true field web kafkaaccess/strimzis ".status == null" && is_gone strimzis'
 
-check "the copy goes when the consent ends while the daemon is down" eval 'daemon_down && consent - && access web moved "$ours, $ann" &&
+check "the copied Secret is deleted if the consent ended while the daemon was down" eval 'daemon_down && consent - && access web moved "$ours, $ann" &&
         strimzis_secret moved && restart_without_state && soon is_gone app'
 check "without consent the Access Operator's Secret stays" eval 'soon says moved NotShared && prints old value web moved password'
-check "with consent it is taken over" eval 'consent =web && soon is_copied moved && soon says moved True'
+check "with consent the Access Operator's Secret is taken over" eval 'consent =web && soon is_copied moved && soon says moved True'
 
 # --- selectors choose the cluster, and the resources that name it follow
 
@@ -101,9 +101,9 @@ check "a daemon with selectors keeps the Secret of a selected cluster" eval 'soo
         access web first "$ours" && soon says first True && prints "$before" version web secret/app'
 is_left() { fails millctl --socket "$scratch/api.sock" get -n web kafkaaccess app; }
 for object in kafka/c namespace/kafka; do
-        check "it leaves the Secret alone once $object is not selected" eval 'kubectl -n kafka label $object team- && soon is_left &&
+        check "the daemon leaves the Secret alone once $object is not selected" eval 'kubectl -n kafka label $object team- && soon is_left &&
                 access web "new-${object%/*}" "$ours" && prints "$before" version web secret/app'
-        check "it goes on when $object is selected again" eval 'kubectl -n kafka label $object team=a && soon says "new-${object%/*}" True &&
+        check "the daemon serves a new KafkaAccess when $object is selected again" eval 'kubectl -n kafka label $object team=a && soon says "new-${object%/*}" True &&
                 prints "$before" version web secret/app'
 done
 

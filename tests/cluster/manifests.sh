@@ -4,7 +4,7 @@
 . "$(dirname "$0")/lib.sh"
 
 server_up
-check "types of others are established" established $("$kube/types" routing builds)
+check "the third-party CRDs for routing and builds are established" established $("$kube/types" routing builds)
 
 # Why a spec is refused on paper; fails when it is not.
 refusal() { # PLATFORM FILE
@@ -26,9 +26,9 @@ for file in $(specs); do
         for platform in kubernetes openshift; do
                 spec="$(basename "$(dirname "$file")")-$(basename "$file" .yaml)-on-$platform"
                 if [[ $file == */parity/* ]] && why=$(refusal "$platform" "$file"); then
-                        check "$spec is refused, which is explained" is_explained "$why"
+                        check "$spec is refused for a reason that explained.tsv lists" is_explained "$why"
                 else
-                        check "$spec is lowered" lowered "$platform" "$file" "$scratch/manifests/$spec"
+                        check "$spec is rendered as manifests" lowered "$platform" "$file" "$scratch/manifests/$spec"
                 fi
         done
 done

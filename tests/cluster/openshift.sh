@@ -7,9 +7,9 @@ server_up
 packaging=$MILLRACE_REPOSITORY/packaging
 account=system:serviceaccount:millrace:millrace
 
-check "the definitions are established" established "$crds"/*.yaml $("$kube/types" routing console)
-check "policies for pods are there" kubectl apply --server-side --validate=strict -f "$kube/restricted-v2.yaml"
-check "so is the one for hosts of Routes" kubectl apply --server-side --validate=strict -f "$kube/routes.yaml"
+check "the CRDs are established" established "$crds"/*.yaml $("$kube/types" routing console)
+check "the restricted-v2 policies for pods are applied" kubectl apply --server-side --validate=strict -f "$kube/restricted-v2.yaml"
+check "the policy for the hosts of Routes is applied" kubectl apply --server-side --validate=strict -f "$kube/routes.yaml"
 
 # A project, as OpenShift makes them.
 project() { # NAME
@@ -17,8 +17,8 @@ project() { # NAME
                 kubectl annotate namespace "$1" openshift.io/sa.scc.uid-range=1000680000/10000 \
                         openshift.io/sa.scc.supplemental-groups=1000680000/10000 openshift.io/sa.scc.mcs=s0:c26,c15
 }
-check "a project" project millrace
-check "it is installed for it" kubectl apply --server-side --validate=strict -k "$packaging/openshift/namespaced"
+check "the project millrace is created" project millrace
+check "the namespaced installation for OpenShift is applied" kubectl apply --server-side --validate=strict -k "$packaging/openshift/namespaced"
 
 # --- pods
 
@@ -41,27 +41,27 @@ nodes_of() { # PLATFORM SPEC
 
 kubectl -n millrace get deployment/millrace -o json | pods >"$scratch/daemon.json"
 jq '.spec.securityContext.runAsUser = 1000' "$scratch/daemon.json" >"$scratch/foreign.json"
-check "users that are not its own are refused" wait_for 30 "the policy" eval 'fails assigned "$scratch/foreign.json" 2>"$scratch/refused" &&
+check "a pod with a user outside the project's range is refused" wait_for 30 "the policy" eval 'fails assigned "$scratch/foreign.json" 2>"$scratch/refused" &&
         contains "runAsUser must be in the range" <"$scratch/refused"'
-check "so is a file of the machine" eval 'jq ".spec.volumes += [{name: \"a\", hostPath: {path: \"/\"}}]" "$scratch/daemon.json" >"$scratch/foreign.json" &&
+check "a pod with a hostPath volume is refused" eval 'jq ".spec.volumes += [{name: \"a\", hostPath: {path: \"/\"}}]" "$scratch/daemon.json" >"$scratch/foreign.json" &&
         fails assigned "$scratch/foreign.json"'
-check "the daemon's pod is taken" assigned "$scratch/daemon.json"
-check "with the user and group of the project" every_pod 1 "$fills_in"
+check "the daemon's pod is admitted" assigned "$scratch/daemon.json"
+check "the daemon's pod gets the user and group of the project" every_pod 1 "$fills_in"
 for spec in etc/examples/kafka-persistent etc/examples/kraft-single-node tests/golden/parity/listener-route tests/golden/parity/rack-shelf; do
-        check "nodes of $(basename "$spec")" nodes_of openshift "$MILLRACE_REPOSITORY/$spec.yaml"
-        check "are taken" assigned "$scratch/pods.json"
-        check "with that user and group, too" every_pod "$(jq -s length "$scratch/pods.json")" "$fills_in"
+        check "pods for OpenShift are rendered from $(basename "$spec")" nodes_of openshift "$MILLRACE_REPOSITORY/$spec.yaml"
+        check "the node pods rendered for OpenShift are admitted" assigned "$scratch/pods.json"
+        check "the node pods get the user and group of the project" every_pod "$(jq -s length "$scratch/pods.json")" "$fills_in"
 done
-check "nodes made for Kubernetes" nodes_of kubernetes "$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml"
+check "pods for Kubernetes are rendered from kraft-single-node" nodes_of kubernetes "$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml"
 check_fails "are not" assigned "$scratch/pods.json"
 
 # --- rights
 
 may() { kubectl auth can-i "$@" --as="$account" 2>"$scratch/warning"; } # VERB RESOURCE -n NAMESPACE
-check "it may make routes, with names of their own" eval 'same "yes yes" "$(may create routes.route.openshift.io -n millrace) $(may create routes.route.openshift.io/custom-host -n millrace)"'
-check "not elsewhere" same no "$(may create routes.route.openshift.io -n default)"
-check "nor tell where they are" same no "$(may update routes.route.openshift.io/status -n millrace)"
-check "nor give rights to itself" same no "$(may create rolebindings.rbac.authorization.k8s.io -n millrace)"
+check "the daemon may create Routes, including those with custom hosts" eval 'same "yes yes" "$(may create routes.route.openshift.io -n millrace) $(may create routes.route.openshift.io/custom-host -n millrace)"'
+check "the daemon may not create Routes in another namespace" same no "$(may create routes.route.openshift.io -n default)"
+check "the daemon may not update the status of Routes" same no "$(may update routes.route.openshift.io/status -n millrace)"
+check "the daemon may not create RoleBindings" same no "$(may create rolebindings.rbac.authorization.k8s.io -n millrace)"
 
 # --- at work with them
 
@@ -82,13 +82,13 @@ route() { # NAME PATH
 }
 # Its pod is told where it is; here it is a process.
 export STRIMZI_NAMESPACE=millrace
-check "a token of its account" kubeconfig
-check "its settings are for OpenShift" eval 'configure && contains "platform: openshift" <"$scratch/millraced.yaml"'
+check "a kubeconfig is written with a token of the daemon's ServiceAccount" kubeconfig
+check "the installed settings name the platform openshift" eval 'configure && contains "platform: openshift" <"$scratch/millraced.yaml"'
 check "a new Route gets a generated host" wait_for 30 "the policy" eval 'kubectl create --dry-run=server -o "jsonpath={.spec.host}" -f - <<<"{apiVersion: \
         route.openshift.io/v1, kind: Route, metadata: {name: web}, spec: {to: {kind: Service, name: web}}}" | contains web-default.apps.example.com'
-check "the daemon begins" daemon_up
-check "a cluster with routes" kubectl -n millrace apply -f "$MILLRACE_REPOSITORY/tests/golden/parity/listener-route.yaml"
-check "a route with a name of its own" wait_for 20 "the route" eval 'same rboot.example.com "$(route my-cluster-kafka-rth-bootstrap "{.spec.host}")"'
+check "the daemon starts" daemon_up
+check "a cluster with route listeners is applied" kubectl -n millrace apply -f "$MILLRACE_REPOSITORY/tests/golden/parity/listener-route.yaml"
+check "the bootstrap Route gets the custom host of the spec" wait_for 20 "the route" eval 'same rboot.example.com "$(route my-cluster-kafka-rth-bootstrap "{.spec.host}")"'
 # What the router would say.
 admit() { # [END-OF-NAME]
         local name
@@ -99,18 +99,18 @@ admit() { # [END-OF-NAME]
         done
 }
 is_told() { admit && kubectl -n millrace get configmap my-cluster-mixed-0 -o json | contains "$1"; } # HOST
-check "TLS passes through it" eval 'same passthrough "$(route my-cluster-kafka-rth-bootstrap "{.spec.tls.termination}")"'
+check "the bootstrap Route has TLS passthrough" eval 'same passthrough "$(route my-cluster-kafka-rth-bootstrap "{.spec.tls.termination}")"'
 made() { kubectl -n millrace get statefulsets -l strimzi.io/pool-name=mixed -o 'jsonpath={.items[*].metadata.name}'; }
 first_made() { admit "bootstrap|-0" && same my-cluster-mixed-0 "$(made)"; }
-check "a node is made when it is known where it is" wait_for 20 "the set" first_made
-check "a daemon that remembers nothing goes on" eval 'contains "state: \":memory:\"" <"$scratch/millraced.yaml" && daemon_down && daemon_up'
-check "what the router chose is what a node tells clients" wait_for 20 "the configuration" is_told my-cluster-mixed-rt-0-millrace.apps.example.com:443
+check "only the node whose Routes are admitted gets a StatefulSet" wait_for 20 "the set" first_made
+check "the daemon restarts with its state only in memory" eval 'contains "state: \":memory:\"" <"$scratch/millraced.yaml" && daemon_down && daemon_up'
+check "a node advertises the host that the router chose" wait_for 20 "the configuration" is_told my-cluster-mixed-rt-0-millrace.apps.example.com:443
 all_made() { same "my-cluster-mixed-0 my-cluster-mixed-1 my-cluster-mixed-2" "$(made)"; }
-check "those that come later are made, too" wait_for 20 "the sets" all_made
+check "the other nodes get StatefulSets once their Routes are admitted" wait_for 20 "the sets" all_made
 founders() { kubectl -n millrace get configmap "my-cluster-mixed-$1" -o json | jq -r .data.launch | grep -A 1 -- " --initial-controllers"; } # ID
-check "and found the quorum with it" eval 'founders 0 | contains ",2@" && same "$(founders 0)" "$(founders 2)"'
+check "the first and the last node have the same initial controllers" eval 'founders 0 | contains ",2@" && same "$(founders 0)" "$(founders 2)"'
 is_in_status() { kubectl -n millrace get kafka my-cluster -o json | jq -e '.status.listeners[] | select(.name == "rth") | .bootstrapServers == "rboot.example.com:443"'; }
-check "clients find in the status where to begin" wait_for 20 "the status" is_in_status
+check "the status has the bootstrap address of the route listener" wait_for 20 "the status" is_in_status
 refuse() { # ROUTE
         kubectl -n millrace get route "$1" -o json | jq '{status: {ingress: [{host: .spec.host, routerName: "default", conditions: [{type: "Admitted",
                 status: "False", reason: "HostAlreadyClaimed", message: "elsewhere"}]}]}}' >"$scratch/refused" &&
@@ -123,21 +123,21 @@ is_warned() { # ROUTE
 properties() { kubectl -n millrace get configmap my-cluster-mixed-0 -o json | jq '.data["server.properties"]'; }
 before=$(properties)
 for route in my-cluster-kafka-rth-bootstrap my-cluster-mixed-rt-0; do
-        check "a route that the router refuses" refuse "$route"
-        check "is told in its words" wait_for 10 "the status" is_warned "$route"
+        check "a Route is marked as refused by the router" refuse "$route"
+        check "the status quotes the router's reason for refusing a Route" wait_for 10 "the status" is_warned "$route"
 done
 check_fails "and is no address" is_in_status
-check "a node that has told it goes on as it is" same "$before" "$(properties)"
-check "until it is admitted" eval 'admit && wait_for 10 "the status" is_in_status'
+check "a node keeps its configuration when its Route is refused" same "$before" "$(properties)"
+check "the bootstrap address returns to the status once its Route is admitted" eval 'admit && wait_for 10 "the status" is_in_status'
 check_fails "when nothing is told any more" is_warned my-cluster-kafka-rth-bootstrap
 
 # routes.sh and optional-kinds.sh have more cases.
 says() { kubectl -n millrace get kafka my-cluster -o json | jq -r '.status.conditions[].message' | contains "$1"; } # TEXT
 edit() { sed "$1" "$MILLRACE_REPOSITORY/tests/golden/parity/listener-route.yaml" | kubectl -n millrace apply -f -; } # SED
 keeps_host() { same "$before" "$(properties)" && same rb0.example.com "$(route my-cluster-mixed-rth-0 "{.spec.host}")"; }
-check "a broker gets another host" edit s/rb0.example/taken.example/
-check "it keeps the old one until a router answers" eval 'wait_for 10 "the status" says "waits for a router to admit taken.example.com" && keeps_host'
-check "and after a refusal" eval 'refuse my-cluster-mixed-rth-0-spare && wait_for 10 "the status" says "clients stay on rb0.example.com: HostAlreadyClaimed" && keeps_host'
+check "a broker gets another host in the spec" edit s/rb0.example/taken.example/
+check "the broker keeps its old host until a router answers" eval 'wait_for 10 "the status" says "waits for a router to admit taken.example.com" && keeps_host'
+check "the broker keeps its old host when the router refuses the new one" eval 'refuse my-cluster-mixed-rth-0-spare && wait_for 10 "the status" says "clients stay on rb0.example.com: HostAlreadyClaimed" && keeps_host'
 check "a Route whose host is removed from the spec gets a generated one" eval 'edit /rboot.example/d && wait_for 20 "the host" \
         eval "route my-cluster-kafka-rth-bootstrap {.spec.host} | contains my-cluster-kafka-rth-bootstrap-millrace.apps.example.com"'
 # The aggregator answers 503 for a group whose Service does not exist.
@@ -148,29 +148,29 @@ routes_down() {
 }
 routes_up() { kubectl delete apiservice v1.route.openshift.io && wait_for 20 "Routes" api GET /apis/route.openshift.io/v1/routes; }
 check "the API server of Routes goes down" eval 'daemon_down && routes_down'
-check "a new daemon restores a deleted Service meanwhile" eval 'kubectl -n millrace delete service my-cluster-kafka-bootstrap && daemon_up &&
+check "a new daemon restores a deleted Service while the Route API is down" eval 'kubectl -n millrace delete service my-cluster-kafka-bootstrap && daemon_up &&
         wait_for 10 "the Service" kubectl -n millrace get service my-cluster-kafka-bootstrap'
-check "the status says what cannot be read" wait_for 10 "the status" says "routes cannot be watched: the API server answers 503"
-check "the broker keeps its hosts" same "$before" "$(properties)"
-check "the warning goes with the outage" eval 'routes_up && wait_for 20 "the status" fails says "cannot be watched"'
+check "the status says that Routes cannot be watched" wait_for 10 "the status" says "routes cannot be watched: the API server answers 503"
+check "the broker keeps its hosts while the Route API is down" same "$before" "$(properties)"
+check "the warning is cleared when the Route API is back" eval 'routes_up && wait_for 20 "the status" fails says "cannot be watched"'
 
-check "nodes name no user" wait_for 20 "the set" eval 'kubectl -n millrace get statefulset my-cluster-mixed-0 -o json >"$scratch/set" &&
+check "a node's pod security context names no user" wait_for 20 "the set" eval 'kubectl -n millrace get statefulset my-cluster-mixed-0 -o json >"$scratch/set" &&
         jq -e ".spec.template.spec.securityContext == {fsGroupChangePolicy: \"OnRootMismatch\", runAsNonRoot: true, seccompProfile: {type: \"RuntimeDefault\"}}" "$scratch/set"'
 secret_value() { kubectl -n millrace get secret "$1" -o json | jq -er --arg key "$2" '.data[$key] | @base64d'; } # NAME KEY
 is_signed() { openssl verify -CAfile <(secret_value my-cluster-clients-ca-cert ca.crt) <(secret_value ann user.crt); }
-check "a KafkaUser" kubectl -n millrace apply -f - <<<'{"apiVersion": "kafka.strimzi.io/v1", "kind": "KafkaUser",
+check "a KafkaUser with TLS authentication is applied" kubectl -n millrace apply -f - <<<'{"apiVersion": "kafka.strimzi.io/v1", "kind": "KafkaUser",
         "metadata": {"name": "ann", "labels": {"strimzi.io/cluster": "my-cluster"}}, "spec": {"authentication": {"type": "tls"}}}'
-check "gets a certificate of the clients CA" wait_for 20 "its Secret" is_signed
-check "and loses it when it is deleted" eval 'kubectl -n millrace delete kafkauser ann --wait=false &&
+check "the KafkaUser gets a certificate signed by the clients CA" wait_for 20 "its Secret" is_signed
+check "the Secret of a deleted KafkaUser is removed" eval 'kubectl -n millrace delete kafkauser ann --wait=false &&
         wait_for 20 "the Secret to go" fails kubectl -n millrace get secret ann'
 sleep 1
-check "nothing it needs is forbidden" eval '! grep forbidden "$scratch/log"'
+check "the daemon's log has no forbidden request" eval '! grep forbidden "$scratch/log"'
 without_routes() {
         kubectl -n millrace get role millrace -o json | jq 'del(.rules[] | select(.apiGroups == ["route.openshift.io"]))' | kubectl replace -f -
 }
-check "the right to routes is taken away" without_routes
-check "and a route deleted" kubectl -n millrace delete route my-cluster-kafka-rth-bootstrap
-check "that is told" wait_for 20 "the log" eval 'grep forbidden "$scratch/log" | contains "routes"'
+check "the daemon's rights for Routes are revoked" without_routes
+check "the bootstrap Route is deleted" kubectl -n millrace delete route my-cluster-kafka-rth-bootstrap
+check "the daemon logs that access to Routes is forbidden" wait_for 20 "the log" eval 'grep forbidden "$scratch/log" | contains "routes"'
 
 # --- for the console
 
@@ -182,9 +182,9 @@ is_example() { # SAMPLE
         same "$(jq -r '"\(.spec.targetResource.apiVersion) \(.spec.targetResource.kind)"' <<<"$1")" "$(documents "$scratch/sample.yaml" | jq -r '"\(.apiVersion) \(.kind)"')" || return
         for file in "$MILLRACE_REPOSITORY"/etc/examples/*.yaml; do documents "$file"; done | contains "$(documents "$scratch/sample.yaml")"
 }
-check "objects for the console are taken" kubectl apply --server-side --dry-run=server --validate=strict -k "$packaging/openshift/console"
+check "the API server accepts the objects for the console" kubectl apply --server-side --dry-run=server --validate=strict -k "$packaging/openshift/console"
 samples >"$scratch/samples"
-check "there are samples" test -s "$scratch/samples"
+check "the console objects include YAML samples" test -s "$scratch/samples"
 while IFS= read -r sample; do
         check "$(jq -r .metadata.name <<<"$sample") is one of the examples" is_example "$sample"
 done <"$scratch/samples"
@@ -196,5 +196,5 @@ one_file() { # what its first lines say
                 sed -i 's|registry.invalid/millrace/millraced:[0-9.]*$|registry.example.com/millraced:mine|' "$file" && kubectl apply -f "$file"
 }
 images() { kubectl -n millrace get deployment millrace -o json | jq -r '.spec.template.spec.containers[0] | .image, (.env[] | select(.name == "MILLRACE_LAUNCHER_IMAGE") | .value)'; }
-check "kubectl apply -f takes one file, in which the image is set once" one_file
-check "the daemon and the launcher are of that image" same "$(printf 'registry.example.com/millraced:mine\n%.0s' 1 2)" "$(images)"
+check "the single install file names the image once and can be applied" one_file
+check "the daemon and the launcher use the image set in the install file" same "$(printf 'registry.example.com/millraced:mine\n%.0s' 1 2)" "$(images)"

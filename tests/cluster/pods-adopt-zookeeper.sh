@@ -52,12 +52,12 @@ migrate() { # VALUE STATE
 must "Strimzi runs a cluster with ZooKeeper" strimzi_up "${MILLRACE_SHAPE:-0.45-zookeeper}"
 must "clients count over mTLS and SCRAM" eval 'counting_begin && { identity && addresses; } >"$scratch/before"'
 "$kube/kube" certificate "$MILLRACE_STACK" daemon /CN=daemon
-must "the daemon starts beside it" eval 'give daemon && KUBECONFIG=$directory/daemon.conf daemon_config && daemon_up'
+must "the daemon starts beside Strimzi" eval 'give daemon && KUBECONFIG=$directory/daemon.conf daemon_config && daemon_up'
 check "the cluster passes the inspection" eval 'request kafka/my-cluster =inspect && gets_event my-cluster TakeOverPossible "nothing blocks its adoption"'
 
-must "a member of millrace joins those of Strimzi" mix
+must "a ZooKeeper member of millrace joins those of Strimzi" mix
 must "each of Strimzi's members joins the mixed ensemble after a restart" restart_old_members
-must "the mixed cluster goes back" eval 'request kafka/my-cluster =undo && ends 300 && is_released && strimzi_is_ready && all_serve'
+must "undo hands the mixed cluster back to Strimzi" eval 'request kafka/my-cluster =undo && ends 300 && is_released && strimzi_is_ready && all_serve'
 check "the undo keeps ids, offsets, credentials and addresses" eval 'is_unchanged && counting_goes_on'
 
 must "all nodes are adopted" eval 'request kafka/my-cluster =start && reaches Adopted 600'

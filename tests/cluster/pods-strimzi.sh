@@ -37,15 +37,15 @@ is_renewed() { # NAME
 
 check "Strimzi's cluster is created" eval 'strimzi_crds v1 && strimzi kafka v1 "$scratch"' || bail "there is no cluster"
 "$kube/kube" certificate "$MILLRACE_STACK" daemon /CN=daemon
-check "the daemon starts beside it" eval 'give daemon && KUBECONFIG=$directory/daemon.conf daemon_config && daemon_up && gets_event my-cluster OtherOperator Strimzi'
+check "the daemon starts and reports that Strimzi runs the cluster" eval 'give daemon && KUBECONFIG=$directory/daemon.conf daemon_config && daemon_up && gets_event my-cluster OtherOperator Strimzi'
 check "Strimzi's brokers are ready" strimzi_is_ready || bail "$(kubectl logs my-cluster-dual-0 --tail=20)"
 check "a user of Strimzi writes messages" eval 'wait_for 30 "the keys" hand_out && writes 1 100'
 credentials >"$scratch/credentials"
 
-check "the running cluster passes the check" eval 'manual inspect strimzi.md && gets_event my-cluster TakeOverPossible "nothing blocks"'
+check "the running cluster passes the takeover inspection" eval 'manual inspect strimzi.md && gets_event my-cluster TakeOverPossible "nothing blocks"'
 check "the cluster is stopped, and becomes ready under millrace" takes_over || bail "the cluster does not come up"
 check "node ids, cluster id and kind of quorum are those of the data" has_identity
-check "its topic and users are ready" kubectl wait --for=condition=Ready kafkatopic/orders kafkauser/my-user kafkauser/ann --timeout=180s
+check "the topic and the users are ready after the takeover" kubectl wait --for=condition=Ready kafkatopic/orders kafkauser/my-user kafkauser/ann --timeout=180s
 check "CAs and credentials are unchanged" eval 'credentials | diff "$scratch/credentials" -'
 check "the TLS user reads the old messages and new ones" eval 'writes 101 200 && reads 200'
 check "the SCRAM user logs in with the old password" ann_reads
@@ -54,17 +54,17 @@ check "the log has no error and no advice to install CRDs" prints_nothing errors
 check "the cluster is handed back" eval 'manual hand-back strimzi.md && approve kafka my-cluster &&
         wait_for 120 "the event" has_event my-cluster HandedBack Strimzi &&
         prints_nothing kubectl get pods -l strimzi.io/cluster=my-cluster -o name && wait_for 30 "the finalizers" prints_nothing finalizers' || bail "it stays"
-check "Strimzi runs it with all messages" eval 'strimzi wake v1 "$scratch" && strimzi_is_ready && reads 200'
+check "Strimzi runs the handed-back cluster with all messages" eval 'strimzi wake v1 "$scratch" && strimzi_is_ready && reads 200'
 check "the cluster is taken over a second time" takes_over || bail "the cluster does not come up"
 check "millrace gives way when Strimzi wakes up" eval '! strimzi wake v1 "$scratch" &&
         gets_event my-cluster TwoOperators "gives up" && kubectl delete "$binding" && strimzi wake v1 "$scratch" &&
         wait_for 120 "the end of our nodes" prints_nothing kubectl get sts -o name'
-check "no message is lost by that" eval 'strimzi_is_ready && reads 200'
+check "no message is lost when millrace gives way to Strimzi" eval 'strimzi_is_ready && reads 200'
 check "the cluster is taken over a third time" takes_over || bail "the cluster does not come up"
 
 check "both CAs become due for renewal" kubectl patch kafka my-cluster --type=merge -p \
         '{"spec": {"clusterCa": {"validityDays": 900, "renewalDays": 400}, "clientsCa": {"validityDays": 900, "renewalDays": 400}}}'
-check "millrace renews them with their keys, as the next generation" wait_for 60 "the renewal" eval 'is_renewed cluster-ca && is_renewed clients-ca'
+check "millrace renews both CAs with their keys, as the next generation" wait_for 60 "the renewal" eval 'is_renewed cluster-ca && is_renewed clients-ca'
 
 # --- only the volumes and a backup of the CAs are left
 

@@ -35,48 +35,48 @@ field() { kubectl get "$1" -o "jsonpath=$2"; } # OBJECT PATH
 # A removed file deletes its cluster at once.
 configure() { daemon_config "$KUBECONFIG" && echo "file_grace_seconds: 0" >>"$scratch/millraced.yaml"; }
 configure
-check "the controllers run" "$kube/kube" manage "$MILLRACE_STACK"
-check "there is a disk" volume
-check "the daemon begins" daemon_up
+check "the Kubernetes controllers start" "$kube/kube" manage "$MILLRACE_STACK"
+check "a PersistentVolume is created" volume
+check "the daemon starts" daemon_up
 start=$(seconds)
 cp "$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml" "$scratch/resources.d/"
-check "a pod is made of a file" wait_for 20 "the pod" kubectl get pod "$set_of-0"
+check "a spec file in resources.d gives a pod" wait_for 20 "the pod" kubectl get pod "$set_of-0"
 note "the file → the pod: $(since "$start") s"
-check "nothing is left to do" wait_for 10 "the plan" is_settled
-check "the claim is bound" wait_for 40 "the claim" eval 'same Bound "$(field "pvc/data-0-$set_of" "{.status.phase}")"'
-check "each kind is there" eval 'same "1 1 2 1 7 1 1 1" "$(for kind in ${kinds//,/ }; do count "$kind"; done | paste -sd " ")"'
-check "the key of an authority is kept there, too" eval 'ours | contains "\"ca.key\""'
-check "a claim says whose it is" eval 'field "pvc/data-0-$set_of" "{.metadata.annotations.millrace\.io/identity}" |
+check "the plan is empty after the cluster is created" wait_for 10 "the plan" is_settled
+check "the node's claim is bound" wait_for 40 "the claim" eval 'same Bound "$(field "pvc/data-0-$set_of" "{.status.phase}")"'
+check "the cluster has the expected number of objects of each kind" eval 'same "1 1 2 1 7 1 1 1" "$(for kind in ${kinds//,/ }; do count "$kind"; done | paste -sd " ")"'
+check "a CA key is stored in the cluster's objects" eval 'ours | contains "\"ca.key\""'
+check "the claim's annotation names its cluster, cluster id and node" eval 'field "pvc/data-0-$set_of" "{.metadata.annotations.millrace\.io/identity}" |
         jq -e ".cluster == \"default/my-cluster\" and (.cluster_id | length) == 22 and .node == \"$set_of\""'
-check "the collector leaves alone what no object owns" prints_nothing eval 'ours | jq -r ".items[].metadata.ownerReferences // empty"'
+check "objects of a spec file have no owner references" prints_nothing eval 'ours | jq -r ".items[].metadata.ownerReferences // empty"'
 
 # --- nothing is done twice
 
 content >"$scratch/before"
 versions >"$scratch/versions"
 forget_steps
-check "the daemon begins again" eval 'daemon_down; daemon_up'
-check "and has nothing to do" wait_for 10 "the plan" is_settled
+check "the daemon restarts" eval 'daemon_down; daemon_up'
+check "the plan is empty after the daemon's restart" wait_for 10 "the plan" is_settled
 sleep 3
-check "it has done nothing" same 0 "$(steps)"
-check "every object is as it was" same "$(cat "$scratch/versions")" "$(versions)"
+check "the restarted daemon has applied no step" same 0 "$(steps)"
+check "the daemon's restart changes no object" same "$(cat "$scratch/versions")" "$(versions)"
 
 # --- what leaves the cluster for whoever is to help
 
 bundle=$scratch/bundle.tar.gz
 secrets() { kubectl get secrets -A -o json | jq -r '.items[] | .metadata.name as $name | .data // {} | to_entries[] | "\($name)/\(.key) \(.value)"'; }
 replayed() { MILLRACE_BUNDLE=$bundle "$MILLRACE_BUILD/tests/test_sim_replay" 2>&1 | contains "kafkas/default/my-cluster/record.json: 0 steps"; }
-check "there is a bundle" millctl bundle "$bundle"
-check "no secret is in it" eval 'secrets | "$MILLRACE_REPOSITORY/tests/stack/revealed.py" "$bundle"'
-check "it says on which platform it was made" eval 'tar -xzOf "$bundle" kafkas/default/my-cluster/record.json | jq -e ".facts.platform == \"kubernetes\" and .faithful"'
-check "the simulator makes the same plan of it" replayed
+check "millctl writes a support bundle" millctl bundle "$bundle"
+check "the bundle contains no secret" eval 'secrets | "$MILLRACE_REPOSITORY/tests/stack/revealed.py" "$bundle"'
+check "the bundle's record names Kubernetes and is marked faithful" eval 'tar -xzOf "$bundle" kafkas/default/my-cluster/record.json | jq -e ".facts.platform == \"kubernetes\" and .faithful"'
+check "the simulator replays the bundle with an empty plan" replayed
 
 # --- what is taken away or edited comes back
 
 is_restored() { same "$(cat "$scratch/before")" "$(content)"; }
 # An object, after something was done to it, is what it was.
 restored() { # NAME CMD...
-        check "$1" restores "${@:2}"
+        check "the daemon restores $1" restores "${@:2}"
 }
 restores() { "$@" && wait_for 45 "it" is_restored && wait_for 5 "the plan" is_settled; } # CMD...
 
@@ -95,7 +95,7 @@ former_budget() {
 }
 budget=$(field pdb/my-cluster-kafka "{.metadata.uid}")
 restored "a budget of an earlier version" former_budget
-check "is changed in place" same "$budget" "$(field pdb/my-cluster-kafka "{.metadata.uid}")"
+check "the PodDisruptionBudget of an earlier version is changed in place" same "$budget" "$(field pdb/my-cluster-kafka "{.metadata.uid}")"
 restored "ports" kubectl patch svc/my-cluster-kafka-bootstrap --type=json -p '[{"op":"remove","path":"/spec/ports/0"}]'
 for object in svc/my-cluster-kafka-bootstrap "cm/$set_of" "secret/$set_of" pdb/my-cluster-kafka \
         networkpolicy/my-cluster-network-policy-kafka sa/my-cluster-kafka "sts/$set_of"; do
@@ -105,10 +105,10 @@ restored "everything at once" remove svc,cm,secret,pdb,networkpolicy,sts -l app.
 another_pod() { [ "$(field "pod/$set_of-0" "{.metadata.uid}")" != "$uid" ]; }
 uid=$(field "pod/$set_of-0" "{.metadata.uid}")
 restored "a deleted pod" remove "pod/$set_of-0"
-check "is another one then" wait_for 10 "the pod" another_pod
-check "a set that was scaled down" eval 'kubectl scale "sts/$set_of" --replicas=0 &&
+check "a deleted pod is replaced by a new one" wait_for 10 "the pod" another_pod
+check "a StatefulSet that was scaled down returns to one replica" eval 'kubectl scale "sts/$set_of" --replicas=0 &&
         wait_for 10 "the set" eval "same 1 \$(field sts/$set_of {.spec.replicas})"'
-check "a set that was scaled up" eval 'kubectl scale "sts/$set_of" --replicas=3 &&
+check "a StatefulSet that was scaled up returns to one replica" eval 'kubectl scale "sts/$set_of" --replicas=3 &&
         wait_for 10 "the set" eval "same 1 \$(field sts/$set_of {.spec.replicas})"'
 
 # What a pod has lost it gets back while it runs, and its set, which has let it go, takes it again.
@@ -116,37 +116,37 @@ pod=pod/$set_of-0
 tags() { kubectl get "$pod" -o json | jq -cS '.metadata | [.uid, (.labels | del(."controller-revision-hash")), .annotations, .ownerReferences[0].name]'; }
 whole() { same "$whole" "$(tags)"; }
 gets_back() { "$@" && wait_for 45 "what it has lost" whole && wait_for 5 "the plan" is_settled; } # CMD...
-check "a pod is its set's" wait_for 20 "the plan" eval 'is_settled && tags | contains "\"$set_of\"]"'
+check "the pod is owned by its StatefulSet" wait_for 20 "the plan" eval 'is_settled && tags | contains "\"$set_of\"]"'
 whole=$(tags)
-check "a label that Services find it by" gets_back kubectl label "$pod" strimzi.io/cluster-
-check "another value of it" gets_back kubectl label "$pod" strimzi.io/cluster=other --overwrite
-check "the label that we find it by" gets_back kubectl label "$pod" app.kubernetes.io/managed-by-
-check "what it was made with" gets_back kubectl annotate "$pod" millrace.io/fingerprint- millrace.io/settings- millrace.io/version-
-check "all labels" gets_back merge "$pod" '{"metadata":{"labels":null}}'
+check "the pod gets back a removed strimzi.io/cluster label" gets_back kubectl label "$pod" strimzi.io/cluster-
+check "the pod gets back the value of a changed strimzi.io/cluster label" gets_back kubectl label "$pod" strimzi.io/cluster=other --overwrite
+check "the pod gets back a removed managed-by label" gets_back kubectl label "$pod" app.kubernetes.io/managed-by-
+check "the pod gets back its removed millrace.io annotations" gets_back kubectl annotate "$pod" millrace.io/fingerprint- millrace.io/settings- millrace.io/version-
+check "the pod gets back its labels after all were removed" gets_back merge "$pod" '{"metadata":{"labels":null}}'
 is_ready() { # as the kubelet says it
         kubectl patch "$pod" --subresource=status --type=merge -p "{\"status\":{\"conditions\":[{\"type\":\"Ready\",\"status\":\"True\",
                 \"lastTransitionTime\":\"$(date -u +%FT%TZ)\"}]}}"
 }
 uid=$(field "$pod" "{.metadata.uid}")
-check "another image in a pod that runs" eval 'is_ready && kubectl set image "$pod" kafka=example.com/other:1'
-check "restarts it" wait_for 90 "the pod" another_pod
-check "for that" is_logged "another client has given its container the image example.com/other:1"
+check "the image of a ready pod is changed by hand" eval 'is_ready && kubectl set image "$pod" kafka=example.com/other:1'
+check "a pod whose image was changed by hand is replaced" wait_for 90 "the pod" another_pod
+check "the log says that another client changed the pod's image" is_logged "another client has given its container the image example.com/other:1"
 
-check "what others add" eval 'kubectl label "cm/$set_of" team=red && merge "cm/$set_of" "{\"data\":{\"note\":\"mine\"}}" &&
+check "another client adds a label, a ConfigMap key and a Service field" eval 'kubectl label "cm/$set_of" team=red && merge "cm/$set_of" "{\"data\":{\"note\":\"mine\"}}" &&
         merge svc/my-cluster-kafka-bootstrap "{\"spec\":{\"sessionAffinity\":\"ClientIP\"}}"'
 forget_steps
 sleep 2
-check "stays" eval 'same "red mine" "$(field "cm/$set_of" "{.metadata.labels.team} {.data.note}")"'
-check "and is no reason to do anything" same 0 "$(steps)"
+check "a label and a ConfigMap key of another client stay" eval 'same "red mine" "$(field "cm/$set_of" "{.metadata.labels.team} {.data.note}")"'
+check "the additions of another client cause no step" same 0 "$(steps)"
 
 # --- the API server goes away
 
 content >"$scratch/before"
-check "an API server that goes away" "$kube/kube" away "$MILLRACE_STACK"
+check "the API server goes away while the daemon runs" "$kube/kube" away "$MILLRACE_STACK"
 is_missed() { tail -n 5 "$scratch/log" | contains "cannot be reached"; }
-check "is missed" wait_for 20 "the log" is_missed
+check "the daemon logs that the API server cannot be reached" wait_for 20 "the log" is_missed
 sleep 3
-check "is back" "$kube/kube" back "$MILLRACE_STACK"
+check "the API server comes back after the first outage" "$kube/kube" back "$MILLRACE_STACK"
 restored "a file edited while nobody looked" merge "cm/$set_of" '{"data":{"server.properties":"broker.id=7"}}'
 
 # --- pods that cannot run
@@ -158,13 +158,13 @@ use_image() { # IMAGE
         sed "s|^  kafka:|  kafka:\n    image: $1|" "$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml" >"$scratch/new" &&
                 mv "$scratch/new" "$scratch/resources.d/kraft-single-node.yaml"
 }
-check "a pod without an image" pod_fails "$set_of-0"
-check "is told of" wait_for 20 "the condition" is_told
+check "the pod is marked as ImagePullBackOff" pod_fails "$set_of-0"
+check "the Kafka status reports the ImagePullBackOff" wait_for 20 "the condition" is_told
 forget_steps
 sleep 3
-check "and tried with patience" eval 'note "$(steps) steps in 3 s"; [ "$(steps)" -le 2 ]'
-check "a spec with another" use_image example.com/better:1
-check "replaces the pod" wait_for 30 "the pod" image_is example.com/better:1
+check "a pod in ImagePullBackOff causes at most two steps in 3 s" eval 'note "$(steps) steps in 3 s"; [ "$(steps)" -le 2 ]'
+check "the spec gets another image" use_image example.com/better:1
+check "the failing pod gets the new image of the spec" wait_for 30 "the pod" image_is example.com/better:1
 
 # --- a disk that grows
 
@@ -195,19 +195,19 @@ waits_for_start() {
                 patch_status "pvc/$claim" "{\"conditions\":[{\"type\":\"FileSystemResizePending\",\"status\":\"True\",\"lastTransitionTime\":\"$now\"}]}"
 }
 restarts_for_disk() { grep -F "the file system of $claim grows" "$scratch/log"; }
-check "a class of disks that grow" growing_class
+check "a StorageClass that allows expansion is created, with a volume" growing_class
 says_class() { millctl get kafka growing -o json | jq -r '.status.conditions[].message' | contains "$claim gets no disk of storage class nowhere"; }
-check "a claim of a class that there is not" eval 'grow_to 10Gi nowhere && wait_for 20 "the claim" kubectl get "pvc/$claim"'
-check "the status names the class" wait_for 60 "the status" says_class
+check "a claim is created for a StorageClass that does not exist" eval 'grow_to 10Gi nowhere && wait_for 20 "the claim" kubectl get "pvc/$claim"'
+check "the status names the missing StorageClass" wait_for 60 "the status" says_class
 check "an empty plan warns that a node is not ready" eval 'millctl plan 2>&1 >/dev/null | contains "is not ready; see"'
-check "and is made anew when the spec names another" eval 'grow_to 10Gi && wait_for 40 "the claim" eval "same Bound \$(field pvc/$claim {.status.phase})"'
-check "asks for more when its spec does" eval 'grow_to 20Gi && wait_for 20 "the claim" eval "same 20Gi \$(field pvc/$claim {.spec.resources.requests.storage})"'
+check "the claim is bound once the spec names an existing StorageClass" eval 'grow_to 10Gi && wait_for 40 "the claim" eval "same Bound \$(field pvc/$claim {.status.phase})"'
+check "the claim requests 20Gi when the size in the spec grows" eval 'grow_to 20Gi && wait_for 20 "the claim" eval "same 20Gi \$(field pvc/$claim {.spec.resources.requests.storage})"'
 uid=$(field "pod/$pod" "{.metadata.uid}")
-check "a file system that waits for a start" waits_for_start
-check "gets one" wait_for 90 "the restart" restarts_for_disk
-check "which is another pod" wait_for 20 "the pod" eval '[ "$(field "pod/$pod" "{.metadata.uid}")" != "$uid" ]'
-check "and no second one" eval 'sleep 3; [ "$(restarts_for_disk | wc -l)" = 1 ]'
-check "that cluster goes" eval 'rm "$scratch/resources.d/growing.yaml" && wait_for 30 "its objects" eval "! kubectl get sts/growing-disk-0" &&
+check "the claim is marked as FileSystemResizePending" waits_for_start
+check "the daemon logs a restart to grow the file system" wait_for 90 "the restart" restarts_for_disk
+check "the pod is replaced to grow the file system" wait_for 20 "the pod" eval '[ "$(field "pod/$pod" "{.metadata.uid}")" != "$uid" ]'
+check "the daemon logs only one restart to grow the file system" eval 'sleep 3; [ "$(restarts_for_disk | wc -l)" = 1 ]'
+check "the cluster with the grown claim is deleted" eval 'rm "$scratch/resources.d/growing.yaml" && wait_for 30 "its objects" eval "! kubectl get sts/growing-disk-0" &&
         kubectl delete "pvc/$claim"'
 
 # --- who may not do what it should
@@ -217,23 +217,23 @@ may_nothing() {
                 kubectl config view --raw -o json | jq --arg token "$scratch/token" '.users[0].user = {tokenFile: $token}' >"$scratch/nobody.conf"
 }
 last_words() { tail -n 20 "$scratch/log"; }
-check "a daemon without rights" eval 'daemon_down; may_nothing && daemon_config "$scratch/nobody.conf" && daemon_up'
-check "says what it may not" wait_for 10 "the log" eval 'last_words | contains "cannot be watched" && last_words | contains forbidden'
-check "and is back with rights" eval 'daemon_down; configure; daemon_up && wait_for 20 "the plan" is_settled'
+check "the daemon starts with a ServiceAccount that has no rights" eval 'daemon_down; may_nothing && daemon_config "$scratch/nobody.conf" && daemon_up'
+check "a daemon without rights logs that its watches are forbidden" wait_for 10 "the log" eval 'last_words | contains "cannot be watched" && last_words | contains forbidden'
+check "the plan is empty after a restart with rights" eval 'daemon_down; configure; daemon_up && wait_for 20 "the plan" is_settled'
 check "no token is logged" lacks -qF "$(cat "$scratch/token")" -- cat "$scratch/log"
 
 # --- it goes
 
 id=$(field "pvc/data-0-$set_of" "{.metadata.annotations.millrace\.io/identity}" | jq -r .cluster_id)
 only_claims() { same "0 1 0 0 0 0 0 0" "$(for kind in ${kinds//,/ }; do count "$kind"; done | paste -sd " ")"; }
-check "a file that goes" rm "$scratch/resources.d/kraft-single-node.yaml"
-check "takes all but the claim with it" wait_for 20 "the objects" only_claims
-check "and the resources" wait_for 10 "the resources" eval '[ "$(millctl get kafka -o json | jq ".items | length")" = 0 ]'
+check "the cluster's spec file is removed" rm "$scratch/resources.d/kraft-single-node.yaml"
+check "removing the spec file deletes all objects but the claim" wait_for 20 "the objects" only_claims
+check "removing the spec file deletes the Kafka resource" wait_for 10 "the resources" eval '[ "$(millctl get kafka -o json | jq ".items | length")" = 0 ]'
 cp "$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml" "$scratch/resources.d/"
-check "its data waits for the deleted CAs" wait_for 20 "the log" is_logged "millrace.io/new-secrets=true"
+check "a cluster with kept data and deleted CAs asks for new-secrets=true" wait_for 20 "the log" is_logged "millrace.io/new-secrets=true"
 sed -i '/^  annotations:/a\    millrace.io/new-secrets: "true"' "$scratch/resources.d/kraft-single-node.yaml"
-check "the same again" wait_for 20 "the pod" kubectl get pod "$set_of-0"
-check "is the cluster it was" eval 'kubectl get cm "$set_of" -o json | contains "$id"'
+check "the cluster gets its pod again with new-secrets=true" wait_for 20 "the pod" kubectl get pod "$set_of-0"
+check "the recreated cluster has its former cluster id" eval 'kubectl get cm "$set_of" -o json | contains "$id"'
 
 # --- a node that goes with its data, and comes back
 
@@ -266,15 +266,15 @@ all_ready() {
 last=scaled-b-1
 is_last_known() { [ -n "$(field "cm/$last" "{.data.known}")" ]; }
 is_last_gone() { ! kubectl get "sts/$last" && ! kubectl get "pvc/data-$last" && ! kubectl get "secret/$last"; }
-check "two brokers" eval 'scale_to 2 && wait_for 30 "the pod" kubectl get "pod/$last-0"'
-check "are ready" eval 'all_ready && wait_for 20 "their data to be known" is_last_known'
+check "a pool of two brokers gets the pod of its last broker" eval 'scale_to 2 && wait_for 30 "the pod" kubectl get "pod/$last-0"'
+check "the data of the last broker is recorded once the pods are ready" eval 'all_ready && wait_for 20 "their data to be known" is_last_known'
 # No Kafka runs here, so nothing shows that the broker and its claim are empty.
 removal_token() { millctl get kafka scaled -o json | jq -er '.status.approvals[] | select(.reason == "RemoveBroker") | .token'; }
-check "the removal of one waits" eval 'scale_to 1 "millrace.io/discard-claim: data-$last" && wait_for 60 "the approval" removal_token'
-check "and is approved" millctl approve kafka scaled "$(removal_token)"
-check "it goes, with its claim and its certificate" wait_for 60 "the end" is_last_gone
-check "it comes back, and no disk is missed" eval 'scale_to 2 && wait_for 30 "the claim" kubectl get "pvc/data-$last"'
-check "that cluster goes, too" eval 'rm "$scratch/resources.d/scaled.yaml" && wait_for 60 "its objects" eval "! kubectl get sts/scaled-b-0"'
+check "the removal of a broker waits for approval" eval 'scale_to 1 "millrace.io/discard-claim: data-$last" && wait_for 60 "the approval" removal_token'
+check "the removal of the broker is approved" millctl approve kafka scaled "$(removal_token)"
+check "the removed broker's StatefulSet, claim and Secret are deleted" wait_for 60 "the end" is_last_gone
+check "the removed broker gets a new claim when the pool grows again" eval 'scale_to 2 && wait_for 30 "the claim" kubectl get "pvc/data-$last"'
+check "the scaled cluster is deleted" eval 'rm "$scratch/resources.d/scaled.yaml" && wait_for 60 "its objects" eval "! kubectl get sts/scaled-b-0"'
 
 # --- larger ones
 
@@ -287,16 +287,16 @@ make_spec() { # FILE
 }
 sed '/^metadata:/a\  namespace: prod' "$MILLRACE_REPOSITORY/etc/examples/kafka-persistent.yaml" >"$scratch/prod.yaml"
 misses_namespace() { tail -n 5 "$scratch/log" | contains 'namespaces \"prod\" not found'; }
-check "three members and three brokers" make_spec "$scratch/prod.yaml"
-check "need their namespace" wait_for 10 "the log" misses_namespace
-check "and when it is there" kubectl create namespace prod
-check "are made" wait_for 30 "the sets" made 6
-check "dedicated controllers and brokers" make_spec "$MILLRACE_REPOSITORY/tests/golden/specs/shape-4.1-dedicated.yaml"
+check "a spec of six nodes is written for a missing namespace" make_spec "$scratch/prod.yaml"
+check "the daemon logs that the namespace prod is not found" wait_for 10 "the log" misses_namespace
+check "the namespace prod is created" kubectl create namespace prod
+check "six StatefulSets and pods are created once their namespace exists" wait_for 30 "the sets" made 6
+check "a spec with dedicated controllers and brokers is written" make_spec "$MILLRACE_REPOSITORY/tests/golden/specs/shape-4.1-dedicated.yaml"
 names_claim() { millctl get kafka my-cluster -o json | jq -r '.status.conditions[] | select(.reason == "NodeIdInUse") | .message' | contains "data-0-$set_of"; }
-check "wait while a claim of the former cluster is there" wait_for 30 "the warning" names_claim
-check "and have nothing yet" made 0
-check "that claim is deleted" kubectl delete "pvc/data-0-$set_of"
-check "they are made" wait_for 30 "the sets" made 4
+check "the status names the former cluster's claim as NodeIdInUse" wait_for 30 "the warning" names_claim
+check "no node is created while the former cluster's claim exists" made 0
+check "the former cluster's claim is deleted" kubectl delete "pvc/data-0-$set_of"
+check "four nodes are created once the former cluster's claim is gone" wait_for 30 "the sets" made 4
 
 # --- a listener that changes while nodes run
 
@@ -325,19 +325,19 @@ pods_run() {
 }
 pods_fail() { pod_fails my-cluster-both-0-0 && pod_fails my-cluster-both-1-0; }
 is_there() { kubectl get svc my-cluster-kafka-out-bootstrap; }
-check "two brokers" eval 'two_brokers "name: in, port: 9095, type: internal" >"$scratch/two.yaml" && make_spec "$scratch/two.yaml" && wait_for 30 "the sets" made 2'
-check "run" eval 'pods_run && wait_for 10 "the plan" is_settled'
-check "their listener moves" listens "name: in, port: 9096, type: internal"
-check "clients find it at both ports" wait_for 20 "the service" ports_are "tcp-in-9095 9095 tcp-in, tcp-in 9096 tcp-in"
-check "it gets another name instead" listens "name: within, port: 9095, type: internal"
-check "clients find it by its number" wait_for 20 "the service" eval 'ports_are "tcp-within 9095 9095, tcp-in 9096 tcp-in"'
-check "nobody runs as before any more" pods_fail
-check "and it is found by its name alone" wait_for 60 "the service" ports_are "tcp-within 9095 tcp-within"
-check "one for those outside" eval 'listens "name: out, port: 9095, type: nodeport" && pods_fail && wait_for 60 "the plan" is_settled && is_there && pods_run'
-check "is no longer wanted" eval 'listens "name: in, port: 9095, type: internal" && wait_for 20 "the service" ports_are "tcp-in 9095 tcp-in"'
-check "its service stays" eval 'sleep 2; is_there'
-check "as long as somebody is behind it" eval 'pods_fail && wait_for 60 "the service" fails is_there'
-check "nothing else has failed" eval '! grep "a step failed" "$scratch/log" | grep -v "ImagePullBackOff\|namespaces\|is not gone yet\|belongs to the cluster with id\|data-0-$set_of has data of this cluster"'
+check "a cluster of two brokers with one listener is created" eval 'two_brokers "name: in, port: 9095, type: internal" >"$scratch/two.yaml" && make_spec "$scratch/two.yaml" && wait_for 30 "the sets" made 2'
+check "the plan is empty once both brokers are ready" eval 'pods_run && wait_for 10 "the plan" is_settled'
+check "the listener's port changes from 9095 to 9096 in the spec" listens "name: in, port: 9096, type: internal"
+check "the bootstrap Service has both the old and the new port" wait_for 20 "the service" ports_are "tcp-in-9095 9095 tcp-in, tcp-in 9096 tcp-in"
+check "the listener gets a new name and its first port in the spec" listens "name: within, port: 9095, type: internal"
+check "the Service targets the renamed listener by its port number" wait_for 20 "the service" eval 'ports_are "tcp-within 9095 9095, tcp-in 9096 tcp-in"'
+check "both pods with the old listener are marked as failing" pods_fail
+check "the Service ends with one port that targets the new listener name" wait_for 60 "the service" ports_are "tcp-within 9095 tcp-within"
+check "a nodeport listener gets its own bootstrap Service" eval 'listens "name: out, port: 9095, type: nodeport" && pods_fail && wait_for 60 "the plan" is_settled && is_there && pods_run'
+check "an internal listener replaces the nodeport listener" eval 'listens "name: in, port: 9095, type: internal" && wait_for 20 "the service" ports_are "tcp-in 9095 tcp-in"'
+check "the nodeport Service stays while pods with that listener run" eval 'sleep 2; is_there'
+check "the nodeport Service is deleted once no pod serves it" eval 'pods_fail && wait_for 60 "the service" fails is_there'
+check "the log has no unexpected failed step" eval '! grep "a step failed" "$scratch/log" | grep -v "ImagePullBackOff\|namespaces\|is not gone yet\|belongs to the cluster with id\|data-0-$set_of has data of this cluster"'
 
 # --- a daemon that begins while the API server is away, and without any of the kinds it may know
 
@@ -345,9 +345,9 @@ some_file() { kubectl get cm -A -l app.kubernetes.io/managed-by=millrace -o 'jso
 is_right() { ! kubectl get cm $file -o json | contains broker.id=8; }
 file=$(some_file)
 check "the API server goes away again" "$kube/kube" away "$MILLRACE_STACK"
-check "a daemon that begins meanwhile" eval 'daemon_down; daemon_up && wait_for 20 "the log" is_missed'
+check "a daemon that starts during an outage logs the unreachable API server" eval 'daemon_down; daemon_up && wait_for 20 "the log" is_missed'
 sleep 3
-check "is back" "$kube/kube" back "$MILLRACE_STACK"
-check "a file edited before anything was seen" eval 'kubectl patch cm $file --type=merge -p "{\"data\":{\"server.properties\":\"broker.id=8\"}}"'
-check "is put right" wait_for 60 "the file" is_right
-check "the daemon ends as it should" daemon_down
+check "the API server comes back after the second outage" "$kube/kube" back "$MILLRACE_STACK"
+check "a ConfigMap is edited right after the second outage" eval 'kubectl patch cm $file --type=merge -p "{\"data\":{\"server.properties\":\"broker.id=8\"}}"'
+check "the daemon that started during the outage reverts the edit" wait_for 60 "the file" is_right
+check "the daemon exits with status 0" daemon_down

@@ -29,8 +29,8 @@ install_by_hand() {
 
 host_with_package h1
 set_up "Kafka is installed by hand" install_by_hand
-check "it gets a topic" wait_for 300 "the broker" slowly client topics create orders -p 1 -r 1
-check "it gets an option at run time" on h1 "$OWN_HOME/bin/kafka-run-class.sh" kafka.admin.ConfigCommand --bootstrap-server h1:9092 \
+check "a topic is created on the hand-installed broker" wait_for 300 "the broker" slowly client topics create orders -p 1 -r 1
+check "the hand-installed broker gets log.retention.ms at run time" on h1 "$OWN_HOME/bin/kafka-run-class.sh" kafka.admin.ConfigCommand --bootstrap-server h1:9092 \
         --alter --broker-defaults --add-config log.retention.ms=999999999
 
 check "inspect refuses a host that has not joined" refuses "has not joined" ctl adopt inspect h1 h2
@@ -38,40 +38,40 @@ check "inspect writes the spec" on h1 sh -c 'millctl adopt inspect >/root/kafka.
 check "the spec has the option that was set at run time" on h1 grep -q "log.retention.ms: 999999999" /root/kafka.yaml
 check "neither the spec nor the report has a password" lacks hush -- on h1 cat /root/kafka.yaml /root/report
 check "a dry run of start succeeds" ctl adopt start -f /root/kafka.yaml --dry-run
-check "nothing was created so far" prints_nothing ctl get kafkas,secrets
-check "neither has left a consent" prints_nothing on h1 ls /var/lib/millrace-host/consents
+check "inspect and the dry run create no Kafka and no Secret" prints_nothing ctl get kafkas,secrets
+check "inspect and the dry run leave no consent" prints_nothing on h1 ls /var/lib/millrace-host/consents
 check "a user who is not root is given the command for the consent" refuses "millctl adopt consent kafka.service" \
         on h1 setpriv --reuid=nobody --regid=millrace --clear-groups millctl adopt inspect
 
 on h1 sh -c 'sed -e s/TieredStopAtLevel/NoSuchFlag/ -e s/999999999/88888888/ /root/kafka.yaml >/root/wrong.yaml'
 check "start refuses a shorter retention" refuses "differ in log.retention.ms" ctl adopt start -f /root/wrong.yaml
-check "start --yes accepts that retention, and fails if the node does" refuses "was handed back" \
+check "start --yes accepts a shorter retention, and hands back a node that fails" refuses "was handed back" \
         ctl adopt start -f /root/wrong.yaml --yes --timeout 8m
 check "start moves the node with a corrected file" ctl adopt start -f /root/kafka.yaml --timeout 8m || bail "the node has not moved"
-check "describe shows who runs it" eval 'ctl describe kafka my-cluster | contains "run by       millrace"'
-check "describe marks the phase" eval 'ctl describe kafka my-cluster | contains "Settling, [Adopted], Finishing"'
-check "the request survives an apply" eval 'ctl apply -f /root/kafka.yaml && ctl get kafka my-cluster -o yaml | contains "take-over: start"'
-check "the cluster cannot be deleted meanwhile" refuses "millctl procedure undo" ctl delete -f /root/kafka.yaml
+check "describe shows that millrace runs the node" eval 'ctl describe kafka my-cluster | contains "run by       millrace"'
+check "describe marks the phase Adopted" eval 'ctl describe kafka my-cluster | contains "Settling, [Adopted], Finishing"'
+check "the take-over annotation survives an apply" eval 'ctl apply -f /root/kafka.yaml && ctl get kafka my-cluster -o yaml | contains "take-over: start"'
+check "the cluster cannot be deleted during the adoption" refuses "millctl procedure undo" ctl delete -f /root/kafka.yaml
 check "the topic is imported" wait_for 120 "the topic" slowly ctl get kafkatopic orders
 
 check "undo hands the node back" procedure undo --timeout 8m
 check "finish is refused after undo" refuses "no procedure" procedure finish
 pid=$(on h1 systemctl show -P MainPID kafka)
 check "the imported topic's resource is deleted" ctl delete kafkatopic orders --timeout 1m
-check "the other resources are deleted" ctl delete -f /root/kafka.yaml --timeout 1m
-check "the old process still runs" prints "$pid" on h1 systemctl show -P MainPID kafka
-check "it still has its topic" client topics describe orders
+check "the resources of the handed-back cluster are deleted" ctl delete -f /root/kafka.yaml --timeout 1m
+check "the handed-back broker keeps running when its resources are deleted" prints "$pid" on h1 systemctl show -P MainPID kafka
+check "the handed-back broker still has its topic" client topics describe orders
 
 on h1 install -m 0644 /root/kafka.yaml /etc/millrace/resources.d/
-check "the resources come from a file" wait_for 60 "the Kafka" slowly ctl get kafka my-cluster
-check "the annotation alone takes no service" eval 'ctl annotate kafka my-cluster millrace.io/take-over=start &&
+check "the Kafka is loaded from a file in resources.d" wait_for 60 "the Kafka" slowly ctl get kafka my-cluster
+check "the take-over annotation is refused without the host's consent" eval 'ctl annotate kafka my-cluster millrace.io/take-over=start &&
         wait_for 60 "the refusal" eval "ctl get kafka my-cluster -o yaml | contains \"has not consented\""'
 check "start is requested for a file's cluster" ctl adopt start my-cluster --no-wait
-check "pause holds that adoption" wait_for 60 "the pause" slowly procedure pause --timeout 3m
+check "pause holds the adoption" wait_for 60 "the pause" slowly procedure pause --timeout 3m
 check "describe shows the pause" eval 'ctl describe kafka my-cluster | contains "the adoption, paused"'
 check "finish is refused before the node has moved" refuses "cannot finish yet" procedure finish
 check "resume moves the node" procedure resume --timeout 8m
-check "finish ends that adoption" procedure finish --timeout 3m
-check "the annotation is removed" wait_for 60 "its removal" slowly lacks "procedure: finish" -- ctl get kafka my-cluster -o yaml
+check "finish ends the adoption" procedure finish --timeout 3m
+check "the finish annotation is removed" wait_for 60 "its removal" slowly lacks "procedure: finish" -- ctl get kafka my-cluster -o yaml
 check "undo is refused after finish" refuses "cannot be undone" procedure undo
 check "no password is in the journal" lacks hush -- on h1 journalctl -q

@@ -51,10 +51,10 @@ is_as_before() { prints "$(h1 cat /root/identity)" identity; }
 stage_build() {
         hosts_fresh "${hosts[@]}"
         must "Kafka is installed by hand" everywhere install_by_hand
-        must "it starts" eval 'everywhere own_start zookeeper && everywhere own_start kafka'
+        must "the hand-written ZooKeeper and Kafka units start" eval 'everywhere own_start zookeeper && everywhere own_start kafka'
         must "all brokers serve" eventually prints "$n" broker_count "$bootstrap"
-        must "it gets a topic" client topics create counted -p 3 -r "$n"
-        must "it gets a user" client users set alice --new-password-file - <<<a-password
+        must "a topic is created before the adoption" client topics create counted -p 3 -r "$n"
+        must "a SCRAM user is created before the adoption" client users set alice --new-password-file - <<<a-password
         KEYS=16 DELIVERY_TIMEOUT=900000 must "the producer starts" producer start h1 "$bootstrap" counted 5
         must "a group commits offsets" h1 timeout 200 kcat -q -b "$bootstrap" -X auto.offset.reset=earliest -c 20 -G readers counted
         must "ids and offsets are recorded" eval 'identity >"$(root_of h1)/root/identity"'
@@ -64,7 +64,7 @@ stage_build() {
 stage_adopt() {
         must "inspect writes the spec" h1 sh -c "millctl adopt inspect ${hosts[1]:+${hosts[*]}} >/root/kafka.yaml"
         must "the adoption starts" ctl adopt start --no-wait -f /root/kafka.yaml
-        must "all nodes move" eventually has procedure.phase Adopted
+        must "the adoption reaches the phase Adopted" eventually has procedure.phase Adopted
         check "the old units have stopped" everywhere on sh -c '! systemctl is-active kafka zookeeper'
         check "ZooKeeper keeps its user and its jars" everywhere runs "$OWN_HOME.*QuorumPeerMain"
         check "the brokers keep their user and their jars" everywhere runs "$OWN_HOME.*kafka.Kafka"
@@ -77,33 +77,33 @@ stage_finish() {
 }
 
 stage_secure() {
-        must "mTLS is asked for" change '.spec.inherited.internalTraffic = "mtls"'
-        must "the first member opens its TLS port" eventually fails everywhere is_closed 2182
+        must "the spec asks for mTLS on internal traffic" change '.spec.inherited.internalTraffic = "mtls"'
+        must "the first ZooKeeper member opens its TLS port" eventually fails everywhere is_closed 2182
         check "the daemon is killed" h1 systemctl kill -s KILL millraced
         must "the secured cluster is ready" eventually is_settled
         check "ZooKeeper's plain port is closed" everywhere is_closed 2181
-        [ "$n" = 1 ] || check "its members accept only TLS from each other" everywhere on sh -c \
+        [ "$n" = 1 ] || check "ZooKeeper's members accept only TLS from each other" everywhere on sh -c \
                 'journalctl -u "zookeeper@*" -o cat | grep "Creating .* quorum server socket" | tail -n 1 | grep TLS-only'
 }
 
 stage_upgrade() {
-        must "Kafka 3.9 is asked for" change '.spec.kafka.version = "3.9.1" | del(.spec.kafka.config."inter.broker.protocol.version")'
+        must "the spec asks for Kafka 3.9" change '.spec.kafka.version = "3.9.1" | del(.spec.kafka.config."inter.broker.protocol.version")'
         must "the upgraded cluster is ready" eventually is_settled
         check "ZooKeeper runs the new jars" everywhere runs "kafka-3.9.1/libs.*QuorumPeerMain"
 }
 
 stage_scale() {
-        must "a second member is asked for" change '.spec.zookeeper.replicas = 2'
+        must "the spec asks for a second ZooKeeper member" change '.spec.zookeeper.replicas = 2'
         must "the larger ensemble is ready" eventually is_settled
-        check "the new member runs" is_state "$(zookeeper 1)" active
-        must "it is no longer wanted" change '.spec.zookeeper.replicas = 1'
+        check "the new ZooKeeper member runs" is_state "$(zookeeper 1)" active
+        must "the spec goes back to one ZooKeeper member" change '.spec.zookeeper.replicas = 1'
         must "the smaller ensemble is ready" eventually is_settled
 }
 
 stage_acls() {
         check_fails "ZooKeeper's ACLs hold up the migration" ctl migrate kafka my-cluster --timeout 10s
-        check "the status names the option that helps" wait_for 10 "the reason" warning skipACL
-        must "that option is set" change '.spec.zookeeper.config.skipACL = "yes"'
+        check "the status names the option skipACL" wait_for 10 "the reason" warning skipACL
+        must "skipACL is set in the spec" change '.spec.zookeeper.config.skipACL = "yes"'
 }
 
 stage_migrate() {
@@ -111,16 +111,16 @@ stage_migrate() {
         must "the migration is finalized" ctl migrate kafka my-cluster --finalize --timeout 30m
         must "the migrated cluster is ready" eventually is_settled
         check "ZooKeeper is gone" everywhere is_closed 2182
-        check "its directories stay" everywhere on sh -c 'ls /var/lib/zookeeper/version-2/snapshot.* /srv/zookeeper-log/version-2/log.*'
+        check "ZooKeeper's snapshots and transaction logs stay after the migration" everywhere on sh -c 'ls /var/lib/zookeeper/version-2/snapshot.* /srv/zookeeper-log/version-2/log.*'
 }
 
 stage_four() {
-        must "Kafka 4 is asked for" change '.spec.kafka.version = "4.3.1"'
-        must "the cluster has its metadata" eventually has kafkaMetadataVersion 4.3-IV0
-        must "it is ready" eventually is_settled
-        check "it reports its first id" has clusterId "$(h1 sed -n s/^cluster.id=//p /root/identity)"
+        must "the spec asks for Kafka 4" change '.spec.kafka.version = "4.3.1"'
+        must "the cluster reaches metadata version 4.3-IV0" eventually has kafkaMetadataVersion 4.3-IV0
+        must "the cluster is ready on Kafka 4" eventually is_settled
+        check "the status has the original cluster id" has clusterId "$(h1 sed -n s/^cluster.id=//p /root/identity)"
         check "the producer ends" producer stop h1
-        check "nothing was lost" producer report h1
+        check "no acknowledged message was lost" producer report h1
         note "$(tail -n 1 "$scratch/check")"
 }
 

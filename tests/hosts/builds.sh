@@ -66,23 +66,23 @@ without_file_connectors
 secured_kafka a 4.3.1 | ctl apply -f - >/dev/null
 build "" >/dev/null
 check "a worker runs" settles_as kafkaconnect/c || { ctl describe kafkaconnect c; bail "there is no worker"; }
-check "without the file connectors" eval 'plugins >"$scratch/plugins" && ! grep FileStream "$scratch/plugins"'
+check "a worker without a build has no file connectors" eval 'plugins >"$scratch/plugins" && ! grep FileStream "$scratch/plugins"'
 
 sum=$(sha512sum "$jar" | cut -d' ' -f1)
 build "{type: jar, url: '${private/s3cr/s3crx}/file.jar', sha512sum: $sum}" >/dev/null
 check "a wrong password is reported" says "files.artifacts[0]: the download: HTTP 401"
 build "{type: jar, url: '$private/file.jar', sha512sum: $sum}" >/dev/null
-check "with the right one, the worker gets the jar" rolls_to files/0/artifact.jar || { ctl describe kafkaconnect c; bail "there is no plugin"; }
-check "its connector starts" wait_for 60 "the connector" h1 curl -s --fail-with-body -X PUT -H 'Content-Type: application/json' \
+check "the worker gets the jar with the right password" rolls_to files/0/artifact.jar || { ctl describe kafkaconnect c; bail "there is no plugin"; }
+check "a connector of the downloaded jar is created" wait_for 60 "the connector" h1 curl -s --fail-with-body -X PUT -H 'Content-Type: application/json' \
         -d '{"connector.class": "FileStreamSource", "topic": "lines", "file": "/etc/os-release"}' http://h1:8083/connectors/source/config
-check "and sends lines" wait_for 60 "a line" has_line NAME
+check "the connector of the downloaded jar sends lines" wait_for 60 "a line" has_line NAME
 check "a second pass plans nothing" second_pass
 
 before=$(state)
 build "{type: tgz, url: '$open/file.tgz', sha512sum: $sum}" >/dev/null
 check "a wrong checksum is reported" says "its SHA-512 is $(sha512sum "$www/file.tgz" | cut -d' ' -f1)"
-check "the worker keeps running with the old set" same "$before" "$(state)"
-check "and nothing of the new one is left" only_one_set
+check "the worker keeps running with its old artifacts after a wrong checksum" same "$before" "$(state)"
+check "a build with a wrong checksum leaves no artifact directory" only_one_set
 
 build "{type: tgz, url: '$open/file.tgz'}, {type: zip, url: '$open/note.zip'}, {type: other, url: '$open/note', fileName: read.me}" >/dev/null
 check "archives are unpacked, and the worker rolls" rolls_to "files/0/private/file.jar files/1/note files/2/read.me"
@@ -97,9 +97,9 @@ check "a mirror replaces the repository, and a scope leaves a jar out" rolls_to 
 
 check "no password is in the journal, the status or a plan" eval '{ h1 journalctl --no-pager && ctl get kafkaconnect c -o json | jq .status &&
         ctl get kafkaconnect c -o yaml | ctl plan --platform rhel-baremetal -f - -o manifests; } >"$scratch/all" && ! grep s3cr "$scratch/all"'
-check "nor in a file that a worker can read" eval 'h1 grep -rq s3cr /var/lib/millrace-host &&
+check "no password is in a file that a worker can read" eval 'h1 grep -rq s3cr /var/lib/millrace-host &&
         lacks -v ":0$" -- h1 runuser -u kafka-connect -- sh -c "grep -rcs s3cr /var/lib/millrace-host /var/lib/millrace-dist /etc/millrace; true"'
 
 h1 sh -c 'touch -d "2 hours ago" /var/lib/millrace-host/artifacts/*'
 build "$top" "resources: {limits: {cpu: 2}}" >/dev/null
-check "the next change on the host removes all old sets but the one in use" wait_for 60 "the removal" only_one_set
+check "the next change on the host removes the old artifacts that are not in use" wait_for 60 "the removal" only_one_set

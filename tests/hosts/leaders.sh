@@ -28,27 +28,27 @@ write_to() { # PARTITION...: 15 MB to each
 
 host_with_package h1
 check "two brokers are applied" eval 'cluster | ctl apply -f -'
-check "they become ready" settled 600 || bail "there is no cluster"
+check "the two brokers become ready" settled 600 || bail "there is no cluster"
 # Kafka gives no partition to lead to a broker that is still starting.
 check "a topic is applied" eval 'resource KafkaTopic busy "partitions: 4, replicas: 2" | ctl apply -f -'
 check "the topic exists" ctl wait kafkatopic busy --timeout 120s
 bootstrap=$(ctl get kafka my-cluster -o json | jq -r '.status.listeners[0].bootstrapServers')
 busy=$(layout 'map(select(.leader == 0).partition) | join(" ")')
 check "broker 0 leads two partitions" same 2 "$(wc -w <<<"$busy")" || bail "the topic is not placed evenly"
-check "those get 30 MB" write_to "$busy"
+check "30 MB are written to the partitions that broker 0 leads" write_to "$busy"
 
 check "a rebalance of leaders is proposed" rebalance leaders
 sed 's/^/# /' "$scratch/check"
 # A log that is younger than a minute counts as a minute old, which gives 493 KiB/s.
-check "it has estimated the writes" same true "$(status '.brokerLoad["0"].leaderWritesKB.before | . > 150 and . < 520')"
-check "it copies nothing" same 0 "$(status .optimizationResult.numReplicaMovements)"
-check "it is approved and runs" rebalance approve
+check "the proposal estimates the write rate of broker 0" same true "$(status '.brokerLoad["0"].leaderWritesKB.before | . > 150 and . < 520')"
+check "the proposal moves no replica" same 0 "$(status .optimizationResult.numReplicaMovements)"
+check "the rebalance of leaders is approved and runs" rebalance approve
 check "each broker leads one busy partition" layout_has "map(select(.partition | IN(${busy// /,})).leader) | sort == [0, 1]"
 
 check "a roll is requested" ctl restart kafka my-cluster
 check "the roll ends" settled 600
-check "the preferred leaders lead" wait_for 60 "the elections" layout_has 'all(.leader == .replicas[0].id)'
+check "the preferred leaders lead after the roll" wait_for 60 "the elections" layout_has 'all(.leader == .replicas[0].id)'
 
 check "broker 1 is demoted" ctl annotate kafka my-cluster 'millrace.io/demoted-brokers=[1]'
-check "it keeps its replicas and leads none" wait_for 120 "the demotion" layout_has 'all(.leader == 0 and [.replicas[].id] == [0, 1])'
-check "the cluster comes to rest" settled 120
+check "the demoted broker keeps its replicas and leads no partition" wait_for 120 "the demotion" layout_has 'all(.leader == 0 and [.replicas[].id] == [0, 1])'
+check "the cluster settles after the demotion" settled 120

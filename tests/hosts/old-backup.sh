@@ -26,8 +26,8 @@ check "a cluster that prunes users is applied" ctl apply -f - <<-YAML
 	$(pool 1)
 	$(topic orders 60000; topic logs 60000; user ann "Read, Write"; user bob Read; user unchanged Read)
 YAML
-check "it becomes ready" settled 200 || bail "there is no cluster"
-check "its topics and users become ready" ctl wait kafkatopic/{orders,logs} kafkauser/{ann,bob,unchanged}
+check "the cluster becomes ready" settled 200 || bail "there is no cluster"
+check "the topics and users become ready" ctl wait kafkatopic/{orders,logs} kafkauser/{ann,bob,unchanged}
 h1 sh -c 'umask 077; echo correct horse >/root/passphrase'
 check "the manual's backup works" typed backup h1
 
@@ -37,10 +37,10 @@ topic orders -1 >"$(root_of h1)/root/orders.yaml"
 { topic orders -1; topic logs -1; topic newer -1; user ann Read; user carol Read; } >"$scratch/later"
 check "retention grows, an ACL is revoked, a topic and a user are added" ctl apply -f - <"$scratch/later"
 check "a user is deleted" ctl delete kafkauser bob
-check "Kafka has these changes" ctl wait kafkatopic/{orders,logs,newer} kafkauser/{ann,carol}
+check "the topics and users changed after the backup become ready" ctl wait kafkatopic/{orders,logs,newer} kafkauser/{ann,carol}
 for name in orders logs newer; do check "$name gets messages" fill h1 "$name"; done
 access=$(access)
-check "carol has access" contains carol <<<"$access"
+check "the user added after the backup has access" contains carol <<<"$access"
 pids=$(all_pids)
 
 # --- the restore
@@ -49,19 +49,19 @@ check "the manual's restore states the age, and its review shows the differences
 check "the newer user waits for a confirmation" wait_for 60 "the warning" warning "may be newer than the restored state"
 h1 systemctl restart millraced
 check "the plans still wait after a restart" eval 'ctl review --timeout 3m | contains "retention.ms: -1 → 60000"'
-check "a user that matches does not wait" lacks unchanged -- ctl review
-check "the retention is unchanged" retention_is logs -1
+check "a user that matches the backup is not in the review" lacks unchanged -- ctl review
+check "the restore does not shorten the retention" retention_is logs -1
 check "no user or ACL came back, and none was removed" same "$access" "$(access)"
 code=$(ctl review | awk '/^To carry out all/ {print $NF}')
 
-check "the manual's answers work" typed consent h1
+check "the manual's commands for consent work" typed consent h1
 check "the accepted retention is set" wait_for 30 "the retention" retention_is logs 60000
-check "and it deletes the messages of that topic" wait_for 90 "the retention" holds h1 logs 0
+check "the accepted retention deletes the messages of the topic logs" wait_for 90 "the retention" holds h1 logs 0
 check "the corrected topic has its messages" holds h1 orders 100
-check "so has the newer topic" holds h1 newer 100
+check "the topic created after the backup has its messages" holds h1 newer 100
 check "the code of earlier plans is refused" eval '{ ! ctl review accept "$code" 2>&1; } | contains "is not the code"'
-check "access is still unchanged" same "$access" "$(access)"
-check "the present code is accepted" same "KafkaUser/default/ann accepted" "$(ctl review accept "$(ctl review | awk 'END {print $NF}')")"
-check "it grants the old ACL" wait_for 30 "the ACL" eval 'ctl kafka acls | grep "ann.*Write"'
-check "nothing waits any more" same "Nothing waits for consent." "$(ctl review)"
+check "users and ACLs are unchanged after the consent to the retention" same "$access" "$(access)"
+check "the current review code is accepted" same "KafkaUser/default/ann accepted" "$(ctl review accept "$(ctl review | awk 'END {print $NF}')")"
+check "the accepted plan grants the ACL of the backup" wait_for 30 "the ACL" eval 'ctl kafka acls | grep "ann.*Write"'
+check "the review shows that nothing waits for consent" same "Nothing waits for consent." "$(ctl review)"
 check "no node was restarted" kept_running "$pids"

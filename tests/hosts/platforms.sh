@@ -47,46 +47,46 @@ repaired() { h1 sh -c '! grep -q "^# edited" /etc/millrace/nodes/my-cluster-kafk
 pids() { h1 systemctl show -P MainPID kafka@my-cluster-kafka-0 zookeeper@my-cluster-zookeeper-0; }
 kinds() { "$@" get kafka -A -o json | jq -c '[.items[].metadata | .namespace + "/" + .name]'; }
 
-check "the API server has our kinds" crds
-check "a role for the host" give_rights
-check "a kubeconfig for the host" give_kubeconfig
-check "the daemon serves both" serve_both
-check "a cluster for the host" ctl apply -f - < <(example kafka-single)
+check "the CRDs are applied" crds
+check "the host's user gets a Role in the namespace kafka" give_rights
+check "the host gets a kubeconfig" give_kubeconfig
+check "the daemon restarts with Kubernetes as a second platform" serve_both
+check "a cluster is applied on the host" ctl apply -f - < <(example kafka-single)
 kubectl apply -n kafka -f "$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml" >"$scratch/applied" || note "$(cat "$scratch/applied")"
 check "the cluster of the host becomes ready" ctl wait kafka/my-cluster --timeout=4m
-check "the API server gets the set of the other" wait_for 30 "the set" set_is_there
-check "each has its own: the host" same '["default/my-cluster"]' "$(kinds ctl)"
-check "each has its own: the cluster" same '["kafka/my-cluster"]' "$(kinds other)"
-check "its status is in the API" wait_for 20 "the status" eval "kubectl get -n kafka kafka my-cluster -o json | jq -e '.status.conditions'"
-check "the daemon runs as itself" same millrace "$(h1 ps -o user= -p "$(h1 systemctl show -P MainPID millraced)")"
-check "nothing it needs is forbidden" lacks -i forbidden -- h1 journalctl -q -u millraced -o cat
+check "the cluster on Kubernetes gets its StatefulSet" wait_for 30 "the set" set_is_there
+check "the host's socket lists only the cluster on the host" same '["default/my-cluster"]' "$(kinds ctl)"
+check "the Kubernetes platform's socket lists only the cluster on Kubernetes" same '["kafka/my-cluster"]' "$(kinds other)"
+check "the Kafka resource on Kubernetes gets status conditions" wait_for 20 "the status" eval "kubectl get -n kafka kafka my-cluster -o json | jq -e '.status.conditions'"
+check "the daemon runs as the user millrace" same millrace "$(h1 ps -o user= -p "$(h1 systemctl show -P MainPID millraced)")"
+check "the daemon's journal has no forbidden request" lacks -i forbidden -- h1 journalctl -q -u millraced -o cat
 before=$(pids)
 
-check "what is edited on the host" edited
-check "and in the API" kubectl patch -n kafka statefulset my-cluster-dual-role-0 --type=json -p '[{"op": "replace", "path": "/spec/template/spec/containers/0/image", "value": "other"}]'
-check "is put right on the host" wait_for 30 "the file" repaired
-check "and in the API, too" wait_for 30 "the set" set_has '.spec.template.spec.containers[0].image != "other"'
+check "server.properties is edited on the host" edited
+check "the StatefulSet's image is edited on Kubernetes" kubectl patch -n kafka statefulset my-cluster-dual-role-0 --type=json -p '[{"op": "replace", "path": "/spec/template/spec/containers/0/image", "value": "other"}]'
+check "the edit of server.properties on the host is reverted" wait_for 30 "the file" repaired
+check "the edit of the StatefulSet's image is reverted" wait_for 30 "the set" set_has '.spec.template.spec.containers[0].image != "other"'
 
 daemon=$(h1 systemctl show -P MainPID millraced)
 check "the API server goes away" away
-check "what is edited on the host meanwhile" edited
-check "is put right" wait_for 30 "the file" repaired
-check "and somebody asks for something else there" ctl apply -f - < <(example kafka-single | sed "s/min.insync/log.retention.ms: 3600000\n      min.insync/")
-check "which is done" wait_for 60 "the plan" eval 'ctl plan kafka my-cluster | contains "Nothing to do"'
+check "server.properties is edited while the API server is away" edited
+check "the edit on the host is reverted while the API server is away" wait_for 30 "the file" repaired
+check "a spec change is applied on the host while the API server is away" ctl apply -f - < <(example kafka-single | sed "s/min.insync/log.retention.ms: 3600000\n      min.insync/")
+check "the host's plan becomes empty while the API server is away" wait_for 60 "the plan" eval 'ctl plan kafka my-cluster | contains "Nothing to do"'
 is_opened_again() { h1 journalctl -u millraced -o cat | grep -F "kubernetes is closed and opened again"; }
-check "a daemon that does not lead there any more stands by" wait_for 30 "the log" is_opened_again
+check "the daemon logs that it reopens the Kubernetes platform during the outage" wait_for 30 "the log" is_opened_again
 check "the API server is back" back
 kubectl delete -n kafka statefulset my-cluster-dual-role-0 >/dev/null
-check "what is deleted there comes back" wait_for 60 "the set" set_is_there
-check "the daemon is the one it was" same "$daemon" "$(h1 systemctl show -P MainPID millraced)"
+check "a StatefulSet deleted after the outage is recreated" wait_for 60 "the set" set_is_there
+check "the daemon's process survives the outage of the API server" same "$daemon" "$(h1 systemctl show -P MainPID millraced)"
 
-check "a daemon that starts anew" h1 systemctl restart millraced
-check "finds nothing to do on the host" wait_for 30 "the plan" eval 'ctl plan kafka my-cluster | contains "Nothing to do"'
-check "and serves both" wait_for 30 "the other" eval '[ "$(kinds other)" = "[\"kafka/my-cluster\"]" ]'
-check "no node of the host has ended in all of this" same "$before" "$(pids)"
+check "the daemon's unit restarts" h1 systemctl restart millraced
+check "the host's plan is empty after the daemon's restart" wait_for 30 "the plan" eval 'ctl plan kafka my-cluster | contains "Nothing to do"'
+check "the restarted daemon lists the cluster on Kubernetes" wait_for 30 "the other" eval '[ "$(kinds other)" = "[\"kafka/my-cluster\"]" ]'
+check "the host's broker and ZooKeeper were never restarted" same "$before" "$(pids)"
 
 setting "- {name: typo, platform: kubernetes, state: \":memory:\", platform_config: {namespace_selektor: a=b}}"
 check "a typo in the settings of a platform is found before a reload" h1 sh -c 'millraced --check 2>&1 | grep -F "platforms[1].platform_config.namespace_selektor: there is no such field; did you mean namespace_selector?"'
 setting "- {name: cluster, platform: openshift}"
 h1 systemctl reload millraced 2>/dev/null
-check "two of one name are refused, with where that is" h1 sh -c 'millraced --check 2>&1 | grep -F "platforms[2].name: there is another cluster"'
+check "millraced --check reports a duplicate platform name with its path" h1 sh -c 'millraced --check 2>&1 | grep -F "platforms[2].name: there is another cluster"'

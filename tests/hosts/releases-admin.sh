@@ -10,7 +10,7 @@ admin() { python3 -B "$stack/admin.py" "$@" --brokers 2 2>&1 | sed '/^ok /d'; } 
 
 CHECK_LINES=200
 for version in $(newest_patches); do
-        check "$version is assembled" "$stack/distribution" "$version" || continue
-        [[ $version == 3.[4-6].* ]] || check "$version with KRaft" admin "$version"
-        [[ $version != 3.* ]] || check "$version with ZooKeeper" admin "$version" --zookeeper
+        check "the distribution of Kafka $version is assembled" "$stack/distribution" "$version" || continue
+        [[ $version == 3.[4-6].* ]] || check "the admin client tests pass against $version with KRaft" admin "$version"
+        [[ $version != 3.* ]] || check "the admin client tests pass against $version with ZooKeeper" admin "$version" --zookeeper
 done

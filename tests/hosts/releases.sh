@@ -28,17 +28,17 @@ test_release() { # VERSION METADATA
         check "$1 is applied" apply
         calm "$1: it becomes ready"
         check "$1 runs" runs "$1"
-        check "$1: the status says so, and metadata version $2" wait_for 60 "the version" release_is "$1" "$2"
-        check "$1: what was written first is still there" same 100 "$(read_all)"
+        check "$1: the status has this release and metadata version $2" wait_for 60 "the version" release_is "$1" "$2"
+        check "$1: the first 100 messages are still there" same 100 "$(read_all)"
 }
 
 test_back() {
         local before
         before=$(property "$unit" MainPID)
         sed -i "s/^    version: .*/    version: 4.2.0/" "$spec"
-        check "a release that cannot read the metadata is accepted as text" apply
-        check "and refused, with the reason" wait_for 60 "the reason" eval 'condition my-cluster Ready | contains "which Kafka 4.2.0 cannot read; use a version that can"'
-        check "nothing was restarted" same "$before" "$(property "$unit" MainPID)"
+        check "a spec with a release that cannot read the metadata is applied" apply
+        check "the status says that Kafka 4.2.0 cannot read the metadata" wait_for 60 "the reason" eval 'condition my-cluster Ready | contains "which Kafka 4.2.0 cannot read; use a version that can"'
+        check "the refused downgrade does not restart the node" same "$before" "$(property "$unit" MainPID)"
 }
 
 # --- with ZooKeeper
@@ -55,16 +55,16 @@ begin() {
                 grep -v '^    version: 3.9' >"$spec"
         check "3.8.0 with ZooKeeper is applied" apply
         calm "3.8.0 with ZooKeeper: it becomes ready"
-        check "messages pass" passes "$(bootstrap)" demo
+        check "messages are produced and consumed on 3.8.0 with ZooKeeper" passes "$(bootstrap)" demo
 }
 test_zookeeper() { # VERSION METADATA
         sed -i "s/^    version: .*/    version: $1/" "$spec"
         check "$1 with ZooKeeper is applied" apply
         calm "$1 with ZooKeeper: it becomes ready"
-        check "both run $1" zookeeper_runs "$1"
-        check "with the protocol of its line" wait_for 60 "the protocol" protocol_is "${2%-*}"
+        check "the broker and ZooKeeper run $1" zookeeper_runs "$1"
+        check "inter.broker.protocol.version follows the release" wait_for 60 "the protocol" protocol_is "${2%-*}"
         calm "$1 with ZooKeeper: the protocol followed"
-        check "what was written first is still there" same 100 "$(h1 kcat -C -q -e -o beginning -b "$(bootstrap)" -t demo | wc -l)"
+        check "the first 100 messages are still there after an upgrade with ZooKeeper" same 100 "$(h1 kcat -C -q -e -o beginning -b "$(bootstrap)" -t demo | wc -l)"
 }
 through_zookeeper() {
         local version metadata
@@ -79,17 +79,17 @@ through_zookeeper() {
 test_mixed() {
         local from
         deleted_soon "a broker and a ZooKeeper"
-        check "their ports are free again" h1 sh -c "systemctl stop millraced; rm -rf /var/lib/millrace/* /var/lib/millrace-data/*; systemctl start millraced"
+        check "the daemon restarts with its state and data wiped" h1 sh -c "systemctl stop millraced; rm -rf /var/lib/millrace/* /var/lib/millrace-data/*; systemctl start millraced"
         sed 's/^    version: .*/    version: 3.8.1/; s/protocol.version: "3.9"/protocol.version: "3.8"/' "$MILLRACE_REPOSITORY/tests/specs/zookeeper.yaml" >"$spec"
-        check "3.8.1 with three of each is applied" apply
+        check "3.8.1 with three brokers and three ZooKeeper members is applied" apply
         calm "three of each: they become ready"
-        check "a producer begins" load_begin load
+        check "a producer starts" load_begin load
         from=$(seconds)
-        check "3.9.2 follows" eval 'sed -i "s/3\.8\.1/3.9.2/; s/\"3\.8\"/\"3.9\"/" "$spec" && apply'
-        check "members of both lines are one quorum" wait_for 300 "both at once" both_lines
+        check "3.9.2 is applied to the cluster of six nodes" eval 'sed -i "s/3\.8\.1/3.9.2/; s/\"3\.8\"/\"3.9\"/" "$spec" && apply'
+        check "ZooKeeper members run from Kafka 3.8 and 3.9 at the same time" wait_for 300 "both at once" both_lines
         calm "3.9.2 with three of each"
         note "six nodes followed in $(since "$from") s"
-        check "all run 3.9.2" eval 'for n in 0 1 2; do command_line "$(kafka $n)" | contains kafka-3.9.2/libs && command_line "$(zookeeper $n)" | contains kafka-3.9.2/libs || exit 1; done'
+        check "all brokers and ZooKeeper members run 3.9.2" eval 'for n in 0 1 2; do command_line "$(kafka $n)" | contains kafka-3.9.2/libs && command_line "$(zookeeper $n)" | contains kafka-3.9.2/libs || exit 1; done'
         load_end "from one line to the next"
 }
 both_lines() {
@@ -103,7 +103,7 @@ through_all() {
         sed 's/^    version: .*/    version: 3.8.0\n    jvmOptions: {-Xms: 64m, -Xmx: 256m, -XX: {TieredStopAtLevel: 1}}/' "$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml" >"$spec"
         check "3.8.0 is applied" apply
         calm "it becomes ready"
-        check "messages pass" passes h1:9092 demo
+        check "messages are produced and consumed on 3.8.0 with KRaft" passes h1:9092 demo
         while read -r version metadata <&3; do
                 test_release "$version" "$metadata"
         done 3<"$releases"

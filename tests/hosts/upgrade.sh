@@ -48,8 +48,8 @@ esac
 package=${MILLRACE_PACKAGE:-$("$MILLRACE_REPOSITORY/packaging/build")} || bail "the package does not build"
 MILLRACE_PACKAGE=$(echo "$earlier"/build/packages/*.deb) host_with_package h1
 spec_make >"$scratch/spec.yaml"
-check "its clusters are applied" ctl apply -f - <"$scratch/spec.yaml"
-check "one with ZooKeeper becomes ready" settled
+check "two clusters are applied under the earlier release" ctl apply -f - <"$scratch/spec.yaml"
+check "a cluster with ZooKeeper becomes ready" settled
 check "a KRaft cluster becomes ready" settled 600 other
 if has_plugin; then
         check "the example plugin is built against the earlier development package" plugin_build
@@ -58,10 +58,10 @@ if has_plugin; then
 fi
 before=$(all_pids)
 mark
-check "this version is installed over it" install
+check "this version is installed over the earlier release" install
 calm "it has taken over"
-check "the other cluster, too" settled 600 other
-check "no node has been restarted" same "$before" "$(all_pids)"
+check "the KRaft cluster is ready after the upgrade" settled 600 other
+check "the upgrade has restarted no node" same "$before" "$(all_pids)"
 check "the cluster without a version keeps Kafka 4.3.1" same 4.3.1 "$(release_of other)"
 check "a warning names the release with the security fixes" warning "upgrade to 4.3.2" other
 check "a running node has lost its MemoryHigh" same infinity "$(property "$(zookeeper 0)" MemoryHigh)"
@@ -77,7 +77,7 @@ fi
         'h1 cat /etc/millrace/nodes/my-cluster-zookeeper-0/manifest.json | contains -Xmx768m && command_line "$(zookeeper 0)" | contains -Xmx512m'
 check "the new daemon restarts" h1 systemctl restart millraced
 calm "it has started again"
-check "still no node has been restarted" same "$before" "$(all_pids)"
-check "messages pass" passes h1:9092 demo
-check "a change is carried out" eval 'sed "s/min.insync.replicas: 2/min.insync.replicas: 1/" "$scratch/spec.yaml" | ctl apply -f -'
+check "the restart of the new daemon has restarted no node" same "$before" "$(all_pids)"
+check "messages are produced and consumed after the upgrade" passes h1:9092 demo
+check "a change of min.insync.replicas is applied after the upgrade" eval 'sed "s/min.insync.replicas: 2/min.insync.replicas: 1/" "$scratch/spec.yaml" | ctl apply -f -'
 calm "a change by this version"

@@ -123,7 +123,7 @@ test_on_a_host() {
 
         connector filed "class: $sink_class, config: {topics: none}" "strimzi.io/restart: 'true'" >"$root/etc/millrace/resources.d/.filed"
         mv "$root/etc/millrace/resources.d/"{.filed,filed.yaml}
-        check "an annotation in a file is served" eval 'gets kafkaconnector/filed ".status.sync.filed.serial == 1" && ready kafkaconnector/filed && settled'
+        check "a connector from a file with a restart annotation is synced and ready" eval 'gets kafkaconnector/filed ".status.sync.filed.serial == 1" && ready kafkaconnector/filed && settled'
         before=$(logged "Stopping \(connector\|task\)")
         check "a new daemon restarts no connector and changes nothing" eval 'h1 systemctl restart millraced && settles && same "0 $before" "$(metric steps_total) $(logged "Stopping \(connector\|task\)")"'
 

@@ -78,4 +78,4 @@ check "the node returns when new secrets are allowed" eval 'kubectl annotate kaf
 check "the node has its former claim" same "$claim" "$(uid_of pvc/data-c-a-0)"
 check "the cluster waits again under another pool name" eval 'delete_kraft a && with_kraft b && soon says c "or delete those claims"'
 check "the claim of the former pool is deleted" kubectl delete pvc data-c-a-0
-check "a new cluster starts once that claim is gone" soon eval 'names sts c | contains c-b-'
+check "a new cluster starts once the former pool's claim is gone" soon eval 'names sts c | contains c-b-'

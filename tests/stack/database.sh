@@ -29,15 +29,15 @@ try_debezium() { # VERSION ADDRESS-OF-THE-DATABASE [FIELDS-OF-CONNECT]
   topic.prefix: shop, plugin.name: pgoutput, errors.max.retries: 0,
   value.converter: org.apache.kafka.connect.json.JsonConverter, value.converter.schemas.enable: false}" >/dev/null
         check "Debezium's connector is ready" settles_as kafkaconnector/shop || return
-        check "the snapshot arrives" gets_changes r1
+        check "Debezium's snapshot arrives in the topic" gets_changes r1
         sql "insert into orders values (2, 'b'); update orders set what = 'c' where id = 1; delete from orders where id = 2"
         check "an insert, an update and a delete arrive" gets_changes "r1 c2 u1 d2"
 
         sql "alter role reader password 'second-password'"
         sql "select pg_terminate_backend(pid) from pg_stat_activity where usename = 'reader'" >/dev/null
-        check "with another password in the database the task fails" gets kafkaconnector/shop 'any(.status.conditions[]; .reason == "TaskFailed")'
+        check "the task fails when the database password changes" gets kafkaconnector/shop 'any(.status.conditions[]; .reason == "TaskFailed")'
         sql "insert into orders values (3, 'd')"
         check "the new password goes into the Secret" password second-password
-        check "the connector heals" ready kafkaconnector/shop
-        check "and the row of the meantime arrives" gets_changes "r1 c2 u1 d2 c3"
+        check "the connector is ready again with the new password" ready kafkaconnector/shop
+        check "the row inserted while the task was down arrives" gets_changes "r1 c2 u1 d2 c3"
 }

@@ -25,11 +25,11 @@ scenario_ipv6() {
                 check "the nodes of h$n get its IPv6 address" node_address "h$n" "fd77::$n"
         done
         check "the cluster is applied" ctl apply -f - <"$spec"
-        check "it becomes ready" settled || bail "there is no cluster"
-        check "the brokers advertise these addresses" advertises fd77::1:9092 fd77::2:9092 fd77::3:9092
-        check "messages pass" passes "'[fd77::1]:9092'" demo
+        check "the cluster with IPv6 addresses becomes ready" settled || bail "there is no cluster"
+        check "the brokers advertise their IPv6 addresses" advertises fd77::1:9092 fd77::2:9092 fd77::3:9092
+        check "messages are produced and consumed over IPv6" passes "'[fd77::1]:9092'" demo
         secret_files my-user
-        check "also over mutual TLS" passes_tls fd77::2
+        check "messages are produced and consumed over IPv6 with mutual TLS" passes_tls fd77::2
 }
 
 # A client on h3 still reaches the broker there, and writes what its followers cannot fetch.
@@ -48,20 +48,20 @@ scenario_address_lost() {
         on h3 sh -c 'ip address delete fd77::3/64 dev host0'
         write_unfollowed
         MILLRACE_TIMES=1 wait_for 50 "the followers" is_unfollowed >/dev/null 2>&1 || note "no follower fell out of sync"
-        check "h3 has lost its address: it is offline" becomes h3 Offline
-        check "its nodes get the new one" node_address h3 fd77::33
-        check "the daemon follows it" ctl host add 'h3=root@[fd77::33]'
-        check "the brokers advertise it" wait_for 120 "the new address" advertises fd77::1:9092 fd77::2:9092 fd77::33:9092
+        check "h3 goes offline when it loses its address" becomes h3 Offline
+        check "the nodeAddress of h3 is set to its new address" node_address h3 fd77::33
+        check "h3 is added again at its new address" ctl host add 'h3=root@[fd77::33]'
+        check "the broker on h3 advertises its new address" wait_for 120 "the new address" advertises fd77::1:9092 fd77::2:9092 fd77::33:9092
         calm "the cluster has followed"
-        check "its certificate has the new address" passes_tls fd77::33
+        check "the certificate of the broker on h3 has the new address" passes_tls fd77::33
 }
 
 scenario_address_added() {
         address_add h2 fd77::22
         check "the nodes of h2 get a new address, and the former one stays" node_address h2 fd77::22
-        check "the brokers advertise it" wait_for 120 "the new address" advertises fd77::1:9092 fd77::22:9092 fd77::33:9092
+        check "the broker on h2 advertises its new address" wait_for 120 "the new address" advertises fd77::1:9092 fd77::22:9092 fd77::33:9092
         calm "the cluster has followed"
-        check "its certificate has the new address" passes_tls fd77::22
+        check "the certificate of the broker on h2 has the new address" passes_tls fd77::22
 }
 
 scenario_addresses() { # PORT: of the listener with mutual TLS
@@ -70,5 +70,5 @@ scenario_addresses() { # PORT: of the listener with mutual TLS
         scenario_address_lost
         scenario_address_added
         check "no message was lost" has_all_messages 400
-        check "describe says that it survives the loss of a host" survives
+        check "describe says that the cluster survives the loss of a host" survives
 }

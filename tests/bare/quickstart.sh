@@ -54,15 +54,15 @@ session() {
 }
 says() { grep -q "$1" "$scratch/said"; }
 
-check "Debian $suite with nothing" made || bail "there is no bare machine"
+check "a minimal Debian $suite is set up" made || bail "there is no bare machine"
 session
-check "the first run goes through" says '^first: 0$'
-check "it says that it boots a host" says '^booting a systemd host '
-check "it installed what it needs" says '^installing dependencies '
-check "messages come back over mTLS" says '^reading them back, and comparing '
-check "the second run goes through" says '^second: 0$'
+check "the first run of quickstart succeeds" says '^first: 0$'
+check "quickstart says that it boots a host" says '^booting a systemd host '
+check "quickstart says that it installs its dependencies" says '^installing dependencies '
+check "quickstart says that it reads its messages back" says '^reading them back, and comparing '
+check "the second run of quickstart succeeds" says '^second: 0$'
 check "millctl check accepts the distribution's Java" says '^OK    Java '
 check "millctl reads the messages" says '^message 1000$'
-check "what it offers next works" says '^enter: 0$'
-check "the host is taken away" says '^remove: 0$'
+check "quickstart enter runs millctl and finds the cluster ready" says '^enter: 0$'
+check "quickstart remove succeeds" says '^remove: 0$'
 check_fails "nothing is left of it" says '^removed: 0$'

@@ -28,17 +28,17 @@ check "a directory without Kafka is refused" refuses "is not an unpacked Kafka r
 check "plain HTTP needs --insecure" refuses "add --insecure" "$registry"
 check "a failed push applies nothing" prints_nothing kubectl get namespace/millrace crd/kafkas.kafka.strimzi.io --ignore-not-found
 check "one command installs millrace" deploy_all || bail "there is no daemon"
-check "the commands that it suggests give a ready cluster" sh -ec "$(grep '^  kubectl' "$scratch/said")" || bail "there is no cluster"
+check "the commands that deploy suggests give a ready cluster" sh -ec "$(grep '^  kubectl' "$scratch/said")" || bail "there is no cluster"
 check "the broker's images were pulled from the registry" same "$registry/team/millraced $registry/team/millrace-kafka" \
         "$(kubectl get pod my-cluster-dual-role-0-0 -o json | jq -r '.status | .initContainerStatuses[], .containerStatuses[] | .imageID' | sed 's/@.*//' | xargs)"
 check "millctl in the pod creates a topic" millctl kafka topics create t </dev/null
 check "millctl in the pod sends messages" millctl kafka produce t < <(seq 5)
-check "millctl in the pod reads them" same "$(seq 5)" "$(millctl kafka consume t </dev/null)"
+check "millctl in the pod reads the messages back" same "$(seq 5)" "$(millctl kafka consume t </dev/null)"
 
 set_up "edited settings" edit_settings
 before=$(versions)
-check "a second run succeeds" deploy_all
-check "a second run keeps the daemon and its edited settings" same "$before" "$(versions)"
-check "a second run keeps Kafka's image" contains "which the registry already has" <"$scratch/said"
+check "a second run of deploy succeeds" deploy_all
+check "a second run of deploy keeps the daemon and its edited settings" same "$before" "$(versions)"
+check "a second run of deploy keeps Kafka's image" contains "which the registry already has" <"$scratch/said"
 set_up "another installation" in_millrace annotate deployment millrace millrace.io/installed-by-
 check "an installation by other means is left alone" refuses "installed in another way" --insecure "$registry"

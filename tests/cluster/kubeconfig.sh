@@ -35,14 +35,14 @@ login_config() { # EXEC, a YAML map
 exec_v1() { jq -n '{apiVersion: "client.authentication.k8s.io/v1", command: "./login", args: ["get", "token"], env: [{name: "MODE", value: "quiet"}],
         interactiveMode: "IfAvailable", installHint: "ask the people of the cluster", provideClusterInfo: true}'; }
 
-check "the controllers run" "$kube/kube" manage "$MILLRACE_STACK"
-check "the kinds are known" established "$crds"/*.yaml
+check "the Kubernetes controllers start" "$kube/kube" manage "$MILLRACE_STACK"
+check "the CRDs are established" established "$crds"/*.yaml
 account() { # NAME
         kubectl create serviceaccount "$1" && kubectl create clusterrolebinding "$1" --clusterrole=cluster-admin \
                 --serviceaccount="default:$1" && kubectl create token "$1" --duration=1h >"$scratch/$1"
 }
-check "an account" account one
-check "and another" account two
+check "a first ServiceAccount with a token is created" account one
+check "a second ServiceAccount with a token is created" account two
 check "a cluster is applied" kubectl apply -f "$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml"
 
 # --- contexts
@@ -51,76 +51,76 @@ login_config "$(exec_v1)"
 program "cat $scratch/answer"
 daemon_config "$scratch/kubeconfig"
 fails_to_start() { ! timeout 10 "$MILLRACE_BUILD/millraced" --config "$scratch/millraced.yaml" >"$scratch/start" 2>&1 && contains "$1" <"$scratch/start"; }
-check "the current context counts, and leads nowhere" fails_to_start 'there is no cluster called \"none\"'
+check "the daemon refuses to start when the current context has no cluster" fails_to_start 'there is no cluster called \"none\"'
 daemon_config "$scratch/kubeconfig" "context: elsewhere"
-check "a context that is not there" fails_to_start 'there is no context called \"elsewhere\"'
+check "the daemon refuses to start with an unknown context" fails_to_start 'there is no context called \"elsewhere\"'
 
 # --- a token that ends
 
 token_answer "$(cat "$scratch/one")" 20
 daemon_config "$scratch/kubeconfig" "context: by-program"
-check "the daemon begins with another" daemon_up
-check "and is somebody" works
-check "its program was run once" same 1 "$(runs)"
-check "with what the file says" contains "get token quiet {" <"$scratch/runs"
-check "and was told of the cluster" eval 'sed "s/.*quiet //" "$scratch/runs" | jq -e --arg server "$server" ".spec.cluster.server == \$server and
+check "the daemon starts with a context that has an exec plugin" daemon_up
+check "the daemon works with the exec plugin's token" works
+check "the exec plugin is run once for the first token" same 1 "$(runs)"
+check "the exec plugin gets the arguments and environment of the kubeconfig" contains "get token quiet {" <"$scratch/runs"
+check "the exec plugin gets the cluster's server and CA in KUBERNETES_EXEC_INFO" eval 'sed "s/.*quiet //" "$scratch/runs" | jq -e --arg server "$server" ".spec.cluster.server == \$server and
         .spec.interactive == false and (.spec.cluster[\"certificate-authority-data\"] | length) > 100"'
 token_answer "$(cat "$scratch/one")"
-check "when it has ended" sleep 20
-check "all goes on" works
-check "with the program having been run again" same 2 "$(runs)"
-check "nothing has failed meanwhile" eval '! grep -E "cannot be watched|a step failed" "$scratch/log"'
+check "the test waits for the first token to expire" sleep 20
+check "the daemon works after its token has expired" works
+check "the exec plugin is run once more when its token has expired" same 2 "$(runs)"
+check "no watch or step fails when the token expires" eval '! grep -E "cannot be watched|a step failed" "$scratch/log"'
 
 # --- a token that is taken back
 
 token_answer "$(cat "$scratch/two")"
-check "the account goes" kubectl delete serviceaccount one
+check "the ServiceAccount of the daemon's token is deleted" kubectl delete serviceaccount one
 is_refused() { same 401 "$(curl -sk -o "$scratch/refusal" -w '%{http_code}' -H "Authorization: Bearer $(cat "$scratch/one")" "$server/api/v1/namespaces/default/services")"; }
-check "its token is taken no more" wait_for 60 "the refusal" is_refused
+check "the API server refuses the deleted ServiceAccount's token" wait_for 60 "the refusal" is_refused
 # Once: what somebody takes away again and again is put right only now and then.
-check "the next one is asked for" eval 'works && [ "$(runs)" -ge 3 ]'
-check "which is not done all the time" eval '[ "$(runs)" -le 5 ]'
-check "the former is gone, and the first of all asked for nothing else" restart
-check "a fresh start has one run" eval ': >"$scratch/runs"; works && [ "$(runs)" -le 1 ]'
+check "the daemon runs the exec plugin again when its token is refused" eval 'works && [ "$(runs)" -ge 3 ]'
+check "the exec plugin has run at most five times after a refused token" eval '[ "$(runs)" -le 5 ]'
+check "the daemon restarts after its first ServiceAccount is deleted" restart
+check "a restarted daemon runs the exec plugin at most once" eval ': >"$scratch/runs"; works && [ "$(runs)" -le 1 ]'
 
 # --- it takes its time
 
 program "sleep 4" "cat $scratch/answer"
-check "a program that takes its time" restart
+check "the daemon starts with a slow exec plugin" restart
 at_once() { timeout 1 "$MILLRACE_BUILD/millctl" --socket "$scratch/api.sock" get kafka; }
-check "keeps nobody waiting" at_once
-check "and is waited for" works
-check "which was one run" same 1 "$(runs)"
+check "the local API answers while a slow exec plugin runs" at_once
+check "the daemon works once a slow exec plugin has answered" works
+check "a slow exec plugin is run only once" same 1 "$(runs)"
 
 # --- a certificate
 
-check "a certificate of an administrator" "$kube/kube" certificate "$MILLRACE_STACK" person /O=system:masters/CN=person
+check "a client certificate for an administrator is issued" "$kube/kube" certificate "$MILLRACE_STACK" person /O=system:masters/CN=person
 pki=/run/millrace-kube/$MILLRACE_STACK/pki
-check "is what it says" eval 'answer "$(jq -n --rawfile certificate "$pki/person.crt" --rawfile key "$pki/person.key" \
+check "the exec plugin is set to return a client certificate" eval 'answer "$(jq -n --rawfile certificate "$pki/person.crt" --rawfile key "$pki/person.key" \
         "{clientCertificateData: \$certificate, clientKeyData: \$key}")"'
 program "cat $scratch/answer"
-check "the daemon begins with it" restart
-check "and is somebody" works
-check "in the former version" eval 'login_config "$(exec_v1 | jq ".apiVersion |= . + \"beta1\" | del(.interactiveMode)")" &&
+check "the daemon starts with an exec plugin that returns a client certificate" restart
+check "the daemon works with the exec plugin's client certificate" works
+check "the exec plugin is switched to API version v1beta1" eval 'login_config "$(exec_v1 | jq ".apiVersion |= . + \"beta1\" | del(.interactiveMode)")" &&
         sed -i "s|k8s.io/v1\"|k8s.io/v1beta1\"|" "$scratch/answer"'
-check "works as well" eval 'restart && works'
+check "the daemon works with a v1beta1 exec plugin" eval 'restart && works'
 
 # --- nonsense
 
 says_why() { wait_for 15 "the log" is_logged "$1" && is_logged "$scratch/kubeconfig: users[login].user.exec: "; }
 login_config "$(exec_v1)"
 program "echo '{\"token\": \"$(cat "$scratch/two")\"}'"
-check "what is no credential" eval 'restart && says_why "is not a credential: kind: this must be ExecCredential; run it by hand"'
+check "the daemon logs that an exec plugin's output is not an ExecCredential" eval 'restart && says_why "is not a credential: kind: this must be ExecCredential; run it by hand"'
 program "cat $scratch/two"
-check "what is no JSON" eval 'restart && says_why "this is not JSON"'
+check "the daemon logs that an exec plugin's output is not JSON" eval 'restart && says_why "this is not JSON"'
 program "cat /dev/zero"
-check "what has no end" eval 'restart && says_why "prints too much for a credential"'
+check "the daemon logs that an exec plugin prints too much" eval 'restart && says_why "prints too much for a credential"'
 program "cat $scratch/two >&2" "exit 3"
-check "what fails" eval 'restart && says_why "ended with status 3"'
+check "the daemon logs the exit status of a failing exec plugin" eval 'restart && says_why "ended with status 3"'
 sleep 8
-check "is tried with patience" eval '[ "$(runs)" -ge 2 ] && [ "$(runs)" -le 6 ]'
+check "a failing exec plugin is retried, but run at most six times" eval '[ "$(runs)" -ge 2 ] && [ "$(runs)" -le 6 ]'
 rm "$scratch/login"
-check "what is not there" eval 'restart && says_why "cannot be run: No such file or directory; its hint: \\\"ask the people of the cluster\\\""'
-check "it is there at last" eval 'token_answer "$(cat "$scratch/two")" && program "cat $scratch/answer" && works 90'
+check "the daemon logs a missing exec plugin with its install hint" eval 'restart && says_why "cannot be run: No such file or directory; its hint: \\\"ask the people of the cluster\\\""'
+check "the daemon works once the missing exec plugin is installed" eval 'token_answer "$(cat "$scratch/two")" && program "cat $scratch/answer" && works 90'
 check "no token is in the log" lacks -qF -e "$(cat "$scratch/one")" -e "$(cat "$scratch/two")" -- cat "$scratch/log"
-check "the daemon ends as it should" daemon_down
+check "the daemon exits cleanly" daemon_down

@@ -34,7 +34,7 @@ state() {
 plain='{name: plain, port: 9092, type: internal, tls: false}'
 routed='{name: out, port: 9094, type: route, tls: true}'
 
-check "a proxy stands before the API server" proxy_up
+check "a proxy starts in front of the API server" proxy_up
 openshift_config "$scratch/kubeconfig"
 sed -i 's/^state: .*/state: ":memory:"/' "$scratch/millraced.yaml"
 daemon_up >/dev/null
@@ -49,42 +49,42 @@ check "brokers have Routes" soon eval 'router && kubectl get pod/c-c-0-0 pod/old
 before=$(state)
 
 outage 503
-check "a cluster with Routes says that they cannot be read" soon says kafka/c "routes cannot be watched: the API server answers 503"
-check "so does a resource with a build" soon says kafkaconnect/k "Unreadable build"
-check "a cluster without Routes says nothing of it" lacks Unreadable -- conditions kafka/inner
-check "its deleted Service comes back" comes_back service/inner-kafka-bootstrap
-check "so does that of a cluster with Routes" comes_back service/c-kafka-bootstrap
-check "a new Route waits and says why" eval 'cluster new "$routed" && soon eval "conditions kafka/new | grep \"create route .* waits: routes cannot be watched\""'
+check "a cluster with Routes reports a 503 on Routes in its status" soon says kafka/c "routes cannot be watched: the API server answers 503"
+check "a KafkaConnect with a build reports that Builds are unreadable" soon says kafkaconnect/k "Unreadable build"
+check "a cluster without Routes reports nothing unreadable during the outage" lacks Unreadable -- conditions kafka/inner
+check "a deleted Service of a cluster without Routes comes back during the outage" comes_back service/inner-kafka-bootstrap
+check "a deleted Service of a cluster with Routes comes back during the outage" comes_back service/c-kafka-bootstrap
+check "a new Route waits during the outage, and the status says why" eval 'cluster new "$routed" && soon eval "conditions kafka/new | grep \"create route .* waits: routes cannot be watched\""'
 
 # An earlier release wrote no host on the Service.
 daemon_down
 kubectl annotate service/old-kafka-out-bootstrap millrace.io/host- >/dev/null
 certificate=$(kubectl get secret/old-old-0 -o 'jsonpath={.data}')
 outage silence
-check "a new daemon works while those groups do not answer" eval 'remove service/c-kafka-bootstrap && daemon_up && soon kubectl get service/c-kafka-bootstrap'
-check "the status says that they do not answer" soon eval 'says kafka/c "routes cannot be watched: the API server does not answer" &&
+check "a new daemon restores a Service while the optional API groups do not answer" eval 'remove service/c-kafka-bootstrap && daemon_up && soon kubectl get service/c-kafka-bootstrap'
+check "the status says that the optional API groups do not answer" soon eval 'says kafka/c "routes cannot be watched: the API server does not answer" &&
         says kafkaconnect/k "does not answer" && says kafka/old "does not answer"'
-check "brokers, addresses and workers stay as they are" same "$before" "$(state)"
-check "no restart is planned" lacks -E '^ *restart' -- millctl describe kafka c
-check "a certificate keeps a host that is not known" same "$certificate" "$(kubectl get secret/old-old-0 -o 'jsonpath={.data}')"
-check "a deletion without Routes ends" eval 'kubectl delete kafka/inner && soon is_logged "Kafka/default/inner is deleted"'
-check "one with Routes waits" eval 'kubectl delete kafka/old && soon fails kubectl get statefulset/old-old-0 && fails is_logged "Kafka/default/old is deleted"'
+check "brokers, addresses and workers stay unchanged during the outage" same "$before" "$(state)"
+check "no restart is planned during the outage" lacks -E '^ *restart' -- millctl describe kafka c
+check "a broker's certificate is kept while the host of its Route is unknown" same "$certificate" "$(kubectl get secret/old-old-0 -o 'jsonpath={.data}')"
+check "a cluster without Routes is deleted during the outage" eval 'kubectl delete kafka/inner && soon is_logged "Kafka/default/inner is deleted"'
+check "the deletion of a cluster with Routes waits during the outage" eval 'kubectl delete kafka/old && soon fails kubectl get statefulset/old-old-0 && fails is_logged "Kafka/default/old is deleted"'
 
 rm "$scratch/outage"
-check "afterwards the new Route is made" soon kubectl get route/new-new-out-0
-check "the deletion ends" soon is_logged "Kafka/default/old is deleted"
-check "the warnings go" soon eval 'lacks "cannot be watched" -- conditions kafka/c && lacks "cannot be watched" -- conditions kafkaconnect/k'
-check "nothing was built or changed" eval 'no_build && same "$before" "$(state)"'
-check "no step has failed" lacks "a step failed" -- cat "$scratch/log"
+check "the waiting Route is created after the outage" soon kubectl get route/new-new-out-0
+check "the waiting deletion of a cluster with Routes finishes after the outage" soon is_logged "Kafka/default/old is deleted"
+check "the warnings about failed watches go after the outage" soon eval 'lacks "cannot be watched" -- conditions kafka/c && lacks "cannot be watched" -- conditions kafkaconnect/k'
+check "the outage has caused no build and no change" eval 'no_build && same "$before" "$(state)"'
+check "no step has failed because of the outage" lacks "a step failed" -- cat "$scratch/log"
 
 # OpenShift always has Routes, so these answers are outages too.
 for code in 403 404; do
         check "$code on Routes: a Route is deleted while the daemon is down" eval 'daemon_down && remove route/c-kafka-out-bootstrap &&
                 echo "$code route.openshift.io" >"$scratch/outage" && daemon_up'
         check "$code on Routes: a deleted Service comes back" comes_back service/c-kafka-bootstrap
-        check "$code on Routes: the status says so" soon says kafka/c "routes cannot be watched: the API server answers $code"
+        check "$code on Routes: the status reports the API server's answer" soon says kafka/c "routes cannot be watched: the API server answers $code"
         rm "$scratch/outage"
-        check "$code on Routes: afterwards the Route comes back" wait_for 30 "the Route" kubectl get route/c-kafka-out-bootstrap
+        check "$code on Routes: the deleted Route comes back after the outage" wait_for 30 "the Route" kubectl get route/c-kafka-out-bootstrap
 done
 
 # The write of the Route comes before that of the Service, and ends only with its timeout.
@@ -95,4 +95,4 @@ echo "403 route.openshift.io" >"$scratch/outage"
 check "a deletion that waits for a 403 on Routes names the missing right" eval 'soon says kafka/new 403 && kubectl delete kafka/new &&
         soon eval "millctl plan | grep -A1 \"^remove *route new\" | grep \"waits: .*account list and watch routes\""'
 rm "$scratch/outage"
-check "with that right the deletion ends" wait_for 60 "the deletion" is_logged "Kafka/default/new is deleted"
+check "the waiting deletion finishes once the 403 on Routes ends" wait_for 60 "the deletion" is_logged "Kafka/default/new is deleted"

@@ -73,39 +73,39 @@ restarts_tasks() { rest "pod/$1" /connectors/one/tasks/0/restart -X POST && rest
 
 check "Strimzi runs" strimzi_operator_up 1.2
 workers_spec | kubectl apply -f - >/dev/null
-check "it has made the objects of the workers" eval 'wait_for 30 "its Deployment" strimzi_scale 0 && both strimzi_workers'
+check "Strimzi's objects for the Connect and MirrorMaker workers are created" eval 'wait_for 30 "its Deployment" strimzi_scale 0 && both strimzi_workers'
 check "the daemon starts" eval 'daemon_config && daemon_up'
 secured_kafka a 4.3.1 | sed '/name: scram/s/tls: true/tls: false/' | kubectl apply -f - >/dev/null
 check "Kafka is ready" kubectl wait --for=condition=Ready kafka/a kafkauser/a-scram --timeout=600s || bail "there is no Kafka"
 check "Strimzi's workers are ready" eval 'strimzi_scale 1 && send && old_pods_are_ready' || bail "there are no workers"
-check "they get their connectors" eval 'put_source one && put_source two && put_old_mirror && put_mirror new "\${strimzisecrets:default/a-scram:password}"'
-check "the connectors work" eval 'sources_run && mirrors_go_on'
+check "Strimzi's workers get their connectors" eval 'put_source one && put_source two && put_old_mirror && put_mirror new "\${strimzisecrets:default/a-scram:password}"'
+check "the connectors work under Strimzi before the adoption" eval 'sources_run && mirrors_go_on'
 
 request_both inspect >/dev/null
 check "Connect can be adopted" gets_event c TakeOverPossible ""
-check "a mirror without a version cannot" gets_event m AdoptionWaits spec.version
+check "a mirror without a version cannot be adopted" gets_event m AdoptionWaits spec.version
 kubectl patch "$mirror" --type=merge -p '{"spec": {"version": "4.3.1"}}' >/dev/null
 
 request_both start >/dev/null
 check "the adoption is held after one worker" eval 'wait_for 120 "our set" kubectl get sts c-connect-0 && request "$connect" -'
 check "an old and a new worker share the tasks" wait_for 300 "the tasks" \
         prints "c-connect-0-0 c-connect-1" eval 'sleep 2; tasks ".worker_id | split(\".\")[0]"'
-check "they reach each other" wait_for 60 "the restarts" eval 'restarts_tasks c-connect-0-0 && restarts_tasks c-connect-1'
+check "an old and a new worker forward REST requests to each other" wait_for 60 "the restarts" eval 'restarts_tasks c-connect-0-0 && restarts_tasks c-connect-1'
 check "all workers are adopted" eval 'request_both start && both reaches Adopted 400'
-check "the connectors go on from their offsets" eval 'sources_run && mirrors_go_on'
+check "the connectors go on from their offsets after the adoption" eval 'sources_run && mirrors_go_on'
 check "the mirror of Strimzi 1.2 keeps its options" prints 1 writes m-configs new
 check "the KafkaConnectors are still Strimzi's" prints_nothing kubectl get kafkaconnectors -o 'jsonpath={..status}{..finalizers}'
 
-check "all workers go back" eval 'request_both undo && both ends 600 && old_pods_are_ready'
-check "none of our sets is left" prints_nothing kubectl get sts -l 'strimzi.io/cluster in (c, m)' -o name
-check "the connectors go on under Strimzi" eval 'put_old_mirror && sources_run && mirrors_go_on'
+check "all workers are handed back to Strimzi" eval 'request_both undo && both ends 600 && old_pods_are_ready'
+check "no StatefulSet of millrace is left after the adoption is undone" prints_nothing kubectl get sts -l 'strimzi.io/cluster in (c, m)' -o name
+check "the connectors go on under Strimzi after the adoption is undone" eval 'put_old_mirror && sources_run && mirrors_go_on'
 
 check "all workers are adopted again" eval 'request_both start && both reaches Adopted 600'
 before=$(workers)
 check "the adoption finishes" eval 'strimzi_scale 0 && request_both finish && both ends 300'
-check "everything is ready" eval 'settles_as "$connect" && settles_as "$mirror" && ready kafkaconnector/one && ready kafkaconnector/two'
+check "Connect, the mirror and both KafkaConnectors are ready after the adoption" eval 'settles_as "$connect" && settles_as "$mirror" && ready kafkaconnector/one && ready kafkaconnector/two'
 check "the connectors go on under millrace" eval 'sources_run && mirrors_go_on'
-check "the KafkaConnectors were never written again" prints 2 writes c-configs
+check "the adoption never rewrote the configuration of the KafkaConnectors" prints 2 writes c-configs
 check "the mirrors no longer need Strimzi's Role" lacks strimzisecrets -- rest service/m-mirrormaker2-api '/connectors?expand=info'
-check "the finish restarted no worker" prints "$before" workers
-check "nothing was built, and the image is Strimzi's" prints "$image" images
+check "finishing the adoption restarts no worker" prints "$before" workers
+check "the adopted workers run Strimzi's image, not a newly built one" prints "$image" images

@@ -57,7 +57,7 @@ dying() { # WHAT HOW TIMES CMD...: all of it comes about meanwhile
         shift 3
         check "$what" "$@"
         lives
-        check "$what: it died at least $times times" eval "[ $(($(deaths) - before)) -ge $times ]"
+        check "$what: the daemon died at least $times times" eval "[ $(($(deaths) - before)) -ge $times ]"
         note "$what: died $(($(deaths) - before)) times"
 }
 
@@ -81,29 +81,29 @@ damaged_often() { damaged && sleep 2.2 && damaged; }
 started_again() { replaced pod/my-cluster-dual-1-0 kubectl scale sts my-cluster-dual-1 --replicas=0 && settled 120 && are_ready 3; }
 
 kubectl apply --server-side -f "$MILLRACE_REPOSITORY/packaging/kubernetes/cluster-wide/machines.yaml" >/dev/null
-check "the settings of the daemon" daemon_config
-check "the daemon begins" daemon_up
+check "the daemon's settings are written" daemon_config
+check "the daemon starts" daemon_up
 dying "it dies after each step: three brokers are made" after_each_step 5 made
 dying "it dies after each step: all of it goes" after_each_step 2 gone
-check "what it kept is given up" kubectl delete pvc --all --timeout=30s
+check "the claims that the deleted cluster kept are deleted" kubectl delete pvc --all --timeout=30s
 dying "it dies at any moment: three brokers are made" at_any_moment 10 made
-check "the load begins" load_begin
+check "the producer starts" load_begin
 
 dying "it dies after each step: a roll, in which each restarts once" after_each_step 3 rolled_once 401
-check "messages go on" goes_on
-check "it dies after each step: no write waits for a session timeout" is_gentle
+check "messages are acknowledged after a roll with a crash after each step" goes_on
+check "no write waits for a session timeout in a roll with a crash after each step" is_gentle
 dying "it dies after each step: a broker that somebody has stopped is started" after_each_step 1 started_again
 before=$(uids)
 dying "it dies after each step: what others did is put right" after_each_step 2 damaged
 dying "it dies at any moment: what others did is put right" at_any_moment 1 damaged_often
-check "no broker was touched for that" same "$before" "$(uids)"
+check "no broker's pod is replaced by repairs during which the daemon crashes" same "$before" "$(uids)"
 dying "it dies at any moment: a roll, in which each restarts once" at_any_moment 10 rolled_once 402
-check "messages go on" goes_on
-check "it dies at any moment: no write waits for a session timeout" is_gentle
+check "messages are acknowledged after a roll with crashes at any moment" goes_on
+check "no write waits for a session timeout in a roll with crashes at any moment" is_gentle
 note "longest gap $(gap 1) s"
 
 # Of a cluster that is made, changed, repaired and removed, there is nothing else to do.
-check "it died after steps of every kind" same "create remove restart start update" "$(sort -u "$scratch/last" | xargs)"
+check "the daemon has crashed after steps of every kind" same "create remove restart start update" "$(sort -u "$scratch/last" | xargs)"
 sort "$scratch/last" | uniq -c | sed 's/^/# /'
 
 brokers_down

@@ -42,12 +42,12 @@ grant() {
         sed -n '/^oc apply .*installer/,/^```/{/^```/!p}' "$packaging/doc/openshift.md" | sed 's/^oc /kubectl /' >"$scratch/grant" &&
                 [ -s "$scratch/grant" ] && (cd "$MILLRACE_REPOSITORY" && bash -e "$scratch/grant")
 }
-check "ann administers a project" eval 'make_project && overlay && k create rolebinding admin --clusterrole=admin --user=ann'
-check "with OpenShift's role admin" soon k auth can-i create routes.route.openshift.io --as=ann
-check "that role alone cannot grant the daemon's rights" eval 'fails ann_installs 2>"$scratch/refused" && contains "not currently held" <"$scratch/refused"'
+check "a project is created with the user ann as its administrator" eval 'make_project && overlay && k create rolebinding admin --clusterrole=admin --user=ann'
+check "OpenShift's role admin lets the project administrator create Routes" soon k auth can-i create routes.route.openshift.io --as=ann
+check "the role admin alone cannot grant the daemon's rights" eval 'fails ann_installs 2>"$scratch/refused" && contains "not currently held" <"$scratch/refused"'
 check "a cluster administrator binds the shipped ClusterRole" grant
-check "then ann installs" wait_for 10 "the installation" ann_installs || { ann_installs; kubectl apply --server-side -k "$scratch/overlay"; } >&2
-check "ann may create resources" connect "" --as=ann --dry-run=server
+check "the project administrator installs millrace once the ClusterRole is bound" wait_for 10 "the installation" ann_installs || { ann_installs; kubectl apply --server-side -k "$scratch/overlay"; } >&2
+check "the project administrator may create a KafkaConnect" connect "" --as=ann --dry-run=server
 check_fails "but not in another project" kubectl auth can-i create kafkas.kafka.strimzi.io -n default --as=ann
 
 # --- image streams, with the rights that ann gave the daemon
@@ -77,13 +77,13 @@ account() {
 check "admission resolves the tag of a stream" eval 'push connect 1 && push launcher 7 && soon is_resolved'
 check "the daemon runs with its installed rights" eval 'account && start_daemon "$scratch/kubeconfig" "namespaces: [shop], launcher_image: \"launcher:1\""'
 check "a worker gets the image of the tag" eval 'connect "image: \"connect:1\"" && rolls_to 1'
-check "its volumes are not walked at each start" has $worker '.spec.securityContext | .fsGroup == 1000680000 and .fsGroupChangePolicy == "OnRootMismatch"'
-check "a new daemon writes nothing" eval 'restart && same 0 "$(steps)"'
+check "a worker's pod has the project's fsGroup and the policy OnRootMismatch" has $worker '.spec.securityContext | .fsGroup == 1000680000 and .fsGroupChangePolicy == "OnRootMismatch"'
+check "a restarted daemon writes nothing for a worker with an image stream" eval 'restart && same 0 "$(steps)"'
 check "a moved tag rolls the worker" eval 'push connect 2 && rolls_to 2'
-check "so does one that moved while the daemon was down" eval 'daemon_down && push connect 3 && daemon_up && rolls_to 3'
+check "a tag that moved while the daemon was down rolls the worker" eval 'daemon_down && push connect 3 && daemon_up && rolls_to 3'
 before=$(state)
 check "a deleted stream gives a warning" eval 'k delete imagestream connect && soon has kafkaconnect/c "any(.status.conditions[]; .reason == \"ImageTagMissing\")"'
-check "and the worker keeps its image, also under a new daemon" eval 'restart && same "$before" "$(state)"'
+check "a worker whose stream is deleted keeps its pod across a restart of the daemon" eval 'restart && same "$before" "$(state)"'
 check "nothing that the daemon needs is forbidden" lacks forbidden -- cat "$scratch/log"
 daemon_down
 
@@ -92,13 +92,13 @@ daemon_down
 has_user() { has $worker '.spec.securityContext | .runAsUser == 1000 and .fsGroup == 1000'; }
 check "the daemon runs for two more projects" start_daemon "$KUBECONFIG" "namespaces: [default, system]"
 project=default
-check "in default, a worker gets the user that it has on Kubernetes" eval 'make_project && connect "" && soon k get $worker && has_user'
+check "a worker in the project default gets the user that it has on Kubernetes" eval 'make_project && connect "" && soon k get $worker && has_user'
 project=system
-check "a run level turns admission off in another project" eval 'make_project openshift.io/run-level=0 && connect "" && soon k get $worker'
+check "a worker's pod is created in a project whose run level turns admission off" eval 'make_project openshift.io/run-level=0 && connect "" && soon k get $worker'
 worker_fails() {
         k patch $worker --subresource=status --type=merge -p '{"status": {"containerStatuses": [{"name": "connect", "image": "x", "imageID": "",
                 "ready": false, "restartCount": 0, "state": {"waiting": {"reason": "CreateContainerConfigError"}}}]}}'
 }
-check "a worker that fails there without a user gets one" eval 'worker_fails && soon has_user && worker_runs'
+check "a worker that fails without a user in a run-level project gets one" eval 'worker_fails && soon has_user && worker_runs'
 before=$(state)
-check "and keeps it under a new daemon" eval 'restart && same "$before" "$(state)"'
+check "a worker that was given a user keeps its pod across a restart of the daemon" eval 'restart && same "$before" "$(state)"'

@@ -21,44 +21,44 @@ is_settled() { [ "$(metric resources)" -ge "$1" ] && same "$(metric resources)" 
 server_up
 at_exit 'all_down; broker_down'
 broker_up 4.3.1
-check "the kinds are known" established "$crds"/kafka{topics,users}.*.yaml
-check "the daemon has an account in both" eval 'prepare one "[default]" "" operators && give one &&
+check "the CRDs of topics and users are established" established "$crds"/kafka{topics,users}.*.yaml
+check "the daemon gets an account in Kubernetes and one in Kafka" eval 'prepare one "[default]" "" operators && give one &&
         configs --alter --user operator --add-config "SCRAM-SHA-512=[password=words-of-the-operator]"'
 echo "standalone: {topic_sync: two-way}" >>"$scratch/one/millraced.yaml"
 check "the daemon starts" start
 
 write KafkaTopic orders "partitions: 3" >/dev/null
 tenant KafkaTopic foreign "" | sed s/my-cluster/other/ | kubectl apply -f - >/dev/null
-check "a missing Secret is named" unready kafkatopic/orders "create the Secret default/trust with the key ca.crt"
+check "a KafkaTopic's status names the missing Secret of the trusted CA" unready kafkatopic/orders "create the Secret default/trust with the key ca.crt"
 kubectl create secret generic trust "--from-file=$scratch/broker/ca.crt" >/dev/null
-check "a missing right is named" unready kafkatopic/orders AUTHORIZATION_FAILED
-check "the daemon gets its rights" tool org.apache.kafka.tools.AclCommand --bootstrap-server "$plain" --add \
+check "a KafkaTopic's status says that Kafka denies the daemon access" unready kafkatopic/orders AUTHORIZATION_FAILED
+check "the daemon's Kafka user gets its ACLs" tool org.apache.kafka.tools.AclCommand --bootstrap-server "$plain" --add \
         --allow-principal User:operator --operation All --topic '*' --cluster
-check "the topic is created" eval 'ready kafkatopic/orders && has_shape orders "3 1"'
-check "it has Strimzi's finalizer" gets kafkatopic/orders '.metadata.finalizers == ["strimzi.io/topic-operator"]'
+check "a KafkaTopic becomes ready, and its topic is created in Kafka" eval 'ready kafkatopic/orders && has_shape orders "3 1"'
+check "a KafkaTopic gets Strimzi's finalizer" gets kafkatopic/orders '.metadata.finalizers == ["strimzi.io/topic-operator"]'
 check "a resource with other labels is left alone" has kafkatopic/foreign '.status == null and .metadata.finalizers == null'
 check "a change in Kafka reaches the resource" eval 'topics --alter --topic orders --partitions 5 && gets kafkatopic/orders ".spec.partitions == 5"'
-check "a topic of an application gets a resource" eval 'echo x | kcat -P -b "$plain" -t auto && ready kafkatopic/auto'
-check "and loses it" eval 'topics --delete --topic auto && goes kafkatopic/auto'
+check "a topic that a client creates gets a KafkaTopic" eval 'echo x | kcat -P -b "$plain" -t auto && ready kafkatopic/auto'
+check "a KafkaTopic goes when its topic is deleted in Kafka" eval 'topics --delete --topic auto && goes kafkatopic/auto'
 
-check "a user" put KafkaUser bob "authentication: {type: scram-sha-512}, $(may All "{resource: {type: group, name: '*'}, operations: [Read]}")"
-check "its Secret opens the cluster" scram_passes tool "$scram" orders "$scratch/broker/ca.crt" bob "$(secret kafka-bob password)"
+check "a KafkaUser with SCRAM becomes ready" put KafkaUser bob "authentication: {type: scram-sha-512}, $(may All "{resource: {type: group, name: '*'}, operations: [Read]}")"
+check "the password in a KafkaUser's Secret lets a client write and read" scram_passes tool "$scram" orders "$scratch/broker/ca.crt" bob "$(secret kafka-bob password)"
 before=$(versions)
 check "a new daemon settles" eval 'down one; start && wait_for 30 "all resources" is_settled 3 && sleep 2'
-check "it has written nothing" same "0 $before" "$(metric steps_total) $(versions)"
+check "a restarted daemon writes nothing" same "0 $before" "$(metric steps_total) $(versions)"
 
 for i in 1 2 3 4 5; do tenant KafkaTopic "t$i" ""; done | kubectl apply -f - >/dev/null
-check "five more topics" kubectl wait --for=condition=Ready kafkatopic/t{1..5} --timeout=120s
+check "five more KafkaTopics become ready" kubectl wait --for=condition=Ready kafkatopic/t{1..5} --timeout=120s
 down one
 kubectl delete kafkatopic/t{1..5} kafkauser/bob --wait=false >/dev/null
 check "a user that was deleted without a daemon is revoked" eval 'start && goes kafkauser/bob && ! configs --describe --entity-type users | contains bob'
-check "five deletions wait" eval 'unready kafkatopic/t1 confirm-deletion && unready kafkatopic/t2 confirm-deletion'
+check "five KafkaTopics deleted without a daemon wait for confirmation" eval 'unready kafkatopic/t1 confirm-deletion && unready kafkatopic/t2 confirm-deletion'
 kubectl annotate kafkatopic/t1 millrace.io/confirm-deletion=true >/dev/null
-check "a confirmed one is carried out" eval 'goes kafkatopic/t1 && has_shape t1 "" && has_shape t2 "2 1"'
+check "only the confirmed deletion removes its topic" eval 'goes kafkatopic/t1 && has_shape t1 "" && has_shape t2 "2 1"'
 kubectl patch kafkatopic/t2 --type=merge -p '{"metadata": {"finalizers": null}}' >/dev/null
 check "a finalizer that is removed by hand leaves the topic to the next resource" eval 'ready kafkatopic/t2 && has_shape t2 "2 1"'
 write KafkaUser operator "authentication: {type: scram-sha-512}" >/dev/null
-check "the daemon's own login is refused" unready kafkauser/operator "itself logs in"
+check "a KafkaUser with the name of the daemon's own login is refused" unready kafkauser/operator "itself logs in"
 tenant KafkaTopic left "" | sed s/my-cluster/other/ | kubectl apply -f - >/dev/null
 kubectl patch kafkatopic/left --subresource=status --type=merge -p '{"status": {"cluster": "default/my-cluster"}}' >/dev/null
 kubectl label kafkatopic/left --overwrite strimzi.io/cluster=my-cluster >/dev/null
@@ -71,8 +71,8 @@ check "a user and its Secret are made by hand" eval 'configs --alter --user bill
         configs --alter --user billing --add-config "SCRAM-SHA-512=[iterations=5000,password=by-hand]" &&
         kubectl create secret generic kafka-billing --from-literal=password=by-hand'
 write KafkaUser billing "authentication: {type: scram-sha-512}, quotas: {}, $(may All)" >/dev/null
-check "a KafkaUser of that name is refused" unready kafkauser/billing "does not belong to this resource"
-check "a refused Secret blocks no removal" wait_for 90 "the quota to go" has_no_quota
+check "a KafkaUser is refused when a hand-made Secret has its name" unready kafkauser/billing "does not belong to this resource"
+check "a KafkaUser's quota is removed although its Secret is refused" wait_for 90 "the quota to go" has_no_quota
 check "a refused user keeps its password in Kafka" eval 'configs --describe --user billing | contains iterations=5000'
 check "a refused user gets no ACLs" lacks ALLOW -- billing_acls
 kubectl annotate secret kafka-billing millrace.io/resource=KafkaUser/default/billing >/dev/null

@@ -45,7 +45,7 @@ resources() {
 stage_build() {
         hosts_fresh h2 h1
         must "the first control host adds the hosts" old host add root@h1 root@h2
-        must "it runs a cluster" eval 'resources | old apply -f - && old wait kafka my-cluster --timeout 10m && old wait kafkauser writer'
+        must "a cluster and a user become ready under the first control host" eval 'resources | old apply -f - && old wait kafka my-cluster --timeout 10m && old wait kafkauser writer'
         must "a user gets a certificate" eval 'old secret get writer -o /root/writer && old secret get my-cluster-cluster-ca-cert -o /root/writer'
 }
 
@@ -55,16 +55,16 @@ stage_produce() {
 
 stage_lose() {
         must "the control host loses its state" on h2 sh -c 'systemctl disable -q --now millraced && rm -r /var/lib/millrace'
-        must "the hosts leave it" eval 'old host leave && ctl host leave'
-        must "another daemon starts" h1 systemctl enable -q --now millraced
+        must "both hosts leave the lost control host" eval 'old host leave && ctl host leave'
+        must "a daemon starts on the other host" h1 systemctl enable -q --now millraced
         check "a host with nodes is not added by mistake" host_refuses "add --with-nodes" h1 millctl host add root@h2
         must "the hosts are added with their nodes" ctl host add --with-nodes root@h1 root@h2
-        check "the old name is refused" host_refuses "choose another with --name" h1 millctl adopt inspect
+        check "adopt inspect refuses the old name of the cluster" host_refuses "choose another with --name" h1 millctl adopt inspect
 }
 
 stage_adopt() {
-        must "inspect writes the spec" h1 sh -c 'millctl adopt inspect --name second >/root/kafka.yaml'
-        must "all nodes move" ctl adopt start -f /root/kafka.yaml --timeout 15m
+        must "adopt inspect writes a spec under a new name" h1 sh -c 'millctl adopt inspect --name second >/root/kafka.yaml'
+        must "adopt start moves all nodes" ctl adopt start -f /root/kafka.yaml --timeout 15m
         check "the old units have stopped" prints_nothing running 'kafka@my-cluster-*'
         must "the adoption finishes" ctl adopt finish second --timeout 5m
         check "the daemon cannot delete the old claims" host_refuses "nothing to discard" h1 millctl delete-data my-cluster-dual-0 --yes
@@ -72,14 +72,14 @@ stage_adopt() {
 }
 
 stage_secure() {
-        must "the new CA is asked for" eval 'h1 sed "s/internalTraffic: inherited/internalTraffic: mtls/" /root/kafka.yaml | ctl apply -f -'
-        must "the cluster is ready with it" wait_for 400 "three rolls" is_secured
+        must "a spec that moves internal traffic to the new CA is applied" eval 'h1 sed "s/internalTraffic: inherited/internalTraffic: mtls/" /root/kafka.yaml | ctl apply -f -'
+        must "the cluster settles with the new CA for internal traffic" wait_for 400 "three rolls" is_secured
         check "the listeners with the lost CA are closed" prints_nothing h1 ss -Hltn 'sport = :9090 or sport = :9091'
 }
 
 stage_count() {
-        check "the producer ends" producer stop h2
-        check "no message was lost" producer report h2
+        check "the producer with a certificate of the lost CA stops" producer stop h2
+        check "no message was lost during the adoption" producer report h2
         note "$(tail -n 1 "$scratch/check")"
 }
 
@@ -89,11 +89,11 @@ stage_clients() {
         must "a listener with the new CAs is added" change '.spec.kafka.listeners += [.spec.kafka.listeners[0] + {name: "new", port: 9094}]'
         must "the user gets a new certificate" eval 'resources | tail -n 4 | sed s/my-cluster/second/ | ctl apply -f - && ctl wait kafkauser writer &&
                 ctl secret get writer -o /root/writer && ctl secret get second-cluster-ca-cert -o /root/writer'
-        CREDENTIALS=/root/writer REPLICATION=3 DELIVERY_TIMEOUT=900000 must "a producer uses them" producer start h1 \
+        CREDENTIALS=/root/writer REPLICATION=3 DELIVERY_TIMEOUT=900000 must "a producer starts with the new listener and the new certificate" producer start h1 \
                 "$(ctl get kafka second -o json | jq -r '.status.listeners[] | select(.name == "new").bootstrapServers')" moved 5
         must "the old listener is removed" change 'del(.spec.kafka.listeners[0], .spec.inherited.listeners)'
-        check "its port is closed" prints_nothing h1 ss -Hltn 'sport = :9093'
-        check "that producer lost no message" eval 'producer stop h1 && producer report h1'
+        check "the port of the removed listener is closed" prints_nothing h1 ss -Hltn 'sport = :9093'
+        check "the producer on the new listener lost no message" eval 'producer stop h1 && producer report h1'
 }
 
 for stage in ${MILLRACE_STAGES:-build produce lose adopt secure count clients}; do "stage_$stage"; done

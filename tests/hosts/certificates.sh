@@ -66,9 +66,9 @@ clients_end() { # WHAT
         trust && h1 sh -c "cat /root/trust >>$kept/ca.crt"
         check "$1: the producer lost nothing" eval 'producer report h1 | tee "$scratch/report"'
         note "$1: $(cat "$scratch/report")"
-        check "$1: the consumer that has stayed has had all of it" wait_for 30 "the rest" consumed_all
+        check "$1: the long-running consumer received every acknowledged message" wait_for 30 "the rest" consumed_all
         h1 systemctl stop consumer
-        check "$1: whoever came was served, and nothing of it is lost" served_all
+        check "$1: every new client was served, and none of their messages is lost" served_all
         note "$1: $(came) clients came"
 }
 consumed_all() { tail -n 3 "$root/var/lib/consumer"; same 0 "$(comm -23 "$root/var/lib/test-producer/acked" <(sort -u "$root/var/lib/consumed") | wc -l)"; }
@@ -156,27 +156,27 @@ zookeeper_spec() { # [LINE...]: more of the spec
 test_renewal() {
         local before key leaf serial
         before=$(all_pids) key=$(authority cluster -pubkey) serial=$(authority cluster -serial) leaf=$(shown 9093)
-        check "a renewal of the cluster's authority is asked for" ask my-cluster-cluster-ca-cert force-renew
+        check "a renewal of the cluster CA is requested" ask my-cluster-cluster-ca-cert force-renew
         calm "the cluster's authority is renewed"
-        check "its certificate is another" fails same "$serial" "$(authority cluster -serial)"
-        check "its key is the same" same "$key" "$(authority cluster -pubkey)"
-        check "so brokers show what they have shown" same "$leaf" "$(shown 9093)"
-        check "a renewal of a user's certificate is asked for" ask my-user force-renew
+        check "the renewed cluster CA has a new certificate" fails same "$serial" "$(authority cluster -serial)"
+        check "the renewed cluster CA keeps its key" same "$key" "$(authority cluster -pubkey)"
+        check "a broker keeps its certificate when the cluster CA is renewed" same "$leaf" "$(shown 9093)"
+        check "a renewal of a user's certificate is requested" ask my-user force-renew
         calm "the user's certificate is renewed"
-        check "it is another" fails same "$(h1 cat $kept/user.crt)" "$(value my-user user.crt)"
-        check "and nothing was restarted" kept_running "$before"
+        check "the renewed user has a new certificate" fails same "$(h1 cat $kept/user.crt)" "$(value my-user user.crt)"
+        check "renewing the cluster CA and a user's certificate restarts no node" kept_running "$before"
 }
 
 is_renewed() { [ "$(authority cluster -serial)" != "$1" ]; } # FORMER SERIAL
 test_due() {
         local key serial
         key=$(authority cluster -pubkey) serial=$(authority cluster -serial)
-        check "by other terms the certificate of the cluster's authority is due" ctl apply -f - < <(
+        check "a spec that makes the cluster CA due for renewal is applied" ctl apply -f - < <(
                 zookeeper_spec "clusterCa: {validityDays: 400, renewalDays: 399, certificateExpirationPolicy: renew-certificate}")
-        check "it is renewed" wait_for 60 "another certificate" is_renewed "$serial"
+        check "a cluster CA that is due gets a new certificate" wait_for 60 "another certificate" is_renewed "$serial"
         calm "a certificate that was due"
-        check "with the key it had" same "$key" "$(authority cluster -pubkey)"
-        check "the terms are as they were" ctl apply -f - <"$spec"
+        check "a cluster CA that was due keeps its key" same "$key" "$(authority cluster -pubkey)"
+        check "the original validity of the cluster CA is applied again" ctl apply -f - <"$spec"
         calm "the terms as they were"
 }
 
@@ -191,25 +191,25 @@ test_cluster_key() {
         brokers=$(pids $(kafka 0) $(kafka 1)) key=$(authority cluster -pubkey)
         ensemble="$(zookeeper 0) $(zookeeper 1) $(zookeeper 2)"
         value my-cluster-cluster-ca-cert ca.crt >"$root/root/former.crt"
-        check "what is shown is signed by the present authority" are_trusted_by /root/former.crt 9093 9103
+        check "the cluster CA has signed the brokers' certificates before its key is replaced" are_trusted_by /root/former.crt 9093 9103
         mark
-        check "a new key of the cluster's authority is asked for" ask my-cluster-cluster-ca force-replace
-        check "in the end it alone is trusted" wait_for 240 "the last stage" trusted_are cluster "cluster-ca v1"
+        check "a new key for the cluster CA is requested" ask my-cluster-cluster-ca force-replace
+        check "the trust bundle ends up with only the new cluster CA" wait_for 240 "the last stage" trusted_are cluster "cluster-ca v1"
         calm "the cluster's key is replaced"
-        check "it is another" fails same "$key" "$(authority cluster -pubkey)"
-        check "trust comes first, then keys, and old trust goes last" in_order "$replaced" "$trusted_too" "$signed_anew" "$needless"
-        check "before anything is signed with it, everybody has read whom to trust" stage "$trusted_too" "$signed_anew" \
+        check "the replaced cluster CA has a new key" fails same "$key" "$(authority cluster -pubkey)"
+        check "the new cluster CA is trusted, then signs, then the old one is dropped" in_order "$replaced" "$trusted_too" "$signed_anew" "$needless"
+        check "every node loads the new cluster CA before it signs a certificate" stage "$trusted_too" "$signed_anew" \
                 restart.*zookeeper-{0,1,2}/cluster-ca.crt kafka-{0,1}/cluster-ca.crt.must.be.reloaded
-        check "before the former one is forgotten, everybody shows what is new" stage "$signed_anew" "$needless" \
+        check "every node loads its new certificate before the old cluster CA is dropped" stage "$signed_anew" "$needless" \
                 restart.*zookeeper-{0,1,2}.pem kafka-{0,1}.pem.must.be.reloaded
-        check "in the end everybody forgets it" stage "$needless" "" restart.*zookeeper-{0,1,2}/cluster-ca.crt kafka-{0,1}/cluster-ca.crt.must.be.reloaded
-        check "brokers were told, and not restarted" same "$brokers" "$(pids $(kafka 0) $(kafka 1))"
-        check "members of the ensemble were restarted once for each stage" each_started 3 $ensemble
-        check "brokers show their new certificates" eval 'shows my-cluster-kafka-0 9093 && shows my-cluster-kafka-1 9103'
-        check "which the former authority has not signed" fails are_trusted_by /root/former.crt 9093
-        check "the present one has" eval 'trust && are_trusted_by /root/trust 9093 9103'
-        check "no write waits for a session timeout" short_gap
-        check "nobody trusts the former one any more" same "cluster-ca v1 ca.crt ca.p12 ca.password" "$(trusted cluster) $(keys my-cluster-cluster-ca-cert)"
+        check "every node loads the trust bundle again after the old cluster CA is dropped" stage "$needless" "" restart.*zookeeper-{0,1,2}/cluster-ca.crt kafka-{0,1}/cluster-ca.crt.must.be.reloaded
+        check "replacing the cluster CA's key restarts no broker" same "$brokers" "$(pids $(kafka 0) $(kafka 1))"
+        check "each ZooKeeper node restarts once per stage of the key replacement" each_started 3 $ensemble
+        check "the brokers serve their new certificates" eval 'shows my-cluster-kafka-0 9093 && shows my-cluster-kafka-1 9103'
+        check "the old cluster CA does not verify a broker's new certificate" fails are_trusted_by /root/former.crt 9093
+        check "the new cluster CA verifies the brokers' new certificates" eval 'trust && are_trusted_by /root/trust 9093 9103'
+        check "no write waits for a session timeout while the cluster CA's key is replaced" short_gap
+        check "the old cluster CA is gone from the trust bundle and the CA's Secret" same "cluster-ca v1 ca.crt ca.p12 ca.password" "$(trusted cluster) $(keys my-cluster-cluster-ca-cert)"
 }
 
 # Certificates of clients are due, which a change of their terms brings about, and their authority's key goes with them.
@@ -220,18 +220,18 @@ terms() { # WINDOW
 test_window() {
         local before user
         before=$(all_pids) user=$(value my-user user.crt)
-        check "certificates of clients are due, outside of the maintenance window" terms "* * * * * ? 2199"
-        check "a warning says so" wait_for 60 "the warning" warning "it is renewed in the next window of spec.maintenanceTimeWindows"
+        check "a spec makes the clients CA due outside of the maintenance window" terms "* * * * * ? 2199"
+        check "a warning says that the renewal waits for the maintenance window" wait_for 60 "the warning" warning "it is renewed in the next window of spec.maintenanceTimeWindows"
         calm "it is waited for"
-        check "the authority is the same" same "clients-ca v0" "$(trusted clients)"
-        check "and so is the user's certificate" same "$user" "$(value my-user user.crt)"
-        check "nothing was restarted" kept_running "$before"
+        check "the clients CA is not replaced outside of the maintenance window" same "clients-ca v0" "$(trusted clients)"
+        check "a user's certificate is not renewed outside of the maintenance window" same "$user" "$(value my-user user.crt)"
+        check "no node restarts while a renewal waits for the maintenance window" kept_running "$before"
 }
 is_rsa() { openssl x509 -noout -text | contains "Public Key Algorithm: rsaEncryption"; }
 test_kinds_of_keys() {
-        check "keys of the authorities are RSA, because that was asked for" eval 'for one in cluster clients; do value my-cluster-$one-ca-cert ca.crt | is_rsa || return; done'
-        check "so are those of brokers" eval 'shown 9093 | is_rsa'
-        check "and of users" eval 'value my-user user.crt | is_rsa'
+        check "both CAs have RSA keys, as the annotation asks" eval 'for one in cluster clients; do value my-cluster-$one-ca-cert ca.crt | is_rsa || return; done'
+        check "a broker has an RSA key, like its CA" eval 'shown 9093 | is_rsa'
+        check "a user has an RSA key, like its CA" eval 'value my-user user.crt | is_rsa'
 }
 
 test_clients_key() { # WHAT HOW CMD...: whatever runs is told
@@ -239,13 +239,13 @@ test_clients_key() { # WHAT HOW CMD...: whatever runs is told
         before=$(all_pids)
         mark
         check "$1: $2" "${@:3}"
-        check "$1: the user's certificate is made anew" wait_for 120 "it" signed_by "clients-ca v1" my-user user
+        check "$1: the user gets a certificate from the new clients CA" wait_for 120 "it" signed_by "clients-ca v1" my-user user
         calm "$1: the clients' key is replaced"
-        check "$1: trust came first, then the user's certificate" in_order \
+        check "$1: the new clients CA is trusted before it signs the user's certificate" in_order \
                 "$trusted_too" "clients-ca.crt must be reloaded" "update secret my-user: its CA has a new key"
-        check "$1: nothing was restarted" kept_running "$before"
-        check "$1: what clients keep is trusted until it ends" same "clients-ca v0,clients-ca v1" "$(trusted clients)"
-        check "$1: a client that comes with what it has kept is served" eval 'trust && broker_count $bootstrap "$(tls_options kept | sed s:/root/kept/ca.crt:/root/trust:)"'
+        check "$1: replacing the clients CA's key restarts no node" kept_running "$before"
+        check "$1: the old clients CA stays trusted beside the new one" same "clients-ca v0,clients-ca v1" "$(trusted clients)"
+        check "$1: a client with a certificate from the old clients CA is served" eval 'trust && broker_count $bootstrap "$(tls_options kept | sed s:/root/kept/ca.crt:/root/trust:)"'
 }
 
 cluster_begin() { # WHAT
@@ -264,7 +264,7 @@ cluster_begin() { # WHAT
 cluster_end() { # WHAT
         mark=$begun
         clients_end "$1"
-        check "$1: nobody has refused anybody" nobody_refused
+        check "$1: the journal shows no refused certificate" nobody_refused
         check_fails "$1: a stranger is refused" stranger $bootstrap
         check_fails "$1: and that is seen" nobody_refused
 }
@@ -347,29 +347,29 @@ days_of_seconds() { # SECONDS
 lives_begin() { # SECONDS: of a day
         days_of_seconds $(($1 * slow))
         mark
-        check "another authority of one's own is brought" ctl apply -f - < <(own_authority 2)
-        check "what the nodes show is of it" wait_for 240 "new certificates" all_of "own v2"
-        check "the former one is forgotten" wait_for 150 "the end" trusted_are cluster "own v2"
+        check "a second user-provided cluster CA is applied" ctl apply -f - < <(own_authority 2)
+        check "every node gets a certificate from the second user-provided CA" wait_for 240 "new certificates" all_of "own v2"
+        check "the first user-provided CA is dropped from the trust bundle" wait_for 150 "the end" trusted_are cluster "own v2"
 }
 test_own_key() {
         local node
         epoch=$(leader_epoch)
         lives_begin 9
-        check "trust comes first, then keys, and old trust goes last" in_order "$trusted_too" "$signed_anew" "$needless"
-        check "before anything is signed with it, everybody has restarted with whom to trust" stage "$trusted_too" "$signed_anew" \
+        check "the second user-provided CA is trusted, then signs, then the first is dropped" in_order "$trusted_too" "$signed_anew" "$needless"
+        check "every node restarts to trust the second CA before it signs a certificate" stage "$trusted_too" "$signed_anew" \
                 $(for node in $(nodes); do echo "restart.*$node/cluster-ca.crt"; done)
-        check "before the former one is forgotten, everybody has restarted with what is new" stage "$signed_anew" "$needless" \
+        check "every node restarts with its new certificate before the first CA is dropped" stage "$signed_anew" "$needless" \
                 $(for node in $(nodes); do echo "restart.*$node.pem"; done)
 }
 
 test_short_lives() {
-        check "restarts have moved the lead from controller to controller" [ "$(leader_epoch)" -gt "$epoch" ]
-        check "no write waits for a session timeout" short_gap
+        check "the restarts for new certificates have raised the quorum's leader epoch" [ "$(leader_epoch)" -gt "$epoch" ]
+        check "no write waits for a session timeout while KRaft nodes get new certificates" short_gap
         test_dead_controller
         days_of_seconds 86400
         calm "with days as they are"
-        check "brokers show what lives for days" live_for_days $ports
-        check "of which nobody renewed has died" tells_of_renewals "(controller|mixed)"
+        check "KRaft brokers serve certificates that last for days again" live_for_days $ports
+        check "the KRaft nodes' short-lived certificates were renewed before they expired" tells_of_renewals "(controller|mixed)"
 }
 
 # Nobody has prepared anything for this one. Whoever leads next has a certificate that lives as shortly, and so have those who
@@ -377,21 +377,21 @@ test_short_lives() {
 # there is a pause.
 test_dead_controller() {
         local before now unit pid from
-        check "restarts pause" ctl pause kafka my-cluster
-        check "a restart that had begun has ended" wait_for 120 "all nodes" all_run
-        check "every controller follows" wait_for 60 "the quorum" caught_up
+        check "the cluster is paused, to stop the restarts for renewals" ctl pause kafka my-cluster
+        check "every node runs while the cluster is paused" wait_for 120 "all nodes" all_run
+        check "every controller has caught up before the active one is killed" wait_for 60 "the quorum" caught_up
         now=$(leader_epoch) before=$(leader)
         unit=kafka@$(nodes | grep -- "-$before$").service
         pid=$(property "$unit" MainPID)
         certificates_keep then
         check "the active controller is killed" h1 systemctl kill -s KILL "$unit"
-        check "another one leads" wait_for 15 "another leader" led_by_another "$now" "$before"
-        check "the dead one is back" wait_for 60 "it" started_anew "$unit" "$pid"
-        check "every controller follows the new one" wait_for 60 "the quorum" caught_up
-        check "restarts go on" ctl resume kafka my-cluster
+        check "another controller takes over from the killed one" wait_for 15 "another leader" led_by_another "$now" "$before"
+        check "the killed controller runs again" wait_for 60 "it" started_anew "$unit" "$pid"
+        check "every controller catches up with the new leader" wait_for 60 "the quorum" caught_up
+        check "the paused cluster is resumed" ctl resume kafka my-cluster
         from=$(date +%s)
-        check "what they all showed when it died has ended" wait_for 180 "its end" expired "$scratch/then"
-        check "and they follow as before" wait_for 60 "the quorum" caught_up
+        check "the certificates that the nodes had when the controller was killed expire" wait_for 180 "its end" expired "$scratch/then"
+        check "every controller is caught up after the old certificates have expired" wait_for 60 "the quorum" caught_up
         note "longest gap of acknowledgements since it was back: $(producer gap h1 "$from") s"
 }
 short_gap() { is_no_session_timeout "$(producer gap h1)"; }
@@ -409,14 +409,14 @@ tells_of_renewals() { # ROLE...: nodes of each
 test_short_lives_with_zookeeper() {
         lives_begin 12
         certificates_keep first
-        check "the first of the short certificates have ended" wait_for 240 "their end" expired "$scratch/first"
-        check "no write waits for a session timeout" short_gap
+        check "the first short-lived certificates expire" wait_for 240 "their end" expired "$scratch/first"
+        check "no write waits for a session timeout during renewals with ZooKeeper" short_gap
         days_of_seconds 86400
         calm "with days as they are"
-        check "brokers show what lives for days" live_for_days $ports
-        check "so do members of the ensemble, whom only the cluster may ask: theirs were made anew" members_live_for_days
-        check "of which nobody renewed has died" tells_of_renewals kafka zookeeper
-        check "a member dies" h1 systemctl kill -s KILL "$(zookeeper 1)"
+        check "brokers with ZooKeeper serve certificates that last for days again" live_for_days $ports
+        check "the ZooKeeper nodes' Secrets have certificates that last for days again" members_live_for_days
+        check "certificates of brokers and ZooKeeper nodes were renewed before they expired" tells_of_renewals kafka zookeeper
+        check "a ZooKeeper node is killed" h1 systemctl kill -s KILL "$(zookeeper 1)"
         calm "a member died"
 }
 members_live_for_days() {
@@ -442,28 +442,28 @@ no_secret_is_logged() {
 with_zookeeper() {
         zookeeper_spec >"$spec"
         cluster_begin "with ZooKeeper"
-        check "clients come" clients_begin
+        check "with ZooKeeper: the clients start" clients_begin
         test_renewal
         test_due
         test_cluster_key
         test_kinds_of_keys
         test_window
         test_clients_key "with ZooKeeper" "the window opens" terms "* * * * * ?"
-        check "no write has waited for a session timeout until the end" short_gap
+        check "no write has waited for a session timeout after both CA keys are replaced" short_gap
         cluster_end "with ZooKeeper"
         check "with ZooKeeper: the cluster is deleted" ctl delete -f - <"$spec"
-        check "without the Secrets that held requests, only the set-aside CAs of the deleted cluster remain" only_set_aside_cas_remain
+        check "only the set-aside CAs remain once the Secrets with requests are deleted" only_set_aside_cas_remain
 }
 
 with_controllers() {
         export KAFKA_VERSION=4.3.1
         kraft_spec >"$spec"
-        check "an authority of one's own is brought" ctl apply -f - < <(own_authority 1)
+        check "with controllers: a user-provided cluster CA is applied" ctl apply -f - < <(own_authority 1)
         own_authority 2 >/dev/null
         cluster_begin "with controllers"
-        check "the authority of one's own has signed what nodes show" all_of "own v1"
+        check "the user-provided CA has signed every node's certificate" all_of "own v1"
         h1 sh -c "cat /root/own-*.crt >>$kept/ca.crt"
-        check "clients come again" clients_begin $kept/ca.crt
+        check "with controllers: the clients start" clients_begin $kept/ca.crt
         test_clients_key "with controllers" "a new key of the clients' authority is asked for" ask my-cluster-clients-ca force-replace
         test_own_key
         test_short_lives
@@ -474,11 +474,11 @@ with_controllers() {
 
 with_short_lives() {
         zookeeper_spec "clusterCa: {generateCertificateAuthority: false, validityDays: 10, renewalDays: 5}" >"$spec"
-        check "an authority of one's own is brought" ctl apply -f - < <(own_authority 1)
+        check "short lives with ZooKeeper: a user-provided cluster CA is applied" ctl apply -f - < <(own_authority 1)
         own_authority 2 >/dev/null
         cluster_begin "short lives with ZooKeeper"
         h1 sh -c "cat /root/own-*.crt >>$kept/ca.crt"
-        check "clients come" clients_begin $kept/ca.crt
+        check "short lives with ZooKeeper: the clients start" clients_begin $kept/ca.crt
         test_short_lives_with_zookeeper
         cluster_end "short lives with ZooKeeper"
         deleted_soon "short lives with ZooKeeper"

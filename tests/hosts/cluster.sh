@@ -74,8 +74,8 @@ other_spec() {
 
 test_warnings() {
         check "a field without an effect is reported" warning "spec.cruiseControl.config"
-        check "three nodes on one host: a warning" warning "SharedHost: all 3 nodes of my-cluster-kafka run on one host"
-        check "that holds for ZooKeeper, too" warning "SharedHost: all 3 nodes of my-cluster-zookeeper run on one host"
+        check "a warning says that all three brokers share a host" warning "SharedHost: all 3 nodes of my-cluster-kafka run on one host"
+        check "a warning says that all three ZooKeeper nodes share a host" warning "SharedHost: all 3 nodes of my-cluster-zookeeper run on one host"
 }
 
 # --- processes
@@ -88,11 +88,11 @@ test_processes() {
                 check "$option reaches a broker" eval 'command_line "$(kafka 1)" | contains '"$option"
         done
         check "-Xmx100m reaches a ZooKeeper node" eval 'command_line "$(zookeeper 1)" | contains -Xmx100m'
-        check "the limits of a broker are its unit's" same "838860800 419430400 1.500000s" \
+        check "a broker's unit has the memory and CPU limits of the spec" same "838860800 419430400 1.500000s" \
                 "$(property "$(kafka 2)" MemoryMax) $(property "$(kafka 2)" MemoryMin) $(property "$(kafka 2)" CPUQuotaPerSecUSec)"
-        check "the limits of a ZooKeeper node, too" same 524288000 "$(property "$(zookeeper 2)" MemoryMax)"
-        check "settings are in each broker's file" eval 'for n in 0 1 2; do h1 grep -qx queued.max.requests=321 "$(directory kafka $n)/server.properties" || return 1; done'
-        check "the processes run as their own users" same "kafka zookeeper" "$(h1 ps -o user= -p "$(property "$(kafka 0)" MainPID)") $(h1 ps -o user= -p "$(property "$(zookeeper 0)" MainPID)")"
+        check "a ZooKeeper node's unit has the memory limit of the spec" same 524288000 "$(property "$(zookeeper 2)" MemoryMax)"
+        check "an option of the spec is in each broker's server.properties" eval 'for n in 0 1 2; do h1 grep -qx queued.max.requests=321 "$(directory kafka $n)/server.properties" || return 1; done'
+        check "a broker runs as user kafka, and a ZooKeeper node as user zookeeper" same "kafka zookeeper" "$(h1 ps -o user= -p "$(property "$(kafka 0)" MainPID)") $(h1 ps -o user= -p "$(property "$(zookeeper 0)" MainPID)")"
 }
 
 # --- ZooKeeper
@@ -127,23 +127,23 @@ refuses_tls() { # PORT OPTIONS...
 test_zookeeper() {
         local n port
         operator_files
-        check "three ZooKeeper nodes: one leads, two follow" same "2 follower 1 leader" "$(modes 2181 2191 2201)"
+        check "one of three ZooKeeper nodes leads, and two follow" same "2 follower 1 leader" "$(modes 2181 2191 2201)"
         for n in 0 1 2; do
                 check "ZooKeeper node $n has the others in its configuration" same "server.1=h1:2888:3888 server.2=h1:2898:3898 server.3=h1:2908:3908" \
                         "$(h1 grep "^server\." "$(directory zookeeper $n)/zoo.cfg" | xargs)"
         done
-        check "its clients' port answers no plain text" no_answer plain_text 2181
-        check "nor somebody without a certificate" no_answer four_letters 2181 srvr
-        check "nor a user of Kafka" no_answer four_letters 2181 srvr "-cert /root/my-user/user.crt -key /root/my-user/user.key"
+        check "ZooKeeper's client port does not answer plain text" no_answer plain_text 2181
+        check "ZooKeeper's client port does not answer a client without a certificate" no_answer four_letters 2181 srvr
+        check "ZooKeeper's client port does not answer a KafkaUser's certificate" no_answer four_letters 2181 srvr "-cert /root/my-user/user.crt -key /root/my-user/user.key"
         for port in 2888 3888; do
                 # Only the leader listens on the first of the two.
                 [ "$port" = 3888 ] || port=$(leader_port)
-                check "port $port of the quorum is closed without a certificate" refuses_tls "$port"
-                check "and with a user's" refuses_tls "$port" "-cert /root/my-user/user.crt -key /root/my-user/user.key"
-                check "port $port of the quorum does not answer plain text" prints_nothing plain_text "$port"
-                check "but open to a node of the quorum" fails refuses_tls "$port" "$(as_node zookeeper 0)"
+                check "ZooKeeper's quorum port $port refuses a client without a certificate" refuses_tls "$port"
+                check "a ZooKeeper quorum port refuses a KafkaUser's certificate" refuses_tls "$port" "-cert /root/my-user/user.crt -key /root/my-user/user.key"
+                check "ZooKeeper's quorum port $port does not answer plain text" prints_nothing plain_text "$port"
+                check "a ZooKeeper quorum port accepts a ZooKeeper node's certificate" fails refuses_tls "$port" "$(as_node zookeeper 0)"
         done
-        check "user nobody cannot read the keys" fails h1 setpriv --reuid=65534 --clear-groups cat "$(directory zookeeper 0)/my-cluster-zookeeper-0.pem"
+        check "user nobody cannot read a ZooKeeper node's key" fails h1 setpriv --reuid=65534 --clear-groups cat "$(directory zookeeper 0)/my-cluster-zookeeper-0.pem"
 }
 as_node() { # ROLE N
         local pem
@@ -165,9 +165,9 @@ test_stores() {
                 check "broker $n keeps its key and trust in PEM" eval 'same "PEM PEM" "$(h1 sed -n "s/^listener.name.mtls-9'"$n"'.*store.type=//p; s/^listener.name.mtls-9...\.ssl\.[a-z]*store\.type=//p" "$(directory kafka '"$n"')/server.properties" | xargs)"'
         done
         check "a broker shows a certificate for its address" eval 'h1 sh -c "echo | openssl s_client -connect h1:9093 -CAfile /root/operator/ca.crt -verify_hostname h1 -verify_return_error" | contains "Verification: OK"'
-        check "the port between brokers is closed without a certificate" refuses_tls 9091
-        check "and with a user's" refuses_tls 9091 "-cert /root/my-user/user.crt -key /root/my-user/user.key"
-        check "but open to a broker" fails refuses_tls 9091 "$(as_node kafka 0)"
+        check "the inter-broker port refuses a client without a certificate" refuses_tls 9091
+        check "the inter-broker port refuses a KafkaUser's certificate" refuses_tls 9091 "-cert /root/my-user/user.crt -key /root/my-user/user.key"
+        check "the inter-broker port accepts a broker's certificate" fails refuses_tls 9091 "$(as_node kafka 0)"
 }
 
 brokers() { same 3 "$(broker_count "$@")"; }
@@ -176,20 +176,20 @@ scram() { echo "-X security.protocol=sasl_ssl -X ssl.ca.location=/root/my-user/c
 
 test_listeners() {
         check "listener plain answers with all brokers" brokers h1:9092
-        check "listener tls, too" brokers h1:9093 $tls
-        check "but not in plain text" fails brokers h1:9093 -m 5
-        check "and its certificate is not just anyone's" fails brokers h1:9093 -m 5 -X security.protocol=ssl
+        check "listener tls answers with all brokers" brokers h1:9093 $tls
+        check "listener tls does not answer plain text" fails brokers h1:9093 -m 5
+        check "a client without the cluster CA cannot connect to listener tls" fails brokers h1:9093 -m 5 -X security.protocol=ssl
         check "listener mtls answers a KafkaUser" brokers h1:9094 $(tls_options my-user)
-        check "and nobody without a certificate" fails brokers h1:9094 -m 5 $tls
+        check "listener mtls refuses a client without a certificate" fails brokers h1:9094 -m 5 $tls
         check "every broker answers for itself" eval 'for port in 9092 9102 9112; do brokers h1:$port || return 1; done'
         admin_settings
-        check "a SCRAM credential is made" java_tool kafka.admin.ConfigCommand --bootstrap-server h1:9094 --command-config /root/admin.properties \
+        check "Kafka's own tool creates a SCRAM credential" java_tool kafka.admin.ConfigCommand --bootstrap-server h1:9094 --command-config /root/admin.properties \
                 --alter --add-config "SCRAM-SHA-512=[password=$password]" --entity-type users --entity-name alice
-        check "listener scram answers with it" brokers h1:9095 $(scram $password)
-        check "and to nobody with another password" fails brokers h1:9095 -m 5 $(scram wrong)
+        check "listener scram answers a client with the right password" brokers h1:9095 $(scram $password)
+        check "listener scram refuses a wrong password" fails brokers h1:9095 -m 5 $(scram wrong)
         check "millrace's own client makes a SCRAM credential" eval 'probe "" --cert /root/admin-user/user.crt --key /root/admin-user/user.key --set-scram probe h1:9094'
-        check "and logs in with it" eval 'probe "" --user probe h1:9095 | jq -e ".brokers | length == 3"'
-        check "but not with another password" eval '! probe wrong --user probe h1:9095 >"$scratch/probe" 2>&1 && contains uthentication <"$scratch/probe"'
+        check "millrace's own client logs in with SCRAM" eval 'probe "" --user probe h1:9095 | jq -e ".brokers | length == 3"'
+        check "millrace's own client reports an authentication error for a wrong password" eval '! probe wrong --user probe h1:9095 >"$scratch/probe" 2>&1 && contains uthentication <"$scratch/probe"'
 }
 # Passwords are lines of stdin: one's own, and the one to set.
 probe() { # OTHER-PASSWORD ARGUMENT...
@@ -214,17 +214,17 @@ test_authorization() {
         local principal arguments=()
         check "a super user makes a topic" java_tool org.apache.kafka.tools.TopicCommand --bootstrap-server h1:9094 \
                 --command-config /root/admin.properties --create --topic demo --partitions 3
-        check "and uses it" passes h1:9094 demo "$(tls_options admin-user)"
-        check "an anonymous client may not" denied h1:9092
-        check "nor a user with a certificate" denied h1:9094 "$(tls_options my-user)"
-        check "nor one with a password" denied h1:9095 "$(scram $password)"
+        check "a super user writes and reads messages" passes h1:9094 demo "$(tls_options admin-user)"
+        check "an anonymous client may not write without an ACL" denied h1:9092
+        check "a user with a certificate may not write without an ACL" denied h1:9094 "$(tls_options my-user)"
+        check "a user with a password may not write without an ACL" denied h1:9095 "$(scram $password)"
         for principal in User:CN=my-user User:alice User:ANONYMOUS; do arguments+=(--allow-principal "$principal"); done
-        check "they are allowed to" java_tool kafka.admin.AclCommand --bootstrap-server h1:9094 --command-config /root/admin.properties --add \
+        check "ACLs are added for both users and for anonymous clients" java_tool kafka.admin.AclCommand --bootstrap-server h1:9094 --command-config /root/admin.properties --add \
                 "${arguments[@]}" --operation All --topic demo
-        check "a user with a certificate may now" passes h1:9094 demo "$(tls_options my-user)"
-        check "and one with a password" passes h1:9095 demo "$(scram $password)"
-        check "and anonymous clients over TLS" passes h1:9093 demo "$tls"
-        check "and without" passes h1:9092 demo
+        check "a user with a certificate and an ACL writes and reads messages" passes h1:9094 demo "$(tls_options my-user)"
+        check "a user with a password and an ACL writes and reads messages" passes h1:9095 demo "$(scram $password)"
+        check "an anonymous client with an ACL writes and reads over TLS" passes h1:9093 demo "$tls"
+        check "an anonymous client with an ACL writes and reads in plain text" passes h1:9092 demo
 }
 
 # --- two clusters
@@ -237,20 +237,20 @@ test_second_cluster() {
         first=$(all_pids)
         standard=$(ports my-cluster)
         check "a second cluster with five ZooKeeper nodes is applied" eval 'other_spec | ctl apply -f -'
-        check "it becomes ready" settles 900 other
+        check "the second cluster becomes ready" settles 900 other
         others=$(ports other)
-        check "no port is used twice" prints_nothing eval '{ numbers my-cluster && numbers other; } | sort | uniq -d'
-        check "the first cluster kept its ports" same "$standard" "$(ports my-cluster)"
-        check "and its processes" same "$first" "$(pids $(kafka 0) $(kafka 1) $(kafka 2) $(zookeeper 0) $(zookeeper 1) $(zookeeper 2))"
+        check "the two clusters use no port twice" prints_nothing eval '{ numbers my-cluster && numbers other; } | sort | uniq -d'
+        check "the first cluster keeps its ports when a second one is added" same "$standard" "$(ports my-cluster)"
+        check "adding a second cluster restarts no node of the first" same "$first" "$(pids $(kafka 0) $(kafka 1) $(kafka 2) $(zookeeper 0) $(zookeeper 1) $(zookeeper 2))"
         h1 sh -c "umask 077; millctl secret get other-cluster-operator-certs -o /root/operator && millctl secret get other-cluster-ca-cert -o /root/operator"
-        check "five ZooKeeper nodes: one leads, four follow" same "4 follower 1 leader" \
+        check "one of five ZooKeeper nodes leads, and four follow" same "4 follower 1 leader" \
                 "$(modes $(ports other | jq -r '.[].ports["tcp-clients"]? // empty' | head -n 6))"
-        check "its messages go through its own port" passes "h1:$(ports other | jq -r '.[] | select(.name == "other-kafka-0").ports["tcp-clients"]')" demo2 -X allow.auto.create.topics=true
+        check "the second cluster passes messages on its own port" passes "h1:$(ports other | jq -r '.[] | select(.name == "other-kafka-0").ports["tcp-clients"]')" demo2 -X allow.auto.create.topics=true
         before=$(all_pids)
         h1 systemctl restart millraced
-        check "after a restart of the daemon nothing is to be done" settles 600 other
-        check "ports are remembered" same "$standard$others" "$(ports my-cluster)$(ports other)"
-        check "and nothing was restarted" kept_running "$before"
+        check "the second cluster settles after a restart of the daemon" settles 600 other
+        check "both clusters keep their ports after a restart of the daemon" same "$standard$others" "$(ports my-cluster)$(ports other)"
+        check "a restart of the daemon restarts no node" kept_running "$before"
 }
 
 # --- claims
@@ -267,20 +267,20 @@ test_claims() {
         count=$(h1 sh -c "kcat -C -q -e -o beginning -b h1:9094 -t demo $(tls_options my-user)" | wc -l)
         before=$(pids kafka@other-kafka-0)
         check "the first cluster is deleted" eval 'spec | ctl delete -f - && gone my-cluster'
-        check "its claims stay" same "$kept" "$(claims my-cluster)"
-        check "the second cluster runs on" same "$before" "$(pids kafka@other-kafka-0)"
-        check "and keeps its ports" same "$others" "$(ports other)"
+        check "a cluster without deleteClaim keeps its claims when it is deleted" same "$kept" "$(claims my-cluster)"
+        check "the second cluster's broker keeps running when the first cluster is deleted" same "$before" "$(pids kafka@other-kafka-0)"
+        check "the second cluster keeps its ports when the first is deleted" same "$others" "$(ports other)"
         check "the second cluster is deleted" eval 'ctl delete kafka other && gone other'
-        check "its claims go, because its spec says so" prints_nothing claims other
+        check "a cluster with deleteClaim loses its claims when it is deleted" prints_nothing claims other
         check "the first cluster is applied once more" eval 'spec | ctl apply -f -'
-        check "it becomes ready" settles
+        check "the recreated cluster becomes ready" settles
         secret_files my-user
-        check "it has adopted its claims: the same id" same "$id" "$(cluster_id my-cluster)"
-        check "and the messages ($count)" messages "$count"
-        check "with deleteClaim" eval 'spec true | ctl apply -f - && settles'
-        check "it is deleted" eval 'spec true | ctl delete -f - && gone my-cluster'
+        check "the recreated cluster has its old cluster id" same "$id" "$(cluster_id my-cluster)"
+        check "the recreated cluster has its $count old messages" messages "$count"
+        check "the cluster settles after deleteClaim is turned on" eval 'spec true | ctl apply -f - && settles'
+        check "the recreated cluster is deleted with deleteClaim on" eval 'spec true | ctl delete -f - && gone my-cluster'
         check "the deleted cluster has no claims" prints_nothing claims my-cluster
-        check "its data is set aside" eval 'ctl list set-aside | contains data-my-cluster-kafka-0'
+        check "the deleted cluster's data is set aside" eval 'ctl list set-aside | contains data-my-cluster-kafka-0'
         check "the deleted cluster has no units" no_units
         check "the deleted cluster has no files" prints_nothing h1 find /etc/millrace/nodes /var/lib/millrace-data -mindepth 1 -name '.aside-*' -prune -o -print
 }
@@ -289,7 +289,7 @@ host_with_package h1
 root=$(root_of h1)
 from=$(seconds)
 check "a cluster is applied" eval 'spec | ctl apply -f -'
-check "it becomes ready" settles
+check "a cluster with three brokers and three ZooKeeper nodes becomes ready" settles
 note "Ready after $(since "$from") s"
 secret_files my-user
 secret_files admin-user

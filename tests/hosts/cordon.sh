@@ -31,27 +31,27 @@ cordon() { # ID
 
 host_with_package h1
 check "four brokers are applied" apply cluster
-check "they become ready" settled 600
+check "the four brokers become ready" settled 600
 bootstrap=$(status 'listeners[0].bootstrapServers' | tr -d '"' | cut -d, -f1)
 check "a topic is created" topic early
-check "it is on all brokers" same '[0,1,2,3]' "$(brokers_of early)"
-check "it gets 36 MB" write_to_each
+check "the first topic has replicas on all four brokers" same '[0,1,2,3]' "$(brokers_of early)"
+check "the first topic takes 36 MB" write_to_each
 check "broker 1 is cordoned by hand" cordon 1
 
-check "the rate is limited" ctl annotate kafka my-cluster millrace.io/replication-throttle=20Ki
-check "a broker less is applied" apply brokers 2
-check "the status names the rate" wait_for 240 "a move" eval 'condition my-cluster Reconciling | contains "at up to 20.0 KiB/s"'
-check "the status records the cordon of millrace" same '[3]' "$(status cordonedBrokers)"
-check "a warning names the other cordon" eval 'status conditions | contains "my-cluster-kafka-1 is cordoned"'
+check "the replication throttle is set to 20 KiB/s" ctl annotate kafka my-cluster millrace.io/replication-throttle=20Ki
+check "a scale-down by one broker is applied" apply brokers 2
+check "the status names the throttled rate of the move" wait_for 240 "a move" eval 'condition my-cluster Reconciling | contains "at up to 20.0 KiB/s"'
+check "the status records that millrace has cordoned the leaving broker" same '[3]' "$(status cordonedBrokers)"
+check "a warning names the broker that was cordoned by hand" eval 'status conditions | contains "my-cluster-kafka-1 is cordoned"'
 check "the leaving broker reports its cordon" wait_for 60 "that" eval 'ctl kafka log-dirs list | grep -E "^3 .*cordoned"'
-check "a topic is created meanwhile" topic late
-check "it is on neither cordoned broker" same '[0,2]' "$(brokers_of late)"
-check "the rate is raised" ctl annotate kafka my-cluster millrace.io/replication-throttle=20Mi
+check "a topic is created during the scale-down" topic late
+check "a topic created during the scale-down is on neither cordoned broker" same '[0,2]' "$(brokers_of late)"
+check "the replication throttle is raised" ctl annotate kafka my-cluster millrace.io/replication-throttle=20Mi
 check "the leaving broker goes" wait_for 400 "its removal" lacks kafka-3 -- units
-check "the first topic has all records" same 36000 "$(h1 kcat -C -q -e -b "$bootstrap" -t early | wc -l)"
+check "the first topic has all records after the scale-down" same 36000 "$(h1 kcat -C -q -e -b "$bootstrap" -t early | wc -l)"
 
-check "a new broker with the same id is applied" apply brokers 3
-check "its cordon is lifted" wait_for 400 "that" eval 'same null "$(status cordonedBrokers)"'
-check "the cluster is ready" settled 300
-check "another topic is created" topic last
-check "it is on all brokers but the administrator's" same '[0,2,3]' "$(brokers_of last)"
+check "a new broker with the id of the removed one is applied" apply brokers 3
+check "millrace lifts its cordon when the broker id is used again" wait_for 400 "that" eval 'same null "$(status cordonedBrokers)"'
+check "the cluster is ready after the scale-up" settled 300
+check "a topic is created after the scale-up" topic last
+check "the last topic is on all brokers but the one that was cordoned by hand" same '[0,2,3]' "$(brokers_of last)"

@@ -30,12 +30,12 @@ check "a cluster is applied" ctl apply -f - <<-YAML
 	$(topic orders -1)
 YAML
 MILLRACE_START=no MILLRACE_CLASSES=no check "the package installs on a second host" host_install h2 "$package"
-check "check says that no user namespace is needed" finds h2 "^OK .*user.max_user_namespaces is 0"
+check "millctl check says that no user namespace is needed" finds h2 "^OK .*user.max_user_namespaces is 0"
 for unit in millraced kafka@; do
         drop_in=$(root_of h2)/etc/systemd/system/$unit.service.d
         mkdir "$drop_in" && printf '%s\n' '[Service]' PrivateUsers=yes >"$drop_in/own.conf"
         h2 systemctl daemon-reload
-        check "check finds a drop-in of $unit that needs one" finds h2 "^FAIL .*$unit.*PrivateUsers=.*systemctl cat"
+        check "millctl check finds a drop-in of $unit that needs a user namespace" finds h2 "^FAIL .*$unit.*PrivateUsers=.*systemctl cat"
         rm -r "$drop_in"
 done
 h2 systemctl daemon-reload
@@ -43,63 +43,63 @@ h2 systemctl daemon-reload
 # --- Java 11 outranks 17, and a policy denies the socket
 
 set_up "Java 11" java_11_outranks h2
-check "check names the installed Java that fits" finds h2 "^FAIL +Java 11 .*set 'java: /usr/lib/jvm/"
+check "millctl check names an installed Java that fits in place of Java 11" finds h2 "^FAIL +Java 11 .*set 'java: /usr/lib/jvm/"
 grep -o "java: /usr/lib/jvm/[^']*" "$scratch/findings" >>"$(root_of h2)/etc/millrace/hostd.yaml"
-check "check is content with that line" finds h2 "^OK +Java [0-9]+ in"
+check "millctl check accepts the java setting that it suggested" finds h2 "^OK +Java [0-9]+ in"
 # A seccomp filter gives the error that SELinux gives.
-check "root is not told to run as root" host_refuses "a security policy such as SELinux" h1 systemd-run -q --wait --pipe \
+check "millctl blames a security policy when root is denied the socket" host_refuses "a security policy such as SELinux" h1 systemd-run -q --wait --pipe \
         -p SystemCallFilter=~connect -p SystemCallErrorNumber=EACCES millctl get kafka
 
 # --- no shell
 
 shells_remove h2
-check "check warns of nologin before a host is added" finds h2 "^WARN .*/sbin/nologin.*$remedy"
+check "millctl check warns of nologin before a host is added" finds h2 "^WARN .*/sbin/nologin.*$remedy"
 echo 'admin ALL=(ALL) NOPASSWD: ALL' >"$(root_of h2)/etc/sudoers.d/open"
-check "check is content with a login whose sudo needs no password" lacks NOPASSWD -- h2 sh -c 'millctl check; true'
-check "host add names the shell" host_refuses "the shell /sbin/nologin" h1 millctl host add admin@h2 --timeout 5s
-check "it has authorized no key" h2 test ! -e /etc/ssh/millrace_authorized_keys
+check "millctl check does not warn of NOPASSWD when a login has it" lacks NOPASSWD -- h2 sh -c 'millctl check; true'
+check "host add names the nologin shell as the reason for its failure" host_refuses "the shell /sbin/nologin" h1 millctl host add admin@h2 --timeout 5s
+check "a failed host add authorizes no key" h2 test ! -e /etc/ssh/millrace_authorized_keys
 rm "$(root_of h2)/etc/sudoers.d/open"
 line=$(ctl host invite 2>/dev/null)
-check "host join names the remedy" host_refuses "$remedy" h2 sh -c "$line"
+check "host join names the remedy for a nologin shell" host_refuses "$remedy" h2 sh -c "$line"
 h2 sh -c "$remedy"
-check "with a shell, the host joins" eval 'h2 sh -c "$line" | ctl apply -f -'
-check "it becomes ready" wait_for 20 h2 host_is_ready h1 h2
+check "the host joins once millrace-remote has a shell" eval 'h2 sh -c "$line" | ctl apply -f -'
+check "the joined host becomes ready" wait_for 20 h2 host_is_ready h1 h2
 check "on dbus-broker, millrace-remote cannot call systemd" host_refuses "denied" h2 setpriv --reuid millrace-remote \
         busctl call org.freedesktop.systemd1 /org/freedesktop/systemd1 org.freedesktop.systemd1.Manager ListUnits
 
 shells_remove h2
-check "check fails when a managed host has lost the shell" finds h2 "^FAIL .*/sbin/nologin.*$remedy"
+check "millctl check fails when a managed host has lost the shell" finds h2 "^FAIL .*/sbin/nologin.*$remedy"
 h2 loginctl terminate-user millrace-remote
-check "after the next connection, its status names the shell" wait_for 10 "the reason" host_is_down h1 h2 "$remedy"
-check "the status blames neither the banner nor the network" lacks -E "authorized use|network" -- host_message h1 h2
+check "the status of a host that has lost the shell names the remedy" wait_for 10 "the reason" host_is_down h1 h2 "$remedy"
+check "the status of a host without a shell blames neither banner nor network" lacks -E "authorized use|network" -- host_message h1 h2
 h2 sh -c "$remedy"
-check "the remedy brings the host back" wait_for 30 h2 host_is_ready h1 h2
+check "the host is ready again when its shell is restored" wait_for 30 h2 host_is_ready h1 h2
 
 # --- no login as root, and no NOPASSWD
 
-check "check names the invitation" finds h2 "^WARN .*NOPASSWD.*millctl host invite --standby"
-check "host add names it when sudo wants a password" host_refuses "'millctl host invite'" h1 millctl host add admin@h2
-check "host standby names it when root is refused" host_refuses "'millctl host invite --standby NAME'" h1 millctl host standby h2
+check "millctl check suggests host invite when no login has NOPASSWD" finds h2 "^WARN .*NOPASSWD.*millctl host invite --standby"
+check "host add suggests host invite when sudo wants a password" host_refuses "'millctl host invite'" h1 millctl host add admin@h2
+check "host standby suggests host invite when root's login is refused" host_refuses "'millctl host invite --standby NAME'" h1 millctl host standby h2
 check "the control host is added" eval 'h1 sh -c "$line" | ctl apply -f -'
-check "it becomes a standby without a login to itself" ctl host standby h1
+check "the control host becomes a standby without a login to itself" ctl host standby h1
 secret=$(ctl host invite --standby h2 2>/dev/null) || bail "there is no invitation for a standby"
-check "another host refuses the invitation" host_refuses "for another host" h1 millctl host join --standby <<<"$secret"
-check "an invitation that was cut is refused" host_refuses "whole line" h2 millctl host join --standby <<<"${secret::-5}"
+check "a standby invitation for another host is refused" host_refuses "for another host" h1 millctl host join --standby <<<"$secret"
+check "a truncated standby invitation is refused" host_refuses "whole line" h2 millctl host join --standby <<<"${secret::-5}"
 check "the invited standby gets a copy that opens" host_says "The copy on this host is" h2 millctl host join --standby <<<"$secret"
-check "its status is Current" wait_for 10 "the status" eval 'same Current "$(host_field h1 h2 .status.standby)"'
+check "the invited standby's status is Current" wait_for 10 "the status" eval 'same Current "$(host_field h1 h2 .status.standby)"'
 for name in h1 h2; do
-        check "the key is not in the journal of $name" lacks -F "${secret#*:}" -- on "$name" journalctl -q
+        check "the standby's key is not in the journal of $name" lacks -F "${secret#*:}" -- on "$name" journalctl -q
 done
 
 check "the node starts without user namespaces" wait_for 60 "the topic" ctl wait kafka/my-cluster kafkatopic/orders --timeout 10s
-check "it takes compressed messages, although /tmp is noexec" compressed_pass
+check "the broker takes compressed messages, although /tmp is noexec" compressed_pass
 
 check "host unstandby names the command for a standby without a login" host_refuses "'millctl host leave --standby'" h1 millctl host unstandby h2
 before=$(all_pids)
 h1 systemctl stop millraced
 check "the invited standby takes over" h2 millctl host takeover
-check "it reaches the former control host" wait_for 20 h1 host_is_ready h2 h1
-check "the node kept running" kept_running "$before"
+check "the new control host reaches the former one" wait_for 20 h1 host_is_ready h2 h1
+check "the node keeps running through the takeover" kept_running "$before"
 check "a standby deletes its own copies and key" h2 millctl host leave --standby
-check "none of them is left" lacks standby -- h2 ls /var/lib/millrace-host
+check "no standby file is left after host leave --standby" lacks standby -- h2 ls /var/lib/millrace-host
 host crash h1 h2 # faster than a shutdown

@@ -56,7 +56,7 @@ for n in {1..20}; do
         sleep .1
 done
 check "a cluster that was edited twenty times while it started runs" ready my-cluster 120
-check "with what was said last" wait_for 20 "the file" file_has log.retention.ms=20000000
+check "a cluster that was edited twenty times has the value of the last edit" wait_for 20 "the file" file_has log.retention.ms=20000000
 remember
 for n in {1..10}; do
         example kafka-single | other brief | sed "s/-Xmx: 256m/-Xmx: 2${n}0m/" | put brief.yaml
@@ -67,82 +67,82 @@ done
 example kafka-single | other brief | put brief.yaml
 sleep .2
 gone brief.yaml
-check "one that came and went while it started leaves nothing" wait_for 120 "its end" nothing_of brief
-check "and the first one did not notice" nothing_harmed
+check "a cluster whose file comes and goes while it starts leaves nothing behind" wait_for 120 "its end" nothing_of brief
+check "a cluster whose file comes and goes does not disturb another cluster" nothing_harmed
 
 # --- names that look odd and are right
 
 altered "s/name: other/name: a.b-1.c\\n  namespace: team-a/" | put odd.yaml
-check "a name with dots and dashes, and a namespace, become a claim" wait_for 40 "the claim" h1 test -d /var/lib/millrace-data/team-a_data-a.b-1.c-kafka-0/data
-check "and a unit that starts" wait_for 40 "the unit" has_process kafka@team-a_a.b-1.c-kafka-0
+check "a cluster with a namespace and with dots and dashes in its name gets a claim" wait_for 40 "the claim" h1 test -d /var/lib/millrace-data/team-a_data-a.b-1.c-kafka-0/data
+check "a cluster with dots and dashes in its name gets a unit that starts" wait_for 40 "the unit" has_process kafka@team-a_a.b-1.c-kafka-0
 gone odd.yaml
-check "and they go with their file" wait_for 120 "their end" nothing_of a.b-1.c
+check "a cluster with dots and dashes in its name goes when its file is removed" wait_for 120 "their end" nothing_of a.b-1.c
 retained 20000000 | put cluster.yaml
 kinds=$(kinds)
 
 # --- texts that are no YAML
 
-check "broken YAML" refused bad.yaml "bad.yaml:3:5: " "is not closed" \
+check "broken YAML is refused" refused bad.yaml "bad.yaml:3:5: " "is not closed" \
         < <(printf 'kind: Kafka\nmetadata: {name: a\nspec: ]\n')
-check "a tab" refused bad.yaml "bad.yaml:3:1: a tab starts the line; indent with spaces" \
+check "a line that is indented with a tab is refused" refused bad.yaml "bad.yaml:3:1: a tab starts the line; indent with spaces" \
         < <(printf 'kind: Kafka\nmetadata:\n\tname: a\n')
-check "a key twice" refused bad.yaml \
+check "a duplicate key is refused" refused bad.yaml \
         'bad.yaml:10:5: the key "replicas" is written twice, first on line 9; remove one' \
         < <(altered 's/^    replicas: 1/&\n    replicas: 3/')
-check "an alias bomb" refused bad.yaml "once its aliases are copied; split it" \
+check "a YAML alias bomb is refused" refused bad.yaml "once its aliases are copied; split it" \
         < <(bomb)
-check "a hundred thousand brackets" refused bad.yaml "nested deeper than 64 levels" \
+check "a hundred thousand nested brackets are refused" refused bad.yaml "nested deeper than 64 levels" \
         < <(printf '[%.0s' {1..100000})
-check "100 MB" refused bad.yaml \
+check "a file of 100 MB is refused" refused bad.yaml \
         "larger than 4194304 bytes; make it smaller" \
         < <({ example kafka-single | other; head -c 104857600 /dev/zero | tr '\0' '#'; })
-check "none of this is kept in memory" small_memory
-check "a program" refused bad.yaml "bad.yaml:1:1: a control character; remove it" \
+check "the daemon's memory stays small after it has refused huge files" small_memory
+check "a binary file is refused" refused bad.yaml "bad.yaml:1:1: a control character; remove it" \
         < <(head -c 100000 /bin/bash)
-check "UTF-16" refused bad.yaml "save the file as UTF-8" \
+check "a file in UTF-16 is refused" refused bad.yaml "save the file as UTF-8" \
         < <(example kafka-single | iconv -t utf-16)
-check "half a JSON file" refused bad.json "bad.json:" \
+check "a truncated JSON file is refused" refused bad.json "bad.json:" \
         < <(printf '{"kind": "Kafka",')
-check "a word" refused bad.yaml "a resource is a map" \
+check "a file that holds only a word is refused" refused bad.yaml "a resource is a map" \
         < <(echo hello)
 
 # --- wrong types and values
 
-check "a word for a number" refused bad.yaml \
+check "a string in place of an integer is refused" refused bad.yaml \
         'bad.yaml:9:15: spec.kafka.replicas: must be an integer, is a string ("many"); write a number' \
         < <(altered '0,/replicas: 1/s//replicas: many/')
-check "a list for a number" refused bad.yaml "spec.kafka.replicas: must be an integer, is a list" \
+check "a list in place of an integer is refused" refused bad.yaml "spec.kafka.replicas: must be an integer, is a list" \
         < <(altered '0,/replicas: 1/s//replicas: [1]/')
-check "a word for a boolean" refused bad.yaml "write true or false" \
+check "a string in place of a boolean is refused" refused bad.yaml "write true or false" \
         < <(altered '0,/tls: false/s//tls: maybe/')
-check "a value that is none of the possible ones" refused bad.yaml "use one of ephemeral" \
+check "an unknown storage type is refused" refused bad.yaml "use one of ephemeral" \
         < <(altered 's/type: ephemeral/type: ephemerall/')
-check "an unknown kind" refused bad.yaml "'millctl explain' lists the kinds" \
+check "an unknown kind is refused" refused bad.yaml "'millctl explain' lists the kinds" \
         < <(altered 's/kind: Kafka/kind: Kafkka/')
-check "a version that leaves its directory" refused bad.yaml "spec.kafka.version: " \
+check "a Kafka version that is a relative path is refused" refused bad.yaml "spec.kafka.version: " \
         < <(altered 's/version: 3.9.1/version: "..\/..\/x"/')
 
 # --- names that would escape
 
-check "a name that is a path" refused bad.yaml 'metadata.name: "../../etc" is not a name; use at most' \
+check "a name that is a path is refused" refused bad.yaml 'metadata.name: "../../etc" is not a name; use at most' \
         < <(example kafka-single | other '..\/..\/etc')
-check "a name with meaning to systemd" refused bad.yaml 'metadata.name: "a@b%i" is not a name' \
+check "a name with systemd's special characters is refused" refused bad.yaml 'metadata.name: "a@b%i" is not a name' \
         < <(example kafka-single | other 'a@b%i')
-check "a name of two lines" refused bad.yaml 'metadata.name: "a\nExecStart=b" is not a name' \
+check "a name with a newline is refused" refused bad.yaml 'metadata.name: "a\nExecStart=b" is not a name' \
         < <(example kafka-single | other '"a\\nExecStart=b"')
-check "a name that colours a terminal" refused bad.yaml 'is not a name' \
+check "a name with a terminal escape sequence is refused" refused bad.yaml 'is not a name' \
         < <(example kafka-single | other '"a\\e[31mb"')
-check "a name with an underscore, which separates namespaces" refused bad.yaml 'is not a name' \
+check "a name with an underscore, which separates namespaces, is refused" refused bad.yaml 'is not a name' \
         < <(example kafka-single | other 'a_b')
-check "a name of 300 characters" refused bad.yaml 'is not a name; use at most 200' \
+check "a name of 300 characters is refused" refused bad.yaml 'is not a name; use at most 200' \
         < <(example kafka-single | other "$(printf 'x%.0s' {1..300})")
-check "a namespace that is a path" refused bad.yaml 'metadata.namespace: "../x" is not a name' \
+check "a namespace that is a path is refused" refused bad.yaml 'metadata.namespace: "../x" is not a name' \
         < <(altered 's/name: other/&\n  namespace: ..\/x/')
-check "a listener of two lines" refused bad.yaml 'spec.kafka.listeners[0].name: "p\nx=y"' \
+check "a listener name with a newline is refused" refused bad.yaml 'spec.kafka.listeners[0].name: "p\nx=y"' \
         < <(altered '0,/name: plain/s//name: "p\\nx=y"/')
-check "a JVM option that runs a command" refused bad.yaml "OnError: this flag runs commands or reads other files; remove it" \
+check "a JVM option that runs a command is refused" refused bad.yaml "OnError: this flag runs commands or reads other files; remove it" \
         < <(altered 's/-Xmx: 256m/-XX: {OnError: "touch \/x"}/')
-check "a property of two words" refused bad.yaml "javaSystemProperties[0].name" \
+check "a Java system property with a space in its name is refused" refused bad.yaml "javaSystemProperties[0].name" \
         < <(altered 's/-Xmx: 256m/javaSystemProperties: [{name: "a b", value: x}]/')
 
 two_lines() { # each stays one line of server.properties
@@ -151,13 +151,13 @@ two_lines() { # each stays one line of server.properties
         ctl plan --platform rhel-baremetal -f /root/two.yaml -o manifests >"$scratch/two"
         contains 'some.plugin=1\nauthorizer.class.name=x' <"$scratch/two" && contains 'a\nlisteners=x' <"$scratch/two"
 }
-check "options of two lines stay one" two_lines
+check "a newline in a Kafka option is escaped in server.properties" two_lines
 
 # --- a file of which only a part is refused
 
 taken() { printf '%s\n' 'apiVersion: v1' 'kind: ConfigMap' 'metadata: {name: taken}' 'immutable: true' "data: {a: ${1:-first}}"; }
 taken | ctl apply -f - >/dev/null
-check "of a file with one resource too many nothing comes into force" refused both.yaml "both.yaml:" \
+check "a file with one refused resource is refused as a whole" refused both.yaml "both.yaml:" \
         "the ConfigMap taken is immutable" \
         < <(example kafka-single | other; echo ---; taken second)
 ctl delete configmap taken >/dev/null
@@ -166,15 +166,15 @@ ctl delete configmap taken >/dev/null
 
 mark
 mkdir "$(resources)/dir.yaml"
-check "a directory is passed over" ignored dir.yaml
+check "a directory in resources.d is ignored" ignored dir.yaml
 mkfifo "$(resources)/pipe.yaml"
-check "a pipe holds nothing up" ignored pipe.yaml
+check "a named pipe in resources.d is ignored" ignored pipe.yaml
 ln -s /dev/zero "$(resources)/zero.yaml"
-check "nor does a device" ignored zero.yaml
+check "a link to a device in resources.d is ignored" ignored zero.yaml
 ln -s loop.yaml "$(resources)/loop.yaml"
-check "nor a link to itself" ignored loop.yaml
+check "a link to itself in resources.d is ignored" ignored loop.yaml
 example kafka-single | other >"$(resources)/.private" && chmod 600 "$(resources)/.private" && mv "$(resources)/.private" "$(resources)/private.yaml"
-check "a file only root can read is named, with the way out" says "private.yaml" "chgrp millrace"
+check "the journal names a file that only root can read, and the remedy" says "private.yaml" "chgrp millrace"
 gone private.yaml
 
 # --- files under way
@@ -185,25 +185,25 @@ mark
 sleep 1
 check "half a file is not read while it is being written" prints_nothing said
 wait $!
-check "once it is complete it is taken" wait_for 20 "the file" file_has log.retention.ms=3600000
+check "a slowly written file takes effect once it is complete" wait_for 20 "the file" file_has log.retention.ms=3600000
 example kafka-single >"$(resources)/cluster.yaml"
 mark
 example kafka-single | head -n 8 >"$(resources)/cluster.yaml"
-check "half a file that was left behind is refused" says "cluster.yaml:" "Its previous content stays in effect"
+check "a file that was left half written is refused" says "cluster.yaml:" "Its previous content stays in effect"
 : >"$(resources)/cluster.yaml"
-check "an emptied file takes nothing down" says "remove the file, otherwise write it again"
+check "the journal says to remove or rewrite an emptied file" says "remove the file, otherwise write it again"
 example kafka-single >"$(resources)/cluster.yaml"
-check "and nothing was" kept
+check "a truncated or emptied file takes nothing down" kept
 mark
 example kafka-single | put twin.yaml
 check "the same resource twice is refused, with both places" says "twin.yaml:2:1: " "is in /etc/millrace/resources.d/cluster.yaml:2 already; remove one of the two"
 gone cluster.yaml
-check "when the first goes, the second takes over" wait_for 10 "the source" source_is twin.yaml
+check "a duplicate resource takes over when the first file is removed" wait_for 10 "the source" source_is twin.yaml
 mv "$(resources)/twin.yaml" "$(resources)/a.yaml"
 check "a renamed file keeps its cluster" wait_for 10 "the source" source_is a.yaml
 mv "$(resources)/a.yaml" "$(resources)/z.yaml"
-check "whatever it was called" wait_for 10 "the source" source_is z.yaml
-check "through all of this the cluster ran" kept
+check "a file that is renamed a second time keeps its cluster" wait_for 10 "the source" source_is z.yaml
+check "the cluster keeps running while its file is duplicated and renamed" kept
 
 # --- a spec that would make another cluster of a running one
 
@@ -212,8 +212,8 @@ mark
 kraft | put z.yaml
 check "a running cluster is not converted by another file" shows my-cluster "belongs to a cluster with ZooKeeper"
 check "the journal says how to take back a conversion" says "put spec.zookeeper and the annotation strimzi.io/kraft back"
-check "nothing of it was touched" nothing_harmed
+check "a refused conversion to KRaft restarts nothing and keeps the claims" nothing_harmed
 example kafka-single | put z.yaml
-check "changed back, it is ready" ready my-cluster
-check "by the same processes" nothing_harmed
-check "neither program crashed" never_crashed
+check "the cluster is ready when the refused conversion is taken back" ready my-cluster
+check "taking back the refused conversion restarts nothing" nothing_harmed
+check "neither the daemon nor the host service has crashed" never_crashed

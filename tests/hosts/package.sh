@@ -92,66 +92,66 @@ stopped_daemon_stays() {
 
 package=$("$MILLRACE_REPOSITORY/packaging/build") || bail "the package does not build"
 export MILLRACE_PACKAGE=$package
-check "the same sources give the same bytes" same_bytes deb
+check "the same sources build a byte-identical package" same_bytes deb
 check "lintian finds nothing" lintian_clean
 
-check "the version before it" previous_package
+check "a package of the previous version is built" previous_package
 
 MILLRACE_START=no MILLRACE_PACKAGE=$(echo "$scratch"/previous/*.deb) host_with_package h1
 check "a first installation starts nothing" same "inactive" "$(h1 systemctl is-active millraced || true)"
-check "it enables nothing" same "disabled" "$(h1 systemctl is-enabled millraced || true)"
-check "every manual page can be shown" h1 sh -c 'for page in /usr/share/man/man[158]/*mill*.gz; do gzip -t "$page" || exit 1; done'
-check "no unit has a mistake" h1 systemd-analyze verify /usr/lib/systemd/system/millrace{d,-hostd}.service
+check "a first installation does not enable the daemon" same "disabled" "$(h1 systemctl is-enabled millraced || true)"
+check "every manual page is a valid gzip file" h1 sh -c 'for page in /usr/share/man/man[158]/*mill*.gz; do gzip -t "$page" || exit 1; done'
+check "systemd-analyze accepts the units of the daemon and the host service" h1 systemd-analyze verify /usr/lib/systemd/system/millrace{d,-hostd}.service
 h1 systemctl enable -q --now millraced
-check "a cluster is wanted" apply
+check "a cluster is applied" apply
 check "a cluster becomes ready" ready || bail "there is no cluster"
 
 before=$(node_pids)
 
 # --- from the version before, there and back
 
-check "its state has the older schema" same 1 "$(schema)"
-check "its host service speaks the older protocol" same 1 "$(protocol)"
+check "the previous version's state has the older schema" same 1 "$(schema)"
+check "the previous version's host service speaks the older protocol" same 1 "$(protocol)"
 give "$package" this.deb
 give "$(echo "$scratch"/previous/*.deb)" previous.deb
 daemon=$(daemon_pid)
-check "this version is installed over it" install this.deb
-check "another daemon runs" wait_for 20 "millraced" daemon_is_another "$daemon"
-check "it is ready with all it took over" ready
-check "it finds nothing to do" nothing_to_do
-check "no node has been restarted" same "$before" "$(node_pids)"
-check "the host service is of this version, too" same 4 "$(protocol)"
+check "this version is installed over the previous one" install this.deb
+check "the upgrade from the previous version restarts the daemon" wait_for 20 "millraced" daemon_is_another "$daemon"
+check "the cluster is ready after the upgrade from the previous version" ready
+check "the daemon finds nothing to do after the upgrade from the previous version" nothing_to_do
+check "the upgrade from the previous version restarts no node" same "$before" "$(node_pids)"
+check "the upgraded host service speaks the newer protocol" same 4 "$(protocol)"
 h1 systemctl stop millraced
-check "the state has the newer schema" same 2 "$(h1 sqlite3 /var/lib/millrace/state.db 'PRAGMA user_version')"
-check "a daemon and a host service one version older" daemon_meets_old_service
-check "the daemon finds nothing to do" wait_for 20 "the daemon" nothing_to_do
-check "the host service is the old one" host_service_is_the_old_one
-check "they put right what drifts" drift_is_repaired
-check "the host service of this version again" service_of_this_package
+check "the upgraded state has the newer schema" same 2 "$(h1 sqlite3 /var/lib/millrace/state.db 'PRAGMA user_version')"
+check "the daemon starts with a host service that is one version older" daemon_meets_old_service
+check "the daemon finds nothing to do with the older host service" wait_for 20 "the daemon" nothing_to_do
+check "the running host service speaks the older protocol" host_service_is_the_old_one
+check "the daemon repairs an edited file through the older host service" drift_is_repaired
+check "the host service of this version is restored" service_of_this_package
 
 digest() { h1 sh -c 'systemctl stop millraced && sqlite3 /var/lib/millrace/state.db .dump | sha256sum'; }
 state=$(digest)
-check "the version before is installed again" install previous.deb
+check "the previous version is installed again" install previous.deb
 h1 systemctl start --no-block millraced
-check "its daemon refuses the newer state, and says what to do" wait_for 20 "the refusal" told "was written by a newer millraced"
-check "it has changed nothing" same "$state" "$(digest)"
-check "nodes go on running" same "$before" "$(node_pids)"
-check "this version once more" install this.deb
+check "the downgraded daemon refuses the newer state" wait_for 20 "the refusal" told "was written by a newer millraced"
+check "the downgraded daemon leaves the state unchanged" same "$state" "$(digest)"
+check "the downgrade restarts no node" same "$before" "$(node_pids)"
+check "this version is installed again after the downgrade" install this.deb
 h1 systemctl start millraced
-check "it is ready as if nothing had been" ready
-check "still no node has been restarted since the version before" same "$before" "$(node_pids)"
+check "the cluster is ready after the downgrade is undone" ready
+check "no node has restarted after the upgrade, the downgrade and the second upgrade" same "$before" "$(node_pids)"
 
 # --- an upgrade that changes nothing but its number
 
 daemon=$(daemon_pid)
 higher
-check "an upgrade" upgrade
-check "it restarts the daemon" daemon_is_another "$daemon"
-check "it keeps the settings" settings_kept
-check "it restarts no node" same "$before" "$(node_pids)"
-check "the cluster is ready after it" ready
-check "the new daemon finds nothing to do" nothing_to_do
-check "still no node has been restarted" same "$before" "$(node_pids)"
+check "a package that differs only in its higher version number is installed" upgrade
+check "a version-only upgrade restarts the daemon" daemon_is_another "$daemon"
+check "a version-only upgrade keeps the settings" settings_kept
+check "a version-only upgrade restarts no node" same "$before" "$(node_pids)"
+check "the cluster is ready after a version-only upgrade" ready
+check "the daemon finds nothing to do after a version-only upgrade" nothing_to_do
+check "no node has restarted once the daemon has settled after a version-only upgrade" same "$before" "$(node_pids)"
 check "a daemon that was stopped is not started by an upgrade" stopped_daemon_stays
 
 h1 systemctl start millraced
@@ -164,23 +164,23 @@ polkit_up() {
         h1 systemctl daemon-reload
         h1 useradd --system --user-group --groups millrace keeper && h1 systemctl start polkit
 }
-check "polkit runs, and somebody is in group millrace" polkit_up
+check "polkit starts, and a user is created in group millrace" polkit_up
 daemon=$(daemon_pid)
-check "they restart the daemon" as keeper keeper restart millraced
-check "which is another one" daemon_is_another "$daemon"
-check "they restart the host service" as keeper keeper restart millrace-hostd
+check "a member of group millrace may restart the daemon" as keeper keeper restart millraced
+check "the daemon has a new process after a group member has restarted it" daemon_is_another "$daemon"
+check "a member of group millrace may restart the host service" as keeper keeper restart millrace-hostd
 check_fails "they stop no node" as keeper keeper stop kafka@my-cluster-kafka-0
 check_fails "they enable nothing" as keeper keeper enable millraced
 check_fails "others restart nothing" as nobody nogroup restart millraced
 check_fails "the daemon has no power over the host service" as millrace millrace stop millrace-hostd
-check "after all that nodes run as before" same "$before" "$(node_pids)"
+check "no node has restarted during the polkit checks" same "$before" "$(node_pids)"
 
-check "removal" h1 dpkg -r millrace
+check "the package is removed" h1 dpkg -r millrace
 check "removal stops the daemon" same inactive "$(h1 systemctl is-active millraced || true)"
 check "removal leaves nodes alone" same "$before" "$(node_pids)"
 h1 systemctl kill --kill-whom=all -s KILL $nodes
 h1 systemctl stop $nodes
-check "purge" h1 dpkg -P millrace
+check "the package is purged" h1 dpkg -P millrace
 check "purge removes settings" gone /etc/millrace/hostd.yaml
 check "purge removes files of nodes" gone /etc/millrace/nodes
 check "purge removes drop-ins" gone /etc/systemd/system/kafka@my-cluster-kafka-0.service.d

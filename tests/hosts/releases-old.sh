@@ -44,7 +44,7 @@ test_release() { # VERSION
         check "Kafka $1 gets a topic and a user" add_tenants "$tenant"
         before=$(all_pids) limit=$((limit + 10000))
         check "Kafka $1 takes a dynamic option without a restart" eval "apply $1"' && send "$tenant" && kept_running "$before"'
-        check "Kafka $1 keeps the retention of its file after that" has_retention "$tenant"
+        check "Kafka $1 keeps the retention of its file after a dynamic change" has_retention "$tenant"
         first=${first:-$tenant} size=${size:-$((limit - 1000))}
         check "Kafka $1 serves the first message to the first user" prints "$size" kcat_as "$first" -C -q -e -f %S
 }
@@ -64,7 +64,7 @@ test_mode() { # MODE VERSION...
         done
         [ "$mode" = KRaft ] || check "a migration to KRaft waits for the upgrade" migration_waits
         test_release 3.9.1
-        check "the upgrade ends the warning" lacks OldRelease -- ctl get kafka my-cluster -o json
+        check "the upgrade to 3.9.1 ends the OldRelease warning" lacks OldRelease -- ctl get kafka my-cluster -o json
 }
 
 test_mode KRaft 3.7.2

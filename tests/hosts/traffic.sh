@@ -74,26 +74,26 @@ set_up "the agent" extras_fetch extras
 host_with_package h1
 extras_use
 check "the cluster is applied" eval 'cluster | ctl apply -f -' || bail "there is no cluster"
-check "it becomes ready" settled 400 || bail "there is no cluster"
+check "the cluster becomes ready" settled 400 || bail "there is no cluster"
 check "the topics exist" ctl wait kafkatopic plain compacted brief --timeout 120s
 target=http://$(api /targets | jq -r '.[0].targets[0]')
-check "a scrape can leave traffic out" eval 'api "/metrics?traffic=false" | contains millrace_nodes && sleep 3'
-check "nothing is read before the first request" reports '.pending and (.time | not)'
-check "then rates appear" wait_for 60 "two readings" reports '.topics | length >= 3 and all(.bytesPerSecond == 0)'
+check "a scrape with traffic=false returns the other metrics" eval 'api "/metrics?traffic=false" | contains millrace_nodes && sleep 3'
+check "no traffic is read before the first request" reports '.pending and (.time | not)'
+check "idle topics get a rate of zero after the first request" wait_for 60 "two readings" reports '.topics | length >= 3 and all(.bytesPerSecond == 0)'
 check "messages are written" write 10
-check "a group reads some" h1 kcat -q -b h1:9092 -G readers -X auto.offset.reset=earliest -c 100 plain
-check "more are written" write 60
-check "the group's lag grows" reports '.groups[0] | .name == "readers" and .lag > 0 and .lagPerSecond > 0'
+check "a consumer group reads 100 messages" h1 kcat -q -b h1:9092 -G readers -X auto.offset.reset=earliest -c 100 plain
+check "messages are written for another minute" write 60
+check "the lag of the idle consumer group grows" reports '.groups[0] | .name == "readers" and .lag > 0 and .lagPerSecond > 0'
 ctl top | sed 's/^/# /'
 for name in plain compacted brief; do
-        check "$name: the messages are those of JMX" wait_for 60 "the last reading" has_all_messages $name
-        check "$name: the bytes are within 5% of JMX" is_close $name
+        check "topic $name: the count of written messages equals that of JMX" wait_for 60 "the last reading" has_all_messages $name
+        check "topic $name: the count of written bytes is within 5% of that of JMX" is_close $name
 done
 sed 's/^/# /' "$scratch/figures"
-check "the cleaner has run" has_lost_data compacted
-check "retention has run" has_lost_data brief
+check "the compacted topic holds less than half of what was written" has_lost_data compacted
+check "the topic with short retention holds less than half of what was written" has_lost_data brief
 check "millctl top names the group" eval 'ctl top groups | contains readers'
-check "the broker has its disk" reports '.brokers[0] | .capacity > .available and .size > 0'
-check "the readings end a minute after the last request" eval 'sleep 75 && reports ".pending and (.time | not)"'
-check "a scrape gets the metrics" wait_for 60 "a reading" eval 'api /metrics | contains "millrace_group_lag{"'
-check "unless it leaves them out" lacks millrace_group_lag -- api "/metrics?traffic=false"
+check "the traffic report has the broker's disk capacity and usage" reports '.brokers[0] | .capacity > .available and .size > 0'
+check "the traffic readings end a minute after the last request" eval 'sleep 75 && reports ".pending and (.time | not)"'
+check "a scrape includes the lag of consumer groups" wait_for 60 "a reading" eval 'api /metrics | contains "millrace_group_lag{"'
+check "a scrape with traffic=false leaves out the lag of consumer groups" lacks millrace_group_lag -- api "/metrics?traffic=false"

@@ -40,13 +40,13 @@ set_up "a root for apt" root_make
 for lock in var/lib/apt/lists/lock var/cache/apt/archives/lock var/lib/dpkg/lock-frontend; do
         hold "$root/$lock"
         start first "$dependencies" relay
-        check "a run waits for /$lock" says first "waiting for another package manager.*$lock"
+        check "the installer waits for /$lock" says first "waiting for another package manager.*$lock"
         start second "$dependencies" relay
-        check "a second run waits for the first" says second "waiting for another run"
+        check "a second run of the installer waits for the first" says second "waiting for another run"
         release
         succeeds first "the first run installs the package"
         succeeds second "the second run succeeds"
-        check "the second run installs nothing" lacks installing -- cat "$scratch/second"
+        check "the second run of the installer installs nothing" lacks installing -- cat "$scratch/second"
         remove
 done
 
@@ -56,8 +56,8 @@ check "dpkg waits for its lock" says dpkg "waiting for another package manager"
 release
 succeeds dpkg "dpkg installs the package"
 remove
-check "another error ends the wait" contains "Unable to locate package" < <("$dependencies" --wait apt-get install nothing 2>&1)
-check "the command's failure is passed on" fails "$dependencies" --wait apt-get install nothing
+check "--wait does not retry an apt error that is not about a lock" contains "Unable to locate package" < <("$dependencies" --wait apt-get install nothing 2>&1)
+check "--wait fails when its command fails" fails "$dependencies" --wait apt-get install nothing
 
 # It prints nothing until it ends, so its sleep shows that it waits.
 enrol() { "$MILLRACE_REPOSITORY/packaging/ssh/millrace-enrol" install <"$scratch/pool/socat_1_all.deb"; }

@@ -52,7 +52,7 @@ test_renew() {
         check "the plan says what an empty start would lose" plan_says "3 of them keep only what the best running replica has; to approve"
         check "the empty broker stays down without an approval" fails is_state "$(kafka 0)" active
         check "the best survivor keeps its messages" same "$before" "$(bytes_on 2)"
-        must "the cluster is ready when the user has given up the rest" settle ctl start-empty "$first" --yes --lose-data
+        must "the cluster is ready after start-empty --lose-data" settle ctl start-empty "$first" --yes --lose-data
         check "every message of the best survivor can be read" holds orders 600
         check "the renewed broker has the best survivor's messages" same "$before" "$(bytes_on 0)"
 }

@@ -36,7 +36,7 @@ test_lost_log() {
         check "the voter without its files still runs" still_run "$before"
         must "the voter without its files is told to start empty" ctl start-empty "$lost" --yes
         must "a voter's host is ok to stop when the emptied voter is back" ctl host ok-to-stop "$second" --wait --timeout 3m
-        must "the voter on that host stops" on "$second" systemctl stop "kafka@$(voter_on "$second")"
+        must "a second voter stops once its host is ok to stop" on "$second" systemctl stop "kafka@$(voter_on "$second")"
         check "a quorum with the emptied voter creates a topic that takes messages" eval \
                 'wait_for 30 "the topic" ctl kafka topics create orders -p 3 -r 1 && takes_messages'
 }

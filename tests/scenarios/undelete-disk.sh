@@ -18,7 +18,7 @@ cluster_up on_a_disk
 must "a topic takes 300 messages" eval 'ctl kafka topics create orders -p 3 -r 1 && partitions_get orders "map(.leader)" "[0,0,0]" && fill orders 100'
 must "a cluster on a disk of its own is deleted" delete cluster_on_a_disk
 check "the deleted cluster's disk is unmounted" fails h1 mountpoint -q "$where"
-must "the disk is brought back" undelete_disk
+must "millctl undelete brings the set-aside disk back" undelete_disk
 check "the undeleted disk is mounted at boot" h1 systemctl is-enabled "$(systemd-escape --path --suffix=mount "$where")"
 must "the cluster becomes ready on the undeleted disk" settle apply cluster_on_a_disk
 check "the undeleted disk has every message" holds orders 300

@@ -17,7 +17,7 @@ browser_prepare() {
 page_install() {
         local version
         version=$(dpkg-deb -f "$MILLRACE_PACKAGE" Version)
-        check "the page installs beside Cockpit" "$cockpit" install h1 "${MILLRACE_PACKAGE%/*}/optional/cockpit-millrace_${version}_all.deb" ||
+        check "the console package installs beside Cockpit" "$cockpit" install h1 "${MILLRACE_PACKAGE%/*}/optional/cockpit-millrace_${version}_all.deb" ||
                 bail "there is no page"
         [ "$MILLRACE_COCKPIT" != backports ] || check "Cockpit's bridge is the one in Python" on h1 grep -q '^#!.*python' /usr/bin/cockpit-bridge
 }

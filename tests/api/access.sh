@@ -33,24 +33,24 @@ check "millctl writes kubeconfigs" issue || bail "no kubeconfigs"
 check "only their owner can read a kubeconfig and the CA" same "600 600" "$(stat -c %a view.kubeconfig state.db.access | xargs)"
 check "a kubeconfig overwrites no file" refused "exists already" millctl kubeconfig view --role edit
 check "an unknown role is refused" refused "view or edit" millctl kubeconfig bad --role admin
-check "an empty namespace does not mean all" refused namespaces millctl kubeconfig bad --role view -n ''
-check "a refused request leaves no file" test ! -e bad.kubeconfig
-check "the list has the namespaces" says other,default millctl kubeconfig
+check "a kubeconfig with an empty namespace is refused" refused namespaces millctl kubeconfig bad --role view -n ''
+check "a refused kubeconfig request leaves no file" test ! -e bad.kubeconfig
+check "the list of kubeconfigs shows their namespaces" says other,default millctl kubeconfig
 check "millctl applies through a kubeconfig" remotely inside apply -f "$here/secrets.yaml"
 check "masks and namespaces hold in lists, tables and watches" routes forms
-check "kubeconfigs survive a restart" restart cp state.db.backup old.db
+check "the daemon restarts after kubeconfigs are issued" restart cp state.db.backup old.db
 check "a revocation ends an open watch" routes ends revoked "$MILLRACE_BUILD/millctl" --socket api.sock kubeconfig --revoke revoked
 check "the daemon starts on a state from before the revocation" restart cp old.db state.db
 check "the old state does not undo the revocation" refused "was revoked" remotely revoked get configmaps
 
-check "every route: the role view" routes table view
-check "every route: the role edit" routes table edit
-check "every route: a user of the namespace" routes table inside
-check "every route: a user of other namespaces" routes table outside
-check "every route: the plain port" routes table plain "$plain_port"
-check "every route: no certificate" routes table none
-check "every route: a Kafka user's certificate" routes table kafka
-check "every route: a revoked certificate" routes table revoked
+check "every route answers the role view as expected" routes table view
+check "every route answers the role edit as expected" routes table edit
+check "every route answers a user of the namespace as expected" routes table inside
+check "every route answers a user of other namespaces as expected" routes table outside
+check "every route answers as expected on the plain port" routes table plain "$plain_port"
+check "every route answers a client without a certificate as expected" routes table none
+check "every route answers a Kafka user's certificate as expected" routes table kafka
+check "every route answers a revoked certificate as expected" routes table revoked
 check "a namespace limit holds for names in a body" routes bodies
 check "a spec can refer to a Secret of its namespace" says team/one/login referring team
 check "a spec cannot refer to a Secret of another namespace" lacks team/one/login -- referring other
@@ -61,9 +61,9 @@ check "millctl writes a kubeconfig for ten seconds" millctl kubeconfig brief --r
 mkdir apart && cp ./*.kubeconfig apart/
 (cd apart && routes ends brief touch began) >expiry.log 2>&1 &
 expiry=$!
-check "a watch begins before the expiry" wait_for 5 "the watch" test -e apart/began
+check "a watch begins before its kubeconfig expires" wait_for 5 "the watch" test -e apart/began
 check "connections, sizes and time are bounded before authentication" routes guests
-check "the expiry ends an open watch" wait "$expiry" || cat expiry.log
+check "the expiry of a kubeconfig ends an open watch" wait "$expiry" || cat expiry.log
 
 bundle() { remotely view bundle bundle.tgz && tar -xzOf bundle.tgz; }
 check "a viewer's bundle has no secret" lacks CANARY -- bundle
@@ -76,7 +76,7 @@ for kind in kafkaconnector configmap; do
         check "a viewer's copy of a $kind cannot be applied" refused "is masked" remotely edit apply -f masked.yaml
 done
 check "millctl says where --kubeconfig belongs" refused "before the verb" millctl get kafka --kubeconfig view.kubeconfig
-check "a new kubeconfig says how far it reaches" says "in all namespaces" millctl kubeconfig wide --role view
+check "millctl says that a new kubeconfig is valid in all namespaces" says "in all namespaces" millctl kubeconfig wide --role view
 check "a viewer gets no logs" refused "role edit" remotely view logs node-0
 check "a verb for the control host refuses a kubeconfig" refused "control host" remotely edit backup backup.file
 sed "s/authority-data: .*/authority-data: $(base64 -w0 ca.crt)/" edit.kubeconfig >distrust.kubeconfig
@@ -89,8 +89,8 @@ check "the log of refusals is bounded" grep -F "Further refusals" daemon.log
 check "the log has no secret" lacks -e CANARY -e "PRIVATE KEY" -- cat daemon.log
 
 check "the daemon starts without its list of certificates" restart rm state.db.access
-check "old kubeconfigs end with that list" refused "make a new one" remotely edit get configmaps
-check "the daemon starts without the setting" restart sed -i /^api:/d settings.yaml
-check "the listener is off by default" refused "check its setting api" remotely edit get configmaps
-check "millctl says how to turn it on" refused "api: {}" millctl kubeconfig new --role view
+check "old kubeconfigs are refused once the list of certificates is lost" refused "make a new one" remotely edit get configmaps
+check "the daemon starts without the api setting" restart sed -i /^api:/d settings.yaml
+check "the TLS listener is off by default" refused "check its setting api" remotely edit get configmaps
+check "millctl says how to turn on the TLS listener" refused "api: {}" millctl kubeconfig new --role view
 check "the daemon ends cleanly" stop_daemon

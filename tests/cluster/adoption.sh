@@ -65,46 +65,46 @@ resume_in() { # PHASE
                 "millrace.io/adoption-status=$(annotation millrace.io/adoption-status | jq -c ".status.procedure.phase = \"$1\"")" && restart_without_state
 }
 
-check "Strimzi has a cluster" make_cluster || bail "there is no cluster"
+check "a cluster is created as Strimzi would leave it" make_cluster || bail "there is no cluster"
 credentials >"$scratch/credentials"
 "$kube/kube" certificate "$MILLRACE_STACK" daemon /CN=daemon
 check "the daemon starts without the Role for adoptions" eval 'give daemon && drop_rights && daemon_config "$directory/daemon.conf" && daemon_up'
-check "it leaves the cluster alone, and misses no right" eval 'gets_event my-cluster OtherOperator "leaves it alone" &&
+check "the daemon leaves Strimzi's cluster alone, and logs no missing right" eval 'gets_event my-cluster OtherOperator "leaves it alone" &&
         lacks -iE "forbidden|strimzipodsets|deployments" -- cat "$scratch/log"'
 check "a take-over names the missing Role" eval 'request kafka/my-cluster =stopped && gets_event my-cluster TakeOverWaits "$missing"'
-check "an adoption names it too, and does not begin" eval 'request kafka/my-cluster =start && gets_event my-cluster AdoptionWaits "$missing" &&
+check "an adoption names the missing Role, and does not begin" eval 'request kafka/my-cluster =start && gets_event my-cluster AdoptionWaits "$missing" &&
         prints_nothing annotation strimzi.io/pause-reconciliation'
 check "an inspection names a missing right and a CA replacement" eval 'kubectl annotate secret my-cluster-cluster-ca strimzi.io/force-replace=true &&
         inspect && gets_event my-cluster AdoptionWaits "replacement of a CA key" && has_event my-cluster AdoptionWaits "delete deployments"'
 check "an adoption does not begin with ephemeral storage" eval 'bind_rights && kubectl annotate secret my-cluster-cluster-ca strimzi.io/force-replace- &&
         ephemeral_volume add && request kafka/my-cluster =start && gets_event my-cluster AdoptionWaits "does not begin: my-cluster-dual-0 has ephemeral" &&
         prints_nothing annotation strimzi.io/pause-reconciliation'
-check "an inspection offers only a take-over of that cluster" eval 'inspect && gets_event my-cluster TakeOverPossible "nothing blocks its take-over"'
-check "the inspection tells when the cluster is mended" eval 'ephemeral_volume remove && set_delete_claim &&
+check "an inspection offers a take-over of a cluster with ephemeral storage" eval 'inspect && gets_event my-cluster TakeOverPossible "nothing blocks its take-over"'
+check "the inspection offers an adoption once the ephemeral volume is removed" eval 'ephemeral_volume remove && set_delete_claim &&
         versions >"$scratch/versions" && gets_event my-cluster TakeOverPossible "nothing blocks its adoption"'
 check "no object changes until Strimzi has confirmed its pause" eval 'request kafka/my-cluster =start && MILLRACE_TIMES=2 reports "must confirm its pause" &&
         versions | diff "$scratch/versions" -'
 check "the pod set is narrowed before nodes move" eval 'confirm_pause && reaches Moving && is_narrow' || bail "$(tail -n 20 "$scratch/log")"
 check "the claims get Strimzi's cluster id, quorum and file owner" wait_for 30 "the claims" prints "3 $cluster_id kraft-static 1001:0" identities
 check "the port of Strimzi's agent stays open" eval 'kubectl get networkpolicies -o "jsonpath={..port}" | contains 8443'
-check "the record survives Strimzi's status and a crash without state" eval 'since=$(adoption .procedure.since) && strimzi wake v1 "$scratch" && crash_without_state &&
+check "the adoption record survives Strimzi's status update and a crash without state" eval 'since=$(adoption .procedure.since) && strimzi wake v1 "$scratch" && crash_without_state &&
         wait_for 30 "the progress" eval "millctl --socket $scratch/api.sock describe kafka my-cluster | contains \"0 of 3 nodes adopted\"" && prints "$since" adoption .procedure.since'
-check "a running daemon writes a deleted record again" eval 'kubectl annotate kafka my-cluster millrace.io/adoption-status- && reaches Moving &&
+check "a running daemon writes a deleted adoption record again" eval 'kubectl annotate kafka my-cluster millrace.io/adoption-status- && reaches Moving &&
         prints "$since" adoption .procedure.since'
 check "no node is taken while the cluster is not ready" eval 'prints "$all" listed && prints_nothing kubectl get sts -o name && binds strimzi-kafka-broker'
 check "a stopped node starts with Strimzi's image and user" eval 'stop_node my-cluster-dual-2 && prints "localhost/millrace/kafka:4.3.1 1001" \
         kubectl get sts -o "jsonpath={..containers[0].image} {..spec.securityContext.runAsUser}"'
-check "millrace gives the node up when Strimzi wakes up" eval 'set_pause - && gets_event my-cluster TwoOperators "gives up" && wake_up &&
+check "millrace gives up the node it took when Strimzi resumes" eval 'set_pause - && gets_event my-cluster TwoOperators "gives up" && wake_up &&
         is_withdrawn my-cluster-dual-2'
 check "the adoption goes on after a new pause, also in a daemon that has lost its keys" eval 'reclaim_secrets && crash_without_state &&
         set_pause =true && confirm_pause && is_narrow && stop_node my-cluster-dual-5'
-check "Strimzi must confirm a pause that was gone for a moment" eval 'set_pause - && set_pause =true && confirm_again'
+check "Strimzi must confirm its pause again after the pause was briefly removed" eval 'set_pause - && set_pause =true && confirm_again'
 steer() { kubectl annotate --overwrite kafka my-cluster "millrace.io/procedure$1"; } # =VALUE|-
 check "the cluster has a user in another namespace" add_remote_user
 check "undo stops no node while Strimzi does not answer" eval 'steer =undo && reports "no node goes back: Strimzi" && none_is_stopped'
 check "undo lists a node again only after its StatefulSet is gone" eval 'confirm_again && is_withdrawn my-cluster-dual-5 &&
         lacks dual-5 -- cat "$scratch/listed" && wait_for 30 "its entry" prints "$all" listed'
-check "undo leaves nothing behind" eval 'reaches Returning && resume_in Releasing && ends && is_released &&
+check "undo leaves no pause, finalizer, StatefulSet, alias or saved pod behind" eval 'reaches Returning && resume_in Releasing && ends && is_released &&
         wait_for 30 "the finalizer" prints_nothing kubectl -n apps get kafkauser remote -o "jsonpath={.metadata.finalizers[*]}" && kubectl -n apps delete kafkauser remote'
 check "the claims keep no owner that millrace gave them" prints_nothing kubectl get pvc -o 'jsonpath={..ownerReferences[*].kind}'
 
@@ -112,32 +112,32 @@ check "an adoption that was undone does not begin again by itself" gets_event my
 check "millrace starts the other nodes when the pod set vanishes" eval 'steer - && confirm_pause && reaches Moving &&
         stop_node my-cluster-dual-0 && kubectl delete "$set" && kubectl delete pods --all && wait_for 30 "their StatefulSets" \
         prints "localhost/millrace/kafka:4.3.1 1001" kubectl get sts my-cluster-dual-5 -o "jsonpath={..containers[0].image} {..spec.securityContext.runAsUser}"'
-check "undo then stops no node, and names the way back" eval 'request kafka/my-cluster =undo && confirm_again &&
+check "undo without a pod set stops no node, and says to remove the pause" eval 'request kafka/my-cluster =undo && confirm_again &&
         reports "remove the annotation strimzi.io/pause-reconciliation" && none_is_stopped'
-check "that way leads back" eval 'set_pause - && wake_up && is_withdrawn my-cluster-dual-0 && is_withdrawn my-cluster-dual-2 && is_withdrawn my-cluster-dual-5 &&
+check "undo finishes once the pause is removed and Strimzi resumes" eval 'set_pause - && wake_up && is_withdrawn my-cluster-dual-0 && is_withdrawn my-cluster-dual-2 && is_withdrawn my-cluster-dual-5 &&
         reaches Returning && resume_in Releasing && ends && is_released'
 
 probe() { kubectl get "$set" -o json | jq -er '.spec.selector.matchLabels["millrace-probe"]'; }
 age_probe() { kubectl patch "$set" --type=merge -p '{"spec": {"selector": {"matchLabels": {"millrace-probe": "1"}}}}'; }
 answer() { kubectl patch "$set" --subresource=status --type=merge -p "$(kubectl get "$set" -o json | jq '{status: {observedGeneration: .metadata.generation}}')"; }
 
-check "another adoption gets all nodes" eval 'request kafka/my-cluster =start && confirm_pause && reaches Moving &&
+check "a new adoption takes all three nodes" eval 'request kafka/my-cluster =start && confirm_pause && reaches Moving &&
         stop_node my-cluster-dual-0 && stop_node my-cluster-dual-2 && stop_node my-cluster-dual-5' || bail "$(tail -n 20 "$scratch/log")"
 check "users are managed only after all nodes have moved" eval '! millctl --socket "$scratch/api.sock" get kafkauser ann && resume_in Settling && reaches Adopted &&
         wait_for 30 "the user" millctl --socket "$scratch/api.sock" get kafkauser ann'
 check "finish waits while Strimzi answers a change of its pod set" eval 'steer =finish && wait_for 30 "the test" probe && daemon_down &&
         age_probe && answer && daemon_up && wait_for 30 "a new test" eval "probe | grep -vx 1" && reports "must ignore the cluster"'
-check "that wait ends when Strimzi stays silent" eval 'age_probe && wait_for 30 "its end" lacks "must ignore" -- adoption .'
+check "finish stops waiting when Strimzi does not answer the change of its pod set" eval 'age_probe && wait_for 30 "its end" lacks "must ignore" -- adoption .'
 check "without the Role, the finish waits and keeps the pause" eval 'drop_rights && resume_in Finishing && reports "$missing" &&
         prints true annotation strimzi.io/pause-reconciliation'
 check "finish removes the pod set and the pause, and replaces the binding" eval 'bind_rights && ends 90 && binds millrace-machine-reader &&
         prints_nothing kubectl get strimzipodsets -o name && prints_nothing annotation strimzi.io/pause-reconciliation &&
         wait_for 30 "the end of the request" eval "prints_nothing annotation millrace.io/take-over && prints_nothing annotation millrace.io/procedure"'
-check "the cluster can still go back, and does not count as new" eval 'reversible kafka/my-cluster | grep . &&
+check "an adopted cluster can still be handed back, and does not count as new" eval 'reversible kafka/my-cluster | grep . &&
         wait_for 30 "its status" eval "kubectl get kafka my-cluster -o jsonpath={.status.conditions[*].type} | contains NodesReady" &&
         lacks Creating -- kubectl get kafka my-cluster -o "jsonpath={.status.conditions[*].reason}"'
-check "the Role is dropped for good" eval 'drop_rights && daemon_down && forget_steps && daemon_up'
-check "a start that is left in Git does nothing, and new nodes get Strimzi's image" eval 'request kafka/my-cluster =start && kubectl delete sts my-cluster-dual-0 &&
+check "the daemon restarts after the Role for adoptions is unbound" eval 'drop_rights && daemon_down && forget_steps && daemon_up'
+check "a leftover start request does nothing, and new nodes get Strimzi's image" eval 'request kafka/my-cluster =start && kubectl delete sts my-cluster-dual-0 &&
         wait_for 30 "the repair" prints localhost/millrace/kafka:4.3.1 kubectl get sts my-cluster-dual-0 -o "jsonpath={..containers[0].image}" &&
         prints_nothing annotation millrace.io/adoption-status'
 check "the port of a removed listener leaves the Service that Strimzi made" eval 'kubectl patch kafka my-cluster --type=json \

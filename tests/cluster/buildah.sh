@@ -94,31 +94,31 @@ files() {
                 find "$(buildah mount "$container")/opt/kafka" -type f -perm -o+r -printf '%P\n' | sort | xargs
 }
 
-check "the definitions are established" established "$crds"/*.yaml
+check "the CRDs are established" established "$crds"/*.yaml
 daemon_config "$KUBECONFIG"
 check "the daemon runs" daemon_up
-check "the servers run" serve || bail "there are no servers"
-check "the registry has a base and tools" images || bail "there are no images"
+check "the registry and the web server run" serve || bail "there are no servers"
+check "the base image and the tools image are pushed to the registry" images || bail "there are no images"
 sum=$(sha512sum "$www/note" | cut -d' ' -f1)
-check "a build with each type of file ends" build "{type: jar, url: '$private/note', sha512sum: '${sum^^}'}, {type: tgz, url: '$open/note.tgz'},
+check "a build with jar, tgz, zip and other artifacts succeeds" build "{type: jar, url: '$private/note', sha512sum: '${sum^^}'}, {type: tgz, url: '$open/note.tgz'},
         {type: zip, url: '$open/note.zip?token=s3cr'}, {type: other, url: '$open/${odd//\'/\'\'}', fileName: read.me}, {type: jar, url: '$private/../${odd//\'/\'\'}'}" ||
         bail "there is no image"
-check "its message names the image by digest, which has the files" same \
+check "the image in the build's termination message has all artifacts" same \
         "base plugins/db/0/artifact.jar plugins/db/1/note plugins/db/2/note plugins/db/3/read.me plugins/db/4/artifact.jar" "$(files)"
-check "the worker gets that image" wait_for 15 "the set" eval 'same "$(cat "$scratch/pod/message")" "$(worker_image)"'
+check "the worker's StatefulSet gets the built image" wait_for 15 "the set" eval 'same "$(cat "$scratch/pod/message")" "$(worker_image)"'
 buildah inspect --type image "$registry/built:1" >"$scratch/inspected"
 check "the image keeps the user of its base" same 1000 "$(jq -r .OCIv1.config.User "$scratch/inspected")"
 check "no login is in the Dockerfile, the log or the image" lacks s3cr -- cat "$scratch"/pod/{dockerfile/Dockerfile,log,script} "$scratch/inspected"
 check "a wrong checksum fails the build" fails_with "{type: jar, url: '$open/note', sha512sum: ab}" "db.artifacts[0]: the checksum is wrong: its SHA-512 is $sum"
-check "so does a wrong password" fails_with "{type: jar, url: '${private/s3cr/x}/note'}" "401"
-check "an archive with a link" fails_with "{type: tgz, url: '$open/link.tgz'}" "it has links"
-check "and a file that is not an archive" fails_with "{type: zip, url: '$open/note'}" "cannot be unpacked"
+check "a wrong password fails the build" fails_with "{type: jar, url: '${private/s3cr/x}/note'}" "401"
+check "an archive with a link fails the build" fails_with "{type: tgz, url: '$open/link.tgz'}" "it has links"
+check "a zip artifact that is not an archive fails the build" fails_with "{type: zip, url: '$open/note'}" "cannot be unpacked"
 check "Maven builds through a mirror with a login" build "{type: maven, group: org.example, artifact: top, version: '1.0', mirrors: [{url: '$private'}]}"
-check "and brings the jar with its dependency" same "base plugins/db/0/below-1.0.jar plugins/db/0/top-1.0.jar" "$(files)"
-cache=--volume=$HOME/.m2/repository:/root/.m2/repository:O check "with its own plugin at hand, Maven builds from a repository" \
+check "the image from Maven has the jar and its dependency" same "base plugins/db/0/below-1.0.jar plugins/db/0/top-1.0.jar" "$(files)"
+cache=--volume=$HOME/.m2/repository:/root/.m2/repository:O check "Maven builds from a repository when its own plugin is cached" \
         build "{type: maven, group: org.example, artifact: below, version: '1.0', repository: '$private'}"
 through_proxy() { HTTP_PROXY=$open NO_PROXY=127.0.0.1,10.99.0.1,.example.com build "$@"; }
 cache=--volume=$HOME/.m2/repository:/root/.m2/repository:O check "curl and Maven reach a remote http:// server through HTTP_PROXY" \
         through_proxy "{type: jar, url: 'http://files.invalid/note'},
         {type: maven, group: org.example, artifact: top, version: '1.0', repository: 'http://me:s3cr%40t@files.invalid/private'}"
-check "Maven's error is reported" fails_with "{type: maven, group: org.example, artifact: absent, version: '1.0', mirrors: [{url: '$private'}]}" "org.example:absent:jar:1.0"
+check "the status names the artifact that Maven cannot find" fails_with "{type: maven, group: org.example, artifact: absent, version: '1.0', mirrors: [{url: '$private'}]}" "org.example:absent:jar:1.0"

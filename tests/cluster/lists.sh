@@ -13,10 +13,10 @@ starts() { # TIMES
         done
 }
 
-check "the kinds are known" established "$crds"/kafka{topics,users}.*.yaml
-check "500 topics" "$MILLRACE_REPOSITORY/tests/bench/tenants-load" "/run/millrace-kube/$MILLRACE_STACK" make topic 500
+check "the CRDs of topics and users are established" established "$crds"/kafka{topics,users}.*.yaml
+check "500 KafkaTopics are created" "$MILLRACE_REPOSITORY/tests/bench/tenants-load" "/run/millrace-kube/$MILLRACE_STACK" make topic 500
 daemon_config "$KUBECONFIG"
 # None has these labels, so the daemon only lists them.
 echo "standalone: {bootstrap_servers: '127.0.0.1:1', labels: {team: other}}" >>"$scratch/millraced.yaml"
 : >"$scratch/log"
-check "no list stalls in 40 starts" starts 40
+check "no list request stalls in 40 starts of the daemon" starts 40

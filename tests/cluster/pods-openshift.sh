@@ -42,16 +42,16 @@ each_was_asked() {
 }
 
 # shellcheck disable=SC2086
-check "routes are known" established $types
-check "their hosts are treated as on OpenShift" kubectl apply --server-side --validate=strict -f "$kube/routes.yaml"
-check "policies for pods are there" kubectl apply --server-side --validate=strict -f "$kube/restricted-v2.yaml"
-check "default has the ranges of a project" project default
-check "a project" eval 'kubectl create namespace shop && project shop'
-check "which has no room for root" wait_for 30 "the policy" refuses_root
-check "the router begins" router_up
-check "the settings of the daemon" daemon_config
-check "a project for it" project millrace
-check "the daemon begins" daemon_up
+check "the CRDs for routing are established" established $types
+check "the policy that imitates OpenShift's Route hosts is applied" kubectl apply --server-side --validate=strict -f "$kube/routes.yaml"
+check "the policies that imitate the restricted-v2 SCC are applied" kubectl apply --server-side --validate=strict -f "$kube/restricted-v2.yaml"
+check "the namespace default gets the id ranges of an OpenShift project" project default
+check "the project shop is created" eval 'kubectl create namespace shop && project shop'
+check "the project shop refuses a pod that runs as root" wait_for 30 "the policy" refuses_root
+check "the router starts" router_up
+check "the daemon's settings are written" daemon_config
+check "the daemon's namespace gets the id ranges of an OpenShift project" project millrace
+check "the daemon starts" daemon_up
 # No SCC admission runs in default.
 becomes_ready "the README's example in default" "$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml" 1
 cluster_end "the README's example in default"
@@ -59,14 +59,14 @@ kubectl config set-context --current --namespace=shop >/dev/null
 millctl() { in_millrace exec deployment/millrace -- millctl "$@" -n shop; }
 sed 's/type: nodeport/type: route/' "$specs/kraft-combined.yaml" >"$scratch/routes.yaml"
 becomes_ready "routes" "$scratch/routes.yaml" 3
-check "each process runs as whom the project has" same "1000680000 1000680000 1000680000" "$(node exec 1 ps -C java -o uid= | xargs)"
-check "the first contact has the router's name" eval 'first_contact | contains ".$domain:443"'
+check "each broker runs with the project's uid" same "1000680000 1000680000 1000680000" "$(node exec 1 ps -C java -o uid= | xargs)"
+check "the bootstrap address is in the router's domain" eval 'first_contact | contains ".$domain:443"'
 check "brokers tell clients the names of their routes" same "$(for id in 0 1 2; do echo "$(name_of $id):443"; done | xargs)" "$(brokers)"
 tenant KafkaTopic wide "partitions: 6, replicas: 3" >"$scratch/topic.yaml"
-check "a KafkaTopic with replicas on all of them" eval 'kubectl apply -f "$scratch/topic.yaml" && kubectl wait --for=condition=Ready kafkatopic/wide --timeout=120s'
-check "messages from outside" passes outside "$(first_contact)" wide "$(outside_options)"
-check "went to each broker by its name" each_was_asked
-check "nobody gets in without a certificate" fails outside "kcat -L -m 5 -b $(first_contact) -X security.protocol=ssl -X ssl.ca.location=$scratch/ca.crt"
+check "a KafkaTopic with replicas on all three brokers becomes ready" eval 'kubectl apply -f "$scratch/topic.yaml" && kubectl wait --for=condition=Ready kafkatopic/wide --timeout=120s'
+check "an outside client writes and reads messages through the Routes" passes outside "$(first_contact)" wide "$(outside_options)"
+check "the router was asked for each broker by the host of its Route" each_was_asked
+check "the Route listener refuses a client without a certificate" fails outside "kcat -L -m 5 -b $(first_contact) -X security.protocol=ssl -X ssl.ca.location=$scratch/ca.crt"
 
 set_host() { # [HOST] of broker 0
         kubectl patch kafka/my-cluster --type=json -p "[{op: add, path: /spec/kafka/listeners/4/configuration, value: {brokers: [{broker: 0${1:+, host: $1}}]}}]"
@@ -78,11 +78,11 @@ is_reached_at() { # HOST
 }
 generated=$(name_of 0)
 before=$(uids)
-check "another project holds a host" kubectl -n millrace create -f - <<<"{apiVersion: route.openshift.io/v1, kind: Route, metadata: {name: web},
+check "a Route in another project claims a host" kubectl -n millrace create -f - <<<"{apiVersion: route.openshift.io/v1, kind: Route, metadata: {name: web},
         spec: {host: taken.example.com, to: {kind: Service, name: web}, port: {targetPort: 80}}}"
-check "the router refuses it to a broker" eval 'set_host taken.example.com && wait_for 30 "the warning" eval "condition Warning | contains HostAlreadyClaimed"'
-check "clients stay on the old host" passes outside "$(first_contact)" wide "$(outside_options)"
-check "no broker has restarted" same "$before" "$(uids)"
+check "a warning says that the router refuses a broker the claimed host" eval 'set_host taken.example.com && wait_for 30 "the warning" eval "condition Warning | contains HostAlreadyClaimed"'
+check "clients still write and read while the broker's new host is refused" passes outside "$(first_contact)" wide "$(outside_options)"
+check "no broker has restarted for the refused host" same "$before" "$(uids)"
 check "clients follow the broker to a free host" eval 'set_host free.example.com && is_reached_at free.example.com'
-check "and back to the generated one when that is removed" eval 'set_host && is_reached_at "$generated"'
-check "the daemon ends as it should" daemon_down
+check "clients follow the broker back to its generated host" eval 'set_host && is_reached_at "$generated"'
+check "the daemon stops cleanly" daemon_down

@@ -45,25 +45,25 @@ certificates() { ours secrets '.data | to_entries[] | select(.key | endswith(".c
 check "the earlier release is installed" install_earlier || bail "there is nothing to upgrade from"
 spec_make >"$spec"
 check "two clusters are applied" kubectl apply -f "$spec"
-check "they become ready" wait_for 150 "the clusters" are_managed_by "$earlier" || bail "the earlier release runs no clusters"
-check "four pods run" are_ready 4
+check "both clusters become ready under the earlier release" wait_for 150 "the clusters" are_managed_by "$earlier" || bail "the earlier release runs no clusters"
+check "four pods are ready under the earlier release" are_ready 4
 before=$(processes) issued=$(certificates)
 
-check "this version replaces the daemon" upgrade
-check "it takes over both clusters" wait_for 60 "the clusters" are_managed_by "$MILLRACE_REPOSITORY"
-check "no pod has restarted" same "$before" "$(processes)" || daemon_log | grep -i restart | cut -c1-400
-check "no certificate has changed" same "$issued" "$(certificates)"
-check "no step failed" has_not_failed
+check "the daemon is upgraded to this version" upgrade
+check "the upgraded daemon takes over both clusters" wait_for 60 "the clusters" are_managed_by "$MILLRACE_REPOSITORY"
+check "the upgrade has restarted no pod" same "$before" "$(processes)" || daemon_log | grep -i restart | cut -c1-400
+check "the upgrade has changed no certificate" same "$issued" "$(certificates)"
+check "no step of the upgraded daemon failed" has_not_failed
 check "every object names its owner" same "Kafka/default/my-cluster Kafka/default/other" \
         "$(ours sts,pvc,svc,cm,pdb,networkpolicy,sa '.metadata.annotations["millrace.io/resource"]' | sort -u | xargs)"
 check "messages pass with ZooKeeper" passes in_clients $bootstrap:9092 demo ""
 check "messages pass with KRaft" passes in_clients other-kafka-bootstrap:9092 demo ""
 
 check "the new daemon restarts" restart_daemon
-check "it has nothing to do" wait_for 60 "the clusters" are_managed_by "$MILLRACE_REPOSITORY"
-check "still no pod has restarted" same "$before" "$(processes)"
+check "the restarted daemon has nothing to do" wait_for 60 "the clusters" are_managed_by "$MILLRACE_REPOSITORY"
+check "the daemon's restart has restarted no pod" same "$before" "$(processes)"
 
 check "a static option restarts the broker" replaced pod/my-cluster-kafka-0-0 \
         kubectl patch kafka.v1beta2.kafka.strimzi.io my-cluster --type=merge -p '{"spec":{"kafka":{"config":{"queued.max.requests":400}}}}'
-check "it becomes ready on its old claim" settled
-check "the daemon ends as it should" daemon_down
+check "the cluster settles after the broker's restart" settled
+check "the daemon stops cleanly" daemon_down

@@ -19,38 +19,38 @@ scram_set() {
 }
 scram() { scram_passes tool "$bootstrap:9095" words /etc/millrace/node/cluster-ca.crt ann "$1"; } # PASSWORD
 
-check "the settings of the daemon" daemon_config
-check "the daemon begins" daemon_up
+check "the daemon's settings are written" daemon_config
+check "the daemon starts" daemon_up
 
 # --- one node of both roles
 
 becomes_ready "one" "$specs/kraft-one.yaml" 1
-check "one: its authority is there" wait_for 120 "the file" has_file /authority/ca.crt
-check "one: messages" passes in_clients $bootstrap:9092 demo ""
-check "one: messages over TLS" passes in_clients $bootstrap:9093 demo "$tls"
+check "one node: the client pod has the cluster's CA certificate" wait_for 120 "the file" has_file /authority/ca.crt
+check "one node: messages are written and read over the plain listener" passes in_clients $bootstrap:9092 demo ""
+check "one node: messages are written and read over TLS" passes in_clients $bootstrap:9093 demo "$tls"
 # The same pod, and no restart of what is in it.
 pod() { kubectl get pod my-cluster-dual-role-0-0 -o "jsonpath=$1"; }
 asks_for() { same "$1" "$(pod '{.spec.containers[0].resources.requests.cpu}')"; }
 before=$(pod '{.metadata.uid} {.status.containerStatuses[0].restartCount}')
-check "one: it asks for little" asks_for 100m
+check "one node: the pod requests 100m of CPU" asks_for 100m
 sed 's/cpu: 100m/cpu: 150m/' "$specs/kraft-one.yaml" >"$scratch/more.yaml"
 spec_use "$scratch/more.yaml"
-check "one: then for more" wait_for 60 "the pod" asks_for 150m
-check "one: settles" settled 120
-check "one: and is the same pod" same "$before" "$(pod '{.metadata.uid} {.status.containerStatuses[0].restartCount}')"
+check "one node: the pod's CPU request follows the spec to 150m" wait_for 60 "the pod" asks_for 150m
+check "one node: the cluster settles after the change of CPU request" settled 120
+check "one node: the change of CPU request does not restart the pod" same "$before" "$(pod '{.metadata.uid} {.status.containerStatuses[0].restartCount}')"
 cluster_end "one"
 
 # --- three of both roles, with a listener of each kind that needs nothing else
 
 becomes_ready "combined" "$MILLRACE_REPOSITORY/tests/specs/kraft-combined.yaml" 3
-check "combined: its user is there" wait_for 120 "the file" has_file /user/user.crt
-check "combined: its authority is the new one" wait_for 120 "the file" same_authority
-check "combined: messages over TLS" passes in_clients $bootstrap:9093 demo "$tls"
-check "combined: messages over mTLS" passes in_clients $bootstrap:9094 demo "$mtls"
-check "combined: a password is made known" scram_set
-check "combined: messages over SCRAM" scram "$password"
-check "combined: none with another password" fails scram other
-check "combined: messages from outside" passes outside "$(outside_address)" demo "$(outside_options) -X ssl.endpoint.identification.algorithm=none"
-check "combined: no messages without a certificate" fails in_clients "kcat -L -m 5 -b $bootstrap:9094 $tls"
+check "combined: the client pod has the user's certificate" wait_for 120 "the file" has_file /user/user.crt
+check "combined: the client pod has the new cluster's CA certificate" wait_for 120 "the file" same_authority
+check "combined: messages are written and read over TLS" passes in_clients $bootstrap:9093 demo "$tls"
+check "combined: messages are written and read over mTLS" passes in_clients $bootstrap:9094 demo "$mtls"
+check "combined: a SCRAM password is set for a user" scram_set
+check "combined: messages are written and read with SCRAM" scram "$password"
+check "combined: a SCRAM client with a wrong password fails" fails scram other
+check "combined: an outside client writes and reads through a node port" passes outside "$(outside_address)" demo "$(outside_options) -X ssl.endpoint.identification.algorithm=none"
+check "combined: the mTLS listener refuses a client without a certificate" fails in_clients "kcat -L -m 5 -b $bootstrap:9094 $tls"
 cluster_end "combined"
-check "the daemon ends as it should" daemon_down
+check "the daemon stops cleanly" daemon_down

@@ -26,22 +26,22 @@ keeps_exiting() {
 }
 
 check "the CRDs are installed" established "$crds"/*.yaml
-check "the controllers run" "$kube/kube" manage "$MILLRACE_STACK"
+check "the Kubernetes controllers run" "$kube/kube" manage "$MILLRACE_STACK"
 kubectl create -f - >/dev/null <<<"{apiVersion: v1, kind: PersistentVolume, metadata: {name: disk},
         spec: {capacity: {storage: 100Gi}, accessModes: [ReadWriteOnce], hostPath: {path: /nonexistent}}}"
 daemon_config "$KUBECONFIG"
 check "the daemon starts" daemon_up
 check "a cluster is applied" kubectl apply -f "$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml"
-check "its broker runs" soon runs
+check "the broker's pod is marked as running and ready" soon runs
 
 check "a policy refuses ServiceAccounts" eval 'forbid default "" serviceaccounts && soon refuses'
-check "the status quotes the refusal of a deleted one" eval 'remove serviceaccount/my-cluster-kafka && soon says "no serviceaccounts in this place"'
-check "a deleted Service comes back past the refused object" comes_back service/my-cluster-kafka-bootstrap
-check "a broker's deleted files come back past the refused object" comes_back "configmap/$node"
+check "the status quotes the refusal to recreate a deleted ServiceAccount" eval 'remove serviceaccount/my-cluster-kafka && soon says "no serviceaccounts in this place"'
+check "a deleted Service is recreated while the ServiceAccount is refused" comes_back service/my-cluster-kafka-bootstrap
+check "a broker's deleted ConfigMap is recreated while the ServiceAccount is refused" comes_back "configmap/$node"
 sed 's/my-cluster/new/; s/dual-role/fresh/' "$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml" | kubectl apply -f - >/dev/null
-check "a new cluster gets its Services past the refused object" soon kubectl get service/new-kafka-bootstrap
-check "a new broker waits for the refused object" fails kubectl get statefulset/new-fresh-0
+check "a new cluster gets its bootstrap Service while its ServiceAccount is refused" soon kubectl get service/new-kafka-bootstrap
+check "a new broker gets no StatefulSet while its ServiceAccount is refused" fails kubectl get statefulset/new-fresh-0
 check "the refused objects are created once the policy is gone" eval 'forbid_no_more && soon kubectl get serviceaccount/my-cluster-kafka statefulset/new-fresh-0'
 
-check "the broker keeps exiting on its only volume" keeps_exiting
-check "the status names that volume as full" soon says "VolumeFull volume 0 of $node is full"
+check "the broker's pod is marked as crash-looping on a full volume" keeps_exiting
+check "the status names the broker's volume as full" soon says "VolumeFull volume 0 of $node is full"

@@ -44,60 +44,60 @@ edit() { # HEAP
         kubectl patch knp dual-role --type merge -p "{\"spec\": {\"jvmOptions\": {\"-Xmx\": \"$1\", \"-Xms\": \"$1\"}}}"
 }
 
-check "the kinds are known" established "$crds"/*.yaml
-check "a replica begins" up a
-check "takes the lease" wait_for 5 "the lease" leads a
+check "the CRDs are established" established "$crds"/*.yaml
+check "the first replica starts" up a
+check "the first replica takes the lease" wait_for 5 "the lease" leads a
 check "a spec is applied" kubectl apply -f "$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml"
-check "and becomes objects" wait_for 20 "the set" set_there
-check "all that is to be done is done" wait_for 20 "the plan" is_planned_out a
+check "the leader creates the spec's StatefulSet" wait_for 20 "the set" set_there
+check "the first leader's plan becomes empty" wait_for 20 "the plan" is_planned_out a
 key=$(key_of my-cluster-cluster-ca)
-check "the key of the authority is kept" test -n "$key"
+check "the cluster CA's key is stored in a Secret" test -n "$key"
 before=$(writes)
-check "a second replica begins" up b
-check "knows who leads" wait_for 10 "a word of it" grep -q "the replica a, which holds the lease default/millrace" "$scratch/b/log"
+check "a second replica starts" up b
+check "the second replica logs which replica holds the lease" wait_for 10 "a word of it" grep -q "the replica a, which holds the lease default/millrace" "$scratch/b/log"
 sleep 3
-check "does nothing" same "$before" "$(writes)"
-check "lets the other lead" leads a
+check "no object is written after the second replica starts" same "$before" "$(writes)"
+check "the first replica keeps the lease after the second starts" leads a
 
 # --- the leader is killed
 
 start=$(seconds)
 down a KILL
-check "after a kill the other leads" wait_for 12 "the other" leads b
+check "the second replica takes the lease after the leader is killed" wait_for 12 "the other" leads b
 note "kill → the other leads: $(since "$start") s"
-check "finds everything as it should be" wait_for 20 "the plan" is_planned_out b
-check "has written nothing" same "$before" "$(writes)"
-check "goes on with the same key" same "$key" "$(key_of my-cluster-cluster-ca)"
-check "an edit" edit 300m
-check "is carried out by it" wait_for 20 "the heap" heap_is Xmx300m
-check "once" wait_for 20 "the plan" is_planned_out b
-check "still with the same key" same "$key" "$(key_of my-cluster-cluster-ca)"
+check "the new leader's plan is empty after the failover" wait_for 20 "the plan" is_planned_out b
+check "the new leader has written no object after the failover" same "$before" "$(writes)"
+check "the cluster CA's key is unchanged after the failover" same "$key" "$(key_of my-cluster-cluster-ca)"
+check "the pool's heap size is changed" edit 300m
+check "the new leader applies the changed heap size" wait_for 20 "the heap" heap_is Xmx300m
+check "the new leader's plan is empty after the change of heap size" wait_for 20 "the plan" is_planned_out b
+check "the cluster CA's key is unchanged after the change of heap size" same "$key" "$(key_of my-cluster-cluster-ca)"
 
 # --- the leader ends as it should
 
-check "the first comes back" up a
-check "waits" wait_for 10 "a word of it" grep -q "the replica b, which holds the lease default/millrace" "$scratch/a/log"
+check "the killed replica starts again" up a
+check "the restarted replica logs that the other one holds the lease" wait_for 10 "a word of it" grep -q "the replica b, which holds the lease default/millrace" "$scratch/a/log"
 start=$(seconds)
 before=$(writes)
 down b TERM
-check "one that ends lets go" wait_for 3 "the other" leads a
+check "the standby replica takes the lease soon after the leader gets SIGTERM" wait_for 3 "the other" leads a
 note "end → the other leads: $(since "$start") s"
-check "and nothing is written for that" eval 'wait_for 20 "the plan" is_planned_out a && same "$before" "$(writes)"'
+check "no object is written after the handover on SIGTERM" eval 'wait_for 20 "the plan" is_planned_out a && same "$before" "$(writes)"'
 
 # --- the lease is taken from the leader
 
-check "the lease in other hands" kubectl patch lease millrace --type merge -p '{"spec": {"holderIdentity": "c"}}'
-check "is lost by the replica that had it" wait_for 12 "the log" grep -q "lease default/millrace is lost" "$scratch/a/log"
-check "which stands by" wait_for 5 "the log" eval 'tail -n 5 "$scratch/a/log" | contains "the replica c, which holds the lease default/millrace"'
-check "in the same process" kill -0 "${pid[a]}"
-check "leads again when the lease has expired" wait_for 15 "the lease" leads a
-check "and finds everything as it should be" eval 'wait_for 20 "the plan" is_planned_out a && same "$before" "$(writes)"'
+check "the lease is patched to name another holder" kubectl patch lease millrace --type merge -p '{"spec": {"holderIdentity": "c"}}'
+check "the leader logs that it has lost the lease" wait_for 12 "the log" grep -q "lease default/millrace is lost" "$scratch/a/log"
+check "the former leader logs the new holder of the lease" wait_for 5 "the log" eval 'tail -n 5 "$scratch/a/log" | contains "the replica c, which holds the lease default/millrace"'
+check "the former leader keeps running after it loses the lease" kill -0 "${pid[a]}"
+check "the former leader leads again when the other holder's lease expires" wait_for 15 "the lease" leads a
+check "the replica that regained the lease plans and writes nothing" eval 'wait_for 20 "the plan" is_planned_out a && same "$before" "$(writes)"'
 down a KILL
 
 # --- what only the API server remembers
 
-check "all begin anew" up b
-check "when the lease has not been renewed for long enough" wait_for 15 "the lease" leads b
-check "nothing is to be done" wait_for 20 "the plan" is_planned_out b
-check "with the key there was" same "$key" "$(key_of my-cluster-cluster-ca)"
-check "no key is logged" lacks -F "$(base64 -d <<<"$key" | sed -n 2p)" -- cat "$scratch"/*/log
+check "a replica starts after all replicas have ended" up b
+check "the only replica takes the killed leader's expired lease" wait_for 15 "the lease" leads b
+check "the plan is empty after all replicas were restarted" wait_for 20 "the plan" is_planned_out b
+check "the cluster CA's key is unchanged after all replicas were restarted" same "$key" "$(key_of my-cluster-cluster-ca)"
+check "no replica logs the cluster CA's key" lacks -F "$(base64 -d <<<"$key" | sed -n 2p)" -- cat "$scratch"/*/log

@@ -18,11 +18,11 @@ refused() { # TEXT COMMAND...
         contains "$text" <"$scratch/refused"
 }
 same_as_before() {
-        check "$1: no process was started anew" same "$processes" "$(pids $units)"
-        check "$1: the authority is the same" same "$before" "$(authority)"
-        check "$1: the resource is the same" same "$id" "$(uid)"
-        check "$1: storage belongs to whom it did" same "$identities" "$(identities)"
-        check "$1: a hold is still held" eval 'ctl hold | contains my-cluster-kafka-0'
+        check "$1: no node was restarted" same "$processes" "$(pids $units)"
+        check "$1: the cluster CA is unchanged" same "$before" "$(authority)"
+        check "$1: the Kafka resource keeps its uid" same "$id" "$(uid)"
+        check "$1: the identity.json of each claim is unchanged" same "$identities" "$(identities)"
+        check "$1: the held node is still held" eval 'ctl hold | contains my-cluster-kafka-0'
 }
 
 host_with_package h1
@@ -33,7 +33,7 @@ processes=$(pids $units)
 before=$(authority)
 id=$(uid)
 identities=$(identities)
-check "storage says whose it is" same "default/my-cluster default/my-cluster" "$(jq -r .cluster <<<"$identities" | xargs)"
+check "the identity.json of each claim names its cluster" same "default/my-cluster default/my-cluster" "$(jq -r .cluster <<<"$identities" | xargs)"
 
 # --- what leaves the host for whoever is to help
 
@@ -53,36 +53,36 @@ replayed() {
                 "$MILLRACE_BUILD/tests/test_sim_replay" 2>&1 | contains "kafkas/default/my-cluster/record.json: 0 steps"
 }
 
-check "there is a bundle" ctl bundle /root/bundle.tar.gz
-check "only its owner can read it" same "600 root" "$(h1 stat -c '%a %U' /root/bundle.tar.gz)"
-check "it has versions, and what was done" eval 'tar -xzOf "$bundle" versions.json kafkas/default/my-cluster/describe.json | contains "\"Started\""'
-check "no secret is in it" eval 'secrets | "$MILLRACE_REPOSITORY/tests/stack/revealed.py" "$bundle"'
-check "the pass it holds is one that can be made again" faithful
-check "the simulator makes the same plan of it" replayed
+check "millctl bundle writes a bundle" ctl bundle /root/bundle.tar.gz
+check "only root can read the bundle" same "600 root" "$(h1 stat -c '%a %U' /root/bundle.tar.gz)"
+check "the bundle has versions.json and the cluster's Started event" eval 'tar -xzOf "$bundle" versions.json kafkas/default/my-cluster/describe.json | contains "\"Started\""'
+check "the bundle has no secret" eval 'secrets | "$MILLRACE_REPOSITORY/tests/stack/revealed.py" "$bundle"'
+check "the pass recorded in the bundle is marked faithful, and has no steps" faithful
+check "the simulator replays the bundle to the same empty plan" replayed
 
 phrase "correct horse battery"
-check "there is a backup, sealed with a passphrase" ctl backup /root/backup --passphrase-file /root/phrase
-check "only its owner can read it" same "600 root" "$(h1 stat -c '%a %U' /root/backup)"
-check "a new backup replaces it" ctl backup /root/backup --passphrase-file /root/phrase
-check "no key is to be seen in it" lacks -qE "PRIVATE KEY|kind: Kafka|SQLite" -- h1 cat /root/backup
-check "nobody but root makes one" refused "Permission denied" h1 setpriv --reuid nobody --regid nogroup --clear-groups millctl backup /tmp/b --passphrase-file /dev/null
-check "one with the key of the host" ctl backup /root/backup.host --host-key
-check "a running daemon is in the way" refused "systemctl stop millraced" ctl restore /root/backup --passphrase-file /root/phrase
+check "millctl backup writes a backup with a passphrase" ctl backup /root/backup --passphrase-file /root/phrase
+check "only root can read the backup" same "600 root" "$(h1 stat -c '%a %U' /root/backup)"
+check "a second backup to the same file succeeds" ctl backup /root/backup --passphrase-file /root/phrase
+check "the backup shows no key, resource or database in plain text" lacks -qE "PRIVATE KEY|kind: Kafka|SQLite" -- h1 cat /root/backup
+check "an unprivileged user cannot make a backup" refused "Permission denied" h1 setpriv --reuid nobody --regid nogroup --clear-groups millctl backup /tmp/b --passphrase-file /dev/null
+check "millctl backup writes a backup with the host's key" ctl backup /root/backup.host --host-key
+check "a restore is refused while the daemon runs" refused "systemctl stop millraced" ctl restore /root/backup --passphrase-file /root/phrase
 
 # --- the state is lost, the files are not
 
 h1 systemctl stop millraced
 h1 sh -c "rm -rf $state/* $state/.[!.]*"
 phrase "incorrect horse"
-check "another passphrase is refused" refused "the passphrase is wrong" ctl restore /root/backup --passphrase-file /root/phrase
+check "a restore with a wrong passphrase is refused" refused "the passphrase is wrong" ctl restore /root/backup --passphrase-file /root/phrase
 h1 sh -c "head -c 2000 /root/backup >/root/cut"
 phrase "correct horse battery"
-check "a cut file is refused" refused "the file was changed" ctl restore /root/cut --passphrase-file /root/phrase
-check "a file of something else is refused" refused "not a backup that this version" ctl restore /etc/hostname --passphrase-file /root/phrase
-check "nothing was made by all that" prints_nothing h1 ls -A $state
-check "the state is restored" eval 'ctl restore /root/backup --passphrase-file /root/phrase | tee "$scratch/restored" | contains "state.db: restored"'
-check "a file that is there stays" eval 'contains "my-cluster.yaml: is the same" <"$scratch/restored"'
-check "it belongs to the daemon" same "600 millrace millrace" "$(h1 stat -c '%a %U %G' $state/state.db)"
+check "a truncated backup is refused" refused "the file was changed" ctl restore /root/cut --passphrase-file /root/phrase
+check "a file that is not a backup is refused" refused "not a backup that this version" ctl restore /etc/hostname --passphrase-file /root/phrase
+check "the refused restores leave the state directory empty" prints_nothing h1 ls -A $state
+check "the state is restored with the passphrase" eval 'ctl restore /root/backup --passphrase-file /root/phrase | tee "$scratch/restored" | contains "state.db: restored"'
+check "the restore reports an unchanged resource file as the same" eval 'contains "my-cluster.yaml: is the same" <"$scratch/restored"'
+check "the restored state database belongs to the daemon's user" same "600 millrace millrace" "$(h1 stat -c '%a %U %G' $state/state.db)"
 h1 systemctl start millraced
 calm "restored: nothing is left to do"
 same_as_before restored
@@ -91,9 +91,9 @@ same_as_before restored
 
 h1 systemctl stop millraced
 h1 sh -c "rm -rf $state $spec"
-check "all is restored with the key of the host" eval 'ctl restore /root/backup.host | tee "$scratch/restored" | contains "state.db: restored"'
-check "the file, too" eval 'contains "my-cluster.yaml: restored" <"$scratch/restored"'
-check "as the daemon reads it" same "640 root millrace" "$(h1 stat -c '%a %U %G' $spec)"
+check "the state is restored with the host's key" eval 'ctl restore /root/backup.host | tee "$scratch/restored" | contains "state.db: restored"'
+check "the restore brings back a lost resource file" eval 'contains "my-cluster.yaml: restored" <"$scratch/restored"'
+check "the restored resource file is readable by the daemon's group" same "640 root millrace" "$(h1 stat -c '%a %U %G' $spec)"
 h1 systemctl start millraced
 calm "restored once more: nothing is left to do"
 same_as_before "once more"
@@ -101,7 +101,7 @@ same_as_before "once more"
 # --- what is there is not lost by a restore
 
 h1 systemctl stop millraced
-check "a restore over a state" eval 'ctl restore /root/backup.host | contains "moved to /var/lib/millrace/state.db.before-restore"'
+check "a restore moves an existing state to state.db.before-restore" eval 'ctl restore /root/backup.host | contains "moved to /var/lib/millrace/state.db.before-restore"'
 h1 systemctl start millraced
 calm "restored over a state: nothing is left to do"
 same_as_before "over a state"

@@ -64,59 +64,59 @@ old_java
 mark
 h1 mount -t tmpfs -o size=200m,mode=755 data /var/lib/millrace-data
 h1 systemctl restart millraced
-check "a plugin that is none is told" says "The plugin $plugins/text.so is not used: $plugins/text.so is not a shared object of this machine"
-check "so is half of one" says "The plugin $plugins/half.so is not used: "
-check "and one that others can write" says "other users can write $plugins/open.so; run 'chmod go-w $plugins/open.so'"
-check "and one under another name" says "a plugin is named like its file"
-check "the daemon goes on without them" says "is ready, on rhel-baremetal"
+check "the daemon logs a plugin that is not a shared object" says "The plugin $plugins/text.so is not used: $plugins/text.so is not a shared object of this machine"
+check "the daemon logs a truncated plugin" says "The plugin $plugins/half.so is not used: "
+check "the daemon logs a plugin that other users can write" says "other users can write $plugins/open.so; run 'chmod go-w $plugins/open.so'"
+check "the daemon logs a plugin whose name differs from its file's" says "a plugin is named like its file"
+check "the daemon becomes ready without the bad plugins" says "is ready, on rhel-baremetal"
 mark
 
 foreign_claim
 fill
 archive /srv/none.tgz "$sum"
 example kafka-single | put cluster.yaml
-check "a full disk is told" shows my-cluster "No space left on device; the disk is full, free space on it"
+check "the status reports a full disk" shows my-cluster "No space left on device; the disk is full, free space on it"
 sleep 8
-check "once, though it is tried again" is_told_once "a step failed.*No space left"
-check "preflight says what it leads to" contains "FAIL  0.0 of 0.2 GiB are free in /var/lib/millrace-data; a broker whose disk is full" < <(h1 millctl check)
+check "the daemon logs the full disk once, despite retries" is_told_once "a step failed.*No space left"
+check "millctl check fails the full disk, and says what it does to a broker" contains "FAIL  0.0 of 0.2 GiB are free in /var/lib/millrace-data; a broker whose disk is full" < <(h1 millctl check)
 h1 rm /var/lib/millrace-data/fill
 plan_says() { h1 millctl plan | contains "$1"; } # TEXT
-check "with space it goes on, to the claim of another cluster, and names both" wait_for 40 "the plan" plan_says \
+check "the plan names a claim with another cluster's data, and that cluster" wait_for 40 "the plan" plan_says \
         "data-my-cluster-kafka-0 holds data of cluster default/another with id QW5vdGhlckNsdXN0ZXJJZA"
-check "and says what to do" plan_says "mount the disk that belongs here, or move that one away"
-check "nothing of it was touched" same "$foreign" "$(fingerprint)"
+check "the plan says what to do about the other cluster's claim" plan_says "mount the disk that belongs here, or move that one away"
+check "the other cluster's claim is unchanged" same "$foreign" "$(fingerprint)"
 
 h1 mv "$claim" /var/lib/millrace-data/.another
-check "moved away, it goes on, to an archive that is not there" shows my-cluster "cannot open the archive /srv/none.tgz; put it there, world-readable"
-check "and why" shows my-cluster "hostd.yaml: No such file"
-check "with the software that waits for it" shows my-cluster "the distribution of kafka 3.9.1"
+check "the status reports a missing archive once the other cluster's claim is moved" shows my-cluster "cannot open the archive /srv/none.tgz; put it there, world-readable"
+check "the status says why the missing archive cannot be opened" shows my-cluster "hostd.yaml: No such file"
+check "the status names the distribution whose archive is missing" shows my-cluster "the distribution of kafka 3.9.1"
 archive /srv/half.tgz "$sum"
-check "a wrong checksum is told with both sums" shows my-cluster "its SHA-512 is $half, and /etc/millrace/hostd.yaml says $sum"
+check "the status reports a wrong checksum with both sums" shows my-cluster "its SHA-512 is $half, and /etc/millrace/hostd.yaml says $sum"
 archive /srv/half.tgz "$half"
-check "a corrupt archive is told" shows my-cluster "the archive is damaged or not a tarball"
+check "the status reports a corrupt archive" shows my-cluster "the archive is damaged or not a tarball"
 printf 'distributions: []\n' >"$root/etc/millrace/hostd.yaml"
-check "a software that is not listed is told" shows my-cluster "add it to distributions"
+check "the status reports a distribution that hostd.yaml does not list" shows my-cluster "add it to distributions"
 printf 'distributions: [\n' >"$root/etc/millrace/hostd.yaml"
-check "a broken hostd.yaml is told with its place" wait_for 40 "the error" describes my-cluster "/etc/millrace/hostd.yaml:2:"
-check "until now nothing was half-applied" nothing_runs
-check "and the daemon lives" is_alive
+check "describe reports a syntax error in hostd.yaml with its line" wait_for 40 "the error" describes my-cluster "/etc/millrace/hostd.yaml:2:"
+check "no node runs while the distribution is unusable" nothing_runs
+check "the daemon has not restarted after the disk, claim and archive errors" is_alive
 
 archive /srv/kafka.tgz "$sum" "java: /nowhere/java"
-check "with the right archive it goes on by itself, to a missing java" shows my-cluster \
+check "the status reports a missing java once the archive is right" shows my-cluster \
         "java not found at /nowhere/java; set 'java: /usr/lib/jvm/" 120
 sed -i 's/^address: .*/address: 10.77.99.99/' "$root/etc/millrace/hostd.yaml"
-check "preflight misses the name of an address" contains "WARN  the address of 10.77.99.99 has no name; add the reverse record" < <(h1 millctl check)
+check "millctl check warns of an address without a reverse DNS record" contains "WARN  the address of 10.77.99.99 has no name; add the reverse record" < <(h1 millctl check)
 sed -i 's/^address: .*/address: h1/' "$root/etc/millrace/hostd.yaml"
-check "preflight says the same" contains "FAIL  there is no /nowhere/java; set 'java: /usr/lib/jvm/" < <(h1 millctl check)
+check "millctl check reports the missing java" contains "FAIL  there is no /nowhere/java; set 'java: /usr/lib/jvm/" < <(h1 millctl check)
 archive /srv/kafka.tgz "$sum" "java: /opt/java-11/bin/java"
-check "a java that is too old is told" shows my-cluster "is java 11, and 17 is needed; set 'java: /usr/lib/jvm/" 60
+check "the status reports a Java version that is too old" shows my-cluster "is java 11, and 17 is needed; set 'java: /usr/lib/jvm/" 60
 archive /srv/kafka.tgz "$sum" "java: /bin/true"
 check "describe reports a java program that is not Java" shows my-cluster "see its log" 60
 squat
 archive /srv/kafka.tgz "$sum"
-check "with java it goes on by itself, to a port that is taken" shows my-cluster "port 9092 is taken by another process; find it with: ss -ltnp" 120
+check "the status reports a port that is taken once java works" shows my-cluster "port 9092 is taken by another process; find it with: ss -ltnp" 120
 h1 systemctl stop squatter
-check "once it is free the cluster becomes ready" ready my-cluster 120
+check "the cluster becomes ready once its port is free" ready my-cluster 120
 check "the other cluster's data is still there" same precious "$(h1 cat /var/lib/millrace-data/.another/data/precious)"
-check "the daemon did all of this in one life" is_alive
-check "neither program crashed" never_crashed
+check "the daemon has not restarted by the time the cluster is ready" is_alive
+check "neither millraced nor hostd crashed" never_crashed

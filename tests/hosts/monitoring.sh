@@ -77,28 +77,28 @@ printf 'http: {address: 127.0.0.1, port: 8085}\n' >>"$(root_of h1)/etc/millrace/
 check "the daemon restarts with its TCP port" h1 systemctl restart millraced
 check "three hosts are added" ctl host add root@h1 root@h2 root@h3 --zones a,b,c || bail "there are no hosts"
 check "the cluster is applied" eval 'cluster | ctl apply -f -' || bail "there is no cluster"
-check "it becomes ready" settled 400 || bail "there is no cluster"
+check "the cluster becomes ready" settled 400 || bail "there is no cluster"
 check "Prometheus starts" prometheus_start
 check "the topics exist" ctl wait kafkatopic strict spare single --timeout 120s
 check "a backup is made" h1 sh -c 'echo a-long-passphrase-for-tests >/root/pass && chmod 600 /root/pass &&
         millctl backup /root/backup --passphrase-file /root/pass'
 check "promtool accepts the daemon's metrics" prints_nothing format_problems
 check "one job scrapes a node on each host" holds 'count(count by (node_name) (up{job="millrace-nodes"} == 1)) == 3' || bail "nothing is scraped"
-check "their series have the labels of Strimzi's queries" holds 'count(kafka_server_replicamanager_leadercount{namespace="default",
+check "the nodes' series have the labels of Strimzi's queries" holds 'count(kafka_server_replicamanager_leadercount{namespace="default",
         strimzi_io_cluster="my-cluster", strimzi_io_kind="Kafka", strimzi_io_name="my-cluster-kafka", container="kafka",
         kubernetes_pod_name=~"my-cluster-dual-[012]"}) == 3'
 check "every query of the dashboard returns data" dashboard_has_data
-check "describe has the disk use" wait_for 360 "the next measurement" eval 'own describe | jq -e "all(.nodes[].storage[0]; .used > 0 and .capacity > .available)"'
-check "the brokers report their file systems too, as they must in pods" \
+check "describe shows the disk usage of each node" wait_for 360 "the next measurement" eval 'own describe | jq -e "all(.nodes[].storage[0]; .used > 0 and .capacity > .available)"'
+check "all three brokers report the size and free space of their file systems" \
         eval 'own record | jq -e "[.. | .space? | objects | .[] | objects | .[] | select(.size > .free)] | length == 3"'
 check "the page that the alerts link to is installed" h1 test -e /usr/share/doc/millrace/manual/troubleshooting.md
-check "no alert fires" query 'absent(ALERTS{alertstate="firing"})'
+check "no alert fires for a healthy cluster" query 'absent(ALERTS{alertstate="firing"})'
 
 victim=$(own describe | jq -r '.nodes[] | select(.host == "h3") | .name')
 check "a broker is killed" on h3 systemctl kill -s KILL "kafka@$victim"
-check "an alert fires and names it" wait_for 120 "the alert" fires "Node $victim of Kafka default/my-cluster exited"
+check "an alert fires and names the killed broker" wait_for 120 "the alert" fires "Node $victim of Kafka default/my-cluster exited"
 host crash h3
-check "the alert for its lost host is pending" holds 'ALERTS{alertname="MillraceHostDown", host="h3"}'
-check "so is that for the node" holds "ALERTS{alertname=\"MillraceNodeDown\", node=\"$victim\"}"
-check "the node stays a target" holds "ALERTS{alertname=\"MillraceScrapeFailed\", node=\"$victim\"}"
+check "MillraceHostDown is raised for the crashed host" holds 'ALERTS{alertname="MillraceHostDown", host="h3"}'
+check "MillraceNodeDown is raised for the node on the crashed host" holds "ALERTS{alertname=\"MillraceNodeDown\", node=\"$victim\"}"
+check "MillraceScrapeFailed is raised for the node on the crashed host" holds "ALERTS{alertname=\"MillraceScrapeFailed\", node=\"$victim\"}"
 check "the counts of partitions agree with kcat" wait_for 120 "the counts" counts_partitions

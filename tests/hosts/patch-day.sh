@@ -39,8 +39,8 @@ sed '/^---$/{N;N;/KafkaUser/Q}; /name: \(tls\|mtls\|scram\|outside\)/d' "$MILLRA
 hosts_fresh h1 h2 h3
 check "three hosts are added" ctl host add root@h1 root@h2 root@h3 --zones a,b,c || bail "there are no hosts"
 check "the cluster is applied" ctl apply -f - <"$spec"
-check "it becomes ready" ready || bail "there is no cluster"
-RATE=10 check "a producer begins" load_begin h1 h2 h3
+check "the cluster becomes ready" ready || bail "there is no cluster"
+RATE=10 check "a producer starts" load_begin h1 h2 h3
 host_sshd client
 check "a host of a healthy cluster is ok to stop" exits 0 "h2 is ok to stop" ctl host ok-to-stop h2 --wait
 check "no host of a healthy cluster inhibits shutdown" uninhibited
@@ -49,20 +49,20 @@ check "no host of a healthy cluster inhibits shutdown" uninhibited
 
 host poweroff h3
 check "with h3 off, h2 is not ok to stop" exits 1 "host h3 is offline" ctl host ok-to-stop h2 --timeout 5m
-check "h2 inhibits shutdown" inhibited h2 "h3 is offline"
-check "the control host inhibits shutdown" inhibited h1 "h3 is offline"
-check "h2 refuses to reboot" exits 1 'inhibited by "millrace"' on h2 systemctl reboot --check-inhibitors=yes
+check "h2 inhibits shutdown while h3 is off" inhibited h2 "h3 is offline"
+check "the control host inhibits shutdown while h3 is off" inhibited h1 "h3 is offline"
+check "h2 refuses to reboot while h3 is off" exits 1 'inhibited by "millrace"' on h2 systemctl reboot --check-inhibitors=yes
 on h2 systemctl restart millrace-hostd
 check "a restarted hostd inhibits shutdown again" inhibited h2 "h3 is offline"
-check "the cluster is Degraded" ctl wait kafka/my-cluster --for=condition=Degraded
-check "it is not Ready" exits 0 "False NotReady" condition my-cluster Ready
-check "clients are served" load_goes_on
+check "the cluster is Degraded while h3 is off" ctl wait kafka/my-cluster --for=condition=Degraded
+check "the cluster is not Ready while h3 is off" exits 0 "False NotReady" condition my-cluster Ready
+check "the producer's writes are acknowledged while h3 is off" load_goes_on
 check "drain --wait of h2 says why it waits" wait_for 30 "the reason" exits 3 "its stop waits: " ctl host drain h2 --wait --timeout 3s
-check "the node of h2 still runs" are h2 running
+check "the node on h2 still runs while its drain waits" are h2 running
 ctl host undrain h2 >/dev/null
 host boot h3
-check "h3 is back" ready
-check "the inhibitors are gone" uninhibited
+check "the cluster is ready again after h3 boots" ready
+check "no host inhibits shutdown once h3 is back" uninhibited
 
 # --- the control host reboots, with Ready in its stored status
 
@@ -73,8 +73,8 @@ host poweroff h1
 install -D /dev/stdin "$(root_of h1)/etc/systemd/system/millrace-hostd.service.d/late.conf" <<<$'[Service]\nExecStartPre=/bin/sleep 4'
 host boot h1 &
 booting=$!
-check "wait succeeds after a reboot of the control host" wait_for 60 "the daemon" ready
-check "all replicas are in sync when it returns" same 3 "$(in_sync h1)"
+check "millctl wait succeeds after a reboot of the control host" wait_for 60 "the daemon" ready
+check "all replicas are in sync when millctl wait returns" same 3 "$(in_sync h1)"
 wait "$booting"
 rm -r "$(root_of h1)/etc/systemd/system/millrace-hostd.service.d"
 
@@ -82,8 +82,8 @@ rm -r "$(root_of h1)/etc/systemd/system/millrace-hostd.service.d"
 
 before=$(boot_ids)
 mark
-check "the manual's loop succeeds" patch_day
-check "it has rebooted every host" same 6 "$({ echo "$before"; boot_ids; } | sort -u | wc -l)"
+check "the manual's patch-day loop succeeds" patch_day
+check "the patch-day loop has rebooted every host" same 6 "$({ echo "$before"; boot_ids; } | sort -u | wc -l)"
 check "two replicas were in sync while each host was patched" same "2 2 2" "$(for name in h1 h2 h3; do on "$name" cat /root/in-sync; done | xargs)"
 note_gap "the patch day"
 load_end
@@ -91,8 +91,8 @@ load_end
 # --- what only a probe can see
 
 signal h3 STOP
-check "Kafka drops a frozen broker" wait_for 60 "the replicas" eval 'same 2 "$(in_sync h1)"'
-check "wait does not report Ready with a frozen broker" exits 3 "timed out" ctl wait kafka/my-cluster --timeout 0
+check "Kafka drops a frozen broker from the in-sync replicas" wait_for 60 "the replicas" eval 'same 2 "$(in_sync h1)"'
+check "millctl wait does not report Ready with a frozen broker" exits 3 "timed out" ctl wait kafka/my-cluster --timeout 0
 check "plan names the frozen broker" wait_for 60 "the plan" exits 0 "waits    $(nodes_on h3) is not ready" ctl plan
 host crash h2 h3
 check "plan names a lost quorum" wait_for 60 "the plan" exits 0 "waits    the quorum needs 2 of 3 voters" ctl plan

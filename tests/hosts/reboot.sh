@@ -15,11 +15,11 @@ test_watchdog() {
         mark
         h1 kill -STOP "$pid"
         from=$(seconds)
-        check "the daemon hangs: the watchdog ends it, and it runs again" wait_for 50 "a new daemon" started_anew millraced "$pid"
+        check "a daemon that hangs is restarted" wait_for 50 "a new daemon" started_anew millraced "$pid"
         note "a new daemon $(since "$from") s after the other stood still"
-        check "it was the watchdog" journal_says "Watchdog timeout"
+        check "the journal names the watchdog as the cause of the daemon's restart" journal_says "Watchdog timeout"
         calm "the daemon hung: back to the spec"
-        check "the daemon hung: nothing was restarted" kept_running "$before"
+        check "the daemon's hang has restarted no node" kept_running "$before"
 }
 
 # Brokers hand over before they go, which needs ZooKeeper: the stop timeout of a broker is 300 s, and nothing waits for it.
@@ -29,12 +29,12 @@ test_poweroff() {
         check "the host is shut down" host poweroff h1
         took=$(since "$from")
         note "the host was off after $took s"
-        check "brokers did not wait for a ZooKeeper that had gone" [ "${took%.*}" -lt 90 ]
-        check "it boots" host boot h1
+        check "the host with brokers and ZooKeeper shuts down in under 90 s" [ "${took%.*}" -lt 90 ]
+        check "the host boots after the shutdown" host boot h1
         calm "the host was shut down: everything is there again"
-        check "no node had to be killed" fails stack_says "stop-sigterm.*timed out\|Main process exited, code=killed"
-        check "no ZooKeeper node went before the last broker" zookeeper_went_last
-        check "nobody is said to have stopped a node" fails journal_says "stopped by hand"
+        check "no node had to be killed during the shutdown" fails stack_says "stop-sigterm.*timed out\|Main process exited, code=killed"
+        check "no ZooKeeper node began to stop before the last broker had stopped" zookeeper_went_last
+        check "the daemon does not log the shutdown as a node stopped by hand" fails journal_says "stopped by hand"
         note "Ready $(since "$from") s after it was told to shut down"
 }
 stack_says() { h1 journalctl -u 'kafka@*' -u 'zookeeper@*' --no-pager -o cat --since "@$mark" | grep -- "$1"; }
@@ -56,18 +56,18 @@ test_reboot() {
 test_reboot_alone() {
         h1 systemctl disable -q millraced
         check "the host loses its power again, with the daemon disabled" eval 'host crash h1 && host boot h1'
-        check "the daemon does not run" is_state millraced inactive
-        check "all three brokers serve without it" wait_for 180 "the brokers" eval 'same 3 "$(broker_count h1:9092)"'
-        check "and the load goes on" wait_for 180 "acknowledgements" acked_more
+        check "the disabled daemon does not run after the boot" is_state millraced inactive
+        check "all three brokers serve without the daemon" wait_for 180 "the brokers" eval 'same 3 "$(broker_count h1:9092)"'
+        check "the load goes on without the daemon" wait_for 180 "acknowledgements" acked_more
         before=$(property "$(kafka 1)" MainPID)
         h1 kill -KILL "$before"
-        check "a broker that is killed meanwhile is started again by systemd" wait_for 120 "broker 1" started_anew "$(kafka 1)" "$before"
+        check "systemd restarts a killed broker without the daemon" wait_for 120 "broker 1" started_anew "$(kafka 1)" "$before"
         before=$(all_pids)
         mark
         h1 systemctl enable -q --now millraced
         calm "the daemon enabled again"
-        check "it restarted nothing" kept_running "$before"
-        check "it tells what happened while it was away" tells \
+        check "the daemon restarts no node when it is enabled again" kept_running "$before"
+        check "the daemon reports the broker that restarted while it was not running" tells \
                 "Warning Repaired my-cluster-kafka-1: my-cluster-kafka-1 ended by itself and was started again: *while millraced was not running; see the log of kafka@my-cluster-kafka-1.service"
 }
 
@@ -77,8 +77,8 @@ host up h2 || bail "the second host does not boot"
 setting "grace_seconds: $grace"
 example kafka-persistent >"$spec"
 check "a cluster is applied" ctl apply -f - <"$spec"
-check "it becomes ready" settled 300
-check "a producer begins" load_begin load
+check "the cluster becomes ready" settled 300
+check "a producer starts" load_begin load
 test_watchdog
 test_poweroff
 from=$(seconds)

@@ -137,17 +137,17 @@ nothing_to_do() { h1 millctl plan kafka my-cluster | contains "Nothing to do"; }
 # --- the package by itself
 
 package=$("$MILLRACE_REPOSITORY/packaging/build" --rpm) || bail "the package does not build"
-check "the same sources give the same bytes, and an RPM where there is no dpkg" without_dpkg same_bytes rpm
-check "rpmlint finds nothing that is not explained" rpmlint_clean
-check "it has the files of the DEB" same_files
-check "among them SELinux, firewalld, polkit, users, directories, presets, bus, catalog, completion" has_all \
+check "a build without dpkg gives the same RPM, byte for byte" without_dpkg same_bytes rpm
+check "rpmlint reports no error or warning beyond its configured exceptions" rpmlint_clean
+check "the RPM has the same files as the DEB" same_files
+check "the RPM has its SELinux, firewalld, polkit, systemd, D-Bus and millctl files" has_all \
         /usr/share/selinux/packages/millrace.pp /usr/lib/firewalld/services/millrace-kafka.xml /usr/share/polkit-1/rules.d/60-millrace.rules \
         /usr/lib/sysusers.d/millrace.conf /usr/lib/tmpfiles.d/millrace.conf /usr/lib/systemd/system-preset/90-millrace.preset \
         /usr/share/dbus-1/system.d/org.millrace.Host1.conf /usr/lib/systemd/catalog/millrace.catalog \
         /usr/share/bash-completion/completions/millctl /usr/share/man/man1/millctl.1.gz
-check "firewalld services are what firewalld reads" services_are_services
+check "each firewalld service file has a description and valid TCP ports" services_are_services
 check "the SELinux module has a type for each directory" module_has_contexts
-check "a package of a higher version" higher_package
+check "an RPM with a higher version is built" higher_package
 
 # --- on a host
 
@@ -159,52 +159,52 @@ h1 mv /etc/os-release.new /etc/os-release
 mkdir "$(root_of h1)/opt/rhel"
 printf '#!/bin/sh\nexec /usr/bin/rpm --force-debian "$@"\n' >"$(root_of h1)/opt/rhel/rpm"
 h1 chmod +x /opt/rhel/rpm
-check "what is needed to build it is named as RHEL names it" is_named_as_there
-check "what this host has becomes a package" base_package
+check "the dependencies have their RHEL package names on RHEL" is_named_as_there
+check "a base RPM that provides this host's libraries is built" base_package
 give "$scratch/base.rpm"
 give "$scratch/higher.rpm"
 h1 sh -c 'rm -rf /var/lib/rpm && mkdir /var/lib/rpm && rpmdb --initdb'
-check "dependencies that are not there are named" refused_without_base
-check "nothing was installed" gone /usr/bin/millraced
-check "what is missing to build and run it is found out, and named" lacks_packages
-check "what the host has" rpm_there -i --nodeps /var/tmp/base.rpm
-check "with it nothing is missing" prints_nothing eval 'repository dependencies build run 2>&1'
-check "all dependencies are resolved" rpm_there -i /var/tmp/millrace.rpm
-check "its files are as they were packed" rpm_there -V millrace
+check "rpm refuses the package and names its missing dependencies" refused_without_base
+check "the refused RPM has not installed millraced" gone /usr/bin/millraced
+check "the dependencies script names the packages that are missing" lacks_packages
+check "the base RPM is installed" rpm_there -i --nodeps /var/tmp/base.rpm
+check "the dependencies script finds nothing missing with the base RPM" prints_nothing eval 'repository dependencies build run 2>&1'
+check "the RPM installs with all dependencies resolved" rpm_there -i /var/tmp/millrace.rpm
+check "rpm -V finds the installed files unchanged" rpm_there -V millrace
 h1 rm /etc/debian_version
-check "another host gets the original file where it is at hand" repack_finds_original
-check "and otherwise a package with the same files and scriptlets" repack_rebuilds
-check "its users are there" h1 sh -c 'getent passwd millrace millrace-fetch kafka zookeeper'
-check "its directories are there" h1 sh -c 'stat -c "%a %U" /var/lib/millrace | grep -x "700 millrace" && test -d /etc/millrace/nodes'
-check "a first installation starts nothing" same inactive "$(h1 systemctl is-active millraced || true)"
-check "it enables nothing" same disabled "$(h1 systemctl is-enabled millraced || true)"
-check "no unit has a mistake" h1 systemd-analyze verify /usr/lib/systemd/system/millrace{d,-hostd}.service
-check "its messages are explained" h1 sh -c 'journalctl --list-catalog | grep -q "millrace: "'
+check "millrace-repack copies the original RPM when it finds the file" repack_finds_original
+check "millrace-repack rebuilds an RPM with the same files and scriptlets" repack_rebuilds
+check "the RPM creates its system users" h1 sh -c 'getent passwd millrace millrace-fetch kafka zookeeper'
+check "the RPM creates its directories" h1 sh -c 'stat -c "%a %U" /var/lib/millrace | grep -x "700 millrace" && test -d /etc/millrace/nodes'
+check "a first installation does not start the daemon" same inactive "$(h1 systemctl is-active millraced || true)"
+check "a first installation does not enable the daemon" same disabled "$(h1 systemctl is-enabled millraced || true)"
+check "systemd-analyze accepts the units of millraced and hostd" h1 systemd-analyze verify /usr/lib/systemd/system/millrace{d,-hostd}.service
+check "the journal catalog has millrace's messages" h1 sh -c 'journalctl --list-catalog | grep -q "millrace: "'
 host_classes h1 >/dev/null 2>&1 # what the cache does not have, quickstart makes
 set_up "Java 11" java_11_outranks h1
-check "quickstart goes on from there" quickstart || bail "there is no cluster"
-check "three ZooKeeper nodes and three brokers, and messages over mTLS" contains "reading them back, and comparing" <"$scratch/quickstart"
+check "quickstart succeeds with the installed RPM" quickstart || bail "there is no cluster"
+check "quickstart gets as far as reading its messages back" contains "reading them back, and comparing" <"$scratch/quickstart"
 
 before=$(node_pids)
 daemon=$(daemon_pid)
-check "an upgrade" rpm_there -U /var/tmp/higher.rpm
-check "the daemon runs" active_daemon
-check "it is another one" daemon_is_another "$daemon"
-check "the settings are kept" h1 grep -q "^distributions:" /etc/millrace/hostd.yaml
-check "it restarts no node" same "$before" "$(node_pids)"
-check "the cluster is ready after it" ready
-check "nothing is left to do" nothing_to_do
-check "still no node has been restarted" same "$before" "$(node_pids)"
-check "only settings differ from what was packed" same "/etc/millrace/hostd.yaml" "$(rpm_there -V millrace | sed 's/.* //')"
+check "the RPM is upgraded to a higher version" rpm_there -U /var/tmp/higher.rpm
+check "the daemon runs after the upgrade" active_daemon
+check "the upgrade restarts the daemon" daemon_is_another "$daemon"
+check "the upgrade keeps the settings in hostd.yaml" h1 grep -q "^distributions:" /etc/millrace/hostd.yaml
+check "the upgrade restarts no node" same "$before" "$(node_pids)"
+check "the cluster is ready after the upgrade" ready
+check "the plan is empty after the upgrade" nothing_to_do
+check "the upgraded daemon has restarted no node once the cluster is ready" same "$before" "$(node_pids)"
+check "only hostd.yaml differs from the upgraded RPM" same "/etc/millrace/hostd.yaml" "$(rpm_there -V millrace | sed 's/.* //')"
 h1 systemctl stop millraced
-check "the version before it, again" rpm_there -U --oldpackage /var/tmp/millrace.rpm
-check "a daemon that was stopped is not started by it" same inactive "$(h1 systemctl is-active millraced || true)"
+check "the RPM is downgraded to the earlier version" rpm_there -U --oldpackage /var/tmp/millrace.rpm
+check "the downgrade does not start a stopped daemon" same inactive "$(h1 systemctl is-active millraced || true)"
 h1 systemctl start millraced
 
-check "removal" rpm_there -e millrace
-check "removal stops the daemon" same inactive "$(h1 systemctl is-active millraced || true)"
-check "removal leaves nodes alone" same "$before" "$(node_pids)"
-check "removal leaves settings that were changed" there /etc/millrace/hostd.yaml.rpmsave
-check "removal keeps resources and authorities" there /var/lib/millrace/state.db
-check "removal keeps claims" there /var/lib/millrace-data/data-my-cluster-kafka-0/data
-check "removal takes the programs" gone /usr/bin/millraced
+check "the RPM is removed" rpm_there -e millrace
+check "removing the RPM stops the daemon" same inactive "$(h1 systemctl is-active millraced || true)"
+check "removing the RPM leaves the nodes running" same "$before" "$(node_pids)"
+check "removing the RPM keeps changed settings as hostd.yaml.rpmsave" there /etc/millrace/hostd.yaml.rpmsave
+check "removing the RPM keeps the state database" there /var/lib/millrace/state.db
+check "removing the RPM keeps the data of claims" there /var/lib/millrace-data/data-my-cluster-kafka-0/data
+check "removing the RPM deletes millraced" gone /usr/bin/millraced

@@ -71,38 +71,38 @@ test_dedicated() {
         check "3.9.1: three controllers and two brokers are applied" apply
         calm "they become ready"
         note "Ready after $(since "$from") s"
-        check "the controllers are a quorum of three" quorum_of 3
-        check "controllers are no brokers" eval 'same 2 "$(broker_count $(bootstrap))"'
+        check "3.9.1: the dedicated controllers are a quorum of three" quorum_of 3
+        check "clients see two brokers, and no controller among them" eval 'same 2 "$(broker_count $(bootstrap))"'
         secret_files_of_operator
-        check "the controllers' port speaks with whom the cluster has certified" controllers_answer "$as_operator"
-        check "and with nobody without a certificate" fails controllers_answer ""
-        check "messages pass" passes "$(bootstrap)" demo
-        check "a broker says whose its disk is" same 0 "$(meta data-0-my-cluster-broker-0 node.id)"
-        check "both tell the same cluster" same "$(meta data-0-my-cluster-broker-0 cluster.id)" "$(meta data-my-cluster-controller-2 cluster.id)"
+        check "a controller's port accepts the operator's certificate" controllers_answer "$as_operator"
+        check "a controller's port refuses a client without a certificate" fails controllers_answer ""
+        check "3.9.1: messages are written and read with dedicated controllers" passes "$(bootstrap)" demo
+        check "a broker's disk has the broker's node id" same 0 "$(meta data-0-my-cluster-broker-0 node.id)"
+        check "the disks of a broker and a controller have the same cluster id" same "$(meta data-0-my-cluster-broker-0 cluster.id)" "$(meta data-my-cluster-controller-2 cluster.id)"
 }
 
 # Who may lead is decided by controllers that were started with another value, and that are no brokers.
 test_unclean() {
         local before
         before=$(all_pids)
-        check "what is out of sync may lead no more" change 's/unclean.leader.election.enable: true/unclean.leader.election.enable: false/'
+        check "a spec that turns off unclean leader election is applied" change 's/unclean.leader.election.enable: true/unclean.leader.election.enable: false/'
         calm "that is told"
-        check "nothing was restarted" same "$before" "$(all_pids)"
-        check "a topic begins with broker 1" tool org.apache.kafka.tools.TopicCommand --bootstrap-server "$(bootstrap)" --create --topic unclean --replica-assignment 1:0
+        check "turning off unclean leader election restarts no node" same "$before" "$(all_pids)"
+        check "a topic is created with broker 1 as its preferred leader" tool org.apache.kafka.tools.TopicCommand --bootstrap-server "$(bootstrap)" --create --topic unclean --replica-assignment 1:0
         ctl hold my-cluster-broker-0
         down broker-0
-        check "broker 0 falls behind" wait_for 60 "that" partition_is "leader 1, .*isrs: 1\$"
-        check "a message is written without it" eval 'h1 sh -c "echo one | kcat -P -b $(bootstrap) -t unclean"'
+        check "the stopped broker 0 leaves the in-sync replicas" wait_for 60 "that" partition_is "leader 1, .*isrs: 1\$"
+        check "a message is written while broker 0 is down" eval 'h1 sh -c "echo one | kcat -P -b $(bootstrap) -t unclean"'
         ctl hold my-cluster-broker-1
         down broker-1
         ctl release my-cluster-broker-0
-        check "broker 0 is alone, and does not lead" wait_for 120 "that" partition_is "leader -1,"
+        check "the partition has no leader while its only in-sync replica is down" wait_for 120 "that" partition_is "leader -1,"
         sleep 10
-        check "it does not lead later on either" partition_is "leader -1,"
+        check "the out-of-sync broker 0 is still not elected ten seconds later" partition_is "leader -1,"
         ctl release my-cluster-broker-1
         calm "both are back"
-        check "the message is still there" eval 'same one "$(h1 kcat -C -q -e -o beginning -b "$(bootstrap)" -t unclean)"'
-        check "the topic is removed" tool org.apache.kafka.tools.TopicCommand --bootstrap-server "$(bootstrap)" --delete --topic unclean
+        check "the message written while broker 0 was down can still be read" eval 'same one "$(h1 kcat -C -q -e -o beginning -b "$(bootstrap)" -t unclean)"'
+        check "the topic for unclean leader election is deleted" tool org.apache.kafka.tools.TopicCommand --bootstrap-server "$(bootstrap)" --delete --topic unclean
 }
 partition_is() { h1 kcat -L -m 5 -b "$(bootstrap)" -t unclean | grep "partition 0, $1"; } # PATTERN
 
@@ -114,10 +114,10 @@ test_poweroff() {
         check "the host is shut down" host poweroff h1
         took=$(since "$from")
         note "the host was off after $took s"
-        check "brokers did not wait for controllers that had gone" [ "${took%.*}" -lt 60 ]
-        check "it boots" host boot h1
+        check "the host with brokers and controllers shuts down in under 60 s" [ "${took%.*}" -lt 60 ]
+        check "the host boots after the shutdown" host boot h1
         calm "the host was shut down: everything is there again"
-        check "no controller went before the last broker" controllers_went_last
+        check "no controller began to stop before the last broker had stopped" controllers_went_last
 }
 ended() { h1 journalctl -u "kafka@my-cluster-$1-*" --no-pager -o short-unix --since "@$mark" | sed -n "s/^\([0-9.]*\) .* systemd\[1\]: $2 .*/\1/p" | sort -n; } # POOL WORD
 controllers_went_last() {
@@ -131,26 +131,26 @@ controllers_went_last() {
 test_disks() {
         local before
         before=$(pids "$(unit controller-2)" "$(unit controller-3)" "$(unit controller-4)")
-        check "a disk is added" change 's/volumes: \[/&{id: 1, type: persistent-claim, size: 1Gi}, /'
+        check "a spec that adds a disk to the brokers is applied" change 's/volumes: \[/&{id: 1, type: persistent-claim, size: 1Gi}, /'
         calm "a disk added"
-        check "both brokers have two" eval 'has_disks broker-0 2 && has_disks broker-1 2'
-        check "the new one is formatted for the node" same 1 "$(meta data-1-my-cluster-broker-1 node.id)"
-        check "the controllers went on" same "$before" "$(pids "$(unit controller-2)" "$(unit controller-3)" "$(unit controller-4)")"
-        check "a topic spreads over the disks" tool org.apache.kafka.tools.TopicCommand --bootstrap-server "$(bootstrap)" --create --topic wide --partitions 12 --replication-factor 2
-        check "the new disk has replicas" wait_for 60 "their folders" h1 sh -c 'ls -d /var/lib/millrace-data/data-1-my-cluster-broker-0/data/*/wide-*'
+        check "both brokers have two log directories after a disk is added" eval 'has_disks broker-0 2 && has_disks broker-1 2'
+        check "the added disk is formatted with the broker's node id" same 1 "$(meta data-1-my-cluster-broker-1 node.id)"
+        check "adding a disk to the brokers restarts no controller" same "$before" "$(pids "$(unit controller-2)" "$(unit controller-3)" "$(unit controller-4)")"
+        check "a topic with 12 partitions is created on the brokers with two disks" tool org.apache.kafka.tools.TopicCommand --bootstrap-server "$(bootstrap)" --create --topic wide --partitions 12 --replication-factor 2
+        check "the added disk gets replicas of a new topic" wait_for 60 "their folders" h1 sh -c 'ls -d /var/lib/millrace-data/data-1-my-cluster-broker-0/data/*/wide-*'
         before=$(pid broker-0)
-        check "moves are left to the user" ctl annotate kafka my-cluster millrace.io/scale-down=manual
-        check "the disk is given up" change 's/{id: 1, type: persistent-claim, size: 1Gi}, //'
-        check "it stays, because replicas are on it" wait_for 60 "the warning" warning "volume 1 of my-cluster-broker-0 stays:"
-        check "and says how many" wait_for 90 "the count" warning "replicas are on it"
-        check "nothing was restarted" same "$before" "$(pid broker-0)"
-        check "the topic is removed" tool org.apache.kafka.tools.TopicCommand --bootstrap-server "$(bootstrap)" --delete --topic wide
-        check "the messages' topic leaves the disk, too" tool org.apache.kafka.tools.TopicCommand --bootstrap-server "$(bootstrap)" --delete --topic demo
-        check "then it goes" wait_for 300 "one disk" has_disks broker-0 1
-        check "the annotation is removed" ctl annotate kafka my-cluster millrace.io/scale-down-
+        check "the cluster is annotated with scale-down=manual before a disk is removed" ctl annotate kafka my-cluster millrace.io/scale-down=manual
+        check "a spec that removes the added disk is applied" change 's/{id: 1, type: persistent-claim, size: 1Gi}, //'
+        check "a warning says that a removed disk with replicas stays" wait_for 60 "the warning" warning "volume 1 of my-cluster-broker-0 stays:"
+        check "the warning about the removed disk says that replicas are on it" wait_for 90 "the count" warning "replicas are on it"
+        check "the broker is not restarted while its removed disk has replicas" same "$before" "$(pid broker-0)"
+        check "the topic with 12 partitions is deleted" tool org.apache.kafka.tools.TopicCommand --bootstrap-server "$(bootstrap)" --delete --topic wide
+        check "the topic demo is deleted to empty the removed disk" tool org.apache.kafka.tools.TopicCommand --bootstrap-server "$(bootstrap)" --delete --topic demo
+        check "the broker drops the removed disk once it has no replicas" wait_for 300 "one disk" has_disks broker-0 1
+        check "the scale-down annotation is removed" ctl annotate kafka my-cluster millrace.io/scale-down-
         calm "a disk given up"
-        check "its data is still there" h1 test -e "$data/data-1-my-cluster-broker-0/data"
-        check "messages pass" passes "$(bootstrap)" demo
+        check "the data directory of the removed disk is kept" h1 test -e "$data/data-1-my-cluster-broker-0/data"
+        check "messages are written and read after a disk is removed" passes "$(bootstrap)" demo
 }
 
 test_foreign() {
@@ -158,64 +158,64 @@ test_foreign() {
         h1 systemctl stop millraced
         down broker-1
         h1 sh -c "sed -i s/^node.id=1/node.id=7/ $two/data/kafka-log1/meta.properties"
-        check "a disk that was written by another node: the launcher refuses it" refused broker-1 65
-        check "and says why" journal_says broker-1 "does not say node.id=1"
+        check "the launcher refuses a disk with another node's id" refused broker-1 65
+        check "the launcher logs that the disk has the wrong node id" journal_says broker-1 "does not say node.id=1"
         h1 sh -c "sed -i s/^node.id=7/node.id=1/ $two/data/kafka-log1/meta.properties"
         h1 mv "$two" "$two.away"
         h1 cp -a "$one" "$two"
         h1 systemctl start millraced
-        check "the claim of another node: the daemon says whose it is" wait_for 60 "the reason" says "data-0-my-cluster-broker-1 holds data of kafka 0, not of kafka 1"
-        check "the node stays down, the other goes on" eval 'is_state "$(unit broker-0)" active && fails is_state "$(unit broker-1)" active'
+        check "the plan says whose data is in a claim copied from another node" wait_for 60 "the reason" says "data-0-my-cluster-broker-1 holds data of kafka 0, not of kafka 1"
+        check "the broker with another node's claim stays down while the other broker runs" eval 'is_state "$(unit broker-0)" active && fails is_state "$(unit broker-1)" active'
         h1 sh -c "rm -rf $two && mv $two.away $two"
         calm "with its own disk it comes back"
 }
 
 test_empty() {
         local claim=$data/data-0-my-cluster-broker-1
-        check "nothing is lost, so nothing can be renewed" fails ctl renew my-cluster-broker-1
+        check "millctl renew fails for a node that has lost no data" fails ctl renew my-cluster-broker-1
         h1 systemctl stop millraced
         down broker-1
         h1 sh -c "rm -rf $claim/data/*"
-        check "the disk of a known node is empty: the launcher refuses it" refused broker-1 65
-        check "and says what to do" journal_says broker-1 "the disk of a known node is empty"
+        check "the launcher refuses the empty disk of a known node" refused broker-1 65
+        check "the launcher logs that the disk of a known node is empty" journal_says broker-1 "the disk of a known node is empty"
         h1 systemctl start millraced
-        check "so does the daemon" wait_for 60 "the reason" says "the disk of a known node is empty"
-        check "it stays down" fails is_state "$(unit broker-1)" active
-        check "the others go on" eval 'same 1 "$(broker_count $(bootstrap))"'
-        check "it is renewed" ctl renew my-cluster-broker-1 --reason "its disk died"
+        check "the plan says that the disk of a known node is empty" wait_for 60 "the reason" says "the disk of a known node is empty"
+        check "the broker with the empty disk stays down" fails is_state "$(unit broker-1)" active
+        check "clients see the other broker while the one with the empty disk is down" eval 'same 1 "$(broker_count $(bootstrap))"'
+        check "millctl renew accepts the broker with the empty disk" ctl renew my-cluster-broker-1 --reason "its disk died"
         calm "it begins anew and catches up"
-        check "under its old name" same 1 "$(meta data-0-my-cluster-broker-1 node.id)"
-        check "messages pass" passes "$(bootstrap)" demo
+        check "the renewed broker's disk has the old node id" same 1 "$(meta data-0-my-cluster-broker-1 node.id)"
+        check "messages are written and read after a broker is renewed" passes "$(bootstrap)" demo
         claim=$data/data-my-cluster-controller-4
         down controller-4
         h1 mv "$claim" "$claim.away"
-        check "the disk of a controller is gone: it does not begin anew" wait_for 60 "the reason" says "data-my-cluster-controller-4 has lost its data"
-        check "the others are still a quorum" quorum_of 3
+        check "the plan says that a controller whose disk is gone has lost its data" wait_for 60 "the reason" says "data-my-cluster-controller-4 has lost its data"
+        check "the quorum still lists three voters while a controller's disk is gone" quorum_of 3
         h1 mv "$claim.away" "$claim"
         calm "with its disk it comes back"
 }
 
 test_leaves() {
-        check "partitions are moved by hand" ctl annotate kafka my-cluster millrace.io/scale-down=manual
-        check "a broker is no longer asked for" change '/name: broker,/{n;s/replicas: 2/replicas: 1/}'
-        check "it stays while it hosts partitions" wait_for 60 "the warning" warning "my-cluster-broker-1 stays: it hosts"
+        check "the cluster is annotated with scale-down=manual before a broker is removed" ctl annotate kafka my-cluster millrace.io/scale-down=manual
+        check "a spec with one broker fewer is applied" change '/name: broker,/{n;s/replicas: 2/replicas: 1/}'
+        check "a warning says that a removed broker stays while it hosts partitions" wait_for 60 "the warning" warning "my-cluster-broker-1 stays: it hosts"
         for topic in demo __consumer_offsets __transaction_state; do
                 tool org.apache.kafka.tools.TopicCommand --bootstrap-server "$(bootstrap)" --delete --topic "$topic" >/dev/null
         done
-        check "it goes when it hosts none" wait_for 180 "its end" fails h1 test -e /etc/millrace/nodes/my-cluster-broker-1
+        check "the removed broker's files are deleted once it hosts no partitions" wait_for 180 "its end" fails h1 test -e /etc/millrace/nodes/my-cluster-broker-1
         calm "a broker gone"
-        check "its data stays" h1 test -e "$data/data-0-my-cluster-broker-1/data/kafka-log1/meta.properties"
+        check "the removed broker's data is kept" h1 test -e "$data/data-0-my-cluster-broker-1/data/kafka-log1/meta.properties"
 }
 
 # The rest of them, one broker and the three controllers, follows to Kafka 4, where the quorum stays the static one it is.
 test_follows() { # VERSION METADATA
         KAFKA_VERSION=$1
-        check "$1 is applied" change "s/version: [0-9.]*,/version: $1,/; s/default.replication.factor: 2/default.replication.factor: 1/"
+        check "an upgrade to Kafka $1 is applied" change "s/version: [0-9.]*,/version: $1,/; s/default.replication.factor: 2/default.replication.factor: 1/"
         calm "$1: controllers apart from brokers"
-        check "every node runs it" eval 'for i in broker-0 controller-2 controller-3 controller-4; do command_line "$(unit $i)" | contains "kafka-$KAFKA_VERSION/libs" || exit 1; done'
-        check "the metadata followed" wait_for 60 "the version" eval 'same '"$2"' "$(ctl get kafka my-cluster -o json | jq -r .status.kafkaMetadataVersion)"'
-        check "the controllers are a quorum of three" quorum_of 3
-        check "messages pass" passes "$(bootstrap)" demo
+        check "the broker and the dedicated controllers run the new Kafka version" eval 'for i in broker-0 controller-2 controller-3 controller-4; do command_line "$(unit $i)" | contains "kafka-$KAFKA_VERSION/libs" || exit 1; done'
+        check "the metadata version follows the upgrade with dedicated controllers" wait_for 60 "the version" eval 'same '"$2"' "$(ctl get kafka my-cluster -o json | jq -r .status.kafkaMetadataVersion)"'
+        check "the dedicated controllers are a quorum of three after the upgrade" quorum_of 3
+        check "messages are written and read after the upgrade with dedicated controllers" passes "$(bootstrap)" demo
 }
 
 make_room() {
@@ -233,8 +233,8 @@ test_static() {
         } >"$spec"
         check "3.9.1: three nodes of both roles are applied" apply
         calm "3.9.1: three nodes of both roles"
-        check "they are a quorum of three" quorum_of 3
-        check "messages pass" passes "$(bootstrap)" demo
+        check "3.9.1: the nodes of both roles are a quorum of three" quorum_of 3
+        check "3.9.1: messages are written and read with nodes of both roles" passes "$(bootstrap)" demo
         deleted_soon "three nodes of both roles"
         make_room
 }
@@ -247,26 +247,26 @@ test_combined() {
         } >"$spec"
         check "4.1.2: three nodes of both roles are applied" apply
         calm "they become ready"
-        check "they are a quorum of three" quorum_of 3
-        check "metadata are on the disk that the spec says" eval 'h1 test -d "$data/data-1-my-cluster-dual-1/data/kafka-log1/__cluster_metadata-0" && fails h1 test -e "$data/data-0-my-cluster-dual-1/data/kafka-log1/__cluster_metadata-0"'
-        check "its directories were known before" eval 'same "$(h1 jq -r .directory_id $data/data-1-my-cluster-dual-1/identity.json)" "$(meta data-1-my-cluster-dual-1 directory.id)"'
-        check "messages pass" passes "$(bootstrap)" demo
+        check "4.1.2: the nodes of both roles are a quorum of three" quorum_of 3
+        check "the metadata log is only on the volume with kraftMetadata: shared" eval 'h1 test -d "$data/data-1-my-cluster-dual-1/data/kafka-log1/__cluster_metadata-0" && fails h1 test -e "$data/data-0-my-cluster-dual-1/data/kafka-log1/__cluster_metadata-0"'
+        check "a disk is formatted with the directory id in its identity.json" eval 'same "$(h1 jq -r .directory_id $data/data-1-my-cluster-dual-1/identity.json)" "$(meta data-1-my-cluster-dual-1 directory.id)"'
+        check "4.1.2: messages are written and read with nodes of both roles" passes "$(bootstrap)" demo
         down dual-2
         h1 sh -c "rm -rf $data/data-*-my-cluster-dual-2"
         calm "an ephemeral one that lost its disk begins anew, because the others have a majority"
-        check "messages pass" passes "$(bootstrap)" demo
+        check "messages are written and read after an ephemeral node lost its disks" passes "$(bootstrap)" demo
 }
 
 test_release() {
         export KAFKA_VERSION=4.3.1
-        check "4.3.1 follows, with another disk" change 's/version: 4.1.2/version: 4.3.1/; s/volumes: \[/&{id: 2, type: ephemeral}, /'
+        check "an upgrade to 4.3.1 with a third disk is applied" change 's/version: 4.1.2/version: 4.3.1/; s/volumes: \[/&{id: 2, type: ephemeral}, /'
         calm "another release and another disk"
-        check "it is a quorum of three" quorum_of 3
-        check "every node runs it" eval 'for i in 0 1 2; do command_line "$(unit dual-$i)" | contains kafka-4.3.1/libs || exit 1; done'
-        check "they have three disks" has_disks dual-1 3
-        check "the metadata followed" eval 'same 4.3-IV0 "$(ctl get kafka my-cluster -o json | jq -r .status.kafkaMetadataVersion)"'
-        check "with the features a new cluster has" same "$(features_of_new)" "$(features)"
-        check "messages pass" passes "$(bootstrap)" demo
+        check "4.3.1: the nodes of both roles are a quorum of three" quorum_of 3
+        check "every node of both roles runs Kafka 4.3.1" eval 'for i in 0 1 2; do command_line "$(unit dual-$i)" | contains kafka-4.3.1/libs || exit 1; done'
+        check "a node has three log directories after the upgrade to 4.3.1" has_disks dual-1 3
+        check "the metadata version of the nodes of both roles is raised to 4.3-IV0" eval 'same 4.3-IV0 "$(ctl get kafka my-cluster -o json | jq -r .status.kafkaMetadataVersion)"'
+        check "the upgraded cluster has the feature levels of a new one" same "$(features_of_new)" "$(features)"
+        check "4.3.1: messages are written and read with nodes of both roles" passes "$(bootstrap)" demo
 }
 
 # "group.version 1 …", without what storage and the spec decide.
@@ -279,15 +279,15 @@ registered() { # NUMBER
         same "$1" "$(tool org.apache.kafka.tools.ClusterTool list-endpoints --bootstrap-server "$(bootstrap)" --include-fenced-brokers | grep -c '^[0-9]')"
 }
 test_votes() {
-        check "a fourth node of both roles, with an id of its own" change '/name: dual,/{s/labels:/annotations: {strimzi.io\/next-node-ids: "[7-9]"}, &/;n;s/replicas: 3/replicas: 4/}'
+        check "a spec with a fourth node of both roles and next-node-ids is applied" change '/name: dual,/{s/labels:/annotations: {strimzi.io\/next-node-ids: "[7-9]"}, &/;n;s/replicas: 3/replicas: 4/}'
         calm "a fourth node"
-        check "it has that id" is_state "$(unit dual-7)" active
-        check "it votes" wait_for 60 "four voters" quorum_of 4
-        check "it is no longer asked for" change '/name: dual,/{n;s/replicas: 4/replicas: 3/}'
-        check "it loses its vote" wait_for 90 "three voters" quorum_of 3
-        check "then it goes" wait_for 90 "its end" fails h1 test -e /etc/millrace/nodes/my-cluster-dual-7
+        check "the fourth node runs with the id 7 from next-node-ids" is_state "$(unit dual-7)" active
+        check "the fourth node becomes a voter" wait_for 60 "four voters" quorum_of 4
+        check "a spec without the fourth node is applied" change '/name: dual,/{n;s/replicas: 4/replicas: 3/}'
+        check "the quorum returns to three voters when the fourth node is removed" wait_for 90 "three voters" quorum_of 3
+        check "the files of the removed fourth node are deleted" wait_for 90 "its end" fails h1 test -e /etc/millrace/nodes/my-cluster-dual-7
         calm "three nodes again"
-        check "it is no longer registered" wait_for 90 "three members" registered 3
+        check "the removed fourth node is unregistered from Kafka" wait_for 90 "three members" registered 3
 }
 
 test_majority() {
@@ -296,8 +296,8 @@ test_majority() {
         down dual-2
         h1 sh -c "rm -rf $data/data-*-my-cluster-dual-[12]"
         h1 systemctl start millraced
-        check "two of three lost their disks: they do not begin anew" wait_for 90 "the reason" says "data-1-my-cluster-dual-2 has lost its data"
-        check "both stay down" eval 'fails is_state "$(unit dual-1)" active && fails is_state "$(unit dual-2)" active'
+        check "the plan reports lost data when two of three voters lose their disks" wait_for 90 "the reason" says "data-1-my-cluster-dual-2 has lost its data"
+        check "the two voters that lost their disks stay down" eval 'fails is_state "$(unit dual-1)" active && fails is_state "$(unit dual-2)" active'
 }
 
 # --- a disk for each claim
@@ -323,51 +323,51 @@ test_device() {
                 pool one 1 'controller, broker' '{type: persistent-claim, size: 300Mi, class: disks}'
         } >"$spec"
         check "a node that wants a disk of its own is applied" apply
-        check "a disk with a signature is no blank disk" wait_for 60 "the reason" told "has no blank disk left for $claim: ${loops[0]} holds ext4"
-        check "it is left alone" same ext4 "$(shows "${loops[0]}")"
+        check "an event says that a disk with a file system does not count as blank" wait_for 60 "the reason" told "has no blank disk left for $claim: ${loops[0]} holds ext4"
+        check "the used disk keeps its ext4 file system while no blank disk is offered" same ext4 "$(shows "${loops[0]}")"
         disks_offer "${loops[0]}," "${loops[1]}"
         calm "with a blank one it becomes ready"
-        check "the blank one has a file system" same xfs "$(shows "${loops[1]}")"
-        check "and is mounted where the claim is" same "xfs ${loops[1]}" "$(h1 findmnt -n -o FSTYPE,SOURCE --mountpoint "$where" | xargs)"
-        check "the other one is still as it was" same ext4 "$(shows "${loops[0]}")"
-        check "data is beneath the mount" h1 test -e "$where/data/kafka-log0/meta.properties"
-        check "messages pass" passes "$(bootstrap)" demo
+        check "the blank disk is formatted with XFS" same xfs "$(shows "${loops[1]}")"
+        check "the formatted disk is mounted at the claim's directory" same "xfs ${loops[1]}" "$(h1 findmnt -n -o FSTYPE,SOURCE --mountpoint "$where" | xargs)"
+        check "the used disk still has ext4 after the blank one is formatted" same ext4 "$(shows "${loops[0]}")"
+        check "the node's data is on the mounted disk" h1 test -e "$where/data/kafka-log0/meta.properties"
+        check "messages are written and read on a node with its own disk" passes "$(bootstrap)" demo
         test_growth "$claim" "$where"
         h1 systemctl stop millraced
         h1 systemctl stop "$(unit one-0)" "$mount"
         h1 mv "/etc/systemd/system/$mount" /root/
         h1 systemctl daemon-reload
-        check "without its disk it does not start" fails h1 systemctl start "$(unit one-0)"
-        check "nothing is written in place of the disk" prints_nothing h1 ls -A "$where"
+        check "a node does not start without the mount unit of its disk" fails h1 systemctl start "$(unit one-0)"
+        check "nothing is written to the mount point while the disk is not mounted" prints_nothing h1 ls -A "$where"
         h1 mv "/root/$mount" /etc/systemd/system/
         h1 systemctl daemon-reload
         h1 systemctl start "$(unit one-0)"
-        check "its start mounts the disk" h1 mountpoint -q "$where"
+        check "starting the node mounts its disk" h1 mountpoint -q "$where"
         h1 systemctl start millraced
         calm "with its disk it goes on"
-        check "messages pass" passes "$(bootstrap)" demo
-        check "with deleteClaim" eval 'change "s/class: disks/class: disks, deleteClaim: true/" && settles'
-        check "it is deleted" ctl delete -f - <"$spec"
-        check "its disk is given back" wait_for 60 "that" fails h1 mountpoint -q "$where"
-        check "with its unit" fails h1 test -e "/etc/systemd/system/$mount"
+        check "messages are written and read after the disk is mounted again" passes "$(bootstrap)" demo
+        check "the cluster settles with deleteClaim on the node's disk" eval 'change "s/class: disks/class: disks, deleteClaim: true/" && settles'
+        check "the cluster with its own disk is deleted" ctl delete -f - <"$spec"
+        check "the disk of the deleted claim is unmounted" wait_for 60 "that" fails h1 mountpoint -q "$where"
+        check "the mount unit of the deleted claim is removed" fails h1 test -e "/etc/systemd/system/$mount"
 }
 
 # A disk becomes larger as a logical volume does, or that of a virtual machine: the file system follows while the node runs.
 test_growth() { # CLAIM DIRECTORY
         local before
         before=$(pid one-0)
-        check "more is asked for than the disk has" change 's/size: 300Mi/size: 500Mi/'
+        check "a spec that asks for more space than the disk has is applied" change 's/size: 300Mi/size: 500Mi/'
         check "a disk that is too small gets a warning" wait_for 60 "the warning" warning "$1 asks for 500.0 MiB, but its disk has 3"
         calm "more is asked for"
         mark
         truncate -s 700M "$scratch/blank" && losetup --set-capacity "${loops[1]}"
         h1 systemctl reload millraced
-        check "the disk grows, and that is seen" wait_for 60 "the event" event_says "* update volume $1: its disk has grown*"
-        check "so does its file system" wait_for 30 "the size" has_mebibytes 600 "$2"
+        check "an event says that the disk has grown" wait_for 60 "the event" event_says "* update volume $1: its disk has grown*"
+        check "the file system grows with its disk" wait_for 30 "the size" has_mebibytes 600 "$2"
         calm "a disk that has grown"
-        check "it is large enough" fails warning "$1 asks for"
-        check "of the same process" same "$before" "$(pid one-0)"
-        check "messages pass" passes "$(bootstrap)" demo
+        check "the warning about the small disk ends after the disk has grown" fails warning "$1 asks for"
+        check "growing the disk does not restart the node" same "$before" "$(pid one-0)"
+        check "messages are written and read after the disk has grown" passes "$(bootstrap)" demo
 }
 has_mebibytes() { [ "$(h1 df --output=size --block-size=1M "$2" | tail -n 1)" -ge "$1" ]; } # NUMBER DIRECTORY
 

@@ -12,10 +12,10 @@ without_effect() { condition my-cluster Warning | matching -v -E '^True (SharedH
 host_with_package h1
 root=$(root_of h1)
 cp "$shipped" "$root/etc/millrace/resources.d/kafka-persistent.yaml"
-check "it becomes ready" settles 600
-check "it has the three brokers and three ZooKeeper nodes it asks for" same 6 "$(units | wc -l)"
-check "they are of the version it asks for" eval 'command_line "$(kafka 0)" | contains kafka-3.9.2/libs'
-check "all of it has an effect" prints_nothing without_effect
-check "messages go through its plain listener" passes h1:9092 demo -X allow.auto.create.topics=true
+check "Strimzi's unchanged example becomes ready" settles 600
+check "Strimzi's example runs six units, for three brokers and three ZooKeeper nodes" same 6 "$(units | wc -l)"
+check "a broker of Strimzi's example runs Kafka 3.9.2" eval 'command_line "$(kafka 0)" | contains kafka-3.9.2/libs'
+check "Strimzi's example gets no warning about a field without effect" prints_nothing without_effect
+check "messages are written and read over the example's plain listener" passes h1:9092 demo -X allow.auto.create.topics=true
 h1 sh -c "umask 077 && millctl secret get my-cluster-cluster-ca-cert -o /root/ca" >/dev/null
-check "and through the one with TLS" passes h1:9093 demo -X security.protocol=ssl -X ssl.ca.location=/root/ca/ca.crt
+check "messages are written and read over the example's TLS listener" passes h1:9093 demo -X security.protocol=ssl -X ssl.ca.location=/root/ca/ca.crt

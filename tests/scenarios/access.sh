@@ -53,11 +53,11 @@ has_only_new_ca() {
 on_hosts || must "the application has a namespace" kubectl create namespace web
 must "a topic exists" new_topic greetings 1 1
 for type in scram tls; do
-        must "the user of type $type consents" annotate kafkauser "my-cluster-$type" millrace.io/access-namespaces=web
+        must "the KafkaUser of type $type allows access from the namespace web" annotate kafkauser "my-cluster-$type" millrace.io/access-namespaces=web
         must "a KafkaAccess for $type becomes ready" eval 'apply access $type && res wait -n web kafkaaccess/$type --for condition=Ready --timeout 60s'
 done
-check "kcat sends and reads with the certificate of its Secret" wait_for 20 "kcat" kcat_is_served
-check "Kafka's client logs in with the password of its Secret" wait_for 20 "the login" java_is_served
-check "the Secret follows a new key of the CA" eval 'replace_ca_key && wait_for 240 "the new CA" has_only_new_ca && settled'
+check "kcat sends and reads with the certificate in a KafkaAccess Secret" wait_for 20 "kcat" kcat_is_served
+check "Kafka's client logs in with the password in a KafkaAccess Secret" wait_for 20 "the login" java_is_served
+check "the KafkaAccess Secret has only the new CA after the CA's key is replaced" eval 'replace_ca_key && wait_for 240 "the new CA" has_only_new_ca && settled'
 check "kcat sends and reads with the new CA" wait_for 20 "kcat" kcat_is_served
-check "the Secret goes with the consent" eval 'annotate kafkauser my-cluster-scram millrace.io/access-namespaces- && wait_for 30 "its end" fails fetch scram'
+check "the KafkaAccess Secret is deleted when the user withdraws access" eval 'annotate kafkauser my-cluster-scram millrace.io/access-namespaces- && wait_for 30 "its end" fails fetch scram'

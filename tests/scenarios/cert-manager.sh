@@ -78,24 +78,24 @@ at_exit controllers_stop
 must "two clusters are applied, and one asks for cert-manager" eval 'apply cluster_issued && apply cluster_other &&
         annotate kafka my-cluster millrace.io/ca-grace-period=0'
 check "the status says that cert-manager is not installed" wait_for 30 "the status" is_told "cert-manager is not installed"
-check "the other cluster becomes ready without cert-manager" wait_for 120 "the other cluster" is_resource_ready kafka/other
+check "a cluster with its own CAs becomes ready without cert-manager" wait_for 120 "the other cluster" is_resource_ready kafka/other
 check "no node runs without its certificate" lacks ^my-cluster -- processes
-must "the other cluster is deleted" remove kafka/other kafkanodepool/alone
+must "the cluster with its own CAs is deleted" remove kafka/other kafkanodepool/alone
 
 must "cert-manager is installed" eval 'install_issuers && cert_manager_start'
 must "the cluster and its user become ready" eval 'settled && wait_for 60 "the user" is_resource_ready kafkauser/ann && fetch_user'
 find_bootstrap
-check "clients find the company's CA in the usual Secret" same "$(cat "$pki/first.crt")" "$(secret_value my-cluster-cluster-ca-cert ca.crt)"
+check "the cluster CA's Secret has the company's CA" same "$(cat "$pki/first.crt")" "$(secret_value my-cluster-cluster-ca-cert ca.crt)"
 check "the ClusterIssuer has signed the user's certificate" openssl verify -purpose sslclient -CAfile "$pki/people.crt" "$pki/user.crt"
 check "the Issuer has signed the brokers' certificates" both_present first
-check "no request remains" prints_nothing requests
+check "no CertificateRequest remains after the first certificates are issued" prints_nothing requests
 must "the load starts with the user's certificate" eval 'new_topic counted 2 2 && load_start counted "${as_ann[@]}"'
 
 certificates=$(presented first)
 controllers_stop
 must "a renewal is asked for while cert-manager is down" annotate secret my-cluster-dual-0 strimzi.io/force-renew=true
 check "a warning says that the issuer does not answer" eval 'warns IssuerWaits && warns "is not approved yet"'
-check "the Kafka owns the open request" same "$(uid_of kafka/my-cluster)" "$(kubectl get certificaterequests -o 'jsonpath={.items[0].metadata.ownerReferences[0].uid}')"
+check "the Kafka owns the open CertificateRequest" same "$(uid_of kafka/my-cluster)" "$(kubectl get certificaterequests -o 'jsonpath={.items[0].metadata.ownerReferences[0].uid}')"
 before=$(processes_of more-1)
 check "a deleted pod comes back while cert-manager is down" eval 'remove pod my-cluster-more-1-0 && wait_for 90 "the pod" has_restarted "$before" &&
         wait_for 60 "the brokers" both_present first'
@@ -104,17 +104,17 @@ check "a manual restart goes through while cert-manager is down" eval 'annotate 
         wait_for 120 "the nodes" has_restarted "$before" && wait_for 60 "the brokers" both_present first && load_goes_on'
 
 controllers_start issuers clusterissuers certificaterequests-issuer-ca
-check "the status quotes a denial" wait_for 60 "the denial" eval 'is_told "not on Fridays" || { deny_all; false; }'
-check "the brokers keep their certificates meanwhile" same "$certificates" "$(presented first)"
+check "the status quotes the denial of a CertificateRequest" wait_for 60 "the denial" eval 'is_told "not on Fridays" || { deny_all; false; }'
+check "the brokers keep their certificates while the renewal is denied" same "$certificates" "$(presented first)"
 controllers_stop
 cert_manager_start
 check "the renewal goes through once it is approved" eval 'wait_for 120 "the new certificate" has_new_certificate "$certificates" && settled && load_goes_on'
-check "the warning ends" lacks IssuerWaits -- status conditions
+check "the IssuerWaits warning ends after the renewal" lacks IssuerWaits -- status conditions
 
 must "the company changes to an intermediate CA under a new root" use_ca nodes default second root
 check "the brokers change to the new CA" eval 'wait_for 300 "the new certificates" both_present root && settled'
-check "the usual Secret has only the new CA" wait_for 120 "the end of the old CA" eval 'same "$(cat "$pki/root.crt")" "$(secret_value my-cluster-cluster-ca-cert ca.crt)"'
-check "the load goes on" eval 'settled && load_goes_on'
+check "the cluster CA's Secret has only the new CA" wait_for 120 "the end of the old CA" eval 'same "$(cat "$pki/root.crt")" "$(secret_value my-cluster-cluster-ca-cert ca.crt)"'
+check "the load goes on after the change of CA" eval 'settled && load_goes_on'
 load_stop
-check "no request remains at the end" prints_nothing requests
+check "no CertificateRequest remains after the change of CA" prints_nothing requests
 check "no key is in the daemon's log" lacks "PRIVATE KEY" -- daemon_log

@@ -29,29 +29,29 @@ new_own_ca() { # Writes the certificate of ca.crt that is not Vault's.
 }
 
 set_up Vault vault_up
-set_up "its CAs" eval 'vault_ca first >"$scratch/first.crt" && vault_ca second >"$scratch/second.crt" && vault_signs_with first'
+set_up "Vault's CAs" eval 'vault_ca first >"$scratch/first.crt" && vault_ca second >"$scratch/second.crt" && vault_signs_with first'
 cat "$scratch"/{first,second}.crt >"$scratch/trusted.crt"
-must "root names the issuer" configure hostd issuers: \
+must "Vault is configured as an issuer in hostd.yaml" configure hostd issuers: \
         "- {name: vault, command: [$vault_submit, '$vault_url/pki/sign/kafka', /etc/millrace/vault-token]}"
 must "a cluster with its own CA becomes ready" settle apply cluster_with_cas 3 ""
 must "the user logs in and writes" ann_starts_load
 
 must "the cluster CA is changed to Vault" apply cluster_vault first
-must "each node gets a certificate from Vault, and the own CA goes" arrives_at first
+must "each node gets a certificate from Vault, and the cluster's own CA is dropped" arrives_at first
 check "the certificates have the role's organization and lifetime" each_broker follows_the_role
-check "the daemon still manages topics" daemon_manages after-first
+check "the daemon still manages topics after the change to Vault" daemon_manages after-first
 
-set_up "the role" vault_signs_with second
+set_up "Vault's role for the second CA" vault_signs_with second
 must "caCertRef gets Vault's new CA" apply cluster_vault second
-must "each node gets a certificate from the new CA, and the old one goes" arrives_at second
+must "each node gets a certificate from Vault's new CA, and the old CA is dropped" arrives_at second
 load_stop
 
 must "the cluster asks for its own CA, and waits for clients" apply cluster_with_cas 3 "" wait
-must "ca.crt has the new CA" wait_for 120 "the new CA" new_own_ca
-must "the user writes with that CA too" ann_starts_load
-check "the nodes keep Vault's certificates meanwhile" wait_for 120 "three brokers" each_broker is_served_from "$scratch/second.crt"
-must "the wait ends" apply cluster_with_cas 3 ""
-must "each node gets a certificate from the own CA, and Vault's goes" arrives_at own
+must "ca.crt has the cluster's new own CA" wait_for 120 "the new CA" new_own_ca
+must "the user writes while trusting both Vault's CA and the cluster's own" ann_starts_load
+check "the nodes keep Vault's certificates while the cluster waits for clients" wait_for 120 "three brokers" each_broker is_served_from "$scratch/second.crt"
+must "a spec that ends the wait for clients is applied" apply cluster_with_cas 3 ""
+must "each node gets a certificate from the cluster's own CA, and Vault's is dropped" arrives_at own
 check "the daemon manages topics with its own CA" daemon_manages after-own
 check "no node has a super user from Vault" lacks O=Example -- node_file my-cluster-dual-0 server.properties
 load_stop

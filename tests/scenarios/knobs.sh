@@ -93,7 +93,7 @@ test_live() {
         done
         check "the cluster has the default quota of the spec" prints 50000000 byte_rates
         check "the packet filter has the listener's peers" outputs 10.77.0.0/24 h1 nft list table inet millrace
-        check "systemd has the broker's time to stop" same "1min 17s" "$(property "$unit" TimeoutStopUSec)"
+        check "the broker's unit has the stop timeout of the spec" same "1min 17s" "$(property "$unit" TimeoutStopUSec)"
         steps=$(metric steps_total)
         is_live "a readiness probe" 'k.readinessProbe = {initialDelaySeconds: 99, timeoutSeconds: 9}'
         check "a readiness probe causes no step, but a warning" eval 'same "$steps" "$(metric steps_total)" && warns spec.kafka.readinessProbe'
@@ -158,11 +158,11 @@ test_roll() {
         plan_roll
         must "millctl pause sets Strimzi's annotation" eval \
                 'ctl pause kafka my-cluster && is kafka/my-cluster ".metadata.annotations[\"strimzi.io/pause-reconciliation\"]" true'
-        must "all knobs that need a restart are turned" turn "$shared"
+        must "a spec with all changes that need a restart is applied" turn "$shared"
         check "a paused cluster's plan waits" plan_says "is paused"
         check "no node of a paused cluster restarts" eval 'two_rounds && still_run "$before"'
         must "the broker restarts when the pause ends" restarts_for "" ctl resume kafka my-cluster
-        check "each node restarts once for all knobs" same "$(cut -d' ' -f1 <<<"$before")" "$(events | sed -n 's/^Normal Restarted \([^:]*\):.*/\1/p' | sort)"
+        check "each node restarts once for all changes together" same "$(cut -d' ' -f1 <<<"$before")" "$(events | sed -n 's/^Normal Restarted \([^:]*\):.*/\1/p' | sort)"
         for argument in -Xmx272m -XX:+UseSerialGC "-Da.b=c d"; do
                 check "the restarted JVM has $argument" outputs "$argument" command_line "$unit"
         done
@@ -171,7 +171,7 @@ test_roll() {
         for option in broker.rack=west queued.max.requests=321 client.quota.callback.class=io.strimzi.kafka.quotas.StaticQuotaCallback; do
                 check "the restarted broker has $option" has_option "$option "
         done
-        check "Kafka's own quotas go when the plugin comes" prints_nothing byte_rates
+        check "Kafka's own quotas are removed when the quota plugin is turned on" prints_nothing byte_rates
         check "the JMX exporter serves the ConfigMap's rule" serves first_name
         is_live "a rule of the JMX exporter" 'file("metrics.yaml") |= sub("first"; "second")' "update file $broker/metrics.yaml: *reload?"
         check "the JMX exporter serves a changed rule" serves second_name
@@ -193,14 +193,14 @@ tiered() { h1 find "$data/elsewhere" -name '*.log'; }
 test_rolled_with_kraft() {
         must "a topic with tiered storage takes four segments of messages" eval 'new_topic older 1 1 "remote.storage.enable: true,
                 segment.bytes: 1048576, local.retention.ms: 1000, file.delete.delay.ms: 1000" && fill older 4000'
-        check "older segments move to the plugin" wait_for 90 "the first segment to move" eval \
+        check "older segments move to tiered storage" wait_for 90 "the first segment to move" eval \
                 '[ "$(tiered | wc -l)" -ge 2 ] && h1 test ! -e "$data/kafka-log0/older-0/00000000000000000000.log"'
         check "messages are read in order from both tiers" cmp <(seq -f %01000g 4000) <(read_all older)
-        check "a deleted topic's segments leave the plugin" eval 'delete_topics older && wait_for 90 "their end" prints_nothing tiered'
+        check "a deleted topic's segments are removed from tiered storage" eval 'delete_topics older && wait_for 90 "their end" prints_nothing tiered'
         check "the metrics reporter needs a restart" restarts_for metric.reporters \
                 turn 'k.metricsConfig = {type: "strimziMetricsReporter", values: {allowList: ["kafka_server_socket.*"]}}'
         check "the metrics reporter serves what its allowList names" serves kafka_server_socket_server_metrics_connection_count
-        check "the metrics reporter serves nothing else" lacks kafka_server_app_info -- scrape
+        check "the metrics reporter omits a metric outside its allowList" lacks kafka_server_app_info -- scrape
 }
 
 set_up "the jars beside Kafka" extras_fetch extras

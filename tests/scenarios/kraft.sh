@@ -52,7 +52,7 @@ test_lag() {
         check "a bad filter of the exporter is logged" eval 'change "s/: ^__,/: (,/" && wait_for 30 "the warning" journal_says "topicExcludeRegex: .* is missing"'
         check "an exporter with a bad filter reports that it is down" exports millrace_exporter_up "" 0
         must "the exporter is turned off" eval 'change /kafkaExporter/d && settles'
-        check "the exporter's metrics go with it" lacks -e ^kafka_ -e ^millrace_exporter -- metrics
+        check "the exporter's metrics disappear when it is turned off" lacks -e ^kafka_ -e ^millrace_exporter -- metrics
 }
 
 test_live_changes() {

@@ -33,7 +33,7 @@ under_replicated_is() { same "$1" "$(metrics | awk '/^millrace_partitions_under_
 
 must "two topics with two replicas are created" eval 'new_topic counted 6 2 && new_topic filled 6 2'
 must "a topic takes 30 MB" fill filled 5000
-must "a group reads that topic" group_reads filled 30000
+must "a group reads the topic of 30 MB" group_reads filled 30000
 must "the load starts" load_start counted
 
 # A host refuses it at once.
@@ -54,35 +54,35 @@ fi
 before=$(places)
 must "a proposal to empty broker 1 becomes ready" propose remove-brokers 1
 # A partition has 4.8 MiB.
-check "the proposal counts the megabytes of that broker" is "$rebalance" "(.status.optimizationResult.dataToMoveMB - 4.8 * $(replicas_on 1 filled)) | fabs < 2" true
-check "the proposal's ConfigMap has the load afterwards" map_gets '.data["brokerLoad.json"] | fromjson["1"].replicas.after' 0
+check "the proposal counts the megabytes to move off broker 1" is "$rebalance" "(.status.optimizationResult.dataToMoveMB - 4.8 * $(replicas_on 1 filled)) | fabs < 2" true
+check "the proposal's ConfigMap shows broker 1 without replicas afterwards" map_gets '.data["brokerLoad.json"] | fromjson["1"].replicas.after' 0
 check "nothing moves before the approval" same "$before" "$(places)"
 must "the approved proposal runs" run_proposal
 check "broker 1 is empty after the rebalance" same 0 "$(replicas_on 1)"
 must "the finished rebalance is deleted" res delete kafkarebalance "$request"
 on_hosts || kubectl delete kafkarebalance invalid >/dev/null
-check "a rebalance's ConfigMap goes with it" wait_for 120 "its end" fails res get configmap "$request"
+check "a rebalance's ConfigMap is deleted with the rebalance" wait_for 120 "its end" fails res get configmap "$request"
 
 places >"$scratch/before"
 must "a full rebalance is proposed" propose
 approved=$(proposed)
-must "an annotation limits the rate" throttle 20Ki
+must "an annotation limits the replication rate" throttle 20Ki
 must "an annotation approves the full rebalance" approve
 must "the full rebalance moves partitions" moves
 check "the approving annotation is removed" becomes "$rebalance" '.metadata.annotations["strimzi.io/rebalance"]' null
 must "the daemon is killed during the rebalance" kill_daemon
 check "the next daemon goes on with the rebalance" becomes "$rebalance" .status.state Rebalancing
-must "an annotation raises the rate" throttle 20Mi
+must "an annotation raises the replication rate" throttle 20Mi
 must "the full rebalance becomes ready" reaches Ready
 check "exactly the approved moves ran" same "$approved" "$(places | comm -13 "$scratch/before" -)"
 check "the preferred leaders lead after the full rebalance" preferred_lead
 check "the rebalance's ConfigMap has the progress" map_gets .data.completedByteMovementPercentage 100
-check "no throttle or lowered minimum remains" moves_left_nothing
+check "no throttle or lowered min.insync.replicas remains after the rebalances" moves_left_nothing
 
 partitions filled '{version: 1, partitions: [.[0] | {topic, partition, replicas: (.replicas + ([range(4)] - .replicas)[:1])}]}' >"$scratch/move.json"
 must "an administrator adds a replica with Kafka's tool" eval 'reassign --execute --throttle 10000 && moves'
 check "the cluster stays ready during the administrator's copy" millctl wait kafka my-cluster --timeout 60s
-check "no partition counts as under-replicated during that copy" wait_for 70 "the metric" under_replicated_is 0
+check "no partition counts as under-replicated during the administrator's copy" wait_for 70 "the metric" under_replicated_is 0
 check "the administrator's copy is still running" partitions_have filled 'any((.isrs | length) < (.replicas | length))' true
 must "the administrator cancels the copy" reassign --cancel
 

@@ -6,11 +6,11 @@
 # Kafka lists only the brokers that serve.
 count_brokers() { while [ -e "$scratch/counting" ]; do brokers_listed 3 2>/dev/null; sleep 1; done; }
 
-must "a topic has four replicas and a minimum of two" new_topic counted 4 4 "min.insync.replicas: 2"
+must "a topic with four replicas and min.insync.replicas of two is created" new_topic counted 4 4 "min.insync.replicas: 2"
 must "the load starts" load_start counted
 before=$(processes_of 'kafka-.')
-must "an annotation allows batches" annotate kafka my-cluster millrace.io/roll-batch=rack
-must "an annotation closes the window of requests" annotate kafka my-cluster 'millrace.io/roll-windows.request=* * * * * ? 1999'
+must "an annotation allows restarts in batches by rack" annotate kafka my-cluster millrace.io/roll-batch=rack
+must "an annotation closes the window for requested restarts" annotate kafka my-cluster 'millrace.io/roll-windows.request=* * * * * ? 1999'
 must "an annotation asks the brokers to restart" annotate kafkanodepool kafka strimzi.io/manual-rolling-update=1
 must "the plan names the closed window" wait_for 60 "the plan" eval 'millctl plan kafka my-cluster | contains "no window of"'
 check "no broker restarts while the window is closed" still_run "$before"
@@ -19,7 +19,7 @@ touch "$scratch/counting"
 at_exit 'rm -f "$scratch/counting"'
 count_brokers >"$scratch/serving" &
 counting=$!
-must "an annotation opens the window" annotate kafka my-cluster 'millrace.io/roll-windows.request=* * * * * ?'
+must "an annotation opens the window for requested restarts" annotate kafka my-cluster 'millrace.io/roll-windows.request=* * * * * ?'
 must "all brokers restart in the open window" wait_for 400 "the roll" has_restarted "$before"
 must "the cluster settles after the roll" settles
 rm "$scratch/counting"

@@ -34,10 +34,10 @@ creator=$!
 
 must "the daemon is killed when the second of three members runs" eval 'resize 3 && wait_for 200 "that member" processes_of zookeeper-1 && kill_daemon'
 must "the next daemon grows the ensemble to three" settled 600
-check "three members run, and the first member and the broker know them" all_know 3
+check "three ZooKeeper members run, and the first member and the broker list three" all_know 3
 check "the load goes on with three members" load_goes_on
 must "the ensemble shrinks to one" eval 'resize 1 && wait_for 600 "one member" members_run 1 && settles'
-check "one member runs, and it and the broker know no other" all_know 1
+check "one ZooKeeper member runs, and its config and the broker's list no other" all_know 1
 check "the claims of the removed members are deleted, as the spec says" wait_for 60 "their end" lacks "zookeeper-[12]" -- claims
 
 rm "$scratch/creating"

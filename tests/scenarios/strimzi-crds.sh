@@ -22,7 +22,7 @@ must "kubectl shows the token of an open approval" delete_imported
 token=$(shown_token)
 check "a ConfigMap has the open approval" wait_for 30 "the ConfigMap" eval 'same "$token" "$(saved ".approvals[0].token" kafkatopic/logs)"'
 check "a topic stays while its deletion is not approved" has_topic logs
-must "the token is given while no daemon runs" eval 'daemon_down && annotate kafkatopic logs "millrace.io/approve=$token"'
+must "the approval token is set while no daemon runs" eval 'daemon_down && annotate kafkatopic logs "millrace.io/approve=$token"'
 must "a daemon without state deletes the approved topic" eval 'daemon_up && wait_for 90 "its end" is_gone kafkatopic/logs && partitions_get logs length 0'
 check "a used token does not approve the next deletion" eval 'delete_imported && [ "$(shown_token)" != "$token" ] && has_topic logs'
 must "the new token approves the next deletion" eval 'annotate kafkatopic logs "millrace.io/approve=$(shown_token)" && wait_for 90 "its end" is_gone kafkatopic/logs'
@@ -32,11 +32,11 @@ check "a topic gets a second replica under Strimzi's CRDs" eval 'topic orders 3 
         becomes kafkatopic/orders .status.replicasChange null'
 must "a slow copy of a third replica begins" eval 'throttle 20Ki && topic orders 3 3 && partitions_get orders "$shape" "[[3,2]]"'
 check "a ConfigMap has the record of the move" wait_for 30 "the record" eval 'same Moving "$(saved .procedure.phase kafka/my-cluster)"'
-check "a daemon without state reads the record from the ConfigMap" eval 'kill_daemon && status_becomes procedure.phase Moving'
+check "a daemon without state reads the record of the move from the ConfigMap" eval 'kill_daemon && status_becomes procedure.phase Moving'
 must "millrace's CRDs are installed again" eval 'kubectl apply --server-side --force-conflicts -f "$crds" && crds_are_served'
-check "the record goes back into the status" eval 'throttle 30Ki && wait_for 90 "the status" server_has_phase Moving'
+check "the record of the move goes back into the status under millrace's CRDs" eval 'throttle 30Ki && wait_for 90 "the status" server_has_phase Moving'
 must "a daemon without state finishes the move" eval 'daemon_down && annotate kafka my-cluster millrace.io/replication-throttle- && daemon_up &&
         partitions_get orders "$shape" "[[3,3]]" && wait_for 60 "the status" server_has_phase null && settled'
-check "no throttle or lowered minimum remains" moves_left_nothing
+check "no throttle or lowered min.insync.replicas remains after the move" moves_left_nothing
 check "the moved topic has every message" holds orders 15000
 must "the scenario's topic is deleted" delete_topics orders

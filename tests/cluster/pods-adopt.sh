@@ -32,24 +32,24 @@ pod_returns() {
 
 check "Strimzi runs a cluster with counting clients" eval 'strimzi_up "$shape" && counting_begin && kept >"$scratch/kept"' || bail "there is no cluster"
 "$kube/kube" certificate "$MILLRACE_STACK" daemon /CN=daemon
-check "the daemon starts beside it" eval 'give daemon && KUBECONFIG=$directory/daemon.conf daemon_config && daemon_up'
+check "the daemon starts beside Strimzi" eval 'give daemon && KUBECONFIG=$directory/daemon.conf daemon_config && daemon_up'
 check "the cluster passes the inspection" eval 'request kafka/my-cluster =inspect && gets_event my-cluster TakeOverPossible "nothing blocks its adoption"'
 check "a pod stays while its eviction is refused" eval 'kubectl create pdb strict --selector=strimzi.io/name=my-cluster-kafka --min-available=3 &&
         request kafka/my-cluster =start && reports PodDisruptionBudget 100 && listed | wc -w | grep -x 3 && kubectl delete pdb strict'
-check "one node moves" takes_one || bail "$(adoption .)"
-check "undo hands that node back" undoes || bail "$(adoption .)"
+check "one node is adopted from Strimzi" takes_one || bail "$(adoption .)"
+check "undo hands the one adopted node back to Strimzi" undoes || bail "$(adoption .)"
 
-check "one node moves again" takes_one || bail "$(adoption .)"
+check "one node is adopted again after the undo" takes_one || bail "$(adoption .)"
 check "an adopted pod comes back while the daemon is down" eval 'daemon_down && pod_returns && daemon_up'
-check "millrace gives way when Strimzi wakes up" eval 'reports "1 of 3" && set_pause - && gets_event my-cluster TwoOperators "gives up" &&
+check "millrace gives up the adoption when Strimzi is unpaused" eval 'reports "1 of 3" && set_pause - && gets_event my-cluster TwoOperators "gives up" &&
         wait_for 120 "the end of our node" prints_nothing kubectl get sts -o name && strimzi_is_ready && counting_goes_on'
-check "all nodes move after a new pause, despite a crash" eval 'set_pause =true && request kafka/my-cluster =start &&
+check "all nodes are adopted after a new pause, despite a crash of the daemon" eval 'set_pause =true && request kafka/my-cluster =start &&
         wait_for 200 "a stop" eval "listed | wc -w | grep -x 2" && crash_without_state && reaches Adopted 400' || bail "$(adoption .)"
 check "millrace manages the users in place of the Entity Operator" eval 'lacks entity-operator -- kubectl get pods -o name &&
         wait_for 60 "the users" eval "finalizers | contains millrace.io/user" && is_unchanged'
 check "undo hands all nodes back" undoes || bail "$(adoption .)"
 
-check "the cluster is adopted once more" eval 'request kafka/my-cluster =start && reaches Adopted 400' || bail "$(adoption .)"
+check "the cluster is adopted again after a full undo" eval 'request kafka/my-cluster =start && reaches Adopted 400' || bail "$(adoption .)"
 pods=$(kubectl get pods -l strimzi.io/name=my-cluster-kafka -o 'jsonpath={.items[*].metadata.uid}')
 check "finish waits while Strimzi sees the cluster" eval 'request kafka/my-cluster =finish && reports "must ignore the cluster"'
 check "the adoption finishes without Strimzi" eval 'strimzi_scale 0 && ends 200 && settled 200 && binds millrace-machine-reader &&
@@ -58,5 +58,5 @@ check "the finish restarts no node" prints "$pods" kubectl get pods -l strimzi.i
 check "no send has failed, and no message is lost" counting_end
 check "ids, offsets, credentials, claims, addresses and node keys are unchanged" is_unchanged
 check "the log has no error but the refused eviction" prints_nothing eval 'errors | sed /PodDisruptionBudget/d'
-check "no user was ever taken for one without a resource" lacks "no resource manages" -- cat "$scratch/log"
+check "the daemon never logs a user as having no resource" lacks "no resource manages" -- cat "$scratch/log"
 check "the daemon stops" daemon_down

@@ -38,14 +38,14 @@ show_what_they_have() {
         for i in 0 1 2; do same "$(value my-cluster-dual-$i my-cluster-dual-$i.crt | openssl x509)" "$(shown my-cluster-dual-$i-0)" || return; done
 }
 serves_with_it() { # WHAT
-        check "$1: brokers show what they have" show_what_they_have
-        check "$1: clients have the authority" wait_for 150 "the file" same_authority
-        check "$1: messages over mTLS" passes in_clients $bootstrap:9094 demo "$mtls"
+        check "$1: each broker serves the certificate in its Secret" show_what_they_have
+        check "$1: the clients have the current CA certificate" wait_for 150 "the file" same_authority
+        check "$1: messages pass over mTLS" passes in_clients $bootstrap:9094 demo "$mtls"
 }
-check "clients have the authority" wait_for 150 "the file" same_authority
+check "the clients have the cluster's CA certificate" wait_for 150 "the file" same_authority
 restarts_no_broker "a renewed authority" made_anew my-cluster-cluster-ca-cert force-renew ca.crt
 serves_with_it "a renewed authority"
-check "clients get no time for a new authority" kubectl annotate kafka my-cluster millrace.io/ca-grace-period=0
+check "the CA grace period is set to 0" kubectl annotate kafka my-cluster millrace.io/ca-grace-period=0
 gently "a new key of the authority" made_anew my-cluster-cluster-ca force-replace ca.key
 serves_with_it "a new key of the authority"
 
@@ -55,7 +55,7 @@ restarted() { replaced pod/my-cluster-dual-1-0 kubectl annotate pod my-cluster-d
 others() { uids | grep -v dual-1; }
 before=$(others)
 gently "a restart that is asked for" restarted
-check "a restart that is asked for: the others run on" same "$before" "$(others)"
+check "a requested restart of one broker restarts no other" same "$before" "$(others)"
 
 # --- another release
 
@@ -75,5 +75,5 @@ brokers=3
 gone() { remove knp/more && wait_for 90 "its end" is_gone pod/my-cluster-more-3-0; }
 gently "it goes again" gone
 
-check "nothing failed" has_not_failed
+check "the daemon logs no failed step" has_not_failed
 brokers_down

@@ -132,10 +132,10 @@ stage_check() {
         in_pods 2
         check "a target waits for its hand-over" eval 'kubectl apply -f "$spec" && kubectl delete kafkauser ann && reaches pods Waiting'
         h1 nft 'add table inet test; add chain inet test in { type filter hook input priority 0; }; add rule inet test in iifname != lo tcp dport 9091 drop'
-        check "the check lists a node id, a missing user and a closed port at once" wait_for 30 "the blockers" lists_all_blockers
-        check "the check estimates the time of the copy" grep -E "The copy has [0-9.]+ .iB, and takes at least 1 min" "$scratch/blockers"
+        check "relocate check lists a duplicate node id, a missing user and a closed port" wait_for 30 "the blockers" lists_all_blockers
+        check "relocate check estimates the time of the copy" grep -E "The copy has [0-9.]+ .iB, and takes at least 1 min" "$scratch/blockers"
         h1 nft delete table inet test
-        check "the check has changed nothing" same null "$(relocation host .)"
+        check "relocate check leaves no relocation in the source's status" same null "$(relocation host .)"
         check "the waiting target has no pod" are_none
         check "a waiting target can be deleted" kubectl delete -f "$spec" --ignore-not-found --timeout=120s
 }
@@ -165,7 +165,7 @@ stage_undo() {
 stage_into_pods() {
         check "the host hands the cluster over again" hand_over_to_pods || bail "there is no hand-over"
         check "the copy begins" reaches pods "Copying|AwaitingFinish"
-        check "the link is cut" cut_link
+        check "the link between the host and the pods is cut" cut_link
         check "the source's topics are deleted, and its daemon restarts" eval 'h1 millctl delete kafkatopic orders-java orders-c orders-read && h1 systemctl restart millraced'
         sleep 45
         nft delete table inet cut
@@ -195,36 +195,36 @@ restarts_for() { # ANNOTATION ROUTES
                 settled 300 && wait_for 30 "the Routes" eval "same $2 \"\$(inner_routes)\""
 }
 stage_addresses() {
-        check "the pods return to their inner addresses" restarts_for millrace.io/node-addresses- 0
-        check "the writes go on with the inner addresses" writes_go_on
-        check "running pods get addresses outside" restarts_for millrace.io/node-addresses=route 6
+        check "the pods restart without node-addresses, and their Routes are removed" restarts_for millrace.io/node-addresses- 0
+        check "the writes go on after node-addresses is removed" writes_go_on
+        check "the pods restart with node-addresses=route, and get six Routes" restarts_for millrace.io/node-addresses=route 6
 }
 
 hand_over_to_host() {
         ! relocate pods hand-over 2>"$scratch/advice" && eval "$(grep '^  kubectl annotate' "$scratch/advice")" && relocate pods hand-over | h1 millctl apply -f -
 }
 stage_back() {
-        check "the old disks are deleted" eval 'for id in 0 1 2; do h1 millctl delete-data my-cluster-old-$id --yes || exit; done | cat'
+        check "the retained disks on the host are deleted" eval 'for id in 0 1 2; do h1 millctl delete-data my-cluster-old-$id --yes || exit; done | cat'
         resources new 20 internal "$joins" | h1 millctl apply -f - >/dev/null
-        check "nothing blocks the way back" wait_for 60 "the check" relocate pods check
+        check "relocate check passes for the move back to the host" wait_for 60 "the check" relocate pods check
         check "the pods hand the cluster over, with the annotation that millctl advises" hand_over_to_host || bail "there is no hand-over"
         check "millctl follows the copy to the host" h1 millctl procedure resume kafka my-cluster --timeout 20m
         check "millctl finishes the move to the host" h1 millctl procedure finish kafka my-cluster --timeout 20m
         bootstrap=h1:9093
-        check "no pod is left" eval 'reaches pods Left && wait_for 60 "the pods" are_none'
+        check "no pod is left after the move to the host" eval 'reaches pods Left && wait_for 60 "the pods" are_none'
         check "only the host's new brokers are left" brokers_are "20 21 22"
         check "the host keeps the cluster id, topic ids, CA and credentials" is_the_same host
-        check "the writes go on on the host" writes_go_on
+        check "the writes go on after the move back to the host" writes_go_on
 }
 
 stage_end() {
         note "after the cut: longest gap $(producer gap h1 "${calm_since:-0}") s for Java"
-        check "the group goes on from its offsets" eval 'seq 5 | kcat -P -t orders-read "${login[@]}" && same 5 "$(group_read orders-read -e "${login[@]}" | wc -l)"'
+        check "the consumer group resumes from its offsets after the moves" eval 'seq 5 | kcat -P -t orders-read "${login[@]}" && same 5 "$(group_read orders-read -e "${login[@]}" | wc -l)"'
         load_stop
         producer stop h1
         check "Java has lost no message, and no write failed" producer report h1
         sed 's/^/# /' "$scratch/check"
-        check "the daemon of the pods ends as it should" daemon_down
+        check "the daemon of the pods exits cleanly" daemon_down
 }
 
 for stage in ${MILLRACE_STAGES:-start check undo into_pods addresses back end}; do

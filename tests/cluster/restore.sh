@@ -49,7 +49,7 @@ bind_claim() {
 }
 
 check "the CRDs are installed" established "$crds"/*.yaml
-check "the controllers run" "$kube/kube" manage "$MILLRACE_STACK"
+check "the Kubernetes controllers start" "$kube/kube" manage "$MILLRACE_STACK"
 daemon_config "$KUBECONFIG"
 check "the daemon starts" daemon_up
 enter kafka
@@ -64,12 +64,12 @@ k get pvc,secrets,kafkanodepools,kafkas,kafkausers -o json >"$scratch/all.json"
 check "the manual's command makes a backup" manual restore
 check "everything but the claim is deleted" lose_all_but_claims
 check "the manual's command restores the backup" manual restore-apply
-check "CAs and credentials are those of the backup" is_restored
-check "the resources come back without their Secrets" eval 'lose_all_but_claims && restore KafkaNodePool Kafka KafkaUser'
+check "the restored CAs and credentials are those of the backup" is_restored
+check "the resources are restored without their Secrets" eval 'lose_all_but_claims && restore KafkaNodePool Kafka KafkaUser'
 check "a cluster with a bound claim waits and says how to go on" soon says kafka/my-cluster millrace.io/new-secrets=true
 check "the manual's command asks for new Secrets" manual restore-lost
 check "the cluster and its users get new Secrets" soon is_complete
-check "the consent is removed once it is used" soon is_answered kafka/my-cluster millrace.io/new-secrets
+check "the new-secrets annotation is removed once it is used" soon is_answered kafka/my-cluster millrace.io/new-secrets
 
 # --- other orders, in other namespaces
 
@@ -78,18 +78,18 @@ check "users, claim and cluster are restored first" restore KafkaUser Persistent
 check "the cluster names its claim and the missing CA" soon says kafka/my-cluster \
         "data-0-$node has data of this cluster, but the Secret my-cluster-cluster-ca is missing"
 check "a restored user names its missing Secret" soon says kafkauser/ann "the Secret ann is missing"
-check "nothing is created meanwhile" prints_nothing k get secrets,sts,svc -o name
-check "a CA key without its certificate is not enough" eval 'restore "Secret/.*-ca" &&
+check "no Secret, StatefulSet or Service is created while the CA is missing" prints_nothing k get secrets,sts,svc -o name
+check "the cluster still waits when a CA's key is restored without its certificate" eval 'restore "Secret/.*-ca" &&
         soon says kafka/my-cluster "the Secret my-cluster-cluster-ca-cert is missing"'
-check "the cluster goes on when its CAs are whole" eval 'restore "Secret/.*-ca-cert" && soon k get sts "$node"'
-check "the users' Secrets come last" restore Secret/ann Secret/bob
+check "the cluster gets its StatefulSet once the CAs' keys and certificates are back" eval 'restore "Secret/.*-ca-cert" && soon k get sts "$node"'
+check "the users' Secrets are restored last" restore Secret/ann Secret/bob
 check "Secrets that come after their resources are used" is_restored
 
 enter first
 jq '.items[].metadata.labels["velero.io/restore-name"] = "r"' "$scratch/all.json" >"$scratch/labelled" && mv "$scratch/labelled" "$scratch/all.json"
-check "a cluster with Velero's label waits even before its claim" eval 'restore KafkaNodePool Kafka KafkaUser &&
+check "a cluster with Velero's label waits even before its claim is restored" eval 'restore KafkaNodePool Kafka KafkaUser &&
         soon says kafka/my-cluster "this cluster comes from a backup"'
-check "claim and Secrets follow" restore PersistentVolumeClaim Secret
+check "the claim and the Secrets are restored after the cluster" restore PersistentVolumeClaim Secret
 check "a cluster that was restored first uses its Secrets" is_restored
 check "a user's Secret that loses its label keeps its password" eval 'k label secret ann app.kubernetes.io/managed-by- &&
         soon eval "k get secrets -l app.kubernetes.io/managed-by=millrace -o name | contains secret/ann" && is_restored'
@@ -113,11 +113,11 @@ check "the state file brings the CA back" soon eval 'same "$authority" "$(value 
 
 for name in billing web; do k create secret generic $name --from-literal=password=of-a-database >/dev/null; done
 before=$(versions secret billing web)
-check "users are named like unrelated Secrets" eval 'user billing scram-sha-512 && user web tls'
+check "two KafkaUsers with the names of unrelated Secrets are applied" eval 'user billing scram-sha-512 && user web tls'
 for name in billing web; do
-        check "the user $name is refused" soon says kafkauser/$name "the Secret $name exists and does not belong to this resource"
+        check "the user $name is refused because an unrelated Secret has its name" soon says kafkauser/$name "the Secret $name exists and does not belong to this resource"
 done
-check "the refusal says what a hand-over costs" soon says kafkauser/web "overwrite and delete it"
+check "a user's refusal warns that a Secret handed over is overwritten and deleted" soon says kafkauser/web "overwrite and delete it"
 check "refused users can be deleted" remove_users billing web
 check "the unrelated Secrets were never written" same "$before" "$(versions secret billing web)"
 check "a Secret that is handed over keeps its password" eval 'k annotate secret billing "millrace.io/resource=KafkaUser/$ns/billing" &&
@@ -130,11 +130,11 @@ k create configmap "$node" --from-literal=a=b >/dev/null
 declare -A version=()
 objects=(ServiceAccount/my-cluster-kafka Service/my-cluster-kafka-bootstrap "ConfigMap/$node")
 for object in "${objects[@]}"; do version[$object]=$(versions "$object"); done
-check "a cluster needs the names of unrelated objects" k apply -f "$example"
+check "a cluster is applied whose object names are already taken" k apply -f "$example"
 for object in "${objects[@]}"; do
-        check "an unrelated $object is named" soon says kafka/my-cluster "the ${object/\// } exists and does not belong"
+        check "the Kafka's status names the unrelated $object" soon says kafka/my-cluster "the ${object/\// } exists and does not belong"
         check "the unrelated $object was not written" same "${version[$object]}" "$(versions "$object")"
         k annotate "$object" millrace.io/resource=Kafka/taken/my-cluster >/dev/null
 done
-check "the cluster goes on when the objects are handed over" soon k get sts "$node"
+check "the cluster gets its StatefulSet once the unrelated objects are handed over" soon k get sts "$node"
 check "the daemon ends cleanly" daemon_down

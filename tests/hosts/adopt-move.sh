@@ -36,17 +36,17 @@ install_nodes() {
 hosts_fresh h1 h2
 must "the hosts are added" ctl host add root@h1 root@h2
 must "Kafka runs in hand-written units" eval 'install_nodes && eventually prints "h1 h1" brokers'
-must "it is adopted" eval 'h1 sh -c "millctl adopt inspect >/root/kafka.yaml" && ctl adopt start -f /root/kafka.yaml --timeout 10m &&
+must "the cluster in hand-written units is adopted" eval 'h1 sh -c "millctl adopt inspect >/root/kafka.yaml" && ctl adopt start -f /root/kafka.yaml --timeout 10m &&
         ctl adopt finish my-cluster --timeout 5m && eventually is_settled'
-check "the old certificate gets a warning" eventually warning "CONTROLLER of my-cluster-kafka-1 expires within"
-check "its expiry is a metric" eval 'api /metrics | grep "^millrace_certificate_expiration_timestamp_seconds.*old-controller"'
+check "an inherited certificate that expires soon gets a warning" eventually warning "CONTROLLER of my-cluster-kafka-1 expires within"
+check "a metric has the expiry of the inherited certificate" eval 'api /metrics | grep "^millrace_certificate_expiration_timestamp_seconds.*old-controller"'
 must "the producer starts" eval 'ctl kafka -b h1:9092 topics create counted -p 4 -r 2 && DELIVERY_TIMEOUT=300000 producer start h1 h1:9092 counted 5'
 
-check "the preview of a move says what it needs" eval 'ctl move $node h2 --dry-run | contains spec.inherited.nodes'
+check "the preview of an adopted broker's move names spec.inherited.nodes" eval 'ctl move $node h2 --dry-run | contains spec.inherited.nodes'
 must "the move waits for an entry for the new host" eval 'ctl move $node h2 && eventually warning "set host: h2" && runs_on h1'
-must "it waits while the entry has the old address" eval 'edit_entry ".host = \"h2\"" && eventually warning "h1 is an address of h1" && runs_on h1'
-must "the broker moves with the new address" eval 'edit_entry ".config[\"advertised.listeners\"] = \"PLAINTEXT://h2:9192\"" &&
+must "the move waits while the broker's entry has the old host's address" eval 'edit_entry ".host = \"h2\"" && eventually warning "h1 is an address of h1" && runs_on h1'
+must "the broker moves once its entry has the new host's address" eval 'edit_entry ".config[\"advertised.listeners\"] = \"PLAINTEXT://h2:9192\"" &&
         eventually runs_on h2 && eventually is_settled && prints "h1 h2" brokers'
-check "the producer ends" producer stop h1
-check "none of its messages failed or was lost" producer report h1
+check "the producer stops" producer stop h1
+check "no message of the producer failed or was lost" producer report h1
 note "$(tail -n 1 "$scratch/check")"

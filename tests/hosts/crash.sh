@@ -46,7 +46,7 @@ daemon_dies_always() { die_after millraced 1 9; }
 daemon_dies_within() { die_after millrace-hostd 1 9 millraced; }
 # A case in which nothing died has shown nothing.
 died() { # UNIT TIMES
-        check "it died at least $2 times" wait_for 10 "the deaths" eval '[ "$(deaths '"$1"')" -ge '"$2"' ]'
+        check "the daemon was killed at least $2 times" wait_for 10 "the deaths" eval '[ "$(deaths '"$1"')" -ge '"$2"' ]'
         note "$1 died $(deaths "$1") times"
 }
 
@@ -79,38 +79,38 @@ started_once() { same 1 "$(starts "$1")"; }
 test_creation_and_deletion() {
         local steps removals k
         mark
-        check "undisturbed: everything is made" eval 'apply && made'
+        check "without a crash, all files, claims and units are created" eval 'apply && made'
         steps=$(hostd_steps)
         expected=$(things)
         mark
-        check "undisturbed: everything goes" eval 'delete && gone'
+        check "without a crash, a deletion removes everything" eval 'delete && gone'
         removals=$(hostd_steps)
         note "$steps steps of the host service to create, $removals to delete"
 
         mark
         daemon_dies_always
-        check "the daemon dies after each batch: everything is made" eval 'again apply && made && as_expected'
+        check "creation completes when the daemon dies after each batch" eval 'again apply && made && as_expected'
         died millraced 2 # secrets are no steps of the host service
         mark
-        check "the daemon dies after each batch: everything goes" eval 'delete && gone'
+        check "deletion completes when the daemon dies after each batch" eval 'delete && gone'
         died millraced 1
         mark
         daemon_dies_within
-        check "the daemon dies after each step of the host service: everything is made" eval 'again apply && made && as_expected'
+        check "creation completes when the daemon dies after each step of hostd" eval 'again apply && made && as_expected'
         died millraced "$steps"
         mark
-        check "the daemon dies after each step of the host service: everything goes" eval 'delete && gone'
+        check "deletion completes when the daemon dies after each step of hostd" eval 'delete && gone'
         died millraced "$removals"
         live
 
         for ((k = 1; k <= steps; k++)); do
-                check "the host service dies after step $k of $steps: everything is made" dies_at "$k" apply made as_expected
-                check "and after step $((k % removals + 1)) of $removals of the deletion: everything goes" \
+                check "creation completes when hostd dies after step $k of $steps" dies_at "$k" apply made as_expected
+                check "deletion completes when hostd dies after step $((k % removals + 1)) of $removals" \
                         dies_at $((k % removals + 1)) delete gone true
         done
         for k in 1 $((steps / 2)) "$steps"; do
-                check "the daemon dies while the host service is at step $k: everything is made" orphaned "$k"
-                check "and everything goes" eval 'delete && gone'
+                check "creation completes when the daemon dies while hostd is at step $k" orphaned "$k"
+                check "deletion completes after the daemon died in the middle of a batch" eval 'delete && gone'
         done
 }
 hostd_steps() { h1 journalctl -u millrace-hostd --no-pager -o json --since "@$mark" | jq -r 'select(.CODE_FUNC == "step_log") | .MESSAGE' | wc -l; }
@@ -142,67 +142,67 @@ test_processes() {
         apply && made
         mark
         daemon_dies_always
-        check "the daemon dies after each batch: the nodes start" eval 'for node in $nodes; do release "$node"; done; settled'
+        check "the nodes start when the daemon dies after each batch" eval 'for node in $nodes; do release "$node"; done; settled'
         died millraced 2 # ZooKeeper, Kafka
         live
         calm "the nodes run"
-        check "a producer begins" eval 'REPLICATION=1 DELIVERY_TIMEOUT=900000 producer start h2 h1:9092 load 100'
+        check "a producer starts on another host" eval 'REPLICATION=1 DELIVERY_TIMEOUT=900000 producer start h2 h1:9092 load 100'
 
         mark
         daemon_dies_always
-        check "the daemon dies after each batch: a static setting" eval 'change "s/^      min.insync/      queued.max.requests: 400\n&/" && restarted && settled'
+        check "a static setting restarts the broker when the daemon dies after each batch" eval 'change "s/^      min.insync/      queued.max.requests: 400\n&/" && restarted && settled'
         died millraced 1
         live
-        check "the broker was started once" started_once "$(kafka 0)"
-        check "ZooKeeper was not" same 0 "$(starts "$(zookeeper 0)")"
+        check "a static setting starts the broker only once despite the crashes" started_once "$(kafka 0)"
+        check "a static setting of the broker does not restart ZooKeeper" same 0 "$(starts "$(zookeeper 0)")"
         calm "a static setting"
 
         before=$(all_pids)
         mark
         daemon_dies_always
-        check "the daemon dies after each batch: a dynamic setting" eval 'change "s/^      min.insync/      log.retention.ms: 7200000\n&/" && settled'
+        check "the cluster settles on a dynamic setting when the daemon dies after each batch" eval 'change "s/^      min.insync/      log.retention.ms: 7200000\n&/" && settled'
         died millraced 1
         live
-        check "nothing was restarted" kept_running "$before"
+        check "a dynamic setting restarts no node despite the crashes" kept_running "$before"
         calm "a dynamic setting"
 
         mark
         daemon_dies_always
-        check "the daemon dies after each batch: files, certificates and drop-ins edited and removed" eval 'damage && wait_for 60 "the repair" undamaged && settled'
+        check "damaged files and drop-ins are repaired when the daemon dies after each batch" eval 'damage && wait_for 60 "the repair" undamaged && settled'
         died millraced 1
         live
         mark
         daemon_dies_within
-        check "the daemon dies after each step of the host service: the same" eval 'damage && wait_for 60 "the repair" undamaged && settled'
+        check "damaged files are repaired when the daemon dies after each step of hostd" eval 'damage && wait_for 60 "the repair" undamaged && settled'
         died millraced 8
         live
-        check "nothing was restarted" kept_running "$before"
+        check "a repair of files restarts no node when the daemon dies" kept_running "$before"
         calm "files of a running cluster"
 
         mark
         daemon_dies_always
-        check "the daemon dies after each batch: a restart that was asked for" eval 'again ctl restart my-cluster-zookeeper-0 --reason crash && wait_for 120 "the restart" started_once "$(zookeeper 0)" && settled'
+        check "a requested restart completes when the daemon dies after each batch" eval 'again ctl restart my-cluster-zookeeper-0 --reason crash && wait_for 120 "the restart" started_once "$(zookeeper 0)" && settled'
         died millraced 1
         live
-        check "it was made once" started_once "$(zookeeper 0)"
+        check "a requested restart starts ZooKeeper only once despite the crashes" started_once "$(zookeeper 0)"
         calm "a restart that was asked for"
 
         for k in 1 2 3; do
                 mark
                 sed -i "s/queued.max.requests: .*/queued.max.requests: 40$k/" "$spec"
-                check "the host service dies after step $k of a restart: the broker comes back" dies_at "$k" apply restarted settled
+                check "the broker comes back when hostd dies after step $k of a restart" dies_at "$k" apply restarted settled
                 live
-                check "it was started once" started_once "$(kafka 0)"
+                check "the broker starts only once when hostd dies during a restart" started_once "$(kafka 0)"
         done
         calm "restarts"
         before=$(all_pids)
         sed -i '0,/jvmOptions/s/^    jvmOptions/    resources: {limits: {memory: 900Mi}}\n&/' "$spec"
-        check "the host service dies before systemd has read a new limit" dies_at 1 apply settled limited
+        check "a new memory limit takes effect when hostd dies before systemd has read it" dies_at 1 apply settled limited
         undamaged=$(files)
         for k in 1 3 5 7; do
-                check "the host service dies after step $k of a repair: everything is repaired" dies_at "$k" damage settled undamaged
+                check "damaged files are repaired when hostd dies after step $k of the repair" dies_at "$k" damage settled undamaged
         done
-        check "nothing was restarted" kept_running "$before"
+        check "a new limit and repairs restart no node when hostd dies" kept_running "$before"
         calm "repairs"
 }
 release() { wait_for 30 "the release of $1" released "$1"; } # NODE

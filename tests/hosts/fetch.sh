@@ -83,25 +83,25 @@ archive_make
 config "1.0.0, archive: 'http://127.0.0.1:8000/kafka.tgz', sha512: $half"
 check "a wrong checksum is refused with both sums" refuses 1.0.0 "its SHA-512 is $sum, and /etc/millrace/hostd.yaml says $half"
 config "1.1.0, archive: 'http://127.0.0.1:8000/half.tgz', sha512: $half"
-check "a tarball cut short is refused" refuses 1.1.0 "the archive is damaged or not a tarball"
+check "a truncated tarball is refused" refuses 1.1.0 "the archive is damaged or not a tarball"
 config "1.2.0, archive: 'http://127.0.0.1:8000/none.tgz', sha512: $half"
-check "what the server does not have is named" refuses 1.2.0 "http://127.0.0.1:8000/none.tgz: HTTP 404"
+check "a download that gets HTTP 404 fails, and names the URL" refuses 1.2.0 "http://127.0.0.1:8000/none.tgz: HTTP 404"
 config "1.3.0, archive: 'http://127.0.0.1:1/kafka.tgz', sha512: $half"
-check "a server that is not there is named" refuses 1.3.0 "http://127.0.0.1:1/kafka.tgz: "
+check "a download from an unreachable server fails, and names the URL" refuses 1.3.0 "http://127.0.0.1:1/kafka.tgz: "
 config "1.4.0, archive: /srv/none.tgz"
-check "a missing file is named" refuses 1.4.0 "cannot open the archive /srv/none.tgz; put it there, world-readable, or check 'archive' in /etc/millrace/hostd.yaml: No such file"
+check "a fetch of a missing archive fails, and names the file" refuses 1.4.0 "cannot open the archive /srv/none.tgz; put it there, world-readable, or check 'archive' in /etc/millrace/hostd.yaml: No such file"
 config "1.5.0, directory: /srv/www"
-check "a directory without libs/ is named" refuses 1.5.0 "/srv/www holds no libs/"
+check "a fetch from a directory without libs/ fails, and names the directory" refuses 1.5.0 "/srv/www holds no libs/"
 config "1.6.0, archive: 'http://127.0.0.1:8000/kafka.tgz'"
-check "a URL without a sum is refused" fails fetches 1.6.0
-check "what is not listed is refused" fails fetches 9.9.9
+check "a URL without a checksum is refused" fails fetches 1.6.0
+check "a release that hostd.yaml does not list is refused" fails fetches 9.9.9
 config "1.8.0, archive: 'https://localhost:8443/kafka.tgz', sha512: $sum"
-check "a server whose certificate nobody vouches for is refused" refuses 1.8.0 "certificate"
+check "a server with an untrusted certificate is refused" refuses 1.8.0 "certificate"
 
 h1 mount -t tmpfs -o size=30m,mode=755 none "$base"
 h1 chown millrace-fetch:millrace-fetch "$base"
 config "1.7.0, archive: /srv/www/kafka.tgz"
-check "a full disk is named" refuses 1.7.0 "make room in"
+check "a fetch onto a full disk fails, and says to make room" refuses 1.7.0 "make room in"
 h1 umount "$base"
 
 h1 sh -c 'cp /srv/www.crt /usr/local/share/ca-certificates/ && update-ca-certificates' >/dev/null 2>&1
@@ -109,26 +109,26 @@ config "4.3.1, archive: 'https://localhost:8443/kafka.tgz', sha512: $sum"
 start=$(seconds)
 check "a release is fetched over TLS, checked and unpacked" fetches 4.3.1
 note "fetched, and its class-data archive made, in $(since "$start") s"
-check "it is ready" same "ready: " "$(state 4.3.1)"
-check "its jars are there" h1 test -e "$base/kafka-4.3.1/libs/kafka_2.13-4.3.1.jar"
-check "it belongs to the fetcher" same millrace-fetch "$(h1 stat -c %U "$base/kafka-4.3.1/libs")"
-check "a node cannot change it" cannot_be_changed_by kafka
-check "nothing is left behind" prints_nothing h1 find "$base" -maxdepth 1 -name '.*' ! -path "$base"
-check "java takes classes from the archive" is_mapped "$base/kafka-4.3.1/libs" "$base/archives/kafka-4.3.1.jsa" kafka.Kafka
+check "the fetched release has the state ready" same "ready: " "$(state 4.3.1)"
+check "the fetched release has Kafka's jar" h1 test -e "$base/kafka-4.3.1/libs/kafka_2.13-4.3.1.jar"
+check "the fetched release belongs to user millrace-fetch" same millrace-fetch "$(h1 stat -c %U "$base/kafka-4.3.1/libs")"
+check "user kafka cannot change the fetched release" cannot_be_changed_by kafka
+check "a fetch leaves no temporary file behind" prints_nothing h1 find "$base" -maxdepth 1 -name '.*' ! -path "$base"
+check "java loads classes from the fetched release's class-data archive" is_mapped "$base/kafka-4.3.1/libs" "$base/archives/kafka-4.3.1.jsa" kafka.Kafka
 h1 systemctl stop www www-tls
 made() { h1 stat -c '%i %y' "$base/archives/kafka-4.3.1.jsa" "$base/kafka-4.3.1/libs"; }
 before=$(made)
 start=$(seconds)
-check "a second run needs no server" fetches 4.3.1
-check "and changes nothing: the archive of classes is made once" same "$before" "$(made)"
+check "a second fetch of a release needs no server" fetches 4.3.1
+check "a second fetch rewrites neither libs/ nor the class-data archive" same "$before" "$(made)"
 note "second run in $(since "$start") s"
 
 config "3.9.1, directory: $MILLRACE_TEST_CACHE/dist/kafka-3.9.1"
 start=$(seconds)
-check "a directory gets a class-data archive, too" fetches 3.9.1
+check "the fetcher succeeds for a release in a local directory" fetches 3.9.1
 note "made in $(since "$start") s"
-check "it is ready" same "ready: " "$(state 3.9.1)"
+check "the release in a local directory has the state ready" same "ready: " "$(state 3.9.1)"
 for class in kafka.server.KafkaServer org.apache.zookeeper.server.quorum.QuorumPeer kafka.server.ControllerServer; do
-        check "$class is in it" h1 grep -q "${class//./\/}" "$base/archives/kafka-3.9.1.jsa"
+        check "the class-data archive has $class" h1 grep -q "${class//./\/}" "$base/archives/kafka-3.9.1.jsa"
 done
-check "java takes classes from it" is_mapped "$MILLRACE_TEST_CACHE/dist/kafka-3.9.1/libs" "$base/archives/kafka-3.9.1.jsa" kafka.Kafka
+check "java loads classes from the class-data archive of a local directory" is_mapped "$MILLRACE_TEST_CACHE/dist/kafka-3.9.1/libs" "$base/archives/kafka-3.9.1.jsa" kafka.Kafka

@@ -101,57 +101,57 @@ user() { # NAME
 host_with_package h1
 root=$(root_of h1)
 example kafka-single | put cluster.yaml
-check "a cluster runs" ready my-cluster 120
+check "a cluster with ZooKeeper becomes ready" ready my-cluster 120
 remember
 keys >"$scratch/keys"
-check "there are keys to be found" [ "$(grep -c . "$scratch/keys")" -ge 4 ]
+check "the test has collected private keys to search for" [ "$(grep -c . "$scratch/keys")" -ge 4 ]
 check "root reads the files of the cluster" reads_all
-check "and finds keys in them" [ "$(h1 sh -c 'cat /etc/millrace/nodes/*/*.pem' | leaks_of)" -ge 2 ]
+check "the search for keys finds them in the nodes' PEM files" [ "$(h1 sh -c 'cat /etc/millrace/nodes/*/*.pem' | leaks_of)" -ge 2 ]
 
 # --- files and processes
 
 check "another user reads no file of the cluster" prints_nothing readable nobody
 check "another user writes no file of millrace" prints_nothing writable nobody
-check "kafka reads only its node's" prints_nothing eval 'readable kafka | matching -E "zookeeper|/var/lib/millrace/|resources"'
+check "user kafka reads no file of ZooKeeper, the daemon's state or the resources" prints_nothing eval 'readable kafka | matching -E "zookeeper|/var/lib/millrace/|resources"'
 check "user kafka writes only its volume and its run-time directory" \
         lacks -vE '^(/var/lib/millrace-data/data-my-cluster-kafka-0/data|/run/kafka/my-cluster-kafka-0)(/|$)' -- writable kafka
-check "no key is in a command line" quiet told_by_processes cmdline
-check "nor in an environment" quiet told_by_processes environ
-check "another user reads no environment" prints_nothing environments nobody
-check "nor does kafka read the daemon's" fails as kafka cat "/proc/$(property millraced MainPID)/environ"
-check "no key is in the journal" quiet h1 journalctl -q --no-pager -o cat
-check "another user reads no journal" prints_nothing try_as nobody journalctl -q --no-pager -u millraced
-check "no core is written" same 0 "$(property millraced LimitCORE)"
+check "no private key is in a process's command line" quiet told_by_processes cmdline
+check "no private key is in a process's environment" quiet told_by_processes environ
+check "another user reads the environment of no millrace or Java process" prints_nothing environments nobody
+check "user kafka cannot read the daemon's environment" fails as kafka cat "/proc/$(property millraced MainPID)/environ"
+check "no private key is in the journal" quiet h1 journalctl -q --no-pager -o cat
+check "another user cannot read the daemon's journal" prints_nothing try_as nobody journalctl -q --no-pager -u millraced
+check "the daemon's unit has core dumps disabled" same 0 "$(property millraced LimitCORE)"
 
 # --- the local API and the bus
 
-check "nobody does not get into the API" same "curl: (7)" "$(api nobody:nogroup /apis | cut -c1-9)"
-check "nor does kafka" same "curl: (7)" "$(api kafka:kafka /apis | cut -c1-9)"
-check "millctl tells them what to do" contains "group millrace" < <(as nobody millctl get kafka 2>&1)
-check "group millrace does, and finds secrets" eval 'secrets nobody:millrace | contains my-cluster-cluster-ca'
-check "but no key of an authority" eval 'ca nobody:millrace | contains my-cluster && lacks -F ca.key -- ca nobody:millrace'
-check "not even root" eval 'ca root:root | contains my-cluster && lacks -F ca.key -- ca root:root'
-check "nor by the whole list" eval 'secrets root:root | contains my-cluster && lacks -F ca.key\" -- secrets root:root'
-check "nor by describe and get" quiet eval 'ctl describe kafka my-cluster && ctl get kafka -o yaml && ctl plan kafka my-cluster'
-check "nobody may not call the host service" denied nobody call org.millrace.Host1 /org/millrace/Host1 org.millrace.Host1 Observe
-check "nobody may not listen to it" denied nobody monitor org.millrace.Host1
-check "nor may kafka call it" denied kafka call org.millrace.Host1 /org/millrace/Host1 org.millrace.Host1 Observe
-check "what is observed holds no key" quiet h1 busctl call org.millrace.Host1 /org/millrace/Host1 org.millrace.Host1 Observe
+check "user nobody cannot connect to the local API" same "curl: (7)" "$(api nobody:nogroup /apis | cut -c1-9)"
+check "user kafka cannot connect to the local API" same "curl: (7)" "$(api kafka:kafka /apis | cut -c1-9)"
+check "millctl points a user without access to group millrace" contains "group millrace" < <(as nobody millctl get kafka 2>&1)
+check "a member of group millrace can list Secrets through the local API" eval 'secrets nobody:millrace | contains my-cluster-cluster-ca'
+check "the local API gives group millrace no CA key" eval 'ca nobody:millrace | contains my-cluster && lacks -F ca.key -- ca nobody:millrace'
+check "the local API gives root no CA key" eval 'ca root:root | contains my-cluster && lacks -F ca.key -- ca root:root'
+check "the local API's list of Secrets has no CA key" eval 'secrets root:root | contains my-cluster && lacks -F ca.key\" -- secrets root:root'
+check "millctl describe, get and plan print no private key" quiet eval 'ctl describe kafka my-cluster && ctl get kafka -o yaml && ctl plan kafka my-cluster'
+check "user nobody may not call hostd" denied nobody call org.millrace.Host1 /org/millrace/Host1 org.millrace.Host1 Observe
+check "user nobody may not monitor hostd on the bus" denied nobody monitor org.millrace.Host1
+check "user kafka may not call hostd" denied kafka call org.millrace.Host1 /org/millrace/Host1 org.millrace.Host1 Observe
+check "hostd's answer to Observe has no private key" quiet h1 busctl call org.millrace.Host1 /org/millrace/Host1 org.millrace.Host1 Observe
 
 # --- ZooKeeper
 
-check "with a broker's certificate ZooKeeper is written" eval 'zookeeper root /etc/millrace/nodes/my-cluster-kafka-0/my-cluster-kafka-0.pem | contains written'
-check "in plain text it is not" shut_out plain
-check "nor over TLS without a certificate" shut_out tls
-check "a certificate of one's own is made" certificate_make
-check "but does not help" shut_out /tmp/own.pem
-check "a Kafka user has a certificate" user_certificate
-check "which is none for ZooKeeper" shut_out /tmp/user.pem
+check "ZooKeeper accepts a write with a broker's certificate" eval 'zookeeper root /etc/millrace/nodes/my-cluster-kafka-0/my-cluster-kafka-0.pem | contains written'
+check "ZooKeeper refuses a client without TLS" shut_out plain
+check "ZooKeeper refuses a TLS client without a certificate" shut_out tls
+check "a self-signed certificate with a broker's subject is created" certificate_make
+check "ZooKeeper refuses a self-signed certificate with a broker's subject" shut_out /tmp/own.pem
+check "a KafkaUser gets a certificate" user_certificate
+check "ZooKeeper refuses a KafkaUser's certificate" shut_out /tmp/user.pem
 
 # --- many who listen
 
-check "$watchers clients watch, and each hears of what there is and of what is new" watched
+check "each of $watchers watches gets an existing KafkaUser and a new one" watched
 note "the last of them heard of it ${took:-?} s after it was written"
 
-check "all the while the cluster ran" nothing_harmed
-check "neither program crashed" never_crashed
+check "the daemon and the nodes kept their processes and claims throughout" nothing_harmed
+check "neither the daemon nor hostd crashed" never_crashed

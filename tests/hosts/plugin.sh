@@ -19,23 +19,23 @@ check "the main package has no headers" lacks /usr/include -- h1 dpkg -L millrac
 check "the development package installs" h1 dpkg -i /var/tmp/dev.deb
 check "each installed header compiles alone" h1 sh -ec \
         'for h in /usr/include/millrace/*; do cc -fsyntax-only -xc -include $h $(pkg-config --cflags millrace) /dev/null; done'
-check "the cluster is ready" settled 300 || bail "there is no cluster"
+check "a single-node KRaft cluster becomes ready" settled 300 || bail "there is no cluster"
 
-check "the manual's commands build and start the example" h1 sh -ec "cd /var/tmp
+check "the manual's commands build and start the example plugin" h1 sh -ec "cd /var/tmp
 $(sed -n '/checked: plugin/,/^```$/p' "$MILLRACE_REPOSITORY/packaging/doc/plugins.md" | sed '1,2d; $d')" || bail "there is no plugin"
-check "the example's messages reach Kafka" wait_for 120 "messages" has_messages heartbeat
-check "a wrong field of the example is named" contains spec.rate < <(heartbeat "rate: 0" | ctl apply -f - 2>&1)
-check "the example has a plan for Kubernetes" contains StatefulSet < <(heartbeat "" | ctl plan --platform kubernetes -o manifests -f -)
+check "the example plugin's messages reach Kafka" wait_for 120 "messages" has_messages heartbeat
+check "apply names the invalid field of a Heartbeat" contains spec.rate < <(heartbeat "rate: 0" | ctl apply -f - 2>&1)
+check "the Kubernetes plan of a Heartbeat has a StatefulSet" contains StatefulSet < <(heartbeat "" | ctl plan --platform kubernetes -o manifests -f -)
 
 pid=$(producer_pid)
-check "the daemon starts with a refused plugin" h1 sh -c "chmod o+w $plugin && systemctl restart millraced"
-check "the log names the refused plugin" wait_for 30 "the log" eval 'h1 journalctl -u millraced | contains "chmod go-w $plugin"'
+check "the daemon starts although a plugin is world-writable" h1 sh -c "chmod o+w $plugin && systemctl restart millraced"
+check "the daemon logs how to fix a world-writable plugin" wait_for 30 "the log" eval 'h1 journalctl -u millraced | contains "chmod go-w $plugin"'
 check "the cluster stays managed without the plugin" settled 120
 check "the plugin's resource is ready when the plugin is back" h1 sh -c \
         "chmod o-w $plugin && systemctl restart millraced && millctl wait heartbeat/pulse"
-check "the producer ran on without its plugin" same "$pid" "$(producer_pid)"
+check "the plugin's producer did not restart while the plugin was refused" same "$pid" "$(producer_pid)"
 
 check "a changed Heartbeat is accepted" ctl apply -f - < <(heartbeat "topic: other")
-check "the producer writes to the new topic" wait_for 120 "messages" has_messages other
+check "the plugin's producer writes to the new topic" wait_for 120 "messages" has_messages other
 check "the Heartbeat is deleted" ctl delete heartbeat pulse
-check "the producer has stopped" same 0 "$(producer_pid)"
+check "the producer of a deleted Heartbeat has stopped" same 0 "$(producer_pid)"

@@ -19,9 +19,9 @@ is_lacking() { # RELEASE/ARTIFACT
 }
 
 found=$(published)
-check "there is a list of releases" [ -n "$found" ]
-check "millrace knows every one" same "$found" "$(known)"
-check "every one is tested, or is incomplete" same "$found" "$(tested)"
+check "Maven Central lists Kafka releases" [ -n "$found" ]
+check "millrace knows every published Kafka release since 3.8.0" same "$found" "$(known)"
+check "every published Kafka release since 3.8.0 is tested or listed as incomplete" same "$found" "$(tested)"
 for one in "${incomplete[@]}"; do
-        check "${one%/*} still lacks its ${one#*/}" is_lacking "$one"
+        check "Kafka ${one%/*} still lacks ${one#*/} on Maven Central" is_lacking "$one"
 done

@@ -27,24 +27,24 @@ pids() { h1 systemctl show -P MainPID 'kafka@*' 'zookeeper@*' | sort | xargs; }
 topic() { grep -o 'quickstart-[0-9]*' "$scratch/said"; }
 
 fresh_host
-check "the quickstart ends well" quickstart || bail "there is no cluster"
-check "it runs KRaft on the default release" runs "KRaft 4.3.2"
-check "the cluster has no warning about its release" lacks VulnerableRelease -- cluster .status
-check "its output fits on one screen" test "$(wc -l <"$scratch/said")" -le 24
-check "the Kafka command that it suggests prints only its answer" eval 'h1 sh -c "$(grep kafka-topics.sh "$scratch/said")" 2>&1 | head -n 1 | contains "Topic: quickstart-"'
-check "the user changes the spec" eval 'sed "/^    config:/a\      message.max.bytes: 999999" "$MILLRACE_REPOSITORY/etc/examples/kraft-persistent.yaml" |
+check "the quickstart succeeds without arguments" quickstart || bail "there is no cluster"
+check "the quickstart runs KRaft on the default release" runs "KRaft 4.3.2"
+check "the KRaft cluster has no warning about its release" lacks VulnerableRelease -- cluster .status
+check "the quickstart's output fits on one screen" test "$(wc -l <"$scratch/said")" -le 24
+check "the Kafka command that the quickstart suggests prints its answer first" eval 'h1 sh -c "$(grep kafka-topics.sh "$scratch/said")" 2>&1 | head -n 1 | contains "Topic: quickstart-"'
+check "a changed spec is applied to the quickstart's cluster" eval 'sed "/^    config:/a\      message.max.bytes: 999999" "$MILLRACE_REPOSITORY/etc/examples/kraft-persistent.yaml" |
         h1 millctl apply -f -'
 before=$(pids)
 check "a rerun that asks for ZooKeeper says that it keeps the cluster" eval 'quickstart zookeeper && said "is kept"'
-check "no node has restarted" same "$before" "$(pids)"
-check "the change is still there" same 999999 "$(cluster '.spec.kafka.config["message.max.bytes"]')"
+check "a rerun of the quickstart restarts no node" same "$before" "$(pids)"
+check "a rerun of the quickstart keeps the user's change of the spec" same 999999 "$(cluster '.spec.kafka.config["message.max.bytes"]')"
 
 fresh_host
-check "the quickstart for ZooKeeper ends well" quickstart zookeeper || bail "there is no cluster"
-check "it runs ZooKeeper" runs "ZooKeeper 3.9.1"
-check "the cluster warns of its release" eval 'cluster .status | contains "migrate to KRaft"'
+check "the quickstart for ZooKeeper succeeds" quickstart zookeeper || bail "there is no cluster"
+check "the quickstart for ZooKeeper runs Kafka 3.9.1 with ZooKeeper" runs "ZooKeeper 3.9.1"
+check "the ZooKeeper cluster's status advises a migration to KRaft" eval 'cluster .status | contains "migrate to KRaft"'
 before=$(pids) written=$(topic)
-check "a plain rerun keeps that cluster" eval 'quickstart && runs "ZooKeeper 3.9.1" && same "$before" "$(pids)"'
-check "the cluster is deleted" h1 millctl delete kafka my-cluster
-check "a plain rerun starts ZooKeeper on its retained data" eval 'quickstart && runs "ZooKeeper 3.9.1"'
-check "the first messages are still there" eval 'h1 millctl kafka consume "$written" --from -1 | contains "message 1000"'
+check "a rerun without arguments keeps the ZooKeeper cluster running" eval 'quickstart && runs "ZooKeeper 3.9.1" && same "$before" "$(pids)"'
+check "the ZooKeeper cluster is deleted" h1 millctl delete kafka my-cluster
+check "a rerun without arguments starts ZooKeeper on the retained data" eval 'quickstart && runs "ZooKeeper 3.9.1"'
+check "the first run's messages survive the deletion and the rerun" eval 'h1 millctl kafka consume "$written" --from -1 | contains "message 1000"'

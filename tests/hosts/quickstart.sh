@@ -33,21 +33,21 @@ compiled_at() { h1 stat -c %y /root/millrace/build/package/meson/millraced; }
 set_up Kafka "$MILLRACE_REPOSITORY/tests/stack/distribution" 4.3.2
 host up h1 || bail "the host does not boot"
 clone
-check "the first run" quickstart || bail "there is no cluster"
+check "the first run of the quickstart succeeds" quickstart || bail "there is no cluster"
 note "$took s"
-check "it says that it starts the nodes" contains "starting 3 nodes of Kafka with KRaft" <"$scratch/said"
-check "its output fits on one screen" test "$(wc -l <"$scratch/said")" -le 24
-check "it sends and reads messages over mTLS" contains "reading them back, and comparing" <"$scratch/said"
-check "it ends with what to try next" contains "millctl describe kafka my-cluster" <"$scratch/said"
-check "it says how to open the console" contains "packaging/quickstart console" <"$scratch/said"
-check "it does not open the port of the console" lacks -w 9089 -- h1 ss -ltn
-check "the Kafka command that it suggests works" contains "Topic: quickstart-" < <(h1 sh -c "$(grep kafka-topics.sh "$scratch/said")")
-check "the millctl command that it suggests reads the messages" contains "message 1000" < <(h1 sh -c "$(grep 'kafka consume' "$scratch/said")")
-check "its cluster is ready" h1 millctl wait kafka/my-cluster --timeout=30s
-check "its credentials are for root only" same "700" "$(h1 stat -c %a /root/my-user)"
+check "the quickstart says that it starts three KRaft nodes" contains "starting 3 nodes of Kafka with KRaft" <"$scratch/said"
+check "the quickstart's output fits on one screen" test "$(wc -l <"$scratch/said")" -le 24
+check "the quickstart says that it reads its messages back and compares them" contains "reading them back, and comparing" <"$scratch/said"
+check "the quickstart suggests millctl describe" contains "millctl describe kafka my-cluster" <"$scratch/said"
+check "the quickstart says how to open the console" contains "packaging/quickstart console" <"$scratch/said"
+check "the quickstart does not open the console's port" lacks -w 9089 -- h1 ss -ltn
+check "the Kafka command that the quickstart suggests works" contains "Topic: quickstart-" < <(h1 sh -c "$(grep kafka-topics.sh "$scratch/said")")
+check "the millctl command that the quickstart suggests reads the messages" contains "message 1000" < <(h1 sh -c "$(grep 'kafka consume' "$scratch/said")")
+check "the quickstart's cluster is ready" h1 millctl wait kafka/my-cluster --timeout=30s
+check "only root can read the quickstart's credentials" same "700" "$(h1 stat -c %a /root/my-user)"
 before=$(pids) compiled=$(compiled_at) || bail "there is no build"
-check "a second run" quickstart
+check "a second run of the quickstart succeeds" quickstart
 note "$took s"
-check "it compiles nothing" same "$compiled" "$(compiled_at)"
-check "it restarts nothing" same "$before" "$(pids)"
-check "there is nothing to enter" contains "nothing to enter" < <(quickstart enter)
+check "a second run of the quickstart does not rebuild the daemon" same "$compiled" "$(compiled_at)"
+check "a second run of the quickstart restarts neither the daemon nor a node" same "$before" "$(pids)"
+check "quickstart enter says that there is nothing to enter on a systemd host" contains "nothing to enter" < <(quickstart enter)

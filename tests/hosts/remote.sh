@@ -25,78 +25,78 @@ firewalld_install() { # HOST
 hosts_fresh h1 h2 h3
 check "firewalld runs on h2" firewalld_install h2 || bail "there is no firewall to test"
 h2 sh -c 'firewall-cmd -q --permanent --add-port=9093/tcp && firewall-cmd -q --add-port=9093/tcp'
-check "h2 is added" h1 millctl host add root@h2 || bail "nothing more works"
+check "the host h2 is added" h1 millctl host add root@h2 || bail "nothing more works"
 h1 millctl host add root@h1 >/dev/null && h1 millctl host drain h1 >/dev/null
 example kraft-single-node | sed "s|size: .*|size: 1Gi|" | h1 millctl apply -f - >/dev/null
 check "the cluster becomes ready through the firewall" h1 millctl wait kafka/my-cluster --timeout 10m || bail "there is no cluster"
-check "its node is on h2" same "default/$node" "$(host_field h1 h2 '.status.nodes[]')"
+check "the cluster's node is placed on h2" same "default/$node" "$(host_field h1 h2 '.status.nodes[]')"
 
 # --- firewalld
 
-check "the node's ports are open" has_port 9092
+check "firewalld on h2 has the node's port 9092 open" has_port 9092
 h2 firewall-cmd -q --reload
-check "also after a reload" has_port 9091
+check "the node's port 9091 is open after a reload of firewalld" has_port 9091
 
 # --- logs
 
 whole() { diff <(h2 millctl logs "$node" "$@") <(h1 millctl logs "$node" "$@"); }
-check "the log is that of its host" wait_for 10 "equal logs" whole
-check "it has Kafka's lines" host_says "Kafka Server started" h1 millctl logs "$node"
-check "--lines takes the end" wait_for 10 "equal ends" whole --lines 3
-check "--since takes a time" prints_nothing eval 'h1 millctl logs "$node" --since tomorrow 2>&1'
-check "a time that is none is refused" host_refuses "--since takes" h1 millctl logs "$node" --since soon
-check "other units are not served" prints_nothing eval 'h1 millctl logs ssh --host h2 2>&1'
+check "millctl logs prints the same for a remote node as on the node's own host" wait_for 10 "equal logs" whole
+check "the log of a remote node has Kafka's start line" host_says "Kafka Server started" h1 millctl logs "$node"
+check "logs --lines prints the same for a remote node as on the node's own host" wait_for 10 "equal ends" whole --lines 3
+check "logs --since tomorrow prints nothing for a remote node" prints_nothing eval 'h1 millctl logs "$node" --since tomorrow 2>&1'
+check "logs --since refuses an invalid time" host_refuses "--since takes" h1 millctl logs "$node" --since soon
+check "logs --host prints nothing for a unit that is not a node" prints_nothing eval 'h1 millctl logs ssh --host h2 2>&1'
 h1 timeout 600 millctl logs "$node" -f --lines 0 >"$scratch/followed" 2>&1 &
 follower=$!
 write_more() { h1 millctl kafka topics create "t$((++made))" --replicas 1 && grep -q "Created log for partition t" "$scratch/followed"; }
 made=0
-check "-f prints new lines" wait_for 20 "a new line" write_more
-check "and no old ones" fails grep "Kafka Server started" "$scratch/followed"
+check "logs -f prints a remote node's new lines" wait_for 20 "a new line" write_more
+check "logs -f --lines 0 prints no old lines" fails grep "Kafka Server started" "$scratch/followed"
 h1 systemctl restart millraced
-check "it outlasts the daemon" wait_for 20 "the new topic" eval \
+check "logs -f keeps following a remote node after a restart of the daemon" wait_for 20 "the new topic" eval \
         'h1 millctl kafka topics create later --replicas 1; grep -q "Created log for partition later" "$scratch/followed"'
 kill "$follower"
 
 # --- describe
 
-check "describe has the unit and the process" host_says "kafka@$node.service, pid $(h2 systemctl show -P MainPID "kafka@$node")" \
+check "describe shows a remote node's unit and pid" host_says "kafka@$node.service, pid $(h2 systemctl show -P MainPID "kafka@$node")" \
         h1 millctl describe kafka my-cluster
-check "describe node lists the files of its host" host_says server.properties h1 millctl describe node "$node"
-check "and prints one" same "$(h2 cat "/etc/millrace/nodes/$node/server.properties")" \
+check "describe node lists a remote node's files" host_says server.properties h1 millctl describe node "$node"
+check "describe node prints a remote node's server.properties" same "$(h2 cat "/etc/millrace/nodes/$node/server.properties")" \
         "$(h1 millctl describe node "$node" server.properties)"
-check "but no key" host_refuses "may hold a secret" h1 millctl describe node "$node" "$node.pem"
+check "describe node refuses to print a remote node's private key" host_refuses "may hold a secret" h1 millctl describe node "$node" "$node.pem"
 h2 systemctl kill --signal=KILL "kafka@$node"
-check "an exit comes with advice that works here" wait_for 10 "the advice" \
+check "the report of a killed remote node suggests millctl logs" wait_for 10 "the advice" \
         eval 'h1 journalctl -u millraced | contains "see: millctl logs $node" || host_says "see: millctl logs $node" h1 millctl describe kafka my-cluster'
-check "the node is back" h1 millctl wait kafka/my-cluster --timeout 10m
+check "the cluster is ready again after its remote node was killed" h1 millctl wait kafka/my-cluster --timeout 10m
 
 # --- upgrade, remove, replace
 
 pid() { h2 systemctl show -P MainPID "kafka@$node"; }
 before=$(pid)
-check "the package is installed again" h1 sh -c 'millctl host upgrade h2 --package /var/tmp/packages/*.deb'
-check "the node did not restart" same "$before" "$(pid)"
-check "a host with nodes is not removed" host_refuses "has the nodes default/$node" h1 millctl host remove h2
+check "host upgrade reinstalls the package on h2" h1 sh -c 'millctl host upgrade h2 --package /var/tmp/packages/*.deb'
+check "host upgrade does not restart the node" same "$before" "$(pid)"
+check "host remove refuses a host that has nodes" host_refuses "has the nodes default/$node" h1 millctl host remove h2
 
 h2 systemctl stop ssh.service
 h2 loginctl terminate-user millrace-remote
 wait_for 30 "h2 to be offline" host_is_down h1 h2 unreachable
-check "logs of an offline host say so" host_refuses "not connected" h1 millctl logs "$node"
+check "millctl logs says that an offline host is not connected" host_refuses "not connected" h1 millctl logs "$node"
 h1 millctl host replace h2 root@h3 >"$scratch/replace" 2>&1
-check "replace lists the partitions without another copy" grep -E '^default/my-cluster +t1 +0 +no other replica$' "$scratch/replace"
-check "and refuses" contains --lose-data <"$scratch/replace"
-check "h3 was not touched" fails on h3 test -e /usr/bin/millctl
+check "host replace lists the partitions that have no other replica" grep -E '^default/my-cluster +t1 +0 +no other replica$' "$scratch/replace"
+check "host replace asks for --lose-data when partitions have no other replica" contains --lose-data <"$scratch/replace"
+check "a refused host replace installs nothing on the new host" fails on h3 test -e /usr/bin/millctl
 h2 systemctl start ssh.service
 wait_for 60 h2 host_is_ready h1 h2
 
 h1 millctl delete kafka my-cluster >/dev/null
-check "the ports close with the node, apart from the administrator's" wait_for 30 "closed ports" \
+check "deleting the cluster closes the node's ports, but not the administrator's" wait_for 30 "closed ports" \
         eval 'same "9093/tcp 9093/tcp" "$(ports) $(ports --permanent)"'
 
 host crash h2
 wait_for 30 "h2 to be offline" host_is_down h1 h2 unreachable
 check "a preview of a replacement adds no host" eval 'h1 millctl host replace h2 root@h3 --dry-run && fails h1 millctl get host h3'
 check "a preview of a replacement installs nothing" on h3 test ! -e /usr/bin/millctl
-check "a preview tries the login" host_refuses "cannot run commands as root" h1 millctl host replace h2 nobody@h3 --dry-run
+check "a preview of a replacement fails when the login cannot become root" host_refuses "cannot run commands as root" h1 millctl host replace h2 nobody@h3 --dry-run
 check "a lost host is replaced" h1 millctl host replace h2 root@h3
-check "the new Host names it" same h2 "$(host_field h1 h3 .spec.replaces)"
+check "the new Host names the replaced host in spec.replaces" same h2 "$(host_field h1 h3 .spec.replaces)"

@@ -32,7 +32,7 @@ export GNUPGHOME=$scratch/gnupg
 mkdir -m 0700 "$GNUPGHOME"
 at_exit 'gpgconf --kill gpg-agent'
 set_up "a key" gpg -q --batch --passphrase '' --quick-generate-key packager@example.com rsa2048 sign
-check "an unknown key is refused" refuses "no secret key" build --sign nobody@example.com --rpm "$scratch/none"
+check "packaging/build --sign refuses an unknown key" refuses "no secret key" build --sign nobody@example.com --rpm "$scratch/none"
 signed=$(build --sign packager@example.com --rpm "$scratch/signed") || bail "the package does not build"
 unsigned=$scratch/unsigned.rpm
 cp "$signed" "$unsigned"
@@ -49,7 +49,7 @@ check "the key beside the package can be imported" h1 rpm --import /root/key
 check "host add installs the signed package" enrol "$signed"
 check "millctl check sees the signature" contains "OK    dnf wants signed packages" < <(h1 millctl check)
 cp "$unsigned" "$root/srv/millrace-0.rpm"
-check "another host gets the signed file, not its unsigned twin" repack_gives "$signed"
+check "millrace-repack returns the signed RPM, not an unsigned copy" repack_gives "$signed"
 set_up "the unsigned package" h1 rpm --force-debian -U --force --nodeps /srv/millrace-0.rpm
 check "millctl check warns of an unsigned package" contains "WARN  dnf wants signed packages" < <(h1 millctl check)
 
@@ -57,7 +57,7 @@ h1 rm /etc/os-release
 printf '%s\n' 'ID="rhel"' 'VERSION_ID="9.6"' >"$root/etc/os-release"
 for name in curl curl-minimal; do
         set_up "$name" stand_in "$name" "" /usr/bin/curl
-        check "$name serves as curl" lacks curl -- missing
+        check "the package $name satisfies the dependency on curl" lacks curl -- missing
         h1 rpm --force-debian -e --justdb "$name"
 done
-check "without either, curl is missing" contains /usr/bin/curl < <(missing)
+check "curl is reported missing without curl or curl-minimal" contains /usr/bin/curl < <(missing)

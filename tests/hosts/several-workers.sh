@@ -20,13 +20,13 @@ secured_kafka a 4.3.1 | ctl apply -f - >/dev/null
 check "Kafka runs on the first host" settles_as kafka/a || bail "there is no cluster"
 check "both hosts are added" ctl host add root@h1 root@h2 || bail "there are no hosts"
 file_connect 4.3.1 2 "$(by_mtls a)" | ctl apply -f - >/dev/null
-check "two workers join" settles_as kafkaconnect/c || { ctl describe kafkaconnect c; bail "there are no workers"; }
+check "two Connect workers become ready" settles_as kafkaconnect/c || { ctl describe kafkaconnect c; bail "there are no workers"; }
 check "each host reaches the worker of the other" eval 'create h1 h2 source "$file_source" && create h2 h1 sink "$file_sink"'
 check "each worker has a task" wait_for 60 "the tasks" tasks_on "RUNNING h1:8083,RUNNING h2:8083"
 check "a third host reaches Kafka" on h3 kcat -L -m 20 -b h1:9092
-check "but neither worker" eval '! on h3 curl -s -m 3 http://h1:8083/ && ! on h3 curl -s -m 3 http://h2:8083/'
+check "a third host reaches the REST port of neither worker" eval '! on h3 curl -s -m 3 http://h1:8083/ && ! on h3 curl -s -m 3 http://h2:8083/'
 host crash h2
-check "the tasks of a lost host move" wait_for 60 "the tasks" tasks_on "RUNNING h1:8083,RUNNING h1:8083"
-check "and go on" eval 'echo 101 | h1 kcat -P -b h1:9092 -t lines && wait_for 60 "the line" has_last 101'
+check "the tasks of a crashed host move to the other worker" wait_for 60 "the tasks" tasks_on "RUNNING h1:8083,RUNNING h1:8083"
+check "the tasks deliver a new message after a host has crashed" eval 'echo 101 | h1 kcat -P -b h1:9092 -t lines && wait_for 60 "the line" has_last 101'
 host boot h2
-check "its worker joins again when it is back" wait_for 60 "the tasks" tasks_on "RUNNING h1:8083,RUNNING h2:8083"
+check "a rebooted host's worker gets a task again" wait_for 60 "the tasks" tasks_on "RUNNING h1:8083,RUNNING h2:8083"

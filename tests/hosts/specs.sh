@@ -30,7 +30,7 @@ test_file() { # VERSION NODES
         check "$name is applied" ctl apply -f - <"$spec"
         calm "$name: ready"
         note "$name: ready after $(since "$from") s"
-        check "$name: each of its nodes runs" same "$2" "$(units | wc -l)"
+        check "$name: the expected number of nodes runs" same "$2" "$(units | wc -l)"
         h1 sh -c "rm -rf /root/ca && umask 077 && millctl secret get my-cluster-cluster-ca-cert -o /root/ca" >/dev/null
         ! grep -q 'name: my-user' "$spec" || check "$name: a client has its certificate" secret_files my-user
         for listener in $(cluster '.spec.kafka.listeners[].name'); do

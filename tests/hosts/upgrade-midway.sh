@@ -29,11 +29,11 @@ two_brokers() {
 # The condition must still hold when the earlier release has stopped.
 upgrade_when() { # KIND WHAT CONDITION
         must "$2" wait_for 200 "that" eval "$3"
-        must "the earlier release is stopped there" eval "h1 systemctl stop millraced && $3"
+        must "the earlier release is stopped in the middle of the procedure" eval "h1 systemctl stop millraced && $3"
         cp "$package" "$(root_of h1)/var/tmp/this.deb"
         must "this version is installed" h1 dpkg --force-confold -i /var/tmp/this.deb
-        must "its daemon starts" h1 systemctl start millraced
-        check "it describes the procedure" wait_for 30 "the procedure" describes "$1"
+        must "the upgraded daemon starts" h1 systemctl start millraced
+        check "the upgraded daemon describes the procedure in progress" wait_for 30 "the procedure" describes "$1"
 }
 
 stage_migration() {
@@ -41,8 +41,8 @@ stage_migration() {
         check_fails "the migration begins, and millctl stops following it" ctl migrate kafka my-cluster --timeout 2s
         must "the brokers begin to switch" wait_for 300 "that phase" has procedure.phase SwitchingBrokers
         upgrade_when Migration "one broker has restarted for that" 'starts "$(kafka 0)" "$(kafka 1)" | grep -xE "2 3|3 2"'
-        must "the other broker follows" wait_for 300 "the last reversible step" has procedure.phase AwaitingApproval
-        must "the annotation finishes it" eval 'annotate millrace.io/procedure=finish && wait_for 300 KRaft has kafkaMetadataState KRaft'
+        must "the migration reaches AwaitingApproval after the upgrade" wait_for 300 "the last reversible step" has procedure.phase AwaitingApproval
+        must "the finish annotation completes the migration to KRaft" eval 'annotate millrace.io/procedure=finish && wait_for 300 KRaft has kafkaMetadataState KRaft'
         must "ZooKeeper is removed" wait_for 100 "its end" lacks zookeeper -- units
         check "each broker has restarted twice, the controller once, and ZooKeeper never" \
                 prints "3 3 2 1" starts "$(kafka 0)" "$(kafka 1)" kafka@my-cluster-controller-2.service "$(zookeeper 0)"
@@ -53,8 +53,8 @@ stage_move() {
         must "each broker gets 20 MB" h1 sh -ec 'for p in 0 1; do seq -f %01000g 20000 | kcat -P -b h1:9092 -t large -p $p -X batch.size=50000; done'
         must "a slow scale-down begins" eval 'annotate millrace.io/replication-throttle=20Ki && ctl scale kafka my-cluster --replicas 1'
         upgrade_when Moves "a partition moves" 'prints 2 most_replicas large'
-        check "the partition still moves" prints 2 most_replicas large
-        must "the rate is raised" annotate millrace.io/replication-throttle=20Mi
+        check "the partition still moves after the upgrade" prints 2 most_replicas large
+        must "the replication throttle is raised" annotate millrace.io/replication-throttle=20Mi
         must "the emptied broker is removed" wait_for 200 "its end" lacks kafka-1 -- units
         check "no node has restarted" prints "1 1 1" starts "$(kafka 0)" "$(kafka 1)" "$(zookeeper 0)"
         check "the large topic has every message" same 40000 "$(h1 kcat -C -q -e -b h1:9092 -t large | wc -l)"
@@ -63,12 +63,12 @@ stage_move() {
 
 stage_adoption() {
         set_up "Kafka in own units" eval 'own_install h1 3.9.1 && own_zookeeper h1 "" && own_broker h1 0 offsets.topic.replication.factor=1'
-        must "it runs" eval 'own_start h1 zookeeper kafka && wait_for 100 "the broker" prints 1 broker_count h1:9092'
-        must "it is under load" eval 'ctl kafka -b h1:9092 topics create counted -p 2 -r 1 && produce'
+        must "Kafka runs in hand-written units" eval 'own_start h1 zookeeper kafka && wait_for 100 "the broker" prints 1 broker_count h1:9092'
+        must "a producer writes to the cluster in hand-written units" eval 'ctl kafka -b h1:9092 topics create counted -p 2 -r 1 && produce'
         must "the adoption begins" h1 sh -c 'millctl adopt inspect >/root/kafka.yaml && millctl adopt start --no-wait -f /root/kafka.yaml'
         upgrade_when Adoption "one node has its new unit" 'same 1 "$(units | wc -l)"'
-        must "the other node follows" wait_for 200 "the last reversible step" has procedure.phase Adopted
-        must "the annotation finishes it" eval 'annotate millrace.io/procedure=finish && wait_for 100 "the end" has procedure null'
+        must "the adoption reaches the phase Adopted after the upgrade" wait_for 200 "the last reversible step" has procedure.phase Adopted
+        must "the finish annotation completes the adoption" eval 'annotate millrace.io/procedure=finish && wait_for 100 "the end" has procedure null'
         check "each node has started once in its old unit, and once in its new one" prints "1 1 1 1" starts {kafka,zookeeper}{.service,'@*'}
 }
 
@@ -85,7 +85,7 @@ for stage in ${MILLRACE_STAGES:-migration move adoption}; do
         "stage_$stage"
         before=$(all_pids)
         calm "the cluster is ready"
-        check "nothing has restarted since" kept_running "$before"
+        check "no node restarts after the procedure has ended" kept_running "$before"
         check "no message has failed or is lost" eval 'producer stop h1 && producer report h1'
         note "$(tail -n 1 "$scratch/check")"
 done

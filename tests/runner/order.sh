@@ -32,9 +32,9 @@ mv "$copy"/tests/lint/a{.sh,}
 mkdir -p "$copy/build"
 check "a job computes while both lanes are taken" runs tests/run cluster lint
 check "the job that computes has the lower priority" test "$(<"$copy/build/computes")" -gt "$(<"$copy/build/waits")"
-[ ! -e /proc/self/autogroup ] || check "its session has a low priority too" contains "nice 10" <"$copy/build/group"
+[ ! -e /proc/self/autogroup ] || check "the session of a job that computes has nice 10" contains "nice 10" <"$copy/build/group"
 check "nothing runs beside a job that runs alone" same "begin cluster/idle end cluster/idle" "$(tail -n 2 "$events" | xargs)"
-check "no third job takes a lane" same "end lint/a" "$(grep -m 1 -x -e 'end lint/a' -e 'begin cluster/a' "$events")"
+check "a third job waits while both lanes are taken" same "end lint/a" "$(grep -m 1 -x -e 'end lint/a' -e 'begin cluster/a' "$events")"
 
 stub tests/stack/distribution "echo download >>$events"
 stub bin/ninja "timeout 120 sh -c \"$(after download)\"" "echo build >>$events"
@@ -49,7 +49,7 @@ check "a failed download is left to the job" runs tests/run hosts
 stub bin/ninja '[ "$2" != build-asan ]'
 job fuzz/seeded
 check "a failed sanitized build fails its jobs" red "fuzz/seeded: not started" tests/run fuzz/seeded hosts
-check "the other jobs still run" contains "2 passed" <"$scratch/output"
+check "jobs that need no sanitized build still run when that build fails" contains "2 passed" <"$scratch/output"
 stub bin/ninja false
 check "a failed build fails the jobs that need the package" red "hosts/a: not started" tests/run hosts
 
@@ -60,7 +60,7 @@ table cluster/a 60 cluster/b 600 cluster/gone 5
         result cluster/a passed 70 1 && result cluster/a passed 50 1 && result cluster/a failed 2 1
         result lint/a passed 90 9 && result prepare/build passed 200 400 && result prepare/build passed 1 1
 } >"$copy/build-logs/results.tsv"
-check "the table is renewed" inside tests/run seconds
+check "tests/run seconds renews the table of seconds" inside tests/run seconds
 check "a job gets the seconds of its last pass" same 50 "$(row cluster/a)"
 check "a job that computes gets its processor seconds" same 9 "$(row lint/a)"
 check "a build keeps its longest time" same 200 "$(row prepare/build)"

@@ -11,9 +11,9 @@ lint_script() { script '. tests/lint/tap.sh' "$@"; }
 is_red() { red "$1" tests/run cluster/case; } # TEXT
 
 check "a passing script passes" green "1 passed, 0 failed, 0 skipped" tests/run cluster
-check "a script that the clock drops fails" red "cluster/good: not started within" MILLRACE_MINUTES=0 tests/run cluster
+check "a script that is not started within the time limit fails the run" red "cluster/good: not started within" MILLRACE_MINUTES=0 tests/run cluster
 check "a filter that matches nothing fails" red "no job matches" MILLRACE_TESTS=typo tests/run cluster
-check "an unknown name fails" red "no suite or job 'typo'" tests/run cluster typo
+check "an unknown suite or job fails the run" red "no suite or job 'typo'" tests/run cluster typo
 check "a run that skips everything fails" red "no test ran" MILLRACE_SKIP=. tests/run cluster
 check "an error in the runner fails" red "the run stopped early" MILLRACE_LANES=1x tests/run cluster
 
@@ -50,15 +50,15 @@ check "an interrupted run fails" red "the run stopped early" sh -c 'RUNNER=$$ ex
 check "an interrupted script cleans up" rm "$copy/build-clean"
 system_script 'at_exit "touch build-clean"' 'check a true' 'kill -PIPE "$RUNNER"; while sleep .1; do :; done'
 check "a run fails when its reader has gone" red "the run stopped early" sh -c 'RUNNER=$$ exec tests/run cluster/case'
-check "its script has then ended too" rm "$copy/build-clean"
+check "a script has cleaned up when the run's reader has gone" rm "$copy/build-clean"
 
-check "a query without output prints nothing" prints_nothing true
+check "prints_nothing passes for a command without output" prints_nothing true
 check_fails "a failed query does not count as empty" prints_nothing false
 check_fails "a failed query does not count as empty after a filter" prints_nothing eval 'false | matching a'
 check_fails "a query with output does not count as empty" prints_nothing echo a
 check_fails "two failed queries are not the same" same "$(false)" "$(false)"
 
-check "a search for a secret passes without it" lacks secret -- echo text
+check "lacks passes when the output does not have the pattern" lacks secret -- echo text
 check_fails "a search for a secret fails with it" lacks secret -- echo a secret
 check_fails "a search for a secret fails when its source does" lacks secret -- sh -c 'echo text; false'
 check_fails "a search for a secret fails on an empty source" lacks secret -- true

@@ -38,10 +38,10 @@ test_votes() {
         must "a member starts empty, and gets the other's vote" wait_for 60 "the vote" eval \
                 'member_logs 1 "Unexpected empty data tree" && member_logs 1 "Notification.*n.sid:1,"'
         sleep 5 # an election takes 200 ms once the votes are in
-        check "an empty member and one with data elect nobody" eval 'fails has_a_leader 0 && fails has_a_leader 1'
+        check "an empty member and one with data elect no leader" eval 'fails has_a_leader 0 && fails has_a_leader 1'
         h1 systemctl start --no-block "$(zookeeper 2)"
         check "an empty member follows when two have data" wait_for 60 "a leader" has_a_leader 1
-        check "the member restarts from the data that it has got" eval 'h1 systemctl restart "$(zookeeper 1)" && is_state "$(zookeeper 1)" active'
+        check "the emptied member restarts after it has followed a leader" eval 'h1 systemctl restart "$(zookeeper 1)" && is_state "$(zookeeper 1)" active'
         must "the cluster settles when the daemon is back" eval 'h1 systemctl start millraced && settles'
 }
 

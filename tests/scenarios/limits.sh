@@ -35,9 +35,9 @@ test_waits() {
 
 test_tools() {
         follow watched get kafka -w
-        check "a watch begins with what exists" watch_shows 1
+        check "millctl get -w first prints the existing cluster" watch_shows 1
         check "a wide table has more columns" [ "$(ctl get kafka -o wide | wc -c)" -gt "$(ctl get kafka | wc -c)" ]
-        check "millctl and the daemon have one version" eval 'same 1 "$(ctl version | cut -d" " -f2 | sort -u | wc -l)" && ctl version | grep -x "millraced [0-9.]*"'
+        check "millctl and the daemon have the same version" eval 'same 1 "$(ctl version | cut -d" " -f2 | sort -u | wc -l)" && ctl version | grep -x "millraced [0-9.]*"'
         check "the HTTP port serves health, readiness and metrics" same "200 200 200" "$(http /healthz) $(http /readyz) $(http /metrics)"
         check "the HTTP port serves no resources" same "403 403" "$(http /api/v1/namespaces/default/secrets) $(http /apis/kafka.strimzi.io/v1beta2/kafkas)"
         mark
@@ -80,7 +80,7 @@ test_limits() {
 test_logs() {
         check "logs prints what a node wrote" outputs "Kafka Server started" ctl logs "$node"
         check "describe prints a node's file" outputs node.id= ctl describe node "$node" server.properties
-        check "logs --lines prints so many lines" same 3 "$(ctl logs "$node" --lines 3 | wc -l)"
+        check "logs --lines 3 prints three lines" same 3 "$(ctl logs "$node" --lines 3 | wc -l)"
         check "logs --since leaves out what is older" eval 'outputs "Kafka Server started" ctl logs "$node" --since "1 hour ago" &&
                 prints_nothing eval "ctl logs $node --since now | matching \"Kafka Server started\""'
         follow followed logs "$node" -f --lines 1

@@ -46,25 +46,25 @@ must "an administrator gets the files for curl" has_files
 for worker in 0 1; do
         check "worker $worker refuses a client without a certificate" is_refused "$(address_of "$worker")"
 done
-check "the status has a URL that takes the certificate" prints '["sink"]' as_admin "$(field kafkaconnect/c .status.url)/connectors"
-check "the follower forwards over TLS" wait_for 30 "a forwarded request" forwards as_admin https
+check "the URL in the status accepts the administrator's certificate" prints '["sink"]' as_admin "$(field kafkaconnect/c .status.url)/connectors"
+check "the follower forwards a REST request to the leader over TLS" wait_for 30 "a forwarded request" forwards as_admin https
 check "the sink goes on with TLS" flows locked
 check "the daemon creates a connector over TLS" put_connector second "class: $sink_class, config: {file: more, topics: lines}"
 
 before=$(workers)
 if on_hosts; then
-        check "a typo in the annotation is refused" fails annotate kafkaconnect c millrace.io/rest-mtls=ture
+        check "a typo in the rest-mtls annotation is refused" fails annotate kafkaconnect c millrace.io/rest-mtls=ture
 else
         annotate kafkaconnect c millrace.io/rest-mtls=ture
-        check "a typo in the annotation is refused" says kafkaconnect/c "does not say whether the REST API needs a certificate"
+        check "the status reports a typo in the rest-mtls annotation" says kafkaconnect/c "does not say whether the REST API needs a certificate"
 fi
-check "a typo restarts no worker" still_run "$before"
+check "a typo in the rest-mtls annotation restarts no worker" still_run "$before"
 
 must "mutual TLS is switched off" switches millrace.io/rest-mtls- http
-check "the follower forwards without TLS" wait_for 30 "a forwarded request" forwards plain http
+check "the follower forwards a REST request to the leader without TLS" wait_for 30 "a forwarded request" forwards plain http
 check "the sink goes on without TLS" flows open-again
 
 must "the connectors and the workers are deleted" eval \
         'res delete kafkaconnector sink second && res delete kafkaconnect c && worker_goes c-connect-0 && worker_goes c-connect-1'
-! on_hosts || check "the Secrets of the API go with the workers" lacks c-connect -- millctl secret list
+! on_hosts || check "the REST API's Secrets are deleted with the workers" lacks c-connect -- millctl secret list
 connect_end

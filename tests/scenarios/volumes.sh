@@ -29,7 +29,7 @@ rebalance() { # NAME SPEC
         configure hostd "storage_classes: [{name: directory, path: /var/lib/millrace-data}, {name: small, path: $small}]"'
 cluster_up jbod
 must "topics with two replicas and with one are created" eval 'new_topic counted 2 2 && new_topic single 4 1'
-must "the topic with one replica takes 40 MB, and a group reads them" eval 'fill single 10000 && group_reads single 40000'
+must "the topic with one replica takes 40 MB, and a group reads every message" eval 'fill single 10000 && group_reads single 40000'
 must "the load starts" load_start counted
 check "a preview of the new volumes shows the bytes to move" previews "the volume removal moves 38." brokers "$new"
 
@@ -39,7 +39,7 @@ check "Kafka's own tool shows the throttle of the copy" eval 'options_of brokers
 check "a topic with one replica takes writes during the copy" fill single 10
 must "an annotation cancels the volume's removal" eval 'annotate kafka my-cluster millrace.io/procedure=cancel && status_becomes procedure.phase null'
 check "no copy remains after the cancellation" copies_nothing
-must "replicas are copied again without that annotation" eval 'annotate kafka my-cluster millrace.io/procedure- && copies'
+must "replicas are copied again once the cancel annotation is removed" eval 'annotate kafka my-cluster millrace.io/procedure- && copies'
 if on_hosts; then
         before=$(processes_of 'kafka-.')
         must "another program leaves 3 MiB of the target disk" \
@@ -51,7 +51,7 @@ if on_hosts; then
         [[ $release =~ ^(3|4\.[01])\. ]] || check "no broker fails on the full disk" still_run "$before"
         must "the copies go on when there is space again" eval 'h1 rm $small/.filler && copies'
 fi
-must "the next daemon has the record when one is killed during the copy" eval 'kill_daemon && status_becomes procedure.phase Moving'
+must "the next daemon resumes the procedure when one is killed during the copy" eval 'kill_daemon && status_becomes procedure.phase Moving'
 must "millctl wait returns after the removal at a higher rate" eval 'throttle 20Mi && millctl wait kafka my-cluster --timeout 900s'
 check "the cluster settles on the new volumes" settled
 check "the old claims are deleted, as the spec says" wait_for 60 "their end" lacks data-0- -- claims
@@ -68,7 +68,7 @@ if on_hosts; then
 fi
 must "a rebalance with rebalanceDisk runs" rebalance level 'rebalanceDisk: true'
 check "the empty volume has replicas after rebalanceDisk" eval 'replicas_on_second | grep .'
-check "the record of the last rebalance is gone" status_becomes procedure.phase null
+check "the status has no procedure after the last rebalance" status_becomes procedure.phase null
 if ! on_hosts; then
         must "a volume is dropped on which records stay behind" \
                 eval 'in_claim $second "cd kafka-log0 && mkdir lost-0.0123-stray && echo x >lost-0.0123-stray/0.log" && apply brokers "$(volume 1)"'

@@ -67,11 +67,11 @@ test_bridge() {
 }
 
 must "two workers join over mTLS" eval 'apply connect by_mtls && settles_as kafkaconnect/c'
-check "a source names a variable and a mounted ConfigMap" put_connector source \
+check "a source connector that uses a variable and a mounted ConfigMap becomes ready" put_connector source \
         'class: FileStreamSource, config: {topic: "${strimzienv:TOPIC}", file: /opt/kafka/external-configuration/in/lines}'
-check "a sink names a mounted Secret" put_connector sink 'class: FileStreamSink, config: {topics: lines, file: "${strimzidir:/mnt/where:file}"}'
+check "a sink connector that uses a mounted Secret becomes ready" put_connector sink 'class: FileStreamSink, config: {topics: lines, file: "${strimzidir:/mnt/where:file}"}'
 must "lines go from the source's file to the sink's" gets_all written out
-check "running workers leave nothing to do" settles
+check "the cluster settles with running workers" settles
 
 apply object KafkaConnect twin "spec: {version: $release, replicas: 1, bootstrapServers: 'my-cluster-kafka-bootstrap.default.svc:9092', $(group twin | sed s/twin/c/)}" >/dev/null
 check "a second KafkaConnect with the same group is refused" says kafkaconnect/twin "the KafkaConnect c already uses c"
@@ -82,7 +82,7 @@ check "the tasks go on with SCRAM" flows
 ! on_hosts || test_on_a_host
 check "a scale-down removes the second worker" eval 'res scale kafkaconnect c --replicas 1 && worker_goes c-connect-1'
 check "the last worker takes over the tasks" flows
-check "a scale-down of workers leaves nothing to do" settles
+check "the cluster settles after a scale-down of the workers" settles
 must "a deleted KafkaConnect takes its worker with it" eval 'res delete kafkaconnect c && worker_goes c-connect-0'
 must "connectors without workers are deleted" res delete kafkaconnector source sink
 

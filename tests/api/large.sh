@@ -15,9 +15,9 @@ value() { remotely view get configmap "$1" -o json | jq -r ".data.a | $2"; } # N
 
 check "the daemon starts" start_daemon || bail "no daemon"
 set_up "a kubeconfig" millctl kubeconfig view --role view
-check "a line with 120,000 passwords is accepted" millctl apply -f pairs.yaml
+check "a ConfigMap with 120,000 passwords in one line is accepted" millctl apply -f pairs.yaml
 mv escapes.yaml resources/
-check "a file is read that is larger than 4 MiB as JSON" wait_for 60 "the file" millctl get configmap escapes
-check "the daemon starts with both" eval 'stop_daemon && start_daemon' || bail "no daemon"
-check "a viewer gets the line up to its first password" same "user=u000000,token=(masked for the role view)" "$(value pairs .)"
-check "the file's value is complete" same 1000000 "$(value escapes length)"
+check "the daemon reads a resource file that is larger than 4 MiB as JSON" wait_for 60 "the file" millctl get configmap escapes
+check "the daemon restarts with both large ConfigMaps" eval 'stop_daemon && start_daemon' || bail "no daemon"
+check "a viewer gets the long line masked from its first password on" same "user=u000000,token=(masked for the role view)" "$(value pairs .)"
+check "the large ConfigMap from the file has its complete value" same 1000000 "$(value escapes length)"

@@ -39,12 +39,12 @@ check "Strimzi runs Kafka and Connect" eval 'strimzi kafka v1 "$scratch" && stri
 credentials >"$scratch/credentials"
 "$kube/kube" certificate "$MILLRACE_STACK" daemon /CN=daemon
 check "the daemon starts with the rights of its installation" eval 'give daemon && daemon_config "$directory/daemon.conf" && daemon_up'
-check "with only v1 served, it runs a cluster of its own" own_cluster own || bail "$(tail -n 5 "$scratch/log")"
+check "with only v1 served, the daemon runs a new cluster" own_cluster own || bail "$(tail -n 5 "$scratch/log")"
 check "Strimzi's Kafka gets an event" gets_event my-cluster OtherOperator "Strimzi made its Pod my-cluster-dual-0"
 check "Strimzi's Connect gets an event" gets_event my-connect OtherOperator "Strimzi made its Pod my-connect-connect-0"
 check "no object of Strimzi's clusters changed, and none was added" nothing_changed
-check "a topic is added and another deleted" eval 'topic default new && remove kafkatopic orders && remember'
-check "both are left to Strimzi, with the finalizer" nothing_changed
+check "a topic is added to Strimzi's cluster and another is deleted" eval 'topic default new && remove kafkatopic orders && remember'
+check "the daemon leaves Strimzi's added and deleted topics unchanged" nothing_changed
 
 # --- the check, while Strimzi runs
 
@@ -57,23 +57,23 @@ drop_rights() {
 }
 
 check "a paused cluster is inspected by a daemon with too few rights" eval 'pause =true && drop_rights && inspect'
-check "the event names the pause and both rights" eval 'gets_event my-cluster TakeOverWaits "it is paused" &&
+check "a TakeOverWaits event names the pause and both missing rights" eval 'gets_event my-cluster TakeOverWaits "it is paused" &&
         has_event my-cluster TakeOverWaits "cannot delete resource" && has_event my-cluster TakeOverWaits "bind clusterroles/millrace-machine-reader"'
 check "a spec that millrace cannot run blocks the take-over" eval 'kubectl apply -f "$scratch/rights" && pause - &&
         set_spec "\"metadataVersion\": \"3.0\"" && gets_event my-cluster TakeOverWaits spec.kafka.metadataVersion'
-check "a change of the metadata version gets a warning" eval 'set_spec "\"metadataVersion\": \"4.2\"" && gets_event my-cluster TakeOverRisk "cluster has 4.3-IV0"'
-check "the mended cluster passes the check" eval 'set_spec "\"metadataVersion\": null" && inspect && remember && gets_event my-cluster TakeOverPossible "nothing blocks"'
-check "millctl plan shows the steps" eval 'shows "plan kafka my-cluster -o wide" "ClusterRoleBinding ${binding#*/}" && shows "plan kafka my-cluster -o wide" "Secret my-user"'
-check "the check changes nothing" eval 'nothing_changed && binds strimzi-kafka-broker'
+check "a change of the metadata version gets a TakeOverRisk warning" eval 'set_spec "\"metadataVersion\": \"4.2\"" && gets_event my-cluster TakeOverRisk "cluster has 4.3-IV0"'
+check "the corrected cluster passes the take-over inspection" eval 'set_spec "\"metadataVersion\": null" && inspect && remember && gets_event my-cluster TakeOverPossible "nothing blocks"'
+check "millctl plan shows the steps of the take-over" eval 'shows "plan kafka my-cluster -o wide" "ClusterRoleBinding ${binding#*/}" && shows "plan kafka my-cluster -o wide" "Secret my-user"'
+check "the take-over inspection changes no object" eval 'nothing_changed && binds strimzi-kafka-broker'
 
-check "a take-over is requested too early" request kafka/my-cluster =stopped
-check "the take-over waits for the pods" gets_event my-cluster TakeOverWaits "the pod my-cluster-dual-0 still exists"
-check "the pods end" eval 'kubectl delete pods --all && remember'
-check "the take-over waits for the pod set" gets_event my-cluster TakeOverWaits "StrimziPodSet my-cluster-dual could start pods again"
+check "a take-over is requested while Strimzi's pods still exist" request kafka/my-cluster =stopped
+check "the take-over waits for Strimzi's pods to end" gets_event my-cluster TakeOverWaits "the pod my-cluster-dual-0 still exists"
+check "Strimzi's pods are deleted" eval 'kubectl delete pods --all && remember'
+check "the take-over waits for the StrimziPodSet to be deleted" gets_event my-cluster TakeOverWaits "StrimziPodSet my-cluster-dual could start pods again"
 check "a waiting take-over changes nothing" nothing_changed
-check "the request is withdrawn" eval 'request kafka/my-cluster - && gets_event my-cluster OtherOperator "its PersistentVolumeClaim"'
-check "the pod sets go, and the daemon restarts" eval 'kubectl delete strimzipodsets --all && remember && daemon_down && daemon_up'
-check "stopped clusters are left alone without a request" nothing_changed
+check "the cluster is left to Strimzi when the take-over request is withdrawn" eval 'request kafka/my-cluster - && gets_event my-cluster OtherOperator "its PersistentVolumeClaim"'
+check "the StrimziPodSets are deleted, and the daemon restarts" eval 'kubectl delete strimzipodsets --all && remember && daemon_down && daemon_up'
+check "stopped Strimzi clusters are left alone without a take-over request" nothing_changed
 
 # --- the take-over, with this script as the kubelet
 
@@ -116,40 +116,40 @@ check "Connect, a mirror and a bridge are taken over, each on its own request" e
         gets_event my-connect TakenOver Strimzi && ! kubectl get sts my-bridge-bridge-0 &&
         request kafkabridge/my-bridge =stopped && request kafkamirrormaker2/my-mirror =stopped &&
         wait_for 30 "the workers" kubectl get sts my-connect-connect-0 my-bridge-bridge-0 my-mirror-mirrormaker2-0'
-check "the log has no error and no advice to install CRDs" prints_nothing errors
-check "the server refuses the record, and one step of each phase" eval 'refuse configmaps CREATE && refuse networkpolicies UPDATE &&
+check "the daemon's log has no error and no advice to install CRDs" prints_nothing errors
+check "admission policies refuse the take-over's record and one step of each phase" eval 'refuse configmaps CREATE && refuse networkpolicies UPDATE &&
         refuse persistentvolumeclaims UPDATE && is_refused annotate --overwrite pvc data-0-my-cluster-dual-0 "probe=\$RANDOM"'
-check "no step runs until the record is saved" eval 'request kafka/my-cluster =stopped && status_says "no configmaps now" &&
+check "no take-over step runs until the procedure is saved" eval 'request kafka/my-cluster =stopped && status_says "no configmaps now" &&
         shows "plan kafka my-cluster" "must store status.procedure first" && prints_nothing labelled secrets && binds strimzi-kafka-broker'
-check "Secrets are taken first, and Services are not yet" eval 'crash configmaps && is_in Preparing networkpolicies &&
+check "the take-over relabels Secrets before Services" eval 'crash configmaps && is_in Preparing networkpolicies &&
         labelled secrets | contains secret/ann && prints_nothing labelled services'
 check "the take-over goes on after a crash in its first phase" eval 'crash networkpolicies && is_in Claiming persistentvolumeclaims'
-check "describe and the status show its progress" eval 'shows "describe kafka my-cluster" "objects left: 3" && status_says "objects left: 3"'
+check "describe and the status show the take-over's progress" eval 'shows "describe kafka my-cluster" "objects left: 3" && status_says "objects left: 3"'
 check "the take-over ends after a crash in its last phase" eval 'crash persistentvolumeclaims && gets_event my-cluster TakenOver Strimzi'
 check "unread volumes raise no warning about votes" eval 'wait_for 30 "a reader" kubectl get pod data-0-my-cluster-dual-5-reader && lacks "does not vote" -- cat "$scratch/log"'
-check "one volume has data, one is empty, one has other files" eval 'reads 0 0 "$(data static)" && reads 2 0 "{\"prepared\": false}" && reads 5 65 "it has pgdata"'
-check "a volume with other files stops all nodes" nothing_starts "claim data-0-my-cluster-dual-5 is not used: it has pgdata"
+check "the reader pods report one volume with data, one empty, one with other files" eval 'reads 0 0 "$(data static)" && reads 2 0 "{\"prepared\": false}" && reads 5 65 "it has pgdata"'
+check "a volume with other files keeps all nodes from starting" nothing_starts "claim data-0-my-cluster-dual-5 is not used: it has pgdata"
 check "two empty voters do not start beside one with data" eval 'reads_again 5 0 "{\"prepared\": false}" && nothing_starts "only 1 of 3 voters have their data"'
-check "a majority has data" reads_again 5 0 "$(data dynamic)"
-check "the nodes are created with their ids" wait_for 30 "the nodes" kubectl get sts my-cluster-dual-{0,2,5}
-check "the claims record the id of the data, and one dynamic volume decides the quorum" same "3 $cluster_id kraft-dynamic" "$(identities)"
-check "a node with data will not start without it" eval 'kubectl get cm my-cluster-dual-0 -o "jsonpath={.data.known}" | contains kafka-log0/meta.properties'
-check "the empty node will not start on another cluster's data" eval 'kubectl get cm my-cluster-dual-2 -o "jsonpath={.data.launch}" | grep "^expect-line .* cluster.id=$cluster_id"'
-check "the reading pods are removed" wait_for 30 "their end" prints_nothing kubectl get pods -o name
+check "a second of three voters reports data on its volume" reads_again 5 0 "$(data dynamic)"
+check "the nodes are created with the ids that they had under Strimzi" wait_for 30 "the nodes" kubectl get sts my-cluster-dual-{0,2,5}
+check "the claims record the data's cluster id, and one dynamic volume sets the quorum" same "3 $cluster_id kraft-dynamic" "$(identities)"
+check "the ConfigMap of a node with data lists its meta.properties as known" eval 'kubectl get cm my-cluster-dual-0 -o "jsonpath={.data.known}" | contains kafka-log0/meta.properties'
+check "the empty node's launch file expects the cluster's id" eval 'kubectl get cm my-cluster-dual-2 -o "jsonpath={.data.launch}" | grep "^expect-line .* cluster.id=$cluster_id"'
+check "the reader pods are removed after the take-over" wait_for 30 "their end" prints_nothing kubectl get pods -o name
 check "status.clusterId stays while Kafka does not answer" same "$cluster_id" "$(kubectl get kafka my-cluster -o 'jsonpath={.status.clusterId}')"
-check "CAs and credentials are unchanged" eval 'credentials | diff "$scratch/credentials" -'
-check "the pool owns no object any more" same Kafka "$(kubectl get cm my-cluster-dual-0 -o 'jsonpath={.metadata.ownerReferences[*].kind}')"
-check "the binding names our role" binds millrace-machine-reader
-check "nothing irreversible has happened" eval 'reversible kafka/my-cluster | grep .'
+check "the take-over leaves CAs and credentials unchanged" eval 'credentials | diff "$scratch/credentials" -'
+check "a node's ConfigMap is owned only by the Kafka after the take-over" same Kafka "$(kubectl get cm my-cluster-dual-0 -o 'jsonpath={.metadata.ownerReferences[*].kind}')"
+check "the ClusterRoleBinding names millrace's role after the take-over" binds millrace-machine-reader
+check "the cluster is marked as reversible after the take-over" eval 'reversible kafka/my-cluster | grep .'
 
 # --- Strimzi starts a pod for a cluster that millrace runs
 
 sets=$(kubectl get sts -o 'jsonpath={..metadata.uid}')
-check "a pod of Strimzi appears" kubectl run late --image=localhost/none --overrides='{"spec": {"serviceAccountName": "my-cluster-kafka"}}' \
+check "a Strimzi pod is created for a cluster that millrace runs" kubectl run late --image=localhost/none --overrides='{"spec": {"serviceAccountName": "my-cluster-kafka"}}' \
         --labels=strimzi.io/kind=Kafka,strimzi.io/cluster=my-cluster,app.kubernetes.io/managed-by=strimzi-cluster-operator
-check "millrace stops managing the cluster" eval 'gets_event my-cluster TakeOverWaits "the pod late" && ! is_managed kafkauser ann'
-check "the take-over goes on when the pod is gone" eval 'kubectl delete pod late && wait_for 30 "the cluster" is_managed kafka my-cluster && is_managed kafkauser ann'
-check "its nodes and credentials stayed" eval 'own_cluster later && same "$sets" "$(kubectl get sts -o "jsonpath={..metadata.uid}")" && credentials | diff "$scratch/credentials" -'
+check "millrace stops managing a cluster that has a Strimzi pod" eval 'gets_event my-cluster TakeOverWaits "the pod late" && ! is_managed kafkauser ann'
+check "millrace manages the cluster again when Strimzi's pod is gone" eval 'kubectl delete pod late && wait_for 30 "the cluster" is_managed kafka my-cluster && is_managed kafkauser ann'
+check "StatefulSets and credentials are unchanged after Strimzi's pod is gone" eval 'own_cluster later && same "$sets" "$(kubectl get sts -o "jsonpath={..metadata.uid}")" && credentials | diff "$scratch/credentials" -'
 
 # --- the hand-back
 
@@ -165,21 +165,21 @@ has_nodes() { same "$1" "$(kubectl get sts -l strimzi.io/cluster=my-cluster -o j
 reads_all() { reads 0 0 "$(data static)" && reads 2 0 "$(data static)" && reads 5 0 "$(data static)"; }
 takes_again() { kubectl delete strimzipodsets,pods --all && request kafka/my-cluster =stopped && reads_all && wait_for 30 "the nodes" has_nodes 3; }
 
-check "the cluster and a user have our finalizers" wait_for 30 "the finalizers" prints "millrace.io/cluster-scoped millrace.io/user" finalizers
+check "the cluster and a user have millrace's finalizers" wait_for 30 "the finalizers" prints "millrace.io/cluster-scoped millrace.io/user" finalizers
 check "a request to hand back stops no node without an approval" eval 'request kafka/my-cluster =undo &&
         gets_event my-cluster TakeOverWaits "all nodes stop" && has_nodes 3 && is_managed kafkauser ann'
-check "a hand-back begins with the nodes" eval 'refuse statefulsets DELETE && refuse services UPDATE &&
+check "an approved hand-back begins by stopping the nodes" eval 'refuse statefulsets DELETE && refuse services UPDATE &&
         is_refused annotate --overwrite service my-cluster-kafka-brokers "probe=\$RANDOM" && approve kafka my-cluster && is_in Stopping statefulsets'
 check "the hand-back goes on after a crash in its first phase" eval 'crash statefulsets && nodes_go && is_in Returning services'
 check "the hand-back ends after a crash in its last phase" eval 'crash services && gets_event my-cluster HandedBack "start Strimzi"'
-check "our finalizers and our annotation go" wait_for 30 "their end" eval 'prints_nothing finalizers && prints_nothing reversible kafka/my-cluster'
+check "the hand-back removes millrace's finalizers and reversible annotation" wait_for 30 "their end" eval 'prints_nothing finalizers && prints_nothing reversible kafka/my-cluster'
 check "Strimzi gets its binding and pods back, with the same credentials" eval 'strimzi wake v1 "$scratch" && credentials | diff "$scratch/credentials" -'
 check "a hand-back removes the pods that still read claims" eval 'kubectl delete strimzipodsets,pods --all && request kafka/my-cluster =stopped &&
         wait_for 30 "the readers" kubectl get pod data-0-my-cluster-dual-{0,2,5}-reader && request kafka/my-cluster =undo &&
         wait_for 30 "its end" prints_nothing reversible kafka/my-cluster && prints_nothing kubectl get pods -o name'
-check "Connect is handed back" eval 'request kafkaconnect/my-connect =undo && approve kafkaconnect my-connect &&
+check "Connect is handed back to Strimzi" eval 'request kafkaconnect/my-connect =undo && approve kafkaconnect my-connect &&
         wait_for 30 "its end" eval "collect && has_event my-connect HandedBack Strimzi"'
-check "the cluster stays with Strimzi when a template replaces the label managed-by" eval 'kubectl label --overwrite services \
+check "Connect stays with Strimzi when its Services get another managed-by label" eval 'kubectl label --overwrite services \
         -l strimzi.io/cluster=my-connect app.kubernetes.io/managed-by=Helm && request kafkaconnect/my-connect - && own_cluster returned &&
         ! is_managed kafkaconnect my-connect && ! kubectl get sts my-connect-connect-0'
 
@@ -195,21 +195,21 @@ claims_rest() {
         before=$(kubectl get pvc -o 'jsonpath={..resourceVersion}') && sleep 3 && prints "$before" kubectl get pvc -o 'jsonpath={..resourceVersion}'
 }
 
-check "the cluster is taken over again" eval 'takes_again && wait_for 30 "the last write of a claim" claims_rest'
-check "a Strimzi that fails on our binding raises the alert, and costs no node" eval 'fails_on_binding && alerts && has_nodes 3'
-check "the old request does not take the claims from a woken Strimzi" eval 'gets_event my-cluster TakeOverWaits "both operators" && prints_nothing labelled pvc'
-check "with an approval, the claims are taken again" eval 'approve kafka my-cluster && wait_for 30 "the users" is_managed kafkauser ann &&
+check "the cluster is taken over again after a hand-back" eval 'takes_again && wait_for 30 "the last write of a claim" claims_rest'
+check "a Strimzi that fails on millrace's binding raises the alert and stops no node" eval 'fails_on_binding && alerts && has_nodes 3'
+check "an old take-over request does not take the claims from a restarted Strimzi" eval 'gets_event my-cluster TakeOverWaits "both operators" && prints_nothing labelled pvc'
+check "with an approval, the claims are taken from Strimzi again" eval 'approve kafka my-cluster && wait_for 30 "the users" is_managed kafkauser ann &&
         wait_for 30 "the claims" prints "3 $cluster_id kraft-static" identities && has_nodes 3'
-check "the used token is removed" wait_for 30 "its end" lacks millrace.io/approve -- kubectl get kafka my-cluster -o 'jsonpath={.metadata.annotations}'
-check "millrace gives way to Strimzi's pods, and the alert stays" eval 'fails_on_binding && alerts && wakes && nodes_go && alerts'
-check "a new volume ends the way back" eval 'takes_again && reversible kafka/my-cluster | grep . &&
+check "the used approval token is removed from the Kafka" wait_for 30 "its end" lacks millrace.io/approve -- kubectl get kafka my-cluster -o 'jsonpath={.metadata.annotations}'
+check "millrace removes its nodes for Strimzi's pods, and the TwoOperators alert stays" eval 'fails_on_binding && alerts && wakes && nodes_go && alerts'
+check "a new volume makes the take-over irreversible" eval 'takes_again && reversible kafka/my-cluster | grep . &&
         kubectl patch kafkanodepool dual --type=json -p "[{op: add, path: /spec/storage/volumes/-, value: {id: 1, type: persistent-claim, size: 1Gi}}]" &&
         wait_for 30 "the claim" kubectl get pvc data-1-my-cluster-dual-0 && prints_nothing reversible kafka/my-cluster'
-check "Strimzi's pods then only raise the alert" eval 'fails_on_binding && alerts && wakes && gets_event my-cluster TwoOperators "changes nothing" &&
+check "after an irreversible change, Strimzi's pods only raise the TwoOperators alert" eval 'fails_on_binding && alerts && wakes && gets_event my-cluster TwoOperators "changes nothing" &&
         remember && nothing_changed && has_nodes 3'
-check "the approval of a hand-back then names the risk" eval 'request kafka/my-cluster =undo && gets_event my-cluster ApprovalNeeded "may be unable" && has_nodes 3'
+check "a hand-back after an irreversible change asks for approval and names the risk" eval 'request kafka/my-cluster =undo && gets_event my-cluster ApprovalNeeded "may be unable" && has_nodes 3'
 check "the approved hand-back removes the nodes" eval 'approve kafka my-cluster && nodes_go'
-check "a user and the cluster can be deleted afterwards" kubectl delete kafkauser/ann kafka/my-cluster --timeout=120s
+check "a user and the cluster can be deleted after the hand-back" kubectl delete kafkauser/ann kafka/my-cluster --timeout=120s
 
 # --- fields of a status that Strimzi's CRDs drop
 
@@ -229,37 +229,37 @@ begin_procedure() {
 
 check "a procedure and a hold are saved in a ConfigMap" eval 'begin_procedure && ctl hold $node && map_has .procedure.phase Moving &&
         map_has ".requests[0].action" hold'
-check "the status has neither" prints_nothing kubectl get "${own[@]}" -o 'jsonpath={.status.procedure}{.status.requests}'
-check "a daemon without state has both" eval 'restart_without_state && daemon_has .procedure.phase Moving && daemon_has ".requests[0].action" hold'
-check "no healthy topic or user has a ConfigMap" lacks "^configmap/\(ann\|my-user\|new\)-status-" -- kubectl get configmaps -o name
+check "with Strimzi's CRDs, the status has neither the procedure nor the hold" prints_nothing kubectl get "${own[@]}" -o 'jsonpath={.status.procedure}{.status.requests}'
+check "a daemon that lost its state recovers the procedure and the hold" eval 'restart_without_state && daemon_has .procedure.phase Moving && daemon_has ".requests[0].action" hold'
+check "no healthy topic or user has a status ConfigMap" lacks "^configmap/\(ann\|my-user\|new\)-status-" -- kubectl get configmaps -o name
 own_map get -o json | jq '{data}' >"$scratch/old-data"
-check "a deleted ConfigMap is written again" eval 'own_map delete && map_has .procedure.phase Moving'
-check "the procedure and the hold end" eval 'kubectl annotate "${own[@]}" millrace.io/procedure=cancel && ctl release $node &&
+check "a deleted status ConfigMap is written again" eval 'own_map delete && map_has .procedure.phase Moving'
+check "a cancelled procedure and a released hold leave the status ConfigMap" eval 'kubectl annotate "${own[@]}" millrace.io/procedure=cancel && ctl release $node &&
         map_has "[.procedure, .requests] | tojson" "[null,null]" && kubectl annotate "${own[@]}" millrace.io/procedure-'
-check "an old copy of the ConfigMap brings neither back" eval 'daemon_down &&
+check "an old copy of the status ConfigMap restores neither procedure nor hold" eval 'daemon_down &&
         own_map patch --type=json -p "$(jq -c "[{op: \"add\", path: \"/data\", value: .data}]" "$scratch/old-data")" &&
         restart_without_state && map_has "[.procedure, .requests] | tojson" "[null,null]"'
-check "a user's ConfigMap of that name is reported" eval 'daemon_down && own_map delete && own_map create --from-literal=mine=1 &&
+check "a user's ConfigMap with the status ConfigMap's name is reported" eval 'daemon_down && own_map delete && own_map create --from-literal=mine=1 &&
         restart_without_state && condition_says "^False.*millrace did not make that ConfigMap"'
-check "it is not overwritten" same '{"mine":"1"}' "$(own_map get -o 'jsonpath={.data}')"
-check "the fields are saved once it is gone" eval 'own_map delete && ctl hold $node && condition_says ^True && map_has ".requests[0].action" hold'
-check "its resource owns it" same "$(kubectl get "${own[@]}" -o 'jsonpath={.metadata.uid}')" "$(own_map get -o 'jsonpath={..ownerReferences[0].uid}')"
+check "a user's ConfigMap with the status ConfigMap's name is not overwritten" same '{"mine":"1"}' "$(own_map get -o 'jsonpath={.data}')"
+check "the status fields are saved once the user's ConfigMap is deleted" eval 'own_map delete && ctl hold $node && condition_says ^True && map_has ".requests[0].action" hold'
+check "the status ConfigMap is owned by its Kafka" same "$(kubectl get "${own[@]}" -o 'jsonpath={.metadata.uid}')" "$(own_map get -o 'jsonpath={..ownerReferences[0].uid}')"
 # The API server needs a moment to use a new schema, and the next change of the status then shows it.
 moves_into_status() { begin_procedure && ctl release $node && ctl hold $node && kubectl get "${own[@]}" -o 'jsonpath={.status.requests}' | contains hold; }
-check "with our CRDs the fields move into the status" eval 'our_crds && restart_without_state && daemon_has ".requests[0].action" hold &&
+check "with millrace's CRDs, the saved fields move into the status" eval 'our_crds && restart_without_state && daemon_has ".requests[0].action" hold &&
         wait_for 30 "the status" moves_into_status'
-check "the ConfigMap and the condition then go" wait_for 30 "their end" eval '! own_map get && prints_nothing saved_condition "${own[@]}"'
+check "with millrace's CRDs, the status ConfigMap and StatusSaved are removed" wait_for 30 "their end" eval '! own_map get && prints_nothing saved_condition "${own[@]}"'
 
 # --- back to the CRDs of Strimzi
 
 specs_now() { kubectl get strimzi -A -o json | jq -cS '.items[] | [.metadata.uid, .spec]' | sort; }
 check "the daemon stops" daemon_down
 specs_now >"$scratch/specs"
-check "the CRDs of Strimzi 1.x can be applied after ours" eval 'our_crds && strimzi_crds v1'
+check "the CRDs of Strimzi 1.x can be applied after millrace's" eval 'our_crds && strimzi_crds v1'
 check "store-version refuses a version that is not served" eval '{ ! "$store_version" v1beta2 2>&1; } | contains "does not serve v1beta2"'
-check "store-version lets the CRDs of Strimzi 0.45 follow ours" eval 'our_crds && "$store_version" v1beta2 &&
+check "store-version lets the CRDs of Strimzi 0.45 follow millrace's" eval 'our_crds && "$store_version" v1beta2 &&
         kubectl delete crd strimzipodsets.core.strimzi.io && strimzi_crds v1beta2'
-check "every resource is still there" eval 'specs_now | diff "$scratch/specs" -'
+check "every resource keeps its uid and spec through the changes of CRDs" eval 'specs_now | diff "$scratch/specs" -'
 served=v1beta2
 check "with only v1beta2 served, the daemon runs a new cluster" eval 'daemon_up && own_cluster old && daemon_down'
 
@@ -268,4 +268,4 @@ before=$(crd_versions)
 manifest=$("$MILLRACE_REPOSITORY/packaging/build" --kubernetes "$scratch")
 check "the manual's commands install and uninstall the daemon" eval 'kubectl apply -f "$manifest" -l "!strimzi.io/crd-install" &&
         kubectl -n millrace get deployment millrace && remove -f "$manifest" -l app.kubernetes.io/name=millrace && ! kubectl -n millrace get deployment millrace'
-check "they leave the CRDs unchanged" same "$before" "$(crd_versions)"
+check "installing and uninstalling the daemon leaves the CRDs unchanged" same "$before" "$(crd_versions)"

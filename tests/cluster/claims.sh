@@ -38,45 +38,45 @@ schedule() {
 }
 is_same_pod() { has "$pod" '{.metadata.uid}{.metadata.deletionTimestamp}' "$uid"; }
 
-must "the CRDs are there" established "$crds"/*.yaml
-must "the controllers run" "$kube/kube" manage "$MILLRACE_STACK"
-must "there is a machine" kubectl create -f - <<<"{apiVersion: v1, kind: Node, metadata: {name: 'n'}}"
-must "there is a disk" kubectl create -f - <<<"{apiVersion: v1, kind: PersistentVolume, metadata: {name: disk},
+must "the CRDs are established" established "$crds"/*.yaml
+must "the Kubernetes controllers run" "$kube/kube" manage "$MILLRACE_STACK"
+must "a Node is created" kubectl create -f - <<<"{apiVersion: v1, kind: Node, metadata: {name: 'n'}}"
+must "a PersistentVolume is created" kubectl create -f - <<<"{apiVersion: v1, kind: PersistentVolume, metadata: {name: disk},
         spec: {capacity: {storage: 1Gi}, accessModes: [ReadWriteOnce], hostPath: {path: /nonexistent}}}"
 daemon_config "$KUBECONFIG"
 first=${MILLRACE_FORMER:-$MILLRACE_BUILD}
 first_up() { MILLRACE_BUILD=$first MILLRACE_PLUGINS=$first daemon_up; }
 must "the daemon starts" first_up
 must "the cluster is applied" cluster
-must "it has a pod" soon kubectl get "$pod"
-must "its claim is bound" soon has "$claim" '{.status.phase}' Bound
+must "the cluster gets a pod" soon kubectl get "$pod"
+must "the pod's claim is bound" soon has "$claim" '{.status.phase}' Bound
 must "the pod is scheduled" schedule
 uid=$(uid_of "$pod")
 [ -z "${MILLRACE_FORMER:-}" ] || check "the earlier release has labelled the claim" has "$claim" '{.metadata.labels.argocd\.argoproj\.io/instance}' shop
 must "the daemon starts again" eval 'daemon_down; daemon_up'
 
-check "the claim is protected from pruning" soon has "$claim" '{.metadata.annotations.argocd\.argoproj\.io/sync-options}' Prune=false,Delete=false
-check "no step is left" soon plans "Nothing to do"
+check "the claim is protected from pruning by Argo CD" soon has "$claim" '{.metadata.annotations.argocd\.argoproj\.io/sync-options}' Prune=false,Delete=false
+check "the plan is empty after the daemon's restart" soon plans "Nothing to do"
 for label in argocd applyset helm.sh; do
         check "no object has the label of $label" lacks "$label" -- labels
 done
-check "other labels are inherited" has "$claim" '{.metadata.labels.team}' a
-check "the pod has not restarted" is_same_pod
+check "the claim inherits a label that is not excluded" has "$claim" '{.metadata.labels.team}' a
+check "the pod is not replaced after the daemon's restart" is_same_pod
 
 # A pod that is still starting is not restarted, so this roll waits.
-must "a roll waits" eval 'configure 400 && soon plans "still starting"'
-check "deleteClaim: false reaches the claim meanwhile" eval 'is_owned && delete_claim false && soon is_kept'
-check "so does deleteClaim: true" eval 'delete_claim true && soon is_owned'
+must "a roll waits for a pod that is still starting" eval 'configure 400 && soon plans "still starting"'
+check "deleteClaim: false reaches the claim while a roll waits" eval 'is_owned && delete_claim false && soon is_kept'
+check "deleteClaim: true reaches the claim while a roll waits" eval 'delete_claim true && soon is_owned'
 must "the cluster is paused" eval 'kubectl annotate kafka/c strimzi.io/pause-reconciliation=true && soon plans paused'
 check "deleteClaim: false reaches the claim of a paused cluster" eval 'delete_claim false && soon is_kept'
-check "deleteClaim: true waits there" eval 'delete_claim true && soon plans "persistentVolumeClaim" && is_kept'
+check "deleteClaim: true does not reach the claim of a paused cluster" eval 'delete_claim true && soon plans "persistentVolumeClaim" && is_kept'
 must "the cluster is resumed" eval 'delete_claim false && kubectl annotate kafka/c strimzi.io/pause-reconciliation-'
 
-must "the claim is deleted" remove "$claim"
-check "a warning says how to save the data" soon eval 'field kafka/c "{.status.conditions[?(@.reason==\"ClaimTerminating\")].message}" |
+must "the deletion of a claim in use is requested" remove "$claim"
+check "a ClaimTerminating warning says how to save the data" soon eval 'field kafka/c "{.status.conditions[?(@.reason==\"ClaimTerminating\")].message}" |
         contains "of the volume disk to Retain"'
 # A failed pod with an old template would be replaced at once.
-must "the pod fails" pod_fails "${pod#pod/}"
-check "its replacement waits" soon eval 'millctl plan -o wide | grep -A1 "^start" | contains "waits: claim data-c-dual-0 is being deleted"'
-check "the pod is still there" is_same_pod
-check "and so is the claim" kubectl get "$claim"
+must "the pod with the terminating claim fails" pod_fails "${pod#pod/}"
+check "a failed pod's replacement waits while its claim is being deleted" soon eval 'millctl plan -o wide | grep -A1 "^start" | contains "waits: claim data-c-dual-0 is being deleted"'
+check "the failed pod with the terminating claim is not deleted" is_same_pod
+check "the terminating claim still exists" kubectl get "$claim"

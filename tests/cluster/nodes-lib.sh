@@ -31,11 +31,11 @@ nodes_prepare() { # VERSION...
 nodes_up() { # NUMBER VERSION...
         local number=$1 from
         nodes_prepare "${@:2}"
-        check "the image of the daemon is made" image_make
+        check "the daemon's image is built" image_make
         from=$(seconds)
         set_up "the nodes" nodes_start "$number" $MILLRACE_NODES_IMAGES "$scratch/millraced.tar"
         note "$number nodes after $(since "$from") s"
-        check "the kinds are known" established "$crds"/*.yaml
+        check "the CRDs are established" established "$crds"/*.yaml
         server=$(kubectl config view -o 'jsonpath={.clusters[0].cluster.server}')
         clients_up
 }
@@ -131,7 +131,7 @@ clients_up() {
 		  - {name: authority, secret: {secretName: my-cluster-cluster-ca-cert, optional: true}}
 		  - {name: user, secret: {secretName: my-user, optional: true}}
 	YAML
-        check "clients run in a pod" kubectl wait --for=condition=Ready pod/clients --timeout=60s
+        check "the pod for clients becomes ready" kubectl wait --for=condition=Ready pod/clients --timeout=60s
 }
 
 within() { kubectl exec clients -- "$@"; }
@@ -178,10 +178,10 @@ spec_use() { # FILE
 
 # What it kept is given up, too.
 cluster_end() { # WHAT
-        check "$1: is deleted" kubectl delete -f "$spec" --wait=false
-        check "$1: no pod is given minutes for that" wait_for 10 "the pods" are_in_a_hurry
-        check "$1: is gone again" wait_for 90 "the pods" are_none
-        check "$1: what it kept is given up" kubectl delete pvc --all --timeout=30s
+        check "$1: the cluster is deleted" kubectl delete -f "$spec" --wait=false
+        check "$1: all pods terminate with a grace period of at most 30 s" wait_for 10 "the pods" are_in_a_hurry
+        check "$1: the deleted cluster's pods are gone" wait_for 90 "the pods" are_none
+        check "$1: the remaining claims are deleted" kubectl delete pvc --all --timeout=30s
 }
 are_in_a_hurry() {
         kubectl get pods -l app.kubernetes.io/managed-by=millrace -o json | jq -e '[.items[].metadata | .deletionTimestamp and .deletionGracePeriodSeconds <= 30] | all'
@@ -191,11 +191,11 @@ are_none() { same 0 "$(kubectl get pods -l app.kubernetes.io/managed-by=millrace
 becomes_ready() { # WHAT FILE PODS
         local from
         from=$(seconds)
-        check "$1: is applied" spec_use "$2"
-        check "$1: settles" settled 600
+        check "$1: the cluster is applied" spec_use "$2"
+        check "$1: the cluster settles" settled 600
         note "$1: ready after $(since "$from") s"
         check "$1: $3 pods are ready" are_ready "$3"
-        check "$1: nothing failed" has_not_failed
+        check "$1: the daemon logs no failed step" has_not_failed
 }
 # Documents of a file come and go one after the other, so that a cluster may be without its pools for a moment.
 has_not_failed() { daemon_log >"$scratch/said" && ! grep "a step failed" "$scratch/said" | grep -v "the cluster has no nodes\|no node pool with replicas"; }
@@ -260,10 +260,10 @@ survives() { # WHAT CMD...
         from=$(seconds)
         shift
         check "$what" "$@"
-        check "$what: all is back" settled 300
+        check "$what: the cluster settles again" settled 300
         note "$what: back after $(since "$from") s"
-        check "$what: $brokers are ready" wait_for 30 "the pods" are_ready "$brokers"
-        check "$what: messages go on" goes_on
+        check "$what: $brokers pods are ready" wait_for 30 "the pods" are_ready "$brokers"
+        check "$what: the producer's messages are still acknowledged" goes_on
         note "$what: longest gap $(gap "$line") s"
 }
 is_gentle() { is_no_session_timeout "$(gap "$line")"; } # since `survives` began
@@ -281,7 +281,7 @@ harms_no_pod() { # WHAT CMD...
         local before
         before=$(uids)
         survives "$@"
-        check "$1: the pods are those there were" same "$before" "$(uids)"
+        check "$1: no broker pod is replaced" same "$before" "$(uids)"
 }
 
 # A roll, by something a broker is told when it starts.
@@ -309,16 +309,16 @@ is_missed() { kubectl get node "$1" -o 'jsonpath={.status.conditions[?(@.type=="
 
 brokers_up() { # [FILE]
         kubectl apply --server-side -f "$MILLRACE_REPOSITORY/packaging/kubernetes/cluster-wide/machines.yaml" >/dev/null
-        check "the settings of the daemon" daemon_config
-        check "the daemon begins" daemon_up
-        check "three brokers are applied" spec_use "${1:-$specs/kraft-combined.yaml}"
-        check "they become ready" settled 600
+        check "the daemon's configuration is written" daemon_config
+        check "the daemon starts" daemon_up
+        check "a cluster with three brokers is applied" spec_use "${1:-$specs/kraft-combined.yaml}"
+        check "the cluster with three brokers becomes ready" settled 600
         note "they are on $(kubectl get pods -l strimzi.io/cluster=my-cluster -o 'jsonpath={range .items[*]}{.spec.nodeName} {end}')"
-        check "the load begins" load_begin
+        check "the producer starts and gets a message acknowledged" load_begin
 }
 brokers_down() {
-        check "the load ends" load_end
-        check "nothing was lost" nothing_lost
+        check "the producer stops" load_end
+        check "no write failed and no acknowledged message was lost" nothing_lost
         grep '^# acked' "$scratch/check"
-        check "the daemon ends as it should" daemon_down
+        check "the daemon stops with exit status 0" daemon_down
 }

@@ -33,30 +33,30 @@ cluster() {
 	YAML
 }
 
-check "the definitions are established" established "$crds"/*.yaml
-check "the controllers run" "$kube/kube" manage "$MILLRACE_STACK"
+check "the CRDs are established" established "$crds"/*.yaml
+check "the Kubernetes controllers run" "$kube/kube" manage "$MILLRACE_STACK"
 daemon_config "$KUBECONFIG"
-check "the daemon begins" daemon_up
-check "a cluster that is reached in three ways" eval 'cluster | kubectl apply -f -'
+check "the daemon starts" daemon_up
+check "a cluster with loadbalancer, ingress and tlsroute listeners is applied" eval 'cluster | kubectl apply -f -'
 
 # The daemon looked for routes when it began, and there were none.
 is_missed() { kubectl get kafka my-cluster -o json | jq -r '.status.conditions[].message' | contains "does not know the kind TLSRoute (gateway.networking.k8s.io/v1)"; }
-check "a server that knows no routes" wait_for 20 "the status" is_missed
+check "the status says that the API server lacks the kind TLSRoute" wait_for 20 "the status" is_missed
 # As Gateway API was before 1.5.
 older() { # FILE
         kubectl patch --local -f "$1" --type=json -o yaml -p '[{"op": "replace", "path": "/spec/versions/0/served", "value": false},
                 {"op": "replace", "path": "/spec/versions/1/served", "value": true}]' >"$scratch/older.yaml"
 }
 routes=$("$kube/types")
-check "learns of them, in an earlier version" eval 'older "$(grep tlsroutes <<<"$routes")" && established $(grep -v tlsroutes <<<"$routes") "$scratch/older.yaml"'
+check "the Gateway API CRDs are installed with TLSRoute v1alpha2" eval 'older "$(grep tlsroutes <<<"$routes")" && established $(grep -v tlsroutes <<<"$routes") "$scratch/older.yaml"'
 
 balancers="my-cluster-kafka-lb-bootstrap my-cluster-both-lb-0 my-cluster-both-lb-1"
 is_balancer() { same LoadBalancer "$(kubectl get "service/$1" -o 'jsonpath={.spec.type}')"; } # SERVICE
 for name in $balancers; do
-        check "the load balancer $name" wait_for 20 "the service" is_balancer "$name"
+        check "the Service $name is created with type LoadBalancer" wait_for 20 "the service" is_balancer "$name"
 done
 set_of=my-cluster-both-0
-check "no broker begins before it can tell where it is" eval 'sleep 2; fails kubectl get "sts/$set_of"'
+check "a broker gets no StatefulSet before its load balancer has an address" eval 'sleep 2; fails kubectl get "sts/$set_of"'
 
 # As a cloud says it.
 assign() { # SERVICE ADDRESS
@@ -72,21 +72,21 @@ all_assigned() {
 advertised() { kubectl get "cm/$set_of" -o json | jq -r '.data["server.properties"]' | sed -n 's/^advertised.listeners=//p' | tr , '\n' | grep -oE '[^/]*$'; }
 tells() { advertised | grep -qxF "$1" || { advertised; return 1; }; } # ADDRESS
 in_status() { same "$2" "$(kubectl get kafka my-cluster -o json | jq -r --arg name "$1" '.status.listeners[] | select(.name == $name) | .bootstrapServers')"; } # LISTENER ADDRESS
-check "the cloud gives addresses" all_assigned
-check "brokers are made" wait_for 20 "the set" kubectl get "sts/$set_of"
-check "one tells its load balancer" tells 192.0.2.2:9094
-check "its ingress" tells in-0.example.com:443
-check "and its route" tells gate-0.example.com:443
-check "clients find the load balancer in the status" wait_for 20 "the status" in_status lb 192.0.2.1:9094
-check "and the ingress" in_status in in.example.com:443
-check "and the route" in_status gate gate.example.com:443
+check "the load balancers are given addresses" all_assigned
+check "a broker gets its StatefulSet once the load balancers have addresses" wait_for 20 "the set" kubectl get "sts/$set_of"
+check "a broker advertises the address of its load balancer" tells 192.0.2.2:9094
+check "a broker advertises the host of its Ingress" tells in-0.example.com:443
+check "a broker advertises the host of its TLSRoute" tells gate-0.example.com:443
+check "the status has the bootstrap address of the loadbalancer listener" wait_for 20 "the status" in_status lb 192.0.2.1:9094
+check "the status has the bootstrap address of the ingress listener" in_status in in.example.com:443
+check "the status has the bootstrap address of the tlsroute listener" in_status gate gate.example.com:443
 
 leads_to() { # OBJECT FIELDS...: what there is of it, in a line
         kubectl get "$1" -o json | jq -r "[${*:2}] | map(tostring) | join(\" \")"
 }
-check "the ingress passes TLS to its broker" same "nginx in-0.example.com my-cluster-both-in-0 true" "$(leads_to ingress/my-cluster-both-in-0 '.spec.ingressClassName,
+check "a broker's Ingress passes TLS through to its Service" same "nginx in-0.example.com my-cluster-both-in-0 true" "$(leads_to ingress/my-cluster-both-in-0 '.spec.ingressClassName,
         .spec.rules[0].host, .spec.rules[0].http.paths[0].backend.service.name, .metadata.annotations["nginx.ingress.kubernetes.io/ssl-passthrough"]')"
-check "the route leads to its broker" same "gateway gate-0.example.com my-cluster-both-gate-0" "$(leads_to tlsroute/my-cluster-both-gate-0 '.spec.parentRefs[0].name,
+check "a broker's TLSRoute leads to its Service" same "gateway gate-0.example.com my-cluster-both-gate-0" "$(leads_to tlsroute/my-cluster-both-gate-0 '.spec.parentRefs[0].name,
         .spec.hostnames[0], .spec.rules[0].backendRefs[0].name')"
 
 # --- what is taken away comes back
@@ -97,16 +97,16 @@ comes_back() { # OBJECT
         remove "$1" && wait_for 45 "another" is_another "$1" "$was"
 }
 for object in ingress/my-cluster-both-in-0 tlsroute/my-cluster-both-gate-0 service/my-cluster-both-in-0 service/my-cluster-both-lb-0; do
-        check "a deleted $object" comes_back "$object"
+        check "a deleted $object is created again" comes_back "$object"
 done
 served() { kubectl get --raw /apis/gateway.networking.k8s.io | jq -r '[.versions[].version] | join(" ")'; }
-check "the routes were of the version there was" same v1alpha2 "$(served)"
-check "Gateway API is brought up to date" eval 'established "$(grep tlsroutes <<<"$routes")" && wait_for 20 "its version" eval "same v1 \"\$(served)\""'
+check "the API server serves only v1alpha2 of Gateway API before the upgrade" same v1alpha2 "$(served)"
+check "Gateway API is upgraded to v1" eval 'established "$(grep tlsroutes <<<"$routes")" && wait_for 20 "its version" eval "same v1 \"\$(served)\""'
 kubectl api-resources >/dev/null # kubectl has cached the former version
-check "a deleted route comes back in the new version" comes_back tlsroute/my-cluster-both-gate-0
-check "a load balancer that was made anew has another address" assign my-cluster-both-lb-0 192.0.2.9
+check "a deleted TLSRoute is created again after the upgrade to v1" comes_back tlsroute/my-cluster-both-gate-0
+check "a recreated load balancer is given another address" assign my-cluster-both-lb-0 192.0.2.9
 # A pod that cannot run is replaced at once, when it would run with something else.
-check "which its broker tells" eval 'pod_fails $set_of-0 && wait_for 60 "the configuration" tells 192.0.2.9:9094'
+check "a broker advertises the new address of its load balancer" eval 'pod_fails $set_of-0 && wait_for 60 "the configuration" tells 192.0.2.9:9094'
 
 # --- they go with their listeners
 
@@ -114,8 +114,8 @@ only() { cluster | sed '/name: in$/,$d' | kubectl apply -f -; }
 none() {
         prints_nothing kubectl get ingresses,tlsroutes -o name
 }
-check "one listener remains" only
-check "ingresses and routes go when nobody tells them any more" eval 'pod_fails $set_of-0 && pod_fails my-cluster-both-1-0 && wait_for 60 "their end" none'
+check "the ingress and tlsroute listeners are removed from the spec" only
+check "Ingresses and TLSRoutes are deleted once no broker advertises them" eval 'pod_fails $set_of-0 && pod_fails my-cluster-both-1-0 && wait_for 60 "their end" none'
 # A write in the former version fails until the watch has found the new one.
-check "nothing else failed" eval '! grep "a step failed" "$scratch/log" | grep -v "does not know the kind TLSRoute\|TLSRoute .* answers 404"'
-check "the daemon ends as it should" daemon_down
+check "the daemon logs no failed step except for the missing TLSRoute kind" eval '! grep "a step failed" "$scratch/log" | grep -v "does not know the kind TLSRoute\|TLSRoute .* answers 404"'
+check "the daemon stops with exit status 0" daemon_down

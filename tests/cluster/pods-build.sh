@@ -83,14 +83,14 @@ has_ended() { worker_image || has kafkaconnect/c 'any(.status.conditions[]?; .re
 has_lines() { same "$(seq -s ' ' 100)" "$(within kcat -C -q -e -o beginning -b a-kafka-bootstrap:9092 -t "$1" | sort -un | xargs)"; }
 worker() { kubectl exec "$1-connect-0-0" -c connect -- sh -c "$2"; } # CLUSTER COMMAND
 
-check "the plugin is served" eval 'plugin_make && serve' || bail "there are no servers"
-check "the registry has Kafka and the tools" eval 'tools_make && push "$scratch/tools.tar" tools 1 &&
+check "the connector plugin is built, and the web server and registry start" eval 'plugin_make && serve' || bail "there are no servers"
+check "the Kafka and build tool images are pushed to the registry" eval 'tools_make && push "$scratch/tools.tar" tools 1 &&
         push "$(grep -o "[^ ]*/kafka-4[^ ]*" <<<"$MILLRACE_NODES_IMAGES")" kafka 4.3.1' || bail "there are no images"
 check "the daemon starts" eval 'daemon_config && daemon_up'
-check "the resources are applied" eval 'allow && resources | kubectl apply -f -'
+check "a Kafka, a KafkaConnect with a build and a connector are applied" eval 'allow && resources | kubectl apply -f -'
 check "a pod builds the image, and the worker runs it by its digest" \
         eval 'wait_for 120 "the build" has_ended && worker_image | contains "$registry/kafka@sha256:"' || { logs; bail "there is no image"; }
-check "a broker starts with Strimzi's provider" settles_as kafka/a || { logs; bail "there is no cluster"; }
+check "a broker starts with Strimzi's Secret config provider" settles_as kafka/a || { logs; bail "there is no cluster"; }
 {
         connect d "image: 'localhost/strimzi/kafka:latest-kafka-3.9.1',
   logging: {type: inline, loggers: {connect.root.logger.level: WARN, log4j.logger.org.apache.kafka.connect.cli: INFO}}"
@@ -99,14 +99,14 @@ check "a broker starts with Strimzi's provider" settles_as kafka/a || { logs; ba
 } | kubectl apply -f - >/dev/null
 check "the built connector delivers records to the topic that a Secret and HOSTNAME name" \
         wait_for 120 "100 lines" has_lines lines-c-connect-0-0 || logs
-check "a Secret stays closed without a Role" wait_for 60 "the refusal" has kafkaconnector/denied '.status | tostring | test("Failed to retrieve|orbidden")'
-check "java has the variables of its image and of the kubelet" worker c 'grep -qz ^LOG_DIR= /proc/1/environ && grep -qz ^KUBERNETES_SERVICE_HOST= /proc/1/environ'
-check "CLASSPATH is on the class path" worker c 'grep -qzF "/mnt/auth/*:" /proc/1/cmdline'
+check "a connector cannot read a Secret without a Role for it" wait_for 60 "the refusal" has kafkaconnector/denied '.status | tostring | test("Failed to retrieve|orbidden")'
+check "the worker's JVM has the environment variables of its image and the kubelet" worker c 'grep -qz ^LOG_DIR= /proc/1/environ && grep -qz ^KUBERNETES_SERVICE_HOST= /proc/1/environ'
+check "the template's CLASSPATH is on the worker's class path" worker c 'grep -qzF "/mnt/auth/*:" /proc/1/cmdline'
 
-check "the provider also works with Kafka 3.9" wait_for 120 "100 lines" has_lines lines-own || logs
-check "an image like Strimzi's runs as its user" same kafka:0 "$(worker d 'echo "$(id -un):$(id -g)"')"
-check "its log library takes the levels, although the spec has no version" eval 'kubectl logs d-connect-0-0 -c connect >"$scratch/d.log" &&
+check "Strimzi's Secret config provider works with Kafka 3.9" wait_for 120 "100 lines" has_lines lines-own || logs
+check "a worker from a Strimzi-like image runs as the image's user" same kafka:0 "$(worker d 'echo "$(id -un):$(id -g)"')"
+check "a Kafka 3.9 worker uses the log levels although its spec has no version" eval 'kubectl logs d-connect-0-0 -c connect >"$scratch/d.log" &&
         grep "INFO Kafka Connect worker initializing" "$scratch/d.log" && lacks "INFO Kafka version" -- cat "$scratch/d.log"'
-check "a container ends and leaves files in /tmp" worker c ': >/tmp/libzstd-jni-1.so && : >/tmp/notes && kill 1'
-check "the next one removes only the native library" wait_for 60 "the restart" worker c 'test -e /tmp/notes && test ! -e /tmp/libzstd-jni-1.so'
+check "a worker's container is stopped with files left in /tmp" worker c ': >/tmp/libzstd-jni-1.so && : >/tmp/notes && kill 1'
+check "the restarted container removes only the native library from /tmp" wait_for 60 "the restart" worker c 'test -e /tmp/notes && test ! -e /tmp/libzstd-jni-1.so'
 check "the daemon stops" daemon_down

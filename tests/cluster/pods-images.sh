@@ -65,12 +65,12 @@ has_zookeeper() { within /opt/java/openjdk/bin/java -Xmx128m -cp '/opt/kafka/lib
 [ "$(id -u)" = 0 ] || bail "chroot needs root"
 for version in 3.9.1 4.3.1; do
         last=$version
-        check "$version: its image is made" image_make "$version" --no-archive && check "$version: java in it runs $version" says "$version"
-        check "$version: nothing else is in it" nothing_else
-        check "$version: scripts of the release run in it" is_script "$version"
-        check "$version: files are copied out of it" is_copied
-        check "$version: it has the agent of Prometheus" has_agent "$version"
-        [[ $version != 3.* ]] || check "$version: it runs ZooKeeper, too" has_zookeeper
+        check "$version: the Kafka image is built" image_make "$version" --no-archive && check "$version: java in the image runs Kafka $version" says "$version"
+        check "$version: the image has no unexpected files" nothing_else
+        check "$version: a script like those of the release runs in the image" is_script "$version"
+        check "$version: tar copies a file out of the image" is_copied
+        check "$version: Kafka runs with the image's Prometheus agent" has_agent "$version"
+        [[ $version != 3.* ]] || check "$version: the image runs ZooKeeper's Version class" has_zookeeper
         note "$version: $(($(stat -c %s "$scratch/image.tar") / 1000000)) MB"
 done
 
@@ -92,10 +92,10 @@ archive_make() {
 }
 damage() { dd if=/dev/zero of="$root/opt/kafka/kafka.jsa" bs=1M seek=1 count=50 conv=notrunc status=none; }
 
-check "an image with an archive is made" eval 'image_make "$last" && says "$last" && cp "$MILLRACE_BUILD/millrace-launch" "$root/launch"'
+check "an image with a class-data archive is built" eval 'image_make "$last" && says "$last" && cp "$MILLRACE_BUILD/millrace-launch" "$root/launch"'
 jar=$root/opt/kafka/libs/kafka-clients-$last.jar
-check "a node takes Kafka's classes from the archive" loads_from "shared objects file"
+check "a node takes Kafka's classes from the class-data archive" loads_from "shared objects file"
 check "a node takes Kafka's classes from the archive that the Containerfile makes" eval 'archive_make && loads_from "shared objects file"'
-check "a node starts with an archive that is older than a jar" eval 'touch "$jar" && loads_from file: && touch -d @1 "$jar"'
-check "a node starts with a damaged archive, at the latest in its next container" eval 'damage && { loads_from file: || launched; }'
-check "a node starts with an archive that is cut off" eval 'truncate -s 100 "$root/opt/kafka/kafka.jsa" && loads_from file:'
+check "a node starts with a class-data archive that is older than a jar" eval 'touch "$jar" && loads_from file: && touch -d @1 "$jar"'
+check "a node starts with a damaged class-data archive, at the latest on a retry" eval 'damage && { loads_from file: || launched; }'
+check "a node starts with a truncated class-data archive" eval 'truncate -s 100 "$root/opt/kafka/kafka.jsa" && loads_from file:'

@@ -40,10 +40,10 @@ END
 pods() { kubectl get pods -l strimzi.io/cluster=my-cluster -o json | jq -c "$1"; } # FILTER
 says() { kubectl get kafka my-cluster -o json | jq -r '.status.conditions[].message' | contains "$1"; } # TEXT
 
-check "a sidecar is injected" inject
+check "a policy that injects a sidecar is applied" inject
 sed -e '/tls: true/d' -e '/^  storage:/{a\  resources: {requests: {cpu: 10m}}' -e 'q}' "$specs/kraft-combined.yaml" >"$scratch/three.yaml"
 brokers_up "$scratch/three.yaml"
-check "the brokers share their processes with it" same "[true,true,true]" "$(pods '[.items[].spec.shareProcessNamespace]')"
+check "the broker pods share their process namespace with the sidecar" same "[true,true,true]" "$(pods '[.items[].spec.shareProcessNamespace]')"
 check "a broker has mapped the class-data archive of its image" kubectl exec my-cluster-dual-0-0 -c kafka -- \
         sh -c 'grep -q /opt/kafka/kafka.jsa "/proc/$(cat /run/millrace/pid)/maps"'
 before=$(uids)
@@ -55,16 +55,16 @@ resize() { # CPU
                 -p "{\"spec\": {\"containers\": [{\"name\": \"kafka\", \"resources\": {\"requests\": {\"cpu\": \"$1\"}}}]}}"
 }
 is_resize_pending() { pods '.items[0].status.conditions' | contains PodResizePending; }
-check "an autoscaler asks for more than the machine has" eval 'resize 900 && wait_for 30 "the kubelet" is_resize_pending'
-check "that is no reason to restart" is_settled
-check "it takes that back" eval 'resize 10m && wait_for 30 "the kubelet" fails is_resize_pending'
+check "a resize to more CPU than the machine has stays pending" eval 'resize 900 && wait_for 30 "the kubelet" is_resize_pending'
+check "the cluster stays settled while a pod's resize is pending" is_settled
+check "the pending resize is reverted" eval 'resize 10m && wait_for 30 "the kubelet" fails is_resize_pending'
 
 # --- a quota
 
 has_quota() { same 33m "$(kubectl get quota full -o 'jsonpath={.status.used.requests\.cpu}')"; }
-check "a quota is used up" eval 'kubectl create quota full --hard=requests.cpu=33m && wait_for 30 "the quota" has_quota'
-check "it refuses a resize" eval 'change "s/cpu: 10m/cpu: 20m/" && wait_for 30 "the status" says "exceeded quota"'
-check "it would refuse the pods of a roll" eval 'roll_begin 400 && wait_for 60 "the status" says "its next pod is not admitted"'
+check "a CPU quota is created and is fully used" eval 'kubectl create quota full --hard=requests.cpu=33m && wait_for 30 "the quota" has_quota'
+check "the status says that a resize exceeds the quota" eval 'change "s/cpu: 10m/cpu: 20m/" && wait_for 30 "the status" says "exceeded quota"'
+check "the status says that a roll's next pod would not be admitted" eval 'roll_begin 400 && wait_for 60 "the status" says "its next pod is not admitted"'
 
 # --- a policy about who creates pods
 
@@ -79,9 +79,9 @@ only_controllers() { # [EXCEPTION]
 END
 }
 check "the status says what to do about a policy that refuses the daemon's dry run" eval 'only_controllers && wait_for 90 "the status" says request.dryRun'
-check "the policy admits dry runs from now on" only_controllers request.dryRun
-check "the changes are taken back" eval 'change "s/cpu: 20m/cpu: 10m/; /queued.max.requests/d" && settled 60'
-check "no pod was replaced so far" same "$before" "$(uids)"
+check "the admission policy is changed to admit dry runs" only_controllers request.dryRun
+check "the cluster settles when the refused changes are reverted" eval 'change "s/cpu: 20m/cpu: 10m/; /queued.max.requests/d" && settled 60'
+check "no pod is replaced for the resize, the quota or the admission policy" same "$before" "$(uids)"
 
 # --- sidecars that crash
 
@@ -95,12 +95,12 @@ serving() { pods '[.items[] | select(.metadata.deletionTimestamp == null and any
 are_replaced() { serving >>"$scratch/serving" && [ "$(tail -n 1 "$scratch/serving")" = 3 ] && [ -z "$(comm -12 <(echo "$before") <(uids))" ]; }
 
 check "all sidecars crash" break_sidecars
-check "the status names them" wait_for 30 "the status" says "its container shipper is not ready"
+check "the status names the sidecar that is not ready" wait_for 30 "the status" says "its container shipper is not ready"
 line=$(wc -l <"$scratch/acks")
 check "all brokers are asked to restart" kubectl annotate pods -l strimzi.io/cluster=my-cluster strimzi.io/manual-rolling-update=true
-check "they do, although the quota has no room for a fourth pod" eval 'wait_for 600 "the roll" are_replaced || { daemon_log | tail; false; }'
-check "two of them served at all times" same 2 "$(sort -n "$scratch/serving" | head -n 1)"
-check "messages go on" goes_on
+check "all brokers restart although the quota has no room for a fourth pod" eval 'wait_for 600 "the roll" are_replaced || { daemon_log | tail; false; }'
+check "two brokers run at all times during the roll with crashing sidecars" same 2 "$(sort -n "$scratch/serving" | head -n 1)"
+check "messages are still acknowledged after the roll with crashing sidecars" goes_on
 note "the longest gap was $(gap "$line") s"
 
 # The bootstrap Service leads only to ready pods.

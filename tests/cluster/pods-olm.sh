@@ -25,15 +25,15 @@ is_in_force() { # SOCKET
 }
 restart() { k rollout restart deployment/millrace && k rollout status deployment/millrace --timeout=180s; }
 
-check "the type of a bundle's description is known" established "$types"
-check "there is a namespace" kubectl create namespace millrace
-check "the released bundle is installed" eval 'released && install_bundle "$scratch/packaging" v1'
-check "the user edits its settings" edit_settings first.sock
-check "it is upgraded" install_bundle "$MILLRACE_REPOSITORY/packaging" v2
-check "the edit is in force after the upgrade" is_in_force first.sock
-check "and after the next restart" eval 'restart && is_in_force first.sock'
+check "the ClusterServiceVersion CRD is established" established "$types"
+check "the namespace millrace is created" kubectl create namespace millrace
+check "the released OLM bundle is installed" eval 'released && install_bundle "$scratch/packaging" v1'
+check "the user edits the daemon's settings ConfigMap" edit_settings first.sock
+check "the released OLM bundle is upgraded to this version" install_bundle "$MILLRACE_REPOSITORY/packaging" v2
+check "the edited settings are in force after the OLM upgrade" is_in_force first.sock
+check "the edited settings are in force after a restart of the upgraded daemon" eval 'restart && is_in_force first.sock'
 
 check "without the user's settings the daemon starts with the defaults" eval 'k delete configmap millrace-settings && restart && is_in_force api.sock'
-check "and creates the ConfigMap from them" wait_for 30 "the ConfigMap" edit_settings second.sock
-check "it is upgraded again" install_bundle "$MILLRACE_REPOSITORY/packaging" v3
-check "the second edit is in force" is_in_force second.sock
+check "the daemon creates the deleted settings ConfigMap, and the user edits it" wait_for 30 "the ConfigMap" edit_settings second.sock
+check "the OLM bundle is upgraded a second time" install_bundle "$MILLRACE_REPOSITORY/packaging" v3
+check "the second edit of the settings is in force after the second upgrade" is_in_force second.sock

@@ -27,9 +27,9 @@ survives "a broker gets a machine for itself" apart
 victim=$(node_with_broker)
 cut_off() { node cut "${victim#node}" && wait_for 40 "the node to be missed" is_missed "$victim"; }
 line=$(wc -l <"$scratch/acks")
-check "$victim is cut off" cut_off
-check "messages go on" goes_on
-check "no other broker is touched" eval 'sleep 10; are_ready 2'
+check "$victim is cut off, and Kubernetes reports its state as Unknown" cut_off
+check "messages are still acknowledged while a machine is cut off" goes_on
+check "two broker pods stay ready while a machine is cut off" eval 'sleep 10; are_ready 2'
 note "$victim cut off: longest gap $(gap "$line") s"
 survives "$victim is within reach again" node mend "${victim#node}"
 

@@ -105,12 +105,12 @@ stage_build() {
         set_up "a host for clients" host up h2
         set_up "the keys" make_keys
         must "Kafka is installed by hand" eval 'own_install h1 $release && install_node 1 && install_node 2 && install_node 3'
-        must "it starts" own_start h1 bus-{1,2,3}
-        must "its brokers answer" eventually has_brokers $brokers
+        must "the hand-written Kafka units start" own_start h1 bus-{1,2,3}
+        must "the brokers in the hand-written units answer" eventually has_brokers $brokers
 }
 
 stage_load() {
-        must "it gets topics, ACLs, a quota and dynamic options" fill
+        must "the unmanaged cluster gets topics, ACLs, a quota and dynamic options" fill
         must "the producers start" produce
         # shellcheck disable=SC2046
         must "a group commits offsets" h1 timeout 200 kcat -q -b "$by_certificate" $(tls_options ..$keys) \
@@ -119,36 +119,36 @@ stage_load() {
 }
 
 stage_inspect() {
-        must "inspect writes the spec" h1 sh -c 'millctl adopt inspect >/root/kafka.yaml'
-        check "the spec has no password" lacks -E '(store|trust|node)-secret' -- h1 cat /root/kafka.yaml
+        must "millctl adopt inspect writes the spec" h1 sh -c 'millctl adopt inspect >/root/kafka.yaml'
+        check "the spec from adopt inspect has no password" lacks -E '(store|trust|node)-secret' -- h1 cat /root/kafka.yaml
 }
 
 stage_one() {
         must "the adoption starts" ctl adopt start -f /root/kafka.yaml --no-wait
-        must "the first node gets its unit" wait_for 100 "a unit" has_unit
-        check "the daemon is killed" h1 systemctl kill -s KILL millraced
-        must "the daemon is back" wait_for 30 "the daemon" ctl get kafka my-cluster
-        must "millrace runs one node" wait_for 100 "the node" supervise 2 1
+        must "the first adopted node gets a millrace unit" wait_for 100 "a unit" has_unit
+        check "the daemon is killed during the adoption" h1 systemctl kill -s KILL millraced
+        must "the daemon answers again after it was killed" wait_for 30 "the daemon" ctl get kafka my-cluster
+        must "millrace runs one node, and the old units run two" wait_for 100 "the node" supervise 2 1
 }
 
 stage_undo() {
         must "the adoption is undone" ctl adopt undo my-cluster --timeout 15m
-        check "the old units run all nodes" supervise 3 0
+        check "the old units run all nodes after the undo" supervise 3 0
 }
 
 stage_failure() {
         h1 sed '/^  inherited:/,$ s/^    config:$/&\n      kafka.metrics.reporters: no.such.Reporter/' /root/kafka.yaml >"$(root_of h1)/root/bad.yaml"
-        must "a node with a wrong option fails" eval '{ ctl adopt start -f /root/bad.yaml --yes --timeout 10m 2>&1 || :; } | contains "handed back"'
+        must "the adoption hands back a node that fails on a wrong option" eval '{ ctl adopt start -f /root/bad.yaml --yes --timeout 10m 2>&1 || :; } | contains "handed back"'
         check "the status names the class that the failed node lacks" eval 'ctl describe kafka my-cluster | grep AdoptionFailed | contains no.such.Reporter'
-        must "its old unit runs it again" eventually supervise 3 0
+        must "the old units run all nodes after the failed adoption" eventually supervise 3 0
 }
 
 stage_adopt() {
-        must "all nodes move" ctl adopt start -f /root/kafka.yaml --timeout 15m
-        check "only millrace runs nodes" supervise 0 3
-        check "they keep their user and their jars" prints 3 h1 pgrep -c -u "$OWN_USER" -f "$OWN_HOME.*kafka.Kafka"
-        check "millctl kafka logs in as the brokers do" eval 'ctl kafka groups list | contains readers'
-        check "other users can read no password" prints_nothing h1 sh -c \
+        must "the adoption moves all nodes to millrace's units" ctl adopt start -f /root/kafka.yaml --timeout 15m
+        check "millrace's units run all nodes, and the old units run none" supervise 0 3
+        check "the adopted nodes keep their user and their jars" prints 3 h1 pgrep -c -u "$OWN_USER" -f "$OWN_HOME.*kafka.Kafka"
+        check "millctl kafka logs in to the adopted cluster without options" eval 'ctl kafka groups list | contains readers'
+        check "other users can read no password of the adopted cluster" prints_nothing h1 sh -c \
                 'runuser -u nobody -- grep -rlsE "(store|trust|node)-secret" /etc/millrace /etc/systemd /run/millrace* || :'
 }
 
@@ -157,47 +157,47 @@ stage_finish() {
         before=$(all_pids)
         must "the adoption is finished" ctl adopt finish my-cluster --timeout 5m
         must "the adopted cluster is ready" eventually is_settled
-        check "a broker reports the same options as before" is_as_before options
-        check "the topics are imported" wait_for 60 "the topics" slowly ctl get kafkatopic by-password
+        check "an adopted broker reports the same options as before" is_as_before options
+        check "an existing topic is imported as a KafkaTopic" wait_for 60 "the topics" slowly ctl get kafkatopic by-password
         check "a spec without the inherited section is refused" eval \
                 '{ changed kafka my-cluster "del(.spec.inherited)" | ctl plan -f - 2>&1 || :; } | contains "put it back"'
-        check "no node has restarted for the end" kept_running "$before"
+        check "no node restarts when the adoption is finished" kept_running "$before"
 }
 
 stage_grow() {
-        must "a broker is added" ctl apply -f - < <(changed kafkanodepool kafka '.metadata = {name: "more", labels: .metadata.labels} |
+        must "a pool with one more broker is added to the adopted cluster" ctl apply -f - < <(changed kafkanodepool kafka '.metadata = {name: "more", labels: .metadata.labels} |
                 .spec += {replicas: 1, roles: ["broker"], storage: {type: "persistent-claim", size: "1Gi"}}')
-        must "clients see it on their listener" eventually has_brokers $((brokers + 1))
+        must "clients see the added broker on their listener" eventually has_brokers $((brokers + 1))
         must "the grown cluster is ready" eventually is_settled
 }
 
 stage_shrink() {
-        must "the added broker is dropped" eval 'changed kafkanodepool more ".spec.replicas = 0" | ctl apply -f -'
-        must "it leaves" eventually supervise 0 3
+        must "the added broker's pool is scaled to 0" eval 'changed kafkanodepool more ".spec.replicas = 0" | ctl apply -f -'
+        must "the added broker's unit stops" eventually supervise 0 3
 }
 
 stage_secure() {
-        must "mTLS is asked for, without the old listener of the brokers" change \
+        must "internal mTLS is requested, and the old inter-broker listener is removed" change \
                 '.spec.inherited.internalTraffic = "mtls" | del(.spec.kafka.listeners[] | select(.name == "internal"))'
-        must "the second roll begins" eventually warning "roll 2 of 3"
-        check "the daemon is killed" h1 systemctl kill -s KILL millraced
-        must "the third roll begins" eventually warning "roll 3 of 3"
-        must "the secured cluster is ready" eventually is_settled
+        must "the second of three rolls to mTLS begins" eventually warning "roll 2 of 3"
+        check "the daemon is killed during the change to mTLS" h1 systemctl kill -s KILL millraced
+        must "the third of three rolls to mTLS begins" eventually warning "roll 3 of 3"
+        must "the cluster is ready with internal mTLS" eventually is_settled
         check "the old internal ports are closed" lacks -E ':(7[123]95|9092) ' -- h1 ss -Hltn
 }
 
 stage_upgrade() {
-        must "Kafka 4 is asked for" change '.spec.kafka.version = "4.3.1"'
+        must "the adopted cluster's version is set to 4.3.1" change '.spec.kafka.version = "4.3.1"'
         must "the upgraded cluster is ready" eventually is_settled
-        check "the nodes run the new jars" prints 3 h1 pgrep -c -u "$OWN_USER" -f "kafka-4.3.1/libs.*kafka.Kafka"
+        check "the upgraded nodes run the jars of Kafka 4.3.1" prints 3 h1 pgrep -c -u "$OWN_USER" -f "kafka-4.3.1/libs.*kafka.Kafka"
 }
 
 stage_end() {
-        check "ids, offsets, credentials, ACLs and quotas are the same" is_as_before identity
-        check "Kafka reports its first id" same $id "$(ctl get kafka my-cluster -o json | jq -r .status.clusterId)"
+        check "ids, offsets, credentials, ACLs and quotas are the same as before the adoption" is_as_before identity
+        check "status.clusterId is the cluster's original id" same $id "$(ctl get kafka my-cluster -o json | jq -r .status.clusterId)"
         for client in h1:mTLS h2:SCRAM; do
                 check "the producer with ${client#*:} ends" producer stop "${client%:*}"
-                check "none of its messages failed or was lost" producer report "${client%:*}"
+                check "no message of the producer failed or was lost" producer report "${client%:*}"
                 note "$(tail -n 1 "$scratch/check")"
         done
 }

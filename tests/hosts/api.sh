@@ -18,7 +18,7 @@ programs=$("$MILLRACE_REPOSITORY/tests/stack/programs") || bail "there is no kub
 MILLRACE_VERSIONS=4.3.2 MILLRACE_START=no host_with_package h1 h2
 home=$(root_of h2)/root
 cp "$programs/kubectl" "$home/"
-check "the daemon starts with the listener" setting "api: {}"
+check "the daemon starts with the TLS listener of its API" setting "api: {}"
 check "millctl writes kubeconfigs" eval 'issue edit --role edit && issue view --role view && issue revoked --role edit &&
         issue inside --role edit -n default'
 check "kubectl connects from the second host" says millrace k version || bail "no connection"
@@ -34,7 +34,7 @@ done
                 " spec: {authentication: {type: tls}}}" --- "{apiVersion: v1, kind: ConfigMap, metadata: {name: old}}"
 } >"$home/cluster.yaml"
 check "kubectl applies a cluster" k apply -f cluster.yaml || bail "no cluster"
-check "kubectl waits until it is ready" k wait kafka/my-cluster kafkauser/app --for condition=Ready --timeout 400s || bail "no cluster"
+check "kubectl waits until the cluster and a user are ready" k wait kafka/my-cluster kafkauser/app --for condition=Ready --timeout 400s || bail "no cluster"
 check "kubectl get shows the ready nodes" wait_for 10 "the status" says 1/1 k get kafka
 check "kubectl gets events" says my-cluster-dual-role-0 k get events -o wide
 check "kubectl describe shows the events" eval 'k describe kafka my-cluster | grep -E "^ +Normal .* millrace "'
@@ -50,7 +50,7 @@ check "millctl reads a node's log within its namespace" says "Kafka Server start
 check "millctl plans within its namespace" remotely inside plan -f cluster.yaml
 
 check "kubectl reads the KafkaUser's certificate" eval 'save crt && save key'
-check "that certificate opens no route" desk "$here/routes.py" table kafka
+check "a KafkaUser's certificate gives access to no API route" desk "$here/routes.py" table kafka
 
 everything() {
         user=view k get strimzi,events,configmaps -o yaml && remotely view describe kafka my-cluster -o json &&
@@ -67,5 +67,5 @@ check "millctl saves a backup" h1 sh -c 'umask 077; echo a long passphrase >/roo
 check "millctl revokes a kubeconfig" ctl kubeconfig --revoke revoked
 check "millctl restores the backup" h1 sh -ec 'systemctl stop millraced; cd /var/lib/millrace; rm -f state.db state.db-* state.db.backup
         millctl restore --passphrase-file /root/phrase /root/backup; systemctl start millraced'
-check "the revoked kubeconfig still opens no route" desk "$here/routes.py" table revoked
+check "a revoked kubeconfig gives access to no API route after the restore" desk "$here/routes.py" table revoked
 check "kubectl deletes, and waits until the objects are gone" eval 'k create secret generic s && k delete secret/s configmap/notes --timeout 60s'

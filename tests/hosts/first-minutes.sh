@@ -50,16 +50,16 @@ refuses() { fails millctl "${@:2}" && said "$1"; } # TEXT ARGUMENT...
 wrong=$(printf %0128d 0)
 cp "$root/srv/www/dist/kafka/4.1.0/kafka_2.13-4.1.0.tgz" "$root/root/my kafka.tgz"
 echo more >>"$root/srv/www/dist/kafka/4.2.0/kafka_2.13-4.2.0.tgz"
-check "a changed download is refused" refuses "is not what was expected" install kafka 4.2.0
-check "an unknown release is refused" refuses "HTTP 404" install kafka 9.9.9
-check "a path is refused as a version" refuses "a version such as" install kafka ../4.1.0
-check "a wrong sum of a local archive is refused" refuses "is not what was expected" install kafka 4.1.0 --from "/root/my kafka.tgz" --sha512 "$wrong"
+check "a download with a wrong SHA-512 is refused" refuses "is not what was expected" install kafka 4.2.0
+check "millctl install refuses an unknown release" refuses "HTTP 404" install kafka 9.9.9
+check "millctl install refuses a path as a version" refuses "a version such as" install kafka ../4.1.0
+check "a local archive with a wrong SHA-512 is refused" refuses "is not what was expected" install kafka 4.1.0 --from "/root/my kafka.tgz" --sha512 "$wrong"
 check "an archive of another version is refused" refuses "has no jar of kafka 4.1.1" install kafka 4.1.1 --from "/root/my kafka.tgz"
-check "a file that is no archive is refused" refuses "was not installed" install kafka 4.1.0 --from /etc/hostname
-check "plain HTTP needs a sum" refuses "needs --sha512" install kafka 4.1.0 --from http://127.0.0.1/k.tgz
-check "a login in a URL is refused" refuses "could read the login" install kafka 4.1.0 --from https://a:b@127.0.0.1/k.tgz
-check "refusals leave hostd.yaml unchanged" cmp "$scratch/shipped" "$settings"
-check "refusals leave no files" prints_nothing h1 find /var/cache/millrace /var/lib/millrace-dist -name '*kafka*'
+check "millctl install refuses a file that is not an archive" refuses "was not installed" install kafka 4.1.0 --from /etc/hostname
+check "a download over plain HTTP needs --sha512" refuses "needs --sha512" install kafka 4.1.0 --from http://127.0.0.1/k.tgz
+check "millctl install refuses a URL with credentials" refuses "could read the login" install kafka 4.1.0 --from https://a:b@127.0.0.1/k.tgz
+check "refused installations leave hostd.yaml unchanged" cmp "$scratch/shipped" "$settings"
+check "refused installations leave no files" prints_nothing h1 find /var/cache/millrace /var/lib/millrace-dist -name '*kafka*'
 
 check "a release is downloaded and checked" says "the SHA-512 is right" install kafka 4.3.1 || bail "there is no Kafka"
 sed 's/^/# /' "$scratch/said"
@@ -67,61 +67,61 @@ check "the download shows its progress" grep -E '[0-9]+ (of [0-9]+ )?MiB' "$scra
 check "a current release comes from the mirror" lacks 'archive.apache.org.*tgz$' -- cat "$scratch/said"
 check "a cluster is applied" millctl apply -f - < <(example kraft-single-node |
         sed 's/^      tls: true/&\n      authentication: {type: scram-sha-512}/')
-check "an older release comes from the archive" says "installed in" install kafka 4.0.0
-check "a local archive is installed, with a warning if it has no sum" says "is not checked" install kafka 4.1.0 --from "/root/my kafka.tgz"
+check "an older release is installed from Apache's archive" says "installed in" install kafka 4.0.0
+check "a local archive without a checksum is installed with a warning" says "is not checked" install kafka 4.1.0 --from "/root/my kafka.tgz"
 cp -r "$scratch/4.2.0" "$root/opt/unpacked"
-check "a directory is used in place" says "installed in /opt/unpacked" install kafka 4.2.0 --from /opt/unpacked
-check "hostd.yaml keeps its lines" cmp -n "$(wc -c <"$scratch/shipped")" "$scratch/shipped" "$settings"
-check "a second installation succeeds" says "already listed" install kafka 4.3.1
-check "a listed release is not replaced" refuses "from another source" install kafka 4.3.1 --from /opt/unpacked
-check "the cluster runs from the download" millctl wait kafka/my-cluster --timeout=8m || bail "there is no cluster"
+check "millctl install uses an unpacked directory in place" says "installed in /opt/unpacked" install kafka 4.2.0 --from /opt/unpacked
+check "millctl install keeps the existing lines of hostd.yaml" cmp -n "$(wc -c <"$scratch/shipped")" "$scratch/shipped" "$settings"
+check "a second installation of the same release succeeds" says "already listed" install kafka 4.3.1
+check "an installed release is not replaced from another source" refuses "from another source" install kafka 4.3.1 --from /opt/unpacked
+check "the cluster becomes ready on the downloaded release" millctl wait kafka/my-cluster --timeout=8m || bail "there is no cluster"
 
 # --- millctl kafka produce and consume
 
 reads() { millctl kafka consume "${@:2}" >/dev/null; same "0 $1" "$? $(cat "$scratch/said")"; } # TEXT ARGUMENT...
 json() { h1 millctl kafka consume -o json "${@:2}" | jq -c "$1"; }                              # FILTER ARGUMENT...
-check "topics are created" millctl kafka topics create lines bytes live --set max.message.bytes=1100000
-check "a topic with partitions is created" millctl kafka topics create keyed --partitions 3
-check "an empty topic prints nothing" reads "" lines
-check "lines are sent and counted" says 200000 kafka produce lines < <(seq 200000)
-check "all lines come back in order" cmp <(seq 200000) <(h1 millctl kafka consume lines)
-check "--from -N reads the last messages" reads $'199999\n200000' lines --from -2
-check "--from and --max select a range" reads $'11\n12' lines --from 10 --max 2
-check "an offset after the end prints nothing" reads "" lines --from 999999
-check "-b reads without the daemon" reads 1 lines --max 1 -b h1:9092
-check "keys are sent" millctl kafka produce keyed --key-separator = < <(seq -f '%g=a=b' 9)
-check "keys come back from all partitions" same "$(seq -f '%g:a=b' 9)" "$(millctl kafka consume keyed --key-separator : | sort)"
+check "millctl creates three topics at once" millctl kafka topics create lines bytes live --set max.message.bytes=1100000
+check "a topic with three partitions is created" millctl kafka topics create keyed --partitions 3
+check "consume prints nothing for an empty topic" reads "" lines
+check "produce sends 200000 lines and prints their count" says 200000 kafka produce lines < <(seq 200000)
+check "consume prints all lines in order" cmp <(seq 200000) <(h1 millctl kafka consume lines)
+check "consume --from -N reads the last messages" reads $'199999\n200000' lines --from -2
+check "consume --from and --max select a range" reads $'11\n12' lines --from 10 --max 2
+check "consume prints nothing from an offset after the end" reads "" lines --from 999999
+check "consume -b reads from the given broker" reads 1 lines --max 1 -b h1:9092
+check "produce --key-separator sends messages with keys" millctl kafka produce keyed --key-separator = < <(seq -f '%g=a=b' 9)
+check "consume --key-separator prints the keys from all partitions" same "$(seq -f '%g:a=b' 9)" "$(millctl kafka consume keyed --key-separator : | sort)"
 check "a message is sent to one partition" millctl kafka produce keyed --partition 2 <<<chosen
 check "a message is read from one partition" reads chosen keyed --partition 2 --from -1
-check "empty, binary and unfinished lines are sent" millctl kafka produce bytes < <(printf '\n\377\0\nü')
+check "produce sends empty, binary and unterminated lines" millctl kafka produce bytes < <(printf '\n\377\0\nü')
 set_up "a tombstone with a header" h1 sh -c 'echo k: | kcat -P -b h1:9092 -t bytes -K : -Z -H a=b'
-check "JSON tells empty, binary and null values apart" same '["",null] [null,"/wA="] ["ü",null] [null,null]' \
+check "consume -o json tells empty, binary and null values apart" same '["",null] [null,"/wA="] ["ü",null] [null,null]' \
         "$(json '[.value, .valueBase64]' bytes | paste -sd ' ')"
-check "JSON has keys, offsets and headers" same '["k",3,[{"key":"a","value":"b"}]]' "$(json '[.key, .offset, .headers]' bytes --from -1)"
-check "a mistyped topic is refused" refuses "there is no topic linez" kafka produce linez <<<x
+check "consume -o json prints keys, offsets and headers" same '["k",3,[{"key":"a","value":"b"}]]' "$(json '[.key, .offset, .headers]' bytes --from -1)"
+check "produce refuses a mistyped topic" refuses "there is no topic linez" kafka produce linez <<<x
 check "a mistyped topic is not created" lacks linez -- millctl kafka topics
-check "an unknown partition is refused" refuses "from 0 to 2" kafka consume keyed --partition 3
-check "an unknown position is refused" refuses "--from takes" kafka consume keyed --from soon
-check "a line without its key is refused" refuses "lacks the key separator" kafka produce keyed --key-separator = <<<x
-check "a message that the broker refuses is an error" refuses "too large" kafka produce bytes < <(head -c 2000000 /dev/zero)
-check "an endless line is refused" refuses "longer than 16 MiB" kafka produce bytes < <(head -c 17000000 /dev/zero)
+check "consume refuses an unknown partition" refuses "from 0 to 2" kafka consume keyed --partition 3
+check "consume refuses an invalid --from" refuses "--from takes" kafka consume keyed --from soon
+check "produce refuses a line without the key separator" refuses "lacks the key separator" kafka produce keyed --key-separator = <<<x
+check "produce fails when the broker refuses a message as too large" refuses "too large" kafka produce bytes < <(head -c 2000000 /dev/zero)
+check "produce refuses a line longer than 16 MiB" refuses "longer than 16 MiB" kafka produce bytes < <(head -c 17000000 /dev/zero)
 
 set_up "a follower" h1 systemd-run -q --unit=follower -p StandardOutput=file:/root/followed millctl kafka consume live -f
 for word in one two; do
         check "the message '$word' is sent" millctl kafka produce live <<<$word
-        check "--follow prints '$word'" wait_for 20 "the message" grep -x $word "$root/root/followed"
+        check "consume --follow prints '$word'" wait_for 20 "the message" grep -x $word "$root/root/followed"
 done
 process=/proc/$(h1 systemctl show -P MainPID follower)
-check "no key is in arguments, environment or open files" lacks -E 'PRIVATE|memfd|/tmp/' -- h1 sh -c "cat $process/cmdline $process/environ; ls -l $process/fd"
-check "reading leaves no consumer group" same "[]" "$(millctl kafka groups -o json)"
+check "consume has no private key in its arguments, environment or open files" lacks -E 'PRIVATE|memfd|/tmp/' -- h1 sh -c "cat $process/cmdline $process/environ; ls -l $process/fd"
+check "consume leaves no consumer group" same "[]" "$(millctl kafka groups -o json)"
 
 echo 'a pass\=word ' >"$root/root/password"
 login=(-b h1:9093 --ca-file /root/ca/ca.crt --user ann --password-file /root/password)
-check "a password is set" millctl kafka users set ann --new-password-file /root/password
-check "the CA is saved" millctl secret get my-cluster-cluster-ca-cert -o /root/ca
-check "the broker knows the password" wait_for 20 "the login" millctl kafka brokers "${login[@]}"
+check "millctl sets a SCRAM user's password" millctl kafka users set ann --new-password-file /root/password
+check "millctl saves the cluster's CA certificate to a file" millctl secret get my-cluster-cluster-ca-cert -o /root/ca
+check "the broker accepts the SCRAM user's password" wait_for 20 "the login" millctl kafka brokers "${login[@]}"
 if pkg-config --atleast-version=2.6.1 rdkafka; then
-        check "a SCRAM user reads" reads 1 lines --max 1 "${login[@]}"
+        check "consume reads as a SCRAM user" reads 1 lines --max 1 "${login[@]}"
 else
-        check "a librdkafka that is too old for SCRAM is named" refuses "install 2.6.1 or newer" kafka consume lines "${login[@]}"
+        check "consume says that librdkafka is too old for SCRAM" refuses "install 2.6.1 or newer" kafka consume lines "${login[@]}"
 fi

@@ -27,44 +27,44 @@ has_exited() { [ "$(property "$unit" NRestarts)" -ge "$1" ]; } # TIMES
 restarts() { h1 journalctl -o cat --since "@$mark" "UNIT=$unit" | grep -c '^Stopping '; }
 
 host_with_package h1
-check "the host gets a class with a disk of 40 MiB" add_small_class 40m
+check "the host gets a storage class with a disk of 40 MiB" add_small_class 40m
 
 check "a broker with two volumes starts" starts "{id: 0, $claim, kraftMetadata: shared}, {id: 1, class: small, $claim}" || exit
 mark
 before=$(pids "$unit")
 check "the small volume takes a thousand messages" write logs "$(on_small)" 1000
-check "a producer fills it" overfill 45000
+check "a producer fills the small volume" overfill 45000
 check "Kafka logs the lack of space" eval 'h1 journalctl -u $unit | grep -c "No space left on device"'
-check "the status names node and volume" wait_for 60 "the warning" warning "volume 1 of $node is full and offline"
+check "the status names the full volume and its node" wait_for 60 "the warning" warning "volume 1 of $node is full and offline"
 note "$(condition my-cluster Warning)"
 check "the broker is not restarted on a full disk" same "$before" "$(pids "$unit")"
 check "the daemon is restarted" h1 systemctl restart millraced
-check "the disk is enlarged" h1 mount -o remount,size=80m "$small"
-check "the broker is restarted" wait_for 90 "the restart" started_anew "$unit" "${before% }"
-check "the cluster settles" settles
-check "no warning names the volume" lacks "volume 1 of" -- ctl get kafka my-cluster -o json
-check "it was one restart" same 1 "$(restarts)"
-check "the partition has its messages" test "$(count logs -p "$(on_small)")" -gt 30000
-check "it takes new ones" write logs "$(on_small)" 10
-check "the cluster is deleted" eval 'cluster "{id: 0, $claim}" | ctl delete --timeout 300s -f -'
-check "its data is purged" ctl discard "$(ctl list set-aside | awk '/my-cluster/ {print $1; exit}')"
-check "the disk is empty" wait_for 60 "the purge" prints_nothing on_small
+check "the full disk is enlarged" h1 mount -o remount,size=80m "$small"
+check "the broker is restarted once its disk is enlarged" wait_for 90 "the restart" started_anew "$unit" "${before% }"
+check "the cluster settles after the disk is enlarged" settles
+check "no warning names the enlarged volume" lacks "volume 1 of" -- ctl get kafka my-cluster -o json
+check "the broker is restarted exactly once for the enlarged disk" same 1 "$(restarts)"
+check "the partition on the enlarged volume still has over 30000 messages" test "$(count logs -p "$(on_small)")" -gt 30000
+check "the partition on the enlarged volume accepts new messages" write logs "$(on_small)" 10
+check "the cluster with two volumes is deleted" eval 'cluster "{id: 0, $claim}" | ctl delete --timeout 300s -f -'
+check "the deleted cluster's data is purged" ctl discard "$(ctl list set-aside | awk '/my-cluster/ {print $1; exit}')"
+check "the small disk has no partition after the purge" wait_for 60 "the purge" prints_nothing on_small
 
 check "a broker with one volume starts" starts "{id: 0, class: small, $claim}" || exit
-check "its disk has a reserve" wait_for 30 "the reserve" has_reserve
+check "the broker's only disk has a reserve file" wait_for 30 "the reserve" has_reserve
 check "the reserve of a disk with room is not freed" contains "no reserve is freed" < <(ctl free-reserve "$node" 2>&1)
-check "a producer fills the disk" overfill 90000
-check "the broker keeps exiting" wait_for 90 "two exits" has_exited 2
-check "the status names the volume and the command" wait_for 60 "the warning" eval \
+check "a producer fills the broker's only disk" overfill 90000
+check "the broker keeps exiting while its only disk is full" wait_for 90 "two exits" has_exited 2
+check "the status names the full volume and millctl free-reserve" wait_for 60 "the warning" eval \
         'warning "volume 0 of $node is full" && warning "millctl free-reserve $node"'
 note "$(condition my-cluster Warning)"
-check "the retention is lowered" apply topic "retention.bytes: 5000000"
-check "the reserve is freed" ctl free-reserve "$node"
+check "the topic's retention is lowered" apply topic "retention.bytes: 5000000"
+check "millctl free-reserve frees the reserve of the full disk" ctl free-reserve "$node"
 note "$(cat "$scratch/check")"
-check "a second time there is none" fails ctl free-reserve "$node"
-check "the broker returns" settled 200
-check "retention makes room" wait_for 90 "retention" eval '[ "$(h1 du -sm $small | cut -f1)" -lt 30 ]'
-check "the reserve returns with the next observation" eval 'second_pass && wait_for 30 "the reserve" has_reserve'
-check "the newest messages are there" test "$(count logs)" -gt 4000
-check "the topic takes new ones" write logs 0 10
-check "no warning remains" wait_for 60 "their end" lacks "full" -- eval 'ctl get kafka my-cluster -o json | jq .status.conditions'
+check "a second millctl free-reserve fails" fails ctl free-reserve "$node"
+check "the cluster becomes ready after the reserve is freed" settled 200
+check "retention frees space on the full disk" wait_for 90 "retention" eval '[ "$(h1 du -sm $small | cut -f1)" -lt 30 ]'
+check "the reserve file is created again once the disk has room" eval 'second_pass && wait_for 30 "the reserve" has_reserve'
+check "the topic still has over 4000 messages after retention" test "$(count logs)" -gt 4000
+check "the topic accepts new messages after the reserve is freed" write logs 0 10
+check "no warning about a full disk remains" wait_for 60 "their end" lacks "full" -- eval 'ctl get kafka my-cluster -o json | jq .status.conditions'

@@ -92,31 +92,31 @@ test_consent() {
         check "hostd has only the capabilities for files" prints 000000000000000b status_of millrace-hostd CapBnd
         check "without consent, Inspect reads no service" prints "0 true" inspects '"\(.processes | length) \(.withheld | any(. == "broker.service"))"'
         check "without consent, no service is taken" apply_fails transient "millctl adopt consent broker.service" "$(prepare broker)"
-        check "only root can consent" refuses "only root" h1 setpriv --reuid=millrace /usr/libexec/millrace/millctl adopt consent broker.service
+        check "only root can consent to an adoption" refuses "only root" h1 setpriv --reuid=millrace /usr/libexec/millrace/millctl adopt consent broker.service
         check "a unit that does not exist gets no consent" refuses "has no unit brokre.service" consent brokre
-        check "only root can use the reader" fails as millrace python3 -c 'import socket; socket.socket(socket.AF_UNIX).connect("/run/millrace-inspect.socket")'
+        check "the user millrace cannot connect to the inspect socket" fails as millrace python3 -c 'import socket; socket.socket(socket.AF_UNIX).connect("/run/millrace-inspect.socket")'
         check "a consent covers one service" eval 'consent broker && prints broker.service inspects ".processes[].unit"'
-        check "Inspect names the groups that amount to root" prints docker,lxd inspects '.processes[0].root_groups'
-        check "a revoked consent covers nothing" eval 'millctl adopt revoke broker.service && prints 0 inspects ".processes | length"'
+        check "Inspect names the root-equivalent groups of a service" prints docker,lxd inspects '.processes[0].root_groups'
+        check "Inspect reads no service after the consent is revoked" eval 'millctl adopt revoke broker.service && prints 0 inspects ".processes | length"'
 }
 
 test_refusals() {
         local all=(idle other rooted switched private split broker)
         consent "${all[@]}"
         check "Inspect names the obstacle of a unit without User=" eval 'inspects ".processes[].obstacles[]?" | contains User=streams'
-        check "a unit without a JVM is refused" apply_fails transient "does not run kafka" "$(prepare broker '.service = "idle.service"')"
-        check "another Java program is refused" apply_fails transient "does not run kafka" "$(prepare other)"
-        check "a broker of root is refused" apply_fails transient "needs a user of its own" "$(prepare rooted)"
-        check "a broker in a unit of another user is refused" apply_fails transient "User=streams" "$(prepare switched)"
-        check "data that would vanish with the unit is refused" apply_fails transient "private to" "$(prepare private)"
-        check "a directory of another process is refused" apply_fails transient "keeps no data in" "$(prepare broker '.volumes[0].directory = $home + "/other"')"
-        check "a forgotten directory is named" apply_fails transient "also keeps data in /srv" "$(prepare_member split)"
-        check "data of another node is refused" apply_fails transient "does not say node.id=2" "$(prepare broker '.volumes[0].lines = ["node.id=2"]')"
-        check "the caller cannot name a user" refused "no such member" "$(prepare broker '.user = "root"')"
+        check "adoption of a unit without a JVM is refused" apply_fails transient "does not run kafka" "$(prepare broker '.service = "idle.service"')"
+        check "adoption of a Java program other than Kafka is refused" apply_fails transient "does not run kafka" "$(prepare other)"
+        check "adoption of a broker that runs as root is refused" apply_fails transient "needs a user of its own" "$(prepare rooted)"
+        check "adoption of a broker that runs as another user than its unit is refused" apply_fails transient "User=streams" "$(prepare switched)"
+        check "adoption of data that would vanish with the unit is refused" apply_fails transient "private to" "$(prepare private)"
+        check "adoption of another process's directory is refused" apply_fails transient "keeps no data in" "$(prepare broker '.volumes[0].directory = $home + "/other"')"
+        check "adoption is refused with the name of a data directory that was left out" apply_fails transient "also keeps data in /srv" "$(prepare_member split)"
+        check "adoption of data with another node id is refused" apply_fails transient "does not say node.id=2" "$(prepare broker '.volumes[0].lines = ["node.id=2"]')"
+        check "the caller of origin.prepare cannot name a user" refused "no such member" "$(prepare broker '.user = "root"')"
         check "a unit that was not admitted is not stopped" apply_fails conflict "not being adopted" "$(move take other)"
-        check "a claim cannot name just any directory" apply_fails invalid "no adopted process" "$(claim)"
+        check "a claim cannot name a directory that no adopted process uses" apply_fails invalid "no adopted process" "$(claim)"
         millctl adopt revoke "${all[@]/%/.service}"
-        check "the refusals leave nothing behind" prints "$before" files
+        check "refused adoptions leave no files behind" prints "$before" files
 }
 
 test_members() {
@@ -124,48 +124,48 @@ test_members() {
         broker=$(pid_of broker)
         for member in required bound; do
                 consent $member
-                check "the $member ZooKeeper is taken" apply "$(prepare_member $member)" "$(move take $member)"
+                check "the $member ZooKeeper is taken from its old unit" apply "$(prepare_member $member)" "$(move take $member)"
                 check "the $member ZooKeeper has shut down cleanly" h1 test -e $home/$member/clean
-                check "the $member ZooKeeper runs again after its return" eval 'apply "$(move return $member)" && runs $member && apply "$(move release $member)"'
-                check "the broker has outlived the $member ZooKeeper" prints "$broker" pid_of broker
+                check "the $member ZooKeeper runs again after its return to the old unit" eval 'apply "$(move return $member)" && runs $member && apply "$(move release $member)"'
+                check "the broker keeps its process while the $member ZooKeeper is taken and returned" prints "$broker" pid_of broker
         done
 }
 
 test_undo() {
         consent broker
         check "a forking broker in a home directory is admitted" apply "$(prepare broker)" "$(claim)"
-        check "its process is observed" observes '.host.origins["a-broker"].pid' "$(pid_of broker)"
-        check "its claim holds data" observes '.claims.broker | "\(.prepared) \(.lost) \(.reserve)"' "true false null"
+        check "hostd reports the pid of the admitted broker" observes '.host.origins["a-broker"].pid' "$(pid_of broker)"
+        check "the admitted broker's claim is reported as holding data" observes '.claims.broker | "\(.prepared) \(.lost) \(.reserve)"' "true false null"
         check "one service cannot become two nodes" apply_fails transient "as a-broker already" "$(prepare broker '.instance = "twin"')"
-        check "our unit is refused while the old one runs" apply_fails transient "still runs this node" "$(unit)"
-        check "the broker is taken, also twice" apply "$(move take broker)" "$(move take broker)"
+        check "millrace's unit is refused while the old unit runs" apply_fails transient "still runs this node" "$(unit)"
+        check "origin.take succeeds twice for the same broker" apply "$(move take broker)" "$(move take broker)"
         check "a restart of the old unit starts nothing" eval 'h1 systemctl restart broker && prints inactive h1 systemctl show -P ActiveState broker'
         # shellcheck disable=SC2046
         h1 systemd-run -q -u by-hand -p User=streams $(command_of broker $kafka)
         wait_for 20 "the lock" h1 test ! -e $home/broker/clean
-        check "our unit is refused while another process has the lock" apply_fails transient "has locked" "$(unit)"
+        check "millrace's unit is refused while another process has locked the data" apply_fails transient "has locked" "$(unit)"
         h1 systemctl stop by-hand
-        check "an adopted claim does not become an empty one" apply_fails invalid "not in the claim" "$(claim 'del(.directory)')"
-        check "another node cannot use the claim" apply_fails invalid "another node" "$(unit '.instance = "twin" | .properties += {keeps_jars: false, version: "3.9.1"}')"
-        check "our unit runs the node" run_ours
-        check "the node keeps its user, groups and jars" eval 'h1 ps -ww -o user=,supgrp:60=,args= "$(pid_of kafka@a-broker)" | grep "^streams .*adm.* -cp $home/bin/../a.jar:$home/b.jar kafka"'
-        check "the node keeps no group that amounts to root" prints "adm kafka streams" groups_of_node
-        check "the node has no capability" same "0000000000000000 0000000000000000" "$(status_of kafka@a-broker CapPrm) $(status_of kafka@a-broker CapBnd)"
+        check "an adopted claim cannot be created again without its directory" apply_fails invalid "not in the claim" "$(claim 'del(.directory)')"
+        check "another node cannot use an adopted claim" apply_fails invalid "another node" "$(unit '.instance = "twin" | .properties += {keeps_jars: false, version: "3.9.1"}')"
+        check "millrace's unit runs the adopted node" run_ours
+        check "the adopted node keeps its user, groups and jars" eval 'h1 ps -ww -o user=,supgrp:60=,args= "$(pid_of kafka@a-broker)" | grep "^streams .*adm.* -cp $home/bin/../a.jar:$home/b.jar kafka"'
+        check "the adopted node keeps no root-equivalent group" prints "adm kafka streams" groups_of_node
+        check "the adopted node has no capability" same "0000000000000000 0000000000000000" "$(status_of kafka@a-broker CapPrm) $(status_of kafka@a-broker CapBnd)"
         check "the adopted user reaches no node's files through the group kafka" refuses "Permission denied" \
                 h1 setpriv --reuid=streams --regid=streams --groups=kafka ls /etc/millrace/nodes/a-broker
-        check "the node cannot write beside its data" eval '{ h1 nsenter -m -t "$(pid_of kafka@a-broker)" touch $home/beside 2>&1 || true; } | contains Read-only'
+        check "the adopted node cannot write outside its data directory" eval '{ h1 nsenter -m -t "$(pid_of kafka@a-broker)" touch $home/beside 2>&1 || true; } | contains Read-only'
         h1 rm /etc/systemd/system/broker.service.d/zz-millrace.conf
-        check "a removed block is noticed" observes '.instances["a-broker"].dropin' edited
-        check "a removed block is restored" eval 'apply "$(unit)" && observes ".instances[\"a-broker\"].dropin" intact'
-        check "the old unit does not return while ours exists" apply_fails transient "millrace runs" "$(move return broker)"
+        check "hostd notices that the drop-in that blocks the old unit is removed" observes '.instances["a-broker"].dropin' edited
+        check "unit.write restores the drop-in that blocks the old unit" eval 'apply "$(unit)" && observes ".instances[\"a-broker\"].dropin" intact'
+        check "origin.return is refused while millrace's unit exists" apply_fails transient "millrace runs" "$(move return broker)"
         mv "$root/etc/systemd/system/broker.service" "$root/etc/"
-        check "a removed unit file is noticed" observes '.host.origins["a-broker"].unit' missing
-        check "ours is not withdrawn without it" apply_fails conflict "broker.service is missing" "$(move withdraw broker)"
+        check "hostd notices that the old unit's file is removed" observes '.host.origins["a-broker"].unit' missing
+        check "millrace's unit is not withdrawn while the old unit's file is missing" apply_fails conflict "broker.service is missing" "$(move withdraw broker)"
         mv "$root/etc/broker.service" "$root/etc/systemd/system/"
-        check "the old unit returns after ours is withdrawn" eval 'apply "$(move withdraw broker)" "$(move return broker)" && runs broker'
-        check "the node is released, also twice" apply "$(move release broker)" "$(move release broker)"
-        check "an undo leaves nothing behind" wait_for 5 "the old files" prints "$before" files
-        check "no stop script has run" h1 test ! -e $home/stop-script-ran
+        check "the old unit runs again after millrace's unit is withdrawn" eval 'apply "$(move withdraw broker)" "$(move return broker)" && runs broker'
+        check "origin.release succeeds twice for the same node" apply "$(move release broker)" "$(move release broker)"
+        check "an undone adoption leaves no files behind" wait_for 5 "the old files" prints "$before" files
+        check "the old units' ExecStop has never run" h1 test ! -e $home/stop-script-ran
 }
 
 # The earlier release begins an adoption, and this one goes on with it.
@@ -175,15 +175,15 @@ test_upgrade() {
         use_hostd "$earlier/build/package/meson" "$earlier/units"
         check "the earlier release admits a broker without consent" apply "$(prepare broker)" "$(claim)"
         use_hostd "$MILLRACE_BUILD" "$units"
-        check "an adoption that has begun goes on without consent" eval 'apply "$(move take broker)" && run_ours'
-        check "its node keeps all groups" prints "adm docker kafka lxd streams" groups_of_node
-        check "the groups that amount to root are reported" observes '.host.origins["a-broker"].root_groups' docker,lxd
+        check "an adoption that the earlier release began goes on without consent" eval 'apply "$(move take broker)" && run_ours'
+        check "a node that was adopted without consent keeps all its groups" prints "adm docker kafka lxd streams" groups_of_node
+        check "hostd reports the root-equivalent groups that an adopted node kept" observes '.host.origins["a-broker"].root_groups' docker,lxd
         consent broker
         check "a later consent changes the node's drop-in" observes '.instances["a-broker"].dropin' edited
-        check "a later consent takes those groups at the next start" eval 'apply "$(unit)" "$(verb stop)" && run_ours && prints "adm kafka streams" groups_of_node'
+        check "a later consent removes the root-equivalent groups at the next start" eval 'apply "$(unit)" "$(verb stop)" && run_ours && prints "adm kafka streams" groups_of_node'
         millctl adopt revoke broker.service
         check "a revoked consent gives no group back" observes '.instances["a-broker"].dropin + (.host.origins["a-broker"].root_groups // "")' intact
-        check "that adoption is undone" eval 'apply "$(move withdraw broker)" "$(move return broker)" && runs broker && apply "$(move release broker)"'
+        check "the adoption that the earlier release began is undone" eval 'apply "$(move withdraw broker)" "$(move return broker)" && runs broker && apply "$(move release broker)"'
 }
 
 use_hostd() { # BUILD UNITS
@@ -205,28 +205,28 @@ test_own_node() {
         consent kafka@a-broker
         check "after host leave, a node is taken with consent" apply "$again" "$(step broker '{op: "origin.release", instance: "b-broker"}')"
         consent kafka@a-broker
-        check "a node that is written again is managed again" eval 'apply "$(unit)" && apply_fails transient "millctl host leave" "$again"'
+        check "unit.write after host leave makes the node managed again" eval 'apply "$(unit)" && apply_fails transient "millctl host leave" "$again"'
 }
 
 test_finish() {
         millctl adopt consent broker.service --keep-groups lxd
-        check "the broker is adopted for good" eval 'apply "$(prepare broker)" "$(claim)" "$(move take broker)" && run_ours && apply "$(move finish broker)"'
-        check "a finished adoption has no way back" apply_fails conflict "not being adopted" "$(move return broker)"
+        check "the broker's adoption is finished" eval 'apply "$(prepare broker)" "$(claim)" "$(move take broker)" && run_ours && apply "$(move finish broker)"'
+        check "origin.return is refused after the adoption is finished" apply_fails conflict "not being adopted" "$(move return broker)"
         set_up "the reboot" eval 'host crash h1 && host boot h1'
         listen
-        check "our unit runs the node after a reboot" comes_to '.instances["a-broker"].state' running
-        check "the node keeps a group that the consent has named" prints "adm kafka lxd streams" groups_of_node
+        check "millrace's unit runs the adopted node after a reboot" comes_to '.instances["a-broker"].state' running
+        check "the adopted node keeps a group that --keep-groups names" prints "adm kafka lxd streams" groups_of_node
         check "the consent ends with the adoption" observes '.host.consents | length' 0
         test_own_node
         check "the old unit stays down after a reboot" prints inactive h1 systemctl show -P ActiveState broker
-        check "a new version brings millrace's jars" eval 'apply "$(unit ".properties += {keeps_jars: false, version: \"3.9.1\"}")" &&
+        check "a version change moves the adopted node to millrace's jars" eval 'apply "$(unit ".properties += {keeps_jars: false, version: \"3.9.1\"}")" &&
                 h1 grep -x "libs /opt/kafka-3.9.1/libs" /etc/millrace/nodes/a-broker/launch'
-        check "the node and its claim are removed" apply "$(verb unit.remove)" "$(remove_claim)"
-        check "the claim can be restored" apply "$(observe '.host.aside[0] | {op: "claim.restore", storage_class, aside: .name} | tojson')"
-        check "the claim is purged" apply "$(remove_claim '.purge = true')"
-        check "the adopted directory keeps its data" prints node.id=1 h1 cat $home/broker/meta.properties
-        check "a new claim of the node belongs to its old user" eval 'apply "$(claim "del(.directory)")" && prints streams h1 stat -c %U $data/broker/data'
-        check "a new cluster of that name inherits nothing" eval 'apply "$(remove_claim)" "$(claim "del(.directory) | .identity.cluster_id = \"new\"")" &&
+        check "the adopted node and its claim are removed" apply "$(verb unit.remove)" "$(remove_claim)"
+        check "the removed adopted claim can be restored" apply "$(observe '.host.aside[0] | {op: "claim.restore", storage_class, aside: .name} | tojson')"
+        check "the adopted claim is purged" apply "$(remove_claim '.purge = true')"
+        check "the adopted directory keeps its data after the claim is purged" prints node.id=1 h1 cat $home/broker/meta.properties
+        check "a new claim of the adopted node belongs to its old user" eval 'apply "$(claim "del(.directory)")" && prints streams h1 stat -c %U $data/broker/data'
+        check "a claim of a new cluster with the same name belongs to the user kafka" eval 'apply "$(remove_claim)" "$(claim "del(.directory) | .identity.cluster_id = \"new\"")" &&
                 prints kafka h1 stat -c %U $data/broker/data'
 }
 

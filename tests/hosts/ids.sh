@@ -39,40 +39,40 @@ esac
 MILLRACE_PACKAGE=$(ls "$earlier"/build/packages/*.deb) host_with_package h1
 set_up "a short grace time" setting "grace_seconds: 2"
 check "a cluster without pools becomes ready" eval 'cluster && ready' || bail "there is no cluster"
-check "it takes 100 messages" eval 'ctl kafka topics create data -p 1 -r 1 && send data 1 100 && ready'
+check "the cluster without pools accepts 100 messages" eval 'ctl kafka topics create data -p 1 -r 1 && send data 1 100 && ready'
 
 # --- a first pool that is not named kafka
 
 pid=$(pids "$real")
-check "the last release starts an empty broker under the same id" eval 'pool b 1 && soon twin_has_tried'
-check "this version is installed" upgrade
-check "it removes that broker, and gives the pool a free id" soon brokers_are b-1 kafka-0
-check "the status says what the first broker needs" soon warning "need a pool named kafka"
-check "the cluster is ready" ready
+check "the last release starts an empty broker with a running broker's id" eval 'pool b 1 && soon twin_has_tried'
+check "the package is upgraded to this version" upgrade
+check "the upgraded daemon removes the duplicate broker and gives its pool a free id" soon brokers_are b-1 kafka-0
+check "the status says that the first broker needs a pool named kafka" soon warning "need a pool named kafka"
+check "the cluster is ready after the upgrade" ready
 check "the first broker has not restarted" same "$pid" "$(pids "$real")"
-check "it starts again after a stop, although it has no pool" comes_back "$real"
-check "and has all messages" has_messages data 100
+check "a broker without a pool is started again after a stop" comes_back "$real"
+check "the broker without a pool has all 100 messages" has_messages data 100
 
 # --- a typo in the label of the only pool
 
-check "the first broker gives up its topic and goes" eval 'ctl kafka topics delete data --yes && soon brokers_are b-1'
-check "the pool takes 1000 messages" eval 'ready && ctl kafka topics create more -p 1 -r 1 && send more 1 1000 && ready'
-check "the pool gets a label with a typo" pool b 1 my-clutser
-check "the status names the typo" soon warning "did you mean my-cluster?"
-check "the daemon restarts, and has no view" h1 systemctl restart millraced
-check "the broker starts again after a stop" comes_back kafka@my-cluster-b-1.service
-check "no other broker was started" brokers_are b-1 || { h1 journalctl -u millraced -n 40 --no-pager | sed 's/^/# /'; bail "the broker is gone"; }
-check "it takes 200 more messages" send more 1001 1200
+check "the first broker is removed once its topic is deleted" eval 'ctl kafka topics delete data --yes && soon brokers_are b-1'
+check "the pool's broker accepts 1000 messages" eval 'ready && ctl kafka topics create more -p 1 -r 1 && send more 1 1000 && ready'
+check "the pool gets a cluster label with a typo" pool b 1 my-clutser
+check "the status suggests the right cluster for the mistyped label" soon warning "did you mean my-cluster?"
+check "the daemon restarts while the pool's label is mistyped" h1 systemctl restart millraced
+check "the broker of the mislabelled pool is started again after a stop" comes_back kafka@my-cluster-b-1.service
+check "no other broker is started while the pool's label is mistyped" brokers_are b-1 || { h1 journalctl -u millraced -n 40 --no-pager | sed 's/^/# /'; bail "the broker is gone"; }
+check "the broker of the mislabelled pool accepts 200 more messages" send more 1001 1200
 pid=$(all_pids)
-check "the typo is undone" eval 'pool b 1 && settled'
-check "no node has restarted" kept_running "$pid"
-check "all messages are there" has_messages more 1200
+check "the cluster settles when the pool's label is corrected" eval 'pool b 1 && settled'
+check "no node restarts when the pool's label is corrected" kept_running "$pid"
+check "all 1200 messages are there after the pool's label is corrected" has_messages more 1200
 
 # --- applied again under another pool name
 
 check "the cluster and its pool are deleted" eval 'ctl delete kafkanodepool b && ctl delete kafka my-cluster'
-check "they are applied under another pool name" eval 'pool x 1 && cluster'
-check "the status names the claim" soon warning data-my-cluster-b-1
-check "no broker was started" brokers_are
-check "the former pool is applied" eval 'pool x 0 && pool b 1 && ready'
-check "all messages are still there" has_messages more 1200
+check "the deleted cluster is applied again with another pool name" eval 'pool x 1 && cluster'
+check "the status names the claim that the former pool left" soon warning data-my-cluster-b-1
+check "no broker is started under the new pool name" brokers_are
+check "the cluster becomes ready when the former pool is applied" eval 'pool x 0 && pool b 1 && ready'
+check "all 1200 messages are there after the former pool is applied" has_messages more 1200

@@ -34,20 +34,20 @@ issuers:
 END
 
 check "certmonger's local signer issues a certificate" issues local
-check "a role that Vault lacks is a refusal" answers "unknown role" vault
+check "Sign reports a role that Vault lacks" answers "unknown role" vault
 set_up "the role" vault_signs_with first
 check "Vault issues a certificate" issues vault
-check "a wrong token is named" answers "HTTP 403" stranger
+check "Sign reports HTTP 403 for a wrong Vault token" answers "HTTP 403" stranger
 check "Vault stops" h1 systemctl stop vault
-check "a stopped Vault is unreachable" answers "cannot reach the CA (exit status 3): curl" vault
-check "IdM's helper misses a principal" answers "principal name for signing request" nobody
+check "Sign reports a stopped Vault as unreachable" answers "cannot reach the CA (exit status 3): curl" vault
+check "Sign reports that IdM's helper lacks a principal" answers "principal name for signing request" nobody
 check "with a principal, IdM's helper goes on to the keytab" answers "keytab" idm
-check "a command that waits gives a cookie" answers '"cookie":' waits
-check "a command cannot write to /etc" answers "Read-only file system" writes
-check "a command cannot read the daemon's state" answers "Permission denied" reads
-check "an unknown issuer is answered with the known ones" answers "which has local, vault" none
-check "a daemon on another host is refused" answers "denied" local millrace-remote
-check "a wrong entry says where it is" answers "hostd.yaml" typo
-check "a wrong entry is no problem of the nodes" prints "[]" observed .host.problems
-check "the host's name is a fact of the issuer that wants it" prints true observed '.host | .issuers.idm.common_name_host == .fqdn'
-check "no unit has failed" prints_nothing h1 systemctl list-units --failed --no-legend --plain 'millrace*'
+check "Sign returns a cookie when the issuer's command asks to wait" answers '"cookie":' waits
+check "an issuer's command cannot write to /etc" answers "Read-only file system" writes
+check "an issuer's command cannot read the daemon's state" answers "Permission denied" reads
+check "Sign lists the known issuers when asked for an unknown one" answers "which has local, vault" none
+check "Sign is denied to a daemon on another host" answers "denied" local millrace-remote
+check "Sign names hostd.yaml for an issuer with an invalid entry" answers "hostd.yaml" typo
+check "an invalid issuer entry is not listed among the host's problems" prints "[]" observed .host.problems
+check "Observe reports the host's FQDN for an issuer with common_name: host" prints true observed '.host | .issuers.idm.common_name_host == .fqdn'
+check "no millrace unit has failed after the Sign calls" prints_nothing h1 systemctl list-units --failed --no-legend --plain 'millrace*'

@@ -44,22 +44,22 @@ standalone:
 EOF
 check "the daemon of h2 starts standalone" on h2 systemctl restart millraced || bail "there is no daemon"
 write KafkaTopic orders "partitions: 2" >/dev/null
-check "a topic names the Secret that is missing" unready kafkatopic/orders "create the Secret default/trust"
-check "the Secrets arrive" eval 'copy_secret my-cluster-cluster-ca-cert trust && copy_secret operator login'
-check "the topic is created" eval 'ready kafkatopic/orders && gets_shape orders "2 1"'
+check "a KafkaTopic's status names the missing trust Secret" unready kafkatopic/orders "create the Secret default/trust"
+check "the trust and login Secrets are copied to the standalone daemon" eval 'copy_secret my-cluster-cluster-ca-cert trust && copy_secret operator login'
+check "the standalone daemon creates a topic over mTLS" eval 'ready kafkatopic/orders && gets_shape orders "2 1"'
 
-check "a user gets a password and a right" put KafkaUser ann "authentication: {type: scram-sha-512}, $(may Write)"
+check "a KafkaUser with a password and an ACL becomes ready" put KafkaUser ann "authentication: {type: scram-sha-512}, $(may Write)"
 write KafkaUser operator "authentication: {type: tls-external}, $(may Read)" >/dev/null
 check "a user with the daemon's own name is refused" unready kafkauser/operator "millraced itself logs in as CN=operator"
-check "and can be deleted" res delete kafkauser operator --timeout=60s
-check "Kafka has the right of the other user" eval 'acls | contains "principal=User:ann, host=*, operation=WRITE"'
-check "the daemon still has its rights" eval 'put KafkaTopic orders "partitions: 3" && gets_shape orders "3 1"'
+check "the refused KafkaUser with the daemon's name can be deleted" res delete kafkauser operator --timeout=60s
+check "Kafka has the ACL of the user ann" eval 'acls | contains "principal=User:ann, host=*, operation=WRITE"'
+check "the daemon can still alter a topic after the user with its name is deleted" eval 'put KafkaTopic orders "partitions: 3" && gets_shape orders "3 1"'
 
-check "the daemon restarts" on h2 systemctl restart millraced
-check "resources are deleted" eval 'res delete kafkatopic orders --timeout=60s && res delete kafkauser ann --timeout=60s'
-check "the topic is gone" gets_shape orders ""
-check "only the daemon's rights are left" eval 'same User:CN=operator "$(acls | grep -o "User:[^,]*" | sort -u)"'
+check "the standalone daemon restarts" on h2 systemctl restart millraced
+check "a KafkaTopic and a KafkaUser are deleted after the restart" eval 'res delete kafkatopic orders --timeout=60s && res delete kafkauser ann --timeout=60s'
+check "the deleted KafkaTopic's topic is gone from Kafka" gets_shape orders ""
+check "only the daemon's own ACLs are left in Kafka" eval 'same User:CN=operator "$(acls | grep -o "User:[^,]*" | sort -u)"'
 
 sed -i -e 's/h1:9094/h1:9093/' -e '/^  \(certificate_\|key_name\)/d' "$(root_of h2)/etc/millrace/millraced.yaml"
-check "the daemon starts with TLS alone" eval 'res delete secret login && on h2 systemctl restart millraced'
-check "and creates a topic" eval 'put KafkaTopic payments "partitions: 2" && gets_shape payments "2 1"'
+check "the standalone daemon starts without a client certificate" eval 'res delete secret login && on h2 systemctl restart millraced'
+check "the standalone daemon creates a topic over TLS without a client certificate" eval 'put KafkaTopic payments "partitions: 2" && gets_shape payments "2 1"'

@@ -24,17 +24,17 @@ set_up "another program on port 9090" occupy 9090
 example kraft-single-node >"$scratch/spec"
 check "a cluster is applied" ctl apply -f - <"$scratch/spec"
 set_up "the node's files" wait_for 120 "its configuration" h1 test -e "$config"
-check "the control plane avoids 9090" h1 grep '^listeners=.*:19090' "$config" || bail "the node cannot start"
+check "the control plane listens on 19090 when 9090 is taken" h1 grep '^listeners=.*:19090' "$config" || bail "the node cannot start"
 check "the cluster becomes ready" settles || bail "there is no cluster"
-check "only the internal ports differ" same "9092 9093 19090 19091" "$(java_ports)"
+check "the node moves only its internal ports when 9090 is taken" same "9092 9093 19090 19091" "$(java_ports)"
 processes=$(all_pids)
 steps=$(metric steps_total)
 
 set_up "an unrelated socket" occupy 7000
 calm "the cluster stays ready beside an unrelated socket"
-check "that socket causes no step" same "$steps" "$(metric steps_total)"
+check "an unrelated socket causes no reconciliation step" same "$steps" "$(metric steps_total)"
 
 check "the daemon loses its stored ports, and 9090 becomes free" forget_ports
 calm "the cluster stays ready without its stored ports"
-check "the node keeps its process" kept_running "$processes"
-check "the node keeps its ports" same "9092 9093 19090 19091" "$(java_ports)"
+check "the node keeps its process after the stored ports are lost" kept_running "$processes"
+check "the node keeps its ports after the stored ports are lost" same "9092 9093 19090 19091" "$(java_ports)"

@@ -28,8 +28,8 @@ check "plan prints the command that approves" outputs "$advice" ctl plan kafkato
 check "wait prints the command that approves" outputs "$advice" ctl wait kafkatopic/t1 --for delete --timeout 2s
 check "apply prints the command that approves" outputs "$advice" apply topics t{1..12}
 check "approve lists all twelve deletions" same 12 "$(ctl approve | grep -c "to approve:")"
-check "the token of another topic is refused" fails ctl approve kafkatopic t2 "$(token t1)"
-check "a topic's own token deletes only that topic" eval 'ctl approve kafkatopic t1 "$(token t1)" && goes t1 && partitions_get "t[0-9]+" length 11'
+check "the approval token of another topic is refused" fails ctl approve kafkatopic t2 "$(token t1)"
+check "a topic's own approval token deletes only that topic" eval 'ctl approve kafkatopic t1 "$(token t1)" && goes t1 && partitions_get "t[0-9]+" length 11'
 check "topics whose deletion is declined stay in Kafka" eval \
         'ctl annotate kafkatopic t{2..12} millrace.io/confirm-deletion=false && goes t2 && goes t12 && has_topics t 11'
 
@@ -48,7 +48,7 @@ check "a withdrawn discard leaves the node running" eval 'settled && still_run "
 
 must "two more topics become ready" eval 'apply topics kept1 kept2 && ctl wait kafkatopic kept1 kept2 && has_topics kept 2'
 must "two topics are deleted with their cluster" delete eval 'cluster_approvals false && topics kept1 kept2'
-must "the topic from the file goes with that file" eval 'rm "$file" && goes t2'
+must "a KafkaTopic from a file is removed when the file is deleted" eval 'rm "$file" && goes t2'
 must "the cluster becomes ready on its kept storage" settle apply cluster_approvals true
 check "topics that were deleted with their cluster are still in its storage" has_topics kept 2
 cluster_down cluster_approvals true

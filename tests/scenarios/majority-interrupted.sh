@@ -30,24 +30,24 @@ lose_majority() {
 }
 
 must "a topic with three replicas takes messages" eval 'millctl kafka topics create orders -p 3 -r 3 --set min.insync.replicas=2 && write'
-check "a quorum that works is not recovered" says "needs no recovery" "${outside[@]}" --yes
-check "in the daemon's pod, the command asks for the user's kubectl" says "needs your own kubectl" millctl recover-quorum my-cluster
+check "recover-quorum says that a working quorum needs no recovery" says "needs no recovery" "${outside[@]}" --yes
+check "in the daemon's pod, recover-quorum asks for the user's kubectl" says "needs your own kubectl" millctl recover-quorum my-cluster
 before=$(sets)
 must "two of three controllers lose their disks, and the survivor crashes" lose_majority
 must "a warning reports the lost majority" wait_for 120 "the warning" warns "QuorumLost: 2 of 3"
-check "without --yes, the command names the best survivor" says "The log of my-cluster-dual-0 ends" "${outside[@]}"
-check "without --yes, no StatefulSet changes" same "$before" "$(sets)"
+check "without --yes, recover-quorum names the best survivor" says "The log of my-cluster-dual-0 ends" "${outside[@]}"
+check "without --yes, recover-quorum changes no StatefulSet" same "$before" "$(sets)"
 
 must "a recovery is interrupted while a pod is replaced" interrupt_at "only sleeps"
 must "a recovery is interrupted while temporary controllers run" interrupt_at "temporary controllers.*Waiting"
 sed 's/^/# /' "$scratch/said"
 must "the daemon loses its state" kill_daemon
-check "the lost nodes stay held" wait_for 60 "the holds" eval 'same 2 "$(millctl list holds | grep -c "recover has not finished")"'
-CHECK_LINES=60 must "the repeated command recovers the quorum" "${outside[@]}" --yes
+check "the lost nodes stay held after the daemon loses its state" wait_for 60 "the holds" eval 'same 2 "$(millctl list holds | grep -c "recover has not finished")"'
+CHECK_LINES=60 must "a repeated recover-quorum recovers the quorum" "${outside[@]}" --yes
 sed 's/^/# /' "$scratch/check"
 must "the cluster settles after the recovery" settles 600
 check "no node is held after the recovery" says "No node is held" millctl list holds
-check "the StatefulSets are as before the loss" same "$before" "$(sets)"
-check "every message has outlasted the recovery" holds orders 300
+check "the StatefulSets after the recovery are as before the loss" same "$before" "$(sets)"
+check "all 300 messages can be read after the recovery" holds orders 300
 check "the recovered cluster takes new messages" eval 'write && holds orders 600'
 must "the scenario's topic is deleted" millctl kafka topics delete orders --yes

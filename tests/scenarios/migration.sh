@@ -21,7 +21,7 @@ forget_zookeeper() {
 }
 is_refused() { kubectl get kafka my-cluster -o json | contains "cannot go back"; }
 consume() { group_read counted -f '%p %o\n' "$@" >>"$scratch/group"; } # OPTION...
-clients_go_on() { check "the load and the group go on $1" eval 'load_goes_on && consume -c 100'; } # WHEN
+clients_go_on() { check "the producer and the consumer group make progress $1" eval 'load_goes_on && consume -c 100'; } # WHEN
 
 cluster_up example
 id=$(status clusterId)
@@ -42,9 +42,9 @@ for phase in CopyingMetadata SwitchingBrokers; do
         check "the record of $phase has the user's ACL, quota and credential" status_is 'procedure.data.metadata | [.[] | keys[] | select(test("ann"))] | length' 3
         must "the daemon is killed in $phase" kill_daemon
 done
-must "the next daemon reaches the last reversible step" status_becomes kafkaMetadataState KRaftPostMigration 600
+must "the restarted daemon brings the migration to KRaftPostMigration" status_becomes kafkaMetadataState KRaftPostMigration 600
 clients_go_on "after the first migration"
-must "KRaft creates a topic" millctl kafka topics create meanwhile -p 2 -r $size
+must "a topic is created in the state KRaftPostMigration" millctl kafka topics create meanwhile -p 2 -r $size
 
 if on_hosts; then
         must "the manual's command undoes the migration" follow_manual migration migration-back
@@ -52,15 +52,15 @@ else
         must "two annotations undo the migration" eval 'reach rollback KRaftDualWriting && reach disabled ZooKeeper'
 fi
 check "the state is ZooKeeper after the rollback" status_is kafkaMetadataState ZooKeeper
-check "no controller or claim of one remains after the rollback" wait_for 30 "their end" lacks controller -- eval 'nodes && claims'
+check "no controller or controller claim remains after the rollback" wait_for 30 "their end" lacks controller -- eval 'nodes && claims'
 check "ZooKeeper has the topic that KRaft created" partitions_have meanwhile length 2
 clients_go_on "after the rollback"
 
 if on_hosts; then
-        must "the manual's commands migrate again, and finalize" eval 'follow_manual migration migration-begin && follow_manual migration migration-end'
+        must "the manual's commands migrate to KRaft again and finalize" eval 'follow_manual migration migration-begin && follow_manual migration migration-end'
 else
-        must "two annotations migrate again, and finalize" eval 'reach migration KRaftPostMigration && reach enabled KRaft'
-        check "ZooKeeper's objects go, with a claim that has deleteClaim" \
+        must "two annotations migrate to KRaft again and finalize" eval 'reach migration KRaftPostMigration && reach enabled KRaft'
+        check "ZooKeeper's objects and its claim with deleteClaim are deleted" \
                 wait_for 120 "their end" lacks zookeeper -- kubectl get pods,statefulsets,services,pvc -o name
 fi
 before=$(processes)
@@ -69,13 +69,13 @@ must "the migrated cluster settles" settles
 check "the state is KRaft, and no ZooKeeper runs" eval 'status_is kafkaMetadataState KRaft && lacks zookeeper -- nodes'
 if on_hosts; then
         check "ZooKeeper's claims stay, and can be discarded" eval 'claims | grep -x data-my-cluster-zookeeper-0 && ctl discard my-cluster-zookeeper-0'
-        check "the old file is refused after the migration" outputs "cannot go back" apply cluster_example
+        check "the old ZooKeeper spec is refused after the migration" outputs "cannot go back" apply cluster_example
         check_fails "a finished migration cannot be undone" ctl procedure undo kafka my-cluster
 else
-        check "the status refuses the old file" eval 'apply cluster_example && wait_for 60 "the refusal" is_refused'
-        must "the old file is corrected" forget_zookeeper
+        check "the status refuses the old ZooKeeper spec after the migration" eval 'apply cluster_example && wait_for 60 "the refusal" is_refused'
+        must "spec.zookeeper is removed from the refused spec" forget_zookeeper
 fi
-check "no node restarts for the new spec or for the old file" eval 'settles && still_run "$before"'
+check "no node restarts for the KRaft spec or for the refused ZooKeeper spec" eval 'settles && still_run "$before"'
 clients_go_on "after the second migration"
 
 if on_hosts; then
@@ -86,4 +86,4 @@ fi
 check "the migrated cluster has kept its id" status_is clusterId "$id"
 check "the migrated cluster has the topic of the first migration" partitions_have meanwhile length 2
 if on_hosts; then load_stop; else load_stop may-fail; fi
-check "the group has read each message once" eval 'consume -e && same "$(read_all counted -f "%p %o\n" | sort | cksum)" "$(sort "$scratch/group" | cksum)"'
+check "the consumer group has read each message once" eval 'consume -e && same "$(read_all counted -f "%p %o\n" | sort | cksum)" "$(sort "$scratch/group" | cksum)"'

@@ -67,18 +67,18 @@ else
 fi
 cluster_up tokens knock
 
-check "a client with a secret that the server knows writes and reads" eval 'writes writer pen 40000 && as writer pen -C -q -e | contains 0000'
-check "a client with a wrong secret is refused" is_refused "Authentication failed" writer pencil
-check "a known client without rights is refused" is_refused "authorization failed" stranger stone
+check "an OAuth client with a valid secret writes and reads" eval 'writes writer pen 40000 && as writer pen -C -q -e | contains 0000'
+check "an OAuth client with a wrong secret is refused" is_refused "Authentication failed" writer pencil
+check "a known OAuth client without ACLs is refused" is_refused "authorization failed" stranger stone
 check "a listener with introspection accepts a token" writes_with_a_token
 if on_hosts; then
-        check "a Java client gets in with a token that it fetched" eval 'topics_by_bearer | contains demo'
+        check "a Java client logs in with a token that it fetched" eval 'topics_by_bearer | contains demo'
 else
         check "the broker's image has no jar for OAuth or Prometheus" \
                 prints_nothing kubectl exec my-cluster-dual-0-0 -c kafka -- find /opt -name 'kafka-oauth*' -o -name 'jmx_prometheus*'
         check "the broker serves metrics with the daemon's agent" \
                 contains kafka_leaders < <(curl -sf --noproxy '*' "http://$(kubectl get pod my-cluster-dual-0-0 -o 'jsonpath={.status.podIP}'):9404/metrics")
-        check "the broker takes an option from a variable" is_refused "too large" writer pen 60000
+        check "the broker takes an option from an environment variable" is_refused "too large" writer pen 60000
         check "the broker takes an option from a Secret" contains "with 3 partitions" < <(as writer pen -L)
 fi
 

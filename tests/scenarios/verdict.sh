@@ -19,14 +19,14 @@ signal_node STOP my-cluster-dual-2
 check "the verdict names the partition of a frozen broker" verdict_becomes "Offline: 1 partition of spread"
 check "consume prints the partitions that are online, and fails" reads_the_rest
 signal_node CONT my-cluster-dual-2
-must "the verdict is Healthy when the frozen broker goes on" verdict_becomes Healthy
+must "the verdict is Healthy when the frozen broker resumes" verdict_becomes Healthy
 
 signal_majority STOP
-check "a frozen majority is an outage" verdict_becomes "Offline: my-cluster-dual-1 and my-cluster-dual-2 do not answer"
-check "describe says that the third node still answers" comes_to_describe "answers, but"
-check "the verdict stays Offline while the daemon has no view" verdict_is Offline
+check "the verdict is Offline while a majority is frozen" verdict_becomes "Offline: my-cluster-dual-1 and my-cluster-dual-2 do not answer"
+check "describe says that the third node still answers beside a frozen majority" comes_to_describe "answers, but"
+check "the verdict stays Offline while the majority stays frozen" verdict_is Offline
 signal_majority CONT
-must "the verdict is Healthy when the frozen majority goes on" verdict_becomes Healthy
+must "the verdict is Healthy when the frozen majority resumes" verdict_becomes Healthy
 
 check "nodes on the installed Java have no warning" lacks "Java that" -- ctl describe kafka my-cluster
 h1 sh -c 'java=$(readlink -f "$(command -v java)") && cp -p "$java" "$java.new" && mv "$java.new" "$java"'
@@ -42,5 +42,5 @@ h1 hostname h1
 
 signal_node KILL my-cluster-dual-0
 check "describe names the signal that killed a node" comes_to_describe "killed by signal KILL"
-check "the killed node comes back" observed
-check "a restarted node leaves the warning about Java" comes_to_describe "JavaReplaced: my-cluster-dual-1 and my-cluster-dual-2 run"
+check "the cluster is ready again after a node is killed" observed
+check "the JavaReplaced warning no longer names a node that has restarted" comes_to_describe "JavaReplaced: my-cluster-dual-1 and my-cluster-dual-2 run"

@@ -116,7 +116,7 @@ deleted_soon() { # WHAT: the spec in $spec
         local from
         from=$(seconds)
         check "$1: the cluster is deleted within a minute and a half" ctl delete --timeout 90s -f - <"$spec"
-        check "$1: every node has ended" wait_for 10 "the units to go" no_units
+        check "$1: no node's unit is left after the deletion" wait_for 10 "the units to go" no_units
         note "$1: gone after $(since "$from") s"
 }
 
@@ -170,6 +170,6 @@ acked_more() {
 }
 load_end() { # WHAT
         check "the producer ends" producer stop h2
-        check "$1: nothing was lost" producer report h2
+        check "$1: no message of the producer was lost" producer report h2
         note "$1: $(tail -n 1 "$scratch/check")"
 }

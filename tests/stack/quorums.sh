@@ -24,8 +24,8 @@ clients_begin() {
 group_reads() { h1 timeout 120 kcat -q "$@" -b "$bootstrap" -X auto.offset.reset=earliest -G readers counted >>"$scratch/read"; } # OPTION...
 clients_end() {
         check "the producer ends" producer stop h1
-        check "nothing was lost" producer report h1
+        check "no message of the producer was lost" producer report h1
         note "$(tail -n 1 "$scratch/check")"
-        check "the group reads the rest" group_reads -e
-        check "the group has read each record once" same "$(h1 kcat -C -q -e -b "$bootstrap" -t counted | wc -l)" "$(wc -l <"$scratch/read")"
+        check "the consumer group reads the remaining records" group_reads -e
+        check "the consumer group has read as many records as the topic has" same "$(h1 kcat -C -q -e -b "$bootstrap" -t counted | wc -l)" "$(wc -l <"$scratch/read")"
 }

@@ -66,8 +66,8 @@ stage_install() {
 
 stage_selinux() {
         guest millctl check >"$scratch/findings"
-        check "check names the SELinux boolean" contains "setsebool -P allow_execmem on" <"$scratch/findings"
-        check "check reports FIPS mode" contains "OpenSSL is in FIPS mode" <"$scratch/findings"
+        check "millctl check names the SELinux boolean" contains "setsebool -P allow_execmem on" <"$scratch/findings"
+        check "millctl check reports FIPS mode" contains "OpenSSL is in FIPS mode" <"$scratch/findings"
         check "the cluster is applied" guest "systemctl enable --now millraced && millctl apply -f /opt/parcel/cluster.yaml" || exit
         check "the status says why Java cannot start" eventually says "denied executable memory" "millctl describe kafka c"
         # Without -P, which recompiles the policy.
@@ -88,7 +88,7 @@ stage_cluster() {
         check "the host's /tmp is still noexec" says noexec "findmnt /tmp"
         check "a TLS user becomes ready" ready kafkauser/certified
         check "a SCRAM user becomes ready" ready kafkauser/salted
-        check "the users get their secrets" guest "cd /root && millctl secret get c-cluster-ca-cert -o /root/ca &&
+        check "millctl saves the CA certificate and both users' Secrets to files" guest "cd /root && millctl secret get c-cluster-ca-cert -o /root/ca &&
                 millctl secret get certified -o /root/certified && millctl secret get salted -o /root/salted"
         check "the TLS user reads all records" has_all_records_over_tls
         check "the SCRAM user logs in" eventually says orders "millctl kafka topics list -b vm1:9094 --user salted --password-file /root/salted/password"
@@ -100,15 +100,15 @@ stage_cluster() {
 stage_limits() {
         local pid limits="cat $cgroup/memory.{high,min} $slice/{system-kafka.slice/,}memory.min" wanted="max 268435456 268435456 268435456"
         pid=$(guest systemctl show -P MainPID $unit)
-        check "the node is not throttled, and both slices back its request" guest_prints "$wanted" "$limits"
+        check "the node has no memory.high, and both slices have its memory.min" guest_prints "$wanted" "$limits"
         set_up "the old drop-ins" guest "systemctl stop millraced && cd /etc/systemd/system && rm -rf system*.slice.d &&
                 sed -i 's/^MemoryHigh=.*/MemoryHigh=1006632960/; /parent slices/d' $unit.d/50-millrace.conf && systemctl daemon-reload &&
                 echo 0 | tee $slice/{system-kafka.slice/,}memory.min"
-        check "the old limits are in force" guest_prints "1006632960 268435456 0 0" "$limits"
+        check "the last release's memory limits are in force" guest_prints "1006632960 268435456 0 0" "$limits"
         guest systemctl start millraced
-        check "the new limits reach the running node" eventually guest_prints "$wanted" "$limits"
-        check "the cluster is ready with the new limits" ready kafka/c
-        check "the new limits restarted no node" guest_prints "$pid" "systemctl show -P MainPID $unit"
+        check "the new memory limits reach the running node" eventually guest_prints "$wanted" "$limits"
+        check "the cluster is ready with the new memory limits" ready kafka/c
+        check "the new memory limits restart no node" guest_prints "$pid" "systemctl show -P MainPID $unit"
 }
 
 stage_power() {
@@ -118,16 +118,16 @@ stage_power() {
         vm cut
         set_up "the second boot" vm up selinux=0
         check "the power cut lost a write without fsync" guest "[ ! -s /root/unsynced ]"
-        check "the last resource survived" eventually says durable "millctl get configmap last -o yaml"
-        check "the cluster returns by itself" ready kafka/c
-        check "the records and both CAs survived" has_all_records_over_tls
+        check "the resource that was applied just before the power cut survives it" eventually says durable "millctl get configmap last -o yaml"
+        check "the cluster becomes ready by itself after the power cut" ready kafka/c
+        check "the records and both CAs survive the power cut" has_all_records_over_tls
 }
 
 stage_memory() {
-        check "the limit is lowered to just above the heap" guest "sed 's/memory: 1Gi/memory: 260Mi/' /opt/parcel/cluster.yaml | millctl apply -f -"
-        check "a heap close to the limit is a warning" eventually says "is too close to the memory limit" "millctl describe kafka c"
-        check "the node is killed, and the status names the cause" eventually says "ran out of memory" "millctl describe kafka c"
-        check "the node's log names the cause" says "ran out of memory" "journalctl -b -p err -u $unit"
+        check "the memory limit is lowered to just above the heap" guest "sed 's/memory: 1Gi/memory: 260Mi/' /opt/parcel/cluster.yaml | millctl apply -f -"
+        check "describe warns of a heap close to the memory limit" eventually says "is too close to the memory limit" "millctl describe kafka c"
+        check "describe says that the node ran out of memory" eventually says "ran out of memory" "millctl describe kafka c"
+        check "the node's journal says that it ran out of memory" says "ran out of memory" "journalctl -b -p err -u $unit"
         guest "systemctl stop millraced $unit"
 }
 
@@ -149,12 +149,12 @@ stage_fapolicyd() {
                 cp /opt/parcel/kafka-*/libs/zstd-jni-*.jar $jar && systemctl restart fapolicyd"
         check "fapolicyd refuses a library in /tmp" eventually says "not permitted" "$opens $library"
         check "fapolicyd refuses a jar" says "not permitted" "$opens $jar"
-        check "check asks for fapolicyd rules" says "fapolicyd runs without a rule" "millctl check"
+        check "millctl check asks for fapolicyd rules" says "fapolicyd runs without a rule" "millctl check"
         grep '^allow ' "$MILLRACE_REPOSITORY/packaging/doc/hardening.md" | write $rules/35-millrace.rules
         set_up "the manual's rules" guest "cp $library /opt/other.so && systemctl restart fapolicyd"
-        check "the manual's rules still refuse other libraries" eventually says "not permitted" "$opens /opt/other.so"
-        check "the manual's rules allow the jar and the library" guest "$opens $jar $library"
-        check "check accepts the manual's rules" says "fapolicyd runs with a rule" "millctl check"
+        check "the manual's fapolicyd rules still refuse other libraries" eventually says "not permitted" "$opens /opt/other.so"
+        check "the manual's fapolicyd rules allow the jar and the library" guest "$opens $jar $library"
+        check "millctl check accepts the manual's fapolicyd rules" says "fapolicyd runs with a rule" "millctl check"
 }
 
 [ -n "${MILLRACE_KEEP:-}" ] || at_exit 'vm cut && rm -f "$MILLRACE_VM"/{root,blank,parcel}.img'

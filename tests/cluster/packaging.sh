@@ -10,9 +10,9 @@ server_up
 PATH=$(cat "$scratch/programs"):$PATH
 export HELM_CACHE_HOME=$scratch/helm HELM_CONFIG_HOME=$scratch/helm HELM_DATA_HOME=$scratch/helm
 
-check "the definitions are established" established "$crds"/*.yaml
-check "so are types of others" established $("$kube/types" routing operators)
-check "there is a namespace" kubectl create namespace millrace
+check "millrace's CRDs are established" established "$crds"/*.yaml
+check "the third-party CRDs for routing and operators are established" established $("$kube/types" routing operators)
+check "the namespace millrace is created" kubectl create namespace millrace
 
 accepted() { # FILE [OPTION...]
         kubectl apply --server-side --dry-run=server --validate=strict -f "$@"
@@ -44,8 +44,8 @@ equal() { # FOLDER VALUE...
 for platform in kubernetes openshift; do
         for scope in namespaced cluster-wide; do
                 kubectl kustomize "$packaging/$platform/$scope" >"$scratch/objects.yaml"
-                check "$platform, $scope: kustomize is accepted" accepted "$scratch/objects.yaml"
-                check "$platform, $scope: the chart makes the same" equal "$platform/$scope" --set "platform=$platform,scope=$scope"
+                check "$platform, $scope: the API server accepts the output of kustomize" accepted "$scratch/objects.yaml"
+                check "$platform, $scope: the chart renders the same objects as kustomize" equal "$platform/$scope" --set "platform=$platform,scope=$scope"
         done
 done
 # What it may do on its machine, how it is looked at, and what it asks for.
@@ -57,7 +57,7 @@ is_modest() { # OBJECTS: one a line
                         .resources == {requests: {cpu: "10m", memory: "64Mi"}, limits: {memory: "512Mi"}} and
                         .livenessProbe.httpGet.path == "/healthz" and .readinessProbe.httpGet.path == "/readyz"))' >"$scratch/modest"
 }
-check "the daemon is no root, writes nowhere, has no capabilities, and asks for little" eval 'kustomized kubernetes/namespaced | is_modest'
+check "the daemon's pod is non-root, read-only, unprivileged, small and has probes" eval 'kustomized kubernetes/namespaced | is_modest'
 check_fails "a root that is written is seen" eval 'kustomized kubernetes/namespaced | sed "s/\"readOnlyRootFilesystem\": *true/\"readOnlyRootFilesystem\": false/" | is_modest'
 # Beside nodes, the policies of a cluster let in whoever has certain labels, in any namespace.
 peers() { # KIND-OF-CLUSTER
@@ -71,7 +71,7 @@ is_let_in() { # LABELS: the daemon's pod, by the policies of all clusters
         done
 }
 labels=$(kustomized kubernetes/namespaced | jq -c 'select(.kind == "Deployment") | .spec.template.metadata.labels')
-check "network policies of clusters let the daemon in" is_let_in "$labels"
+check "the NetworkPolicies of clusters admit the daemon's pod" is_let_in "$labels"
 check_fails "and nobody without its labels" is_let_in '{"app.kubernetes.io/name": "millrace"}'
 check_fails "another value is a difference" equal kubernetes/namespaced --set replicas=2
 # The patch of the manual.
@@ -83,7 +83,7 @@ without_adoption() { # FOLDER
 for scope in namespaced cluster-wide; do
         check "$scope: the manual's patch and Helm's value drop the same rights" same "$(without_adoption "kubernetes/$scope")" \
                 "$(rendered --set "scope=$scope,adoption=false" | documents objects | without_note)"
-        check "$scope: no right of an adoption is left" lacks -E 'strimzipodsets|"deployments"|millrace-adoption' -- without_adoption "kubernetes/$scope"
+        check "$scope: the manual's patch leaves no right for adoptions" lacks -E 'strimzipodsets|"deployments"|millrace-adoption' -- without_adoption "kubernetes/$scope"
         check "$scope: Helm's value drops the rights for cert-manager" lacks -E 'certificaterequests|millrace-cert-manager' -- \
                 rendered --set "scope=$scope,certManager=false"
 done
@@ -102,15 +102,15 @@ is_at_home() { # what gives rights, who gets them, and what is cared for
                 same metadata.namespace "$(variable STRIMZI_NAMESPACE .valueFrom.fieldRef.fieldPath)" && prints_nothing kubectl -n millrace get rolebindings -o name
 }
 variable() { kubectl -n kafka get deployment millrace -o json | jq -r ".spec.template.spec.containers[0].env[] | select(.name == \"$1\") | $2"; } # NAME EXPRESSION
-check "an overlay names another namespace" overlay
-check "where everything is" is_at_home
-check "the launcher comes from the image that it names" same registry.example.com/millraced:0.4.0 "$(variable MILLRACE_LAUNCHER_IMAGE .value)"
-check "and Kafka from others" contains 4.3.2=registry.example.com/kafka:4.3.2 <<<"$(variable STRIMZI_KAFKA_IMAGES .value)"
-check "there are to be two of them" kubectl -n kafka scale deployment/millrace --replicas=2
-check "it is applied again, as for a new version" kubectl apply --server-side -k "$scratch/overlay"
-check "there still are" same 2 "$(kubectl -n kafka get deployment millrace -o 'jsonpath={.spec.replicas}')"
+check "the manual's overlay installs the daemon into another namespace" overlay
+check "the overlay's RoleBindings and watched namespace follow its namespace" is_at_home
+check "the launcher's image is the one that the overlay names" same registry.example.com/millraced:0.4.0 "$(variable MILLRACE_LAUNCHER_IMAGE .value)"
+check "the overlay sets the image of Kafka" contains 4.3.2=registry.example.com/kafka:4.3.2 <<<"$(variable STRIMZI_KAFKA_IMAGES .value)"
+check "the daemon's Deployment is scaled to two replicas" kubectl -n kafka scale deployment/millrace --replicas=2
+check "the overlay is applied again, as for an upgrade" kubectl apply --server-side -k "$scratch/overlay"
+check "the Deployment keeps two replicas when the overlay is applied again" same 2 "$(kubectl -n kafka get deployment millrace -o 'jsonpath={.spec.replicas}')"
 rights_of_kinds() { kustomized kubernetes/namespaced | jq -r 'select(.kind == "Role") | .rules[] | select(.apiGroups != [""] and (.apiGroups[0] | endswith("strimzi.io"))) | .resources[]' | cut -d/ -f1 | sort -u; }
-check "its rights are for our kinds and Strimzi's pod sets" same "$(cat "$crds"/*.yaml | documents objects | jq -r .spec.names.plural | sort; echo strimzipodsets)" "$(rights_of_kinds)"
+check "the Role's strimzi.io resources are millrace's kinds and StrimziPodSets" same "$(cat "$crds"/*.yaml | documents objects | jq -r .spec.names.plural | sort; echo strimzipodsets)" "$(rights_of_kinds)"
 
 # --- the chart
 
@@ -143,33 +143,33 @@ settings_hold() { # the daemon itself reads them
         timeout 10 "$MILLRACE_BUILD/millraced" --config "$scratch/millraced.yaml" >"$scratch/said" 2>&1
         contains "/nonexistent/kubeconfig" <"$scratch/said"
 }
-check "the chart has no faults" helm lint --strict "$chart"
-check "every value has an effect that is accepted" with_all
-check "all Roles are in each namespace" eval 'same "default default default millrace millrace millrace " "$(all_of Role .metadata.namespace | jq -r . | sort | tr "\n" " ")"'
-check "which the daemon looks at" all_has ConfigMap '.data["millraced.yaml"].platform_config == {lease: {name: "millrace"}, namespaces: ["millrace", "default"], selector: "team=a"}'
-check "settings are what the daemon knows" settings_hold
-check "and probes ask where it listens" all_has Deployment '.spec.template.spec.containers[0].ports == [{name: "http", containerPort: 9000}]'
-check "images of Kafka, a line for each version" all_has Deployment '.spec.template.spec.containers[0].env | any(.name == "STRIMZI_KAFKA_IMAGES" and
+check "the chart passes helm lint --strict" helm lint --strict "$chart"
+check "the API server accepts the chart rendered with custom values" with_all
+check "the chart puts three Roles in each watched namespace" eval 'same "default default default millrace millrace millrace " "$(all_of Role .metadata.namespace | jq -r . | sort | tr "\n" " ")"'
+check "the chart's settings have the lease, the namespaces and the selector" all_has ConfigMap '.data["millraced.yaml"].platform_config == {lease: {name: "millrace"}, namespaces: ["millrace", "default"], selector: "team=a"}'
+check "the daemon parses the settings that the chart renders" settings_hold
+check "the container's port follows the chart's http.port setting" all_has Deployment '.spec.template.spec.containers[0].ports == [{name: "http", containerPort: 9000}]'
+check "the chart lists one Kafka image per version in STRIMZI_KAFKA_IMAGES" all_has Deployment '.spec.template.spec.containers[0].env | any(.name == "STRIMZI_KAFKA_IMAGES" and
         .value == "3.9.1=registry.example.com/kafka:3.9.1\n4.3.2=registry.example.com/kafka:4.3.2")'
-check "a value that nobody knows is refused" refuses colour --set colour=red
-check "a platform that is none is refused" refuses platform --set platform=nomad
-check "a version that is none is refused" refuses "does not match" --set-string kafkaImages.latest=a
-check "namespaces of a cluster-wide daemon are refused" refuses "cares for all" --set 'scope=cluster-wide,namespaces={a}'
+check "the chart refuses an unknown value" refuses colour --set colour=red
+check "the chart refuses an unknown platform" refuses platform --set platform=nomad
+check "the chart refuses an invalid Kafka version in kafkaImages" refuses "does not match" --set-string kafkaImages.latest=a
+check "the chart refuses a list of namespaces for a cluster-wide daemon" refuses "cares for all" --set 'scope=cluster-wide,namespaces={a}'
 
 # An archive has no links, and is what is installed.
 archive() { archive=$("$packaging/build" --helm "$scratch/$1" | tail -n 1) && [ -f "$archive" ]; } # DIRECTORY
 release() { kubectl -n millrace get deployment,configmap,role,rolebinding,serviceaccount -l app.kubernetes.io/name=millrace --no-headers | wc -l; }
-check "it is packed" archive one
-check "again, and has the same bytes" eval 'before=$archive && archive two && cmp "$before" "$archive"'
-check "it is the chart" eval 'diff <(helm template millrace "$archive" --namespace millrace --include-crds) <(rendered --include-crds)'
+check "the chart is packed into an archive" archive one
+check "a second build of the chart's archive has the same bytes" eval 'before=$archive && archive two && cmp "$before" "$archive"'
+check "the archive renders the same objects as the chart's directory" eval 'diff <(helm template millrace "$archive" --namespace millrace --include-crds) <(rendered --include-crds)'
 kubectl delete -f "$crds" >"$scratch/deleted" 2>&1
-check "it is installed" helm install millrace "$archive" --namespace millrace
-check "with the definitions" established "$crds"/*.yaml
-check "and all objects" eval 'same 9 "$(release)"'
+check "Helm installs the chart's archive" helm install millrace "$archive" --namespace millrace
+check "the CRDs are established after helm install" established "$crds"/*.yaml
+check "the Helm release has all nine objects" eval 'same 9 "$(release)"'
 check_fails "another one beside it is refused" helm install other "$archive" --namespace millrace
-check "it is upgraded" helm upgrade millrace "$archive" --namespace millrace --set replicas=2
-check "and uninstalled" eval 'helm uninstall millrace --namespace millrace && same 0 "$(release)"'
-check "which leaves the definitions" established "$crds"/*.yaml
+check "Helm upgrades the release" helm upgrade millrace "$archive" --namespace millrace --set replicas=2
+check "helm uninstall removes the release's objects" eval 'helm uninstall millrace --namespace millrace && same 0 "$(release)"'
+check "the CRDs are established after helm uninstall" established "$crds"/*.yaml
 
 # --- the bundle
 
@@ -185,25 +185,25 @@ refuted() { # TEXT, after a change by SED-EXPRESSION of FILE
 }
 csv() { documents objects <"$bundle/manifests/millrace.v$version.clusterserviceversion.yaml" | jq -cS "$1"; } # EXPRESSION
 version=$(sed -n "s/^  version: '\(.*\)',/\1/p" "$MILLRACE_REPOSITORY/meson.build" | head -n 1)
-check "the bundle is made" bundle olm
-check "again, and has the same bytes" eval 'before=$bundle && bundle again && diff -r "$before" "$bundle"'
-check "the Operator Framework's validator finds nothing" verified "$bundle"
-check "it finds a kind without a definition" refuted 'owned CRD' 's/kind: KafkaUser$/kind: KafkaGuest/' '*clusterserviceversion.yaml'
-check "and an example of no kind" refuted 'example must have a provided API' 's/"kind": "KafkaUser"/"kind": "KafkaGuest"/' '*clusterserviceversion.yaml'
+check "the OLM bundle is built" bundle olm
+check "a second build of the OLM bundle has the same bytes" eval 'before=$bundle && bundle again && diff -r "$before" "$bundle"'
+check "the Operator Framework's validator finds no fault in the bundle" verified "$bundle"
+check "the bundle's validator reports an owned kind without a CRD" refuted 'owned CRD' 's/kind: KafkaUser$/kind: KafkaGuest/' '*clusterserviceversion.yaml'
+check "the bundle's validator reports an example of an unknown kind" refuted 'example must have a provided API' 's/"kind": "KafkaUser"/"kind": "KafkaGuest"/' '*clusterserviceversion.yaml'
 for file in "$bundle"/manifests/*; do
         check "$(basename "$file") is accepted" accepted "$file" --namespace millrace
 done
 
 of() { kustomized openshift/cluster-wide | jq -cS "select(.kind == \"$1\" and .metadata.name == \"$2\") | $3"; } # KIND NAME EXPRESSION
-check "its rights are those of the daemon, with entries for adoptions and cert-manager" same \
+check "the bundle has the daemon's rights, with those for adoptions and cert-manager" same \
         "$(for role in millrace{,-adoption,-cert-manager}; do of ClusterRole "$role" .rules; done)" "$(csv '.spec.install.spec.permissions[] | .rules')"
-check "and across the cluster, those of machines" same "$(of ClusterRole millrace-machines .rules)" "$(csv '.spec.install.spec.clusterPermissions[] | .rules')"
-check "the deployment is that of kustomize but for its settings, and told which namespaces" same \
+check "the bundle's cluster-wide rights are those of millrace-machines" same "$(of ClusterRole millrace-machines .rules)" "$(csv '.spec.install.spec.clusterPermissions[] | .rules')"
+check "the bundle's Deployment is kustomize's, except for settings and namespaces" same \
         "$(of Deployment millrace '.spec | del(.template.spec.volumes[0]) | .template.spec.containers[0].env += [{name: "STRIMZI_NAMESPACE", valueFrom: {fieldRef: {fieldPath: "metadata.annotations['"'olm.targetNamespaces'"']"}}}]')" \
         "$(csv '.spec.install.spec.deployments[] | select(.name == "millrace") | .spec | del(.template.spec.volumes[0])')"
-check "the bundle has the default settings, and not those of the user" same millrace-default-settings \
+check "the bundle's only ConfigMap is millrace-default-settings" same millrace-default-settings \
         "$(cat "$bundle"/manifests/*configmap* | documents objects | jq -r .metadata.name)"
-check "it upgrades the release before it, and all older ones" same \
+check "the bundle replaces the previous release and skips all older ones" same \
         "millrace.v$(sed -n 's/^millrace (\(.*\)) .*/\1/p' "$packaging/debian/changelog" | sed -n 2p) <$version" \
         "$(csv '.spec.replaces, .metadata.annotations["olm.skipRange"]' | xargs)"
 default_images() {
@@ -213,11 +213,11 @@ default_images() {
         echo docker.io/apache/kafka:4.3.1 # clusters that were made by 0.3 keep it
         grep -rhoP '^#define (BUILDER|FETCH)_IMAGE "\K[^"]+' "$MILLRACE_REPOSITORY/platforms"
 }
-check "its related images are those of the examples, the former default and builds" same "$(default_images | sort -u)" "$(csv '.spec.relatedImages[].image' | jq -r . | sort)"
+check "the bundle's related images are those of examples, builds and the former default" same "$(default_images | sort -u)" "$(csv '.spec.relatedImages[].image' | jq -r . | sort)"
 check "--image replaces the placeholder everywhere in the bundle" lacks registry.invalid -- \
         cat "$("$packaging/build" --image registry.example.com/millraced:mine --olm "$scratch/named")"/manifests/*
-check "it owns every definition" same "$(cat "$crds"/*.yaml | documents objects | jq -r .metadata.name | sort)" "$(csv '.spec.customresourcedefinitions.owned[].name' | jq -r . | sort)"
-check "in the version that is stored" same "$(cat "$crds"/*.yaml | documents objects | jq -r '.spec.versions[] | select(.storage) | .name' | sort -u)" \
+check "the bundle owns every CRD" same "$(cat "$crds"/*.yaml | documents objects | jq -r .metadata.name | sort)" "$(csv '.spec.customresourcedefinitions.owned[].name' | jq -r . | sort)"
+check "the bundle owns the CRDs in their storage version" same "$(cat "$crds"/*.yaml | documents objects | jq -r '.spec.versions[] | select(.storage) | .name' | sort -u)" \
         "$(csv '.spec.customresourcedefinitions.owned[].version' | jq -r . | sort -u)"
 # All versions of a kind have the same fields, and the validator checks the version.
 examples() {
@@ -235,8 +235,8 @@ are_examples() { # what stdin has, one a line
         done
         [ "$n" -gt 0 ]
 }
-check "its examples are ours" eval 'csv ".metadata.annotations[\"alm-examples\"] | fromjson[] | del(.apiVersion)" | are_examples'
-check "labels of the image are its annotations" same "$(documents objects <"$bundle/metadata/annotations.yaml" | jq -r '.annotations | to_entries[] | "\(.key)=\(.value)"' | sort)" \
+check "the bundle's examples come from the repository's specs and manual" eval 'csv ".metadata.annotations[\"alm-examples\"] | fromjson[] | del(.apiVersion)" | are_examples'
+check "the labels of the bundle's image equal the bundle's annotations" same "$(documents objects <"$bundle/metadata/annotations.yaml" | jq -r '.annotations | to_entries[] | "\(.key)=\(.value)"' | sort)" \
         "$(sed -n 's/^LABEL //p' "$bundle/Containerfile" | sort)"
 
 # --- one file
@@ -253,21 +253,21 @@ installs() {
                 kubectl apply -f "$file" && established "$crds"/*.yaml
 }
 for platform in openshift kubernetes; do
-        check "$platform: one file is made" one_file "$platform" "one-$platform"
-        check "$platform: again, and has the same bytes" eval 'before=$file && one_file "$platform" "again-$platform" && cmp "$before" "$file"'
-        check "$platform: it has all objects" is_whole "$platform"
-        check "$platform: the image is set in one place" same 1 "$(grep -v '^#' "$file" | grep -c "millrace/millraced:$version")"
+        check "$platform: the single-file manifest is built" one_file "$platform" "one-$platform"
+        check "$platform: a second build of the single-file manifest has the same bytes" eval 'before=$file && one_file "$platform" "again-$platform" && cmp "$before" "$file"'
+        check "$platform: the single-file manifest has all objects and CRDs" is_whole "$platform"
+        check "$platform: the single-file manifest sets the image in one place" same 1 "$(grep -v '^#' "$file" | grep -c "millrace/millraced:$version")"
 done
-check "it is installed by kubectl apply -f" installs
-check "with the image that was set" same "registry.example.com/millraced:mine registry.example.com/millraced:mine" \
+check "kubectl apply -f installs the single-file manifest" installs
+check "the daemon and the launcher use the image set in the single-file manifest" same "registry.example.com/millraced:mine registry.example.com/millraced:mine" \
         "$(kubectl -n millrace get deployment millrace -o 'jsonpath={.spec.template.spec.containers[0].image} {.spec.template.spec.containers[0].env[0].value}')"
 
 # --- versions, and what the Prometheus Operator reads
 
-check "the chart, the bundle and the image are of this version" same "$version $version $version registry.invalid/millrace/millraced:$version" \
+check "the chart, the bundle and the image have the version of meson.build" same "$version $version $version registry.invalid/millrace/millraced:$version" \
         "$(documents objects <"$chart/Chart.yaml" | jq -r '"\(.version) \(.appVersion)"') $(csv .spec.version | jq -r .) $(of Deployment millrace '.spec.template.spec.containers[0].image' | jq -r .)"
 monitoring() { kustomized kubernetes/monitoring | jq 'select(.apiVersion != "v1")' | jq -r '"---\n\(tojson)"'; }
-check "monitors and rules have fields of the Prometheus Operator only" eval 'monitoring | documents monitoring'
+check "the monitors and rules have only fields that the Prometheus Operator knows" eval 'monitoring | documents monitoring'
 check_fails "another field is seen" eval 'monitoring | sed "s/podMetricsEndpoints/endpoints/" | documents monitoring'
 # A monitor that selects nothing is a valid object.
 finds='def finds($selector; $labels): $selector | length > 0 and (to_entries | all($labels[.key] == .value)); '
@@ -284,15 +284,15 @@ finds_nodes() {
                 jq -es --argjson monitor "$(kustomized kubernetes/monitoring | one PodMonitor)" "$finds"'length > 0 and all(.[].spec.template;
                         finds($monitor.spec.selector.matchLabels; .metadata.labels) and any(.spec.containers[].ports[]; .name == $monitor.spec.podMetricsEndpoints[0].port))'
 }
-check "the monitor of the daemon finds it" finds_daemon
-check "that of nodes finds them" finds_nodes
+check "the ServiceMonitor selects the daemon's Service, pod and port" finds_daemon
+check "the PodMonitor selects the pods and metrics port of Kafka nodes" finds_nodes
 prometheus=$(kubectl kustomize "$packaging/kubernetes/monitoring" | documents objects | jq -rs 'map("--api-versions \(.apiVersion)/\(.kind)") | unique | join(" ")')
 monitoring_equals() {
         diff <(rendered --set monitoring=true $prometheus | documents objects |
                 jq -cS 'select(.kind == "Service" or .metadata.name == "millrace-dashboard" or (.apiVersion | startswith("monitoring")))' | sort) \
                 <(kustomized kubernetes/monitoring | jq -cS . | sort)
 }
-check "the chart has the same" monitoring_equals
+check "the chart renders the same monitoring objects as kustomize" monitoring_equals
 check "the chart has no monitors without their CRDs" lacks ^monitoring -- eval 'rendered --set monitoring=true | documents objects | jq -r .apiVersion'
 # Every name of a metric in the rules is one the daemon shows.
 shown() {
@@ -301,4 +301,4 @@ shown() {
                 grep -rqF -e "\"$name\"" -e "# TYPE $name " -e "$name %zu" "$MILLRACE_REPOSITORY/daemon" || { echo "$name"; return 1; }
         done
 }
-check "rules ask for metrics that there are" shown
+check "the Prometheus rules use only metrics that the daemon's source has" shown

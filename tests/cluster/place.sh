@@ -40,14 +40,14 @@ binding() {
 
 may() { same "$1" "$(kubectl auth can-i "${@:2}" --as=system:serviceaccount:default:my-cluster-kafka 2>/dev/null)"; }
 
-check "a machine" machine
-check "an account with a token" token
+check "a Node with a label and addresses is created" machine
+check "a ServiceAccount with a token is created" token
 check_fails "without the right it learns nothing" place A=label:example.com/shelf
-check "it says which" contains "bind the ClusterRole millrace-machine-reader" < <(place A=label:example.com/shelf 2>&1)
-check "the right that the lowering gives" binding
-check "it learns what it asks for" wait_for 20 "the right" place A=label:example.com/shelf B=address: C=address:InternalIP D=label:none
-check "that is right" same "A=s7 B=m1.example.com C=10.0.0.7 D= " "$(tr '\n' ' ' <"$scratch/place")"
-check "it may not list machines" may no list nodes
-check "it may not read secrets" may no get secrets
+check "millrace-place names the ClusterRole to bind when it may not read the Node" contains "bind the ClusterRole millrace-machine-reader" < <(place A=label:example.com/shelf 2>&1)
+check "the ClusterRoleBinding that millctl plans for a rack is applied" binding
+check "millrace-place succeeds once it may read the Node" wait_for 20 "the right" place A=label:example.com/shelf B=address: C=address:InternalIP D=label:none
+check "millrace-place writes the Node's label and addresses" same "A=s7 B=m1.example.com C=10.0.0.7 D= " "$(tr '\n' ' ' <"$scratch/place")"
+check "the pod's ServiceAccount may not list Nodes" may no list nodes
+check "the pod's ServiceAccount may not read Secrets" may no get secrets
 rm "$account/token"
 check_fails "without a token it learns nothing" place A=label:example.com/shelf

@@ -57,26 +57,26 @@ check "a roll: no write waits for a session timeout" is_gentle
 # Whoever needs it is told of; the others run on with what they have.
 stuck() { same 1 "$(kubectl get pods -l strimzi.io/cluster=my-cluster -o json | jq '[.items[] | select(any(.status.containerStatuses[]?; .state.waiting.reason | IN("ErrImagePull", "ImagePullBackOff")))] | length')"; }
 is_told() { condition Ready | contains "ImagePull" || condition Warning | contains "ImagePull"; }
-check "an image that nobody has" change 's/^    version: 4.3.1/&\n    image: localhost\/nobody\/has:1/'
-check "stops one broker" wait_for 90 "the pod" stuck
-check "it is told" wait_for 30 "the condition" is_told
+check "a spec with an image that does not exist is applied" change 's/^    version: 4.3.1/&\n    image: localhost\/nobody\/has:1/'
+check "one broker's pod fails to pull the missing image" wait_for 90 "the pod" stuck
+check "a condition reports the failed image pull" wait_for 30 "the condition" is_told
 sleep 15
-check "and no other" eval 'stuck && are_ready 2'
-check "messages go on" goes_on
+check "the missing image stops only one broker, and two stay ready" eval 'stuck && are_ready 2'
+check "writes are acknowledged while one broker cannot pull its image" goes_on
 survives "the image that everybody has" change '/localhost.nobody/d'
-check "the image that everybody has: no write waits for a session timeout" is_gentle
+check "the return to a valid image: no write waits for a session timeout" is_gentle
 
 # --- a disk that is lost, and one that is given up
 
 claim=$(kubectl get pod my-cluster-dual-2-0 -o json | jq -r '[.spec.volumes[].persistentVolumeClaim.claimName | values][0]')
 lost() { remove "pvc/$claim" && remove pod/my-cluster-dual-2-0 && wait_for 60 "the status" is_missed_disk; }
 is_missed_disk() { condition Ready | contains "the disk of a known node is empty"; }
-check "a disk is lost" lost
-check "its node does not begin anew by itself" eval 'sleep 10; is_gone "pvc/$claim" && are_ready 2'
-check "messages go on" goes_on
+check "the Ready condition reports an empty disk after a broker's claim is deleted" lost
+check "a broker whose claim is deleted gets no new one by itself" eval 'sleep 10; is_gone "pvc/$claim" && are_ready 2'
+check "writes are acknowledged while a broker has no disk" goes_on
 survives "it does when it is told to" millctl renew my-cluster-dual-2
-check "the disk is lost again" lost
-check "the advice is an annotation" eval 'condition Ready | contains "StatefulSet my-cluster-dual-2 with strimzi.io/delete-pod-and-pvc=true"'
+check "the Ready condition reports an empty disk after a second loss of the claim" lost
+check "the Ready condition advises the delete-pod-and-pvc annotation" eval 'condition Ready | contains "StatefulSet my-cluster-dual-2 with strimzi.io/delete-pod-and-pvc=true"'
 survives "the advice is followed" kubectl annotate statefulset my-cluster-dual-2 strimzi.io/delete-pod-and-pvc=true
 
 claim=${claim/dual-2/dual-1}
@@ -91,8 +91,8 @@ power_lost() { node kill "${victim#node}" && wait_for 40 "the node to be missed"
 power_back() { node start "${victim#node}"; }
 line=$(wc -l <"$scratch/acks")
 check "$victim loses power" power_lost
-check "it is no broker more than that" wait_for 60 "the pods" eval '[ "$(ready_pods)" -le 2 ]'
-check "messages go on" goes_on
+check "at most two broker pods are ready after a node loses power" wait_for 60 "the pods" eval '[ "$(ready_pods)" -le 2 ]'
+check "writes are acknowledged while a node has no power" goes_on
 note "$victim without power: longest gap $(gap "$line") s"
 survives "power is back" power_back
 

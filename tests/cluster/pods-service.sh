@@ -39,12 +39,12 @@ daemon_log() { h1 journalctl -u millraced -o cat --no-pager; }
 millctl() { h1 millctl "$@"; }
 
 host_with_package h1
-check "a way to the cluster" way
-check "the API server is reached" wait_for 10 "it" sees
-check "an account for the host" account
+check "a route from the host to the Kubernetes cluster is set up" way
+check "the host reaches the API server" wait_for 10 "it" sees
+check "the host gets a kubeconfig with the rights of an installation" account
 brokers_up
-check "it runs as itself" same millrace "$(h1 ps -o user= -p "$(h1 systemctl show -P MainPID millraced)")"
-check "nothing it needs is forbidden" lacks -i forbidden -- daemon_log
+check "the daemon's service runs as the user millrace" same millrace "$(h1 ps -o user= -p "$(h1 systemctl show -P MainPID millraced)")"
+check "the daemon logs no forbidden request" lacks -i forbidden -- daemon_log
 
 rolled() { roll_begin 400 && roll_end; }
 survives "a roll" rolled
@@ -95,13 +95,13 @@ check "all brokers are reached from outside" eval 'looks_begin; wait_for 20 "the
 # A listener that keeps its ports under another name: only one service can have them.
 ports="[{broker: 0, nodePort: 32010}, {broker: 1, nodePort: 32011}, {broker: 2, nodePort: 32012}]"
 survives "ports of its own" change "s/\(name: outside, .*\)}$/\1, configuration: {preferredNodePortAddressType: Hostname, bootstrap: {nodePort: 32009}, brokers: $ports}}/"
-check "ports of its own: no write waits for a session timeout" is_gentle
+check "fixed node ports: no write waits for a session timeout" is_gentle
 survives "the listener gets another name" change 's/name: outside/name: beyond/'
 check "the listener gets another name: no write waits for a session timeout" is_gentle
-check "never were two brokers out of reach at once" looks_end
-check "it has the ports" same "32009 32010 32011 32012" \
+check "two brokers are never unreachable from outside at once" looks_end
+check "the renamed listener's Services have the fixed node ports" same "32009 32010 32011 32012" \
         "$(kubectl get services -o json | jq -r '[.items[] | select(.metadata.name | contains("beyond")) | .spec.ports[].nodePort] | sort | join(" ")')"
-check "its status says where" same "$(kubectl get pods -l strimzi.io/cluster=my-cluster -o json | jq -r '[.items[].spec.nodeName] | sort | join(" ")')" \
+check "the renamed listener's status names the brokers' Kubernetes nodes" same "$(kubectl get pods -l strimzi.io/cluster=my-cluster -o json | jq -r '[.items[].spec.nodeName] | sort | join(" ")')" \
         "$(kubectl get kafka my-cluster -o json | jq -r '[.status.listeners[] | select(.name == "beyond") | .addresses[].host] | sort | join(" ")')"
-check "the old one is gone" eval '! kubectl get services -o name | grep outside'
+check "no Service with the listener's old name is left" eval '! kubectl get services -o name | grep outside'
 brokers_down

@@ -64,7 +64,7 @@ unable() { without_pods && wait_for 10 "it" may_not && forbid_no_more && untouch
 check "a policy against ConfigMaps holds a roll, and the status names it" forbidden
 check "a missing right to delete pods holds a roll, and the status names it" unable
 survives "the roll ends once it is allowed" eval 'kubectl apply -f "$scratch/rights" && roll_end'
-check "the held roll: no write waits for a session timeout" is_gentle
+check "a roll that was held: no write waits for a session timeout" is_gentle
 
 # --- a file that somebody else writes
 
@@ -82,7 +82,7 @@ refused() {
                 [ "$(refusals)" -gt 0 ] && level_no_more
 }
 survives "a roll when the server has little time" refused
-check "a roll when the server has little time: no write waits for a session timeout" is_gentle
+check "a roll under API throttling: no write waits for a session timeout" is_gentle
 
 cut() { mode a cut 2 && roll_begin 404 && roll_end && mode a pass; }
 survives "a roll when connections are cut" cut

@@ -22,61 +22,61 @@ config() { # SERVER
         kubectl config view --raw -o json | jq --arg token "$scratch/token" --arg server "$1" '.users[0].user = {tokenFile: $token} |
                 .clusters[0].cluster.server = $server' >"$scratch/millrace.conf"
 }
-check "the controllers run" "$kube/kube" manage "$MILLRACE_STACK"
-check "the kinds are known" established "$crds"/*.yaml
-check "there is an account" account
+check "the Kubernetes controllers start" "$kube/kube" manage "$MILLRACE_STACK"
+check "the CRDs are established" established "$crds"/*.yaml
+check "a ServiceAccount with a token is created for the daemon" account
 
 # --- the server refuses all it does
 
 refused_since() { [ "$(refusals)" -gt "$1" ]; }
 config "$server"
 daemon_config "$scratch/millrace.conf"
-check "the daemon begins" daemon_up
-check "a cluster is applied" cluster calm
-check "and made" wait_for 30 "the pod" kubectl get pod calm-calm-0-0
-check "the server does one thing at a time for it" level 0 "{kind: ServiceAccount, serviceAccount: {name: millrace, namespace: default}}" "*"
+check "the daemon starts" daemon_up
+check "a cluster is applied before the API server throttles" cluster calm
+check "the first cluster's pod is created before the API server throttles" wait_for 30 "the pod" kubectl get pod calm-calm-0-0
+check "a priority level limits the daemon to one request at a time" level 0 "{kind: ServiceAccount, serviceAccount: {name: millrace, namespace: default}}" "*"
 sleep 3
 before=$(refusals)
 start=$(seconds)
-check "three are applied" eval 'cluster one && cluster two && cluster three'
-check "of which much is refused" wait_for 30 "a refusal" refused_since "$before"
+check "three clusters are applied under the priority level" eval 'cluster one && cluster two && cluster three'
+check "the API server rejects a request of the daemon under the priority level" wait_for 30 "a refusal" refused_since "$before"
 for name in one two three; do
-        check "and made: $name" wait_for 120 "the pod" kubectl get pod "$name-$name-0-0"
+        check "the pod of cluster $name is created under the priority level" wait_for 120 "the pod" kubectl get pod "$name-$name-0-0"
 done
-check "to the last" wait_for 90 "the plan" is_settled
+check "the plan becomes empty under the priority level" wait_for 90 "the plan" is_settled
 note "refused in $(since "$start") s: $(($(refusals) - before))"
-check "not too often" eval '[ "$(($(refusals) - before))" -le 500 ]'
-check "nothing has failed but for that" eval '! grep "a step failed" "$scratch/log" | grep -v "answers 429"'
-check "the daemon ends" daemon_down
+check "the API server rejects at most 500 requests of the daemon" eval '[ "$(($(refusals) - before))" -le 500 ]'
+check "no step fails under the priority level, except with status 429" eval '! grep "a step failed" "$scratch/log" | grep -v "answers 429"'
+check "the daemon exits cleanly under the priority level" daemon_down
 
 # --- something on the way refuses half
 
-check "the server has time again" level_no_more
+check "the priority level is removed" level_no_more
 sleep 3
-check "a certificate" "$kube/kube" certificate "$MILLRACE_STACK" way /CN=way IP:127.0.0.1
+check "a certificate is issued for the proxy that refuses half of all requests" "$kube/kube" certificate "$MILLRACE_STACK" way /CN=way IP:127.0.0.1
 share() { echo "$1 $2" >"$scratch/new" && mv "$scratch/new" "$scratch/share"; }
 share 0.5 3
 "$kube/refuse.py" "$server" "$pki" way "$scratch" 2>"$scratch/proxy.log" &
 proxy=$!
-check "there is something on the way" wait_for 10 "its port" test -s "$scratch/port"
+check "the refusing proxy listens" wait_for 10 "its port" test -s "$scratch/port"
 config "https://127.0.0.1:$(cat "$scratch/port")"
-check "the daemon begins" eval 'forget_steps; rm -f "$scratch/state.db"*; daemon_up'
-check "knows what is there" wait_for 120 "the first pass" is_logged "The first pass over"
-check "a cluster is applied" cluster way
-check "and made" wait_for 200 "the pod" kubectl get pod way-way-0-0
-check "to the last" wait_for 120 "the plan" is_settled
+check "the daemon starts behind the refusing proxy" eval 'forget_steps; rm -f "$scratch/state.db"*; daemon_up'
+check "the daemon finishes its first pass behind the refusing proxy" wait_for 120 "the first pass" is_logged "The first pass over"
+check "a cluster is applied while the proxy refuses requests" cluster way
+check "the cluster's pod is created while the proxy refuses requests" wait_for 200 "the pod" kubectl get pod way-way-0-0
+check "the plan becomes empty while the proxy refuses requests" wait_for 120 "the plan" is_settled
 total=$(wc -l <"$scratch/requests")
 refused=$(grep -c ' 429 ' "$scratch/requests")
 note "$total requests, $refused of them refused"
-check "half of it was refused" eval '[ "$refused" -ge 20 ]'
+check "the proxy has refused at least 20 requests" eval '[ "$refused" -ge 20 ]'
 # The same request, apart from how far a watch has come, is not made again before it may be.
 early() { awk '{sub(/resourceVersion=[0-9]*/, ""); key = $3 " " $4} key in until && $1 < until[key] {print "after", $1 - until[key] + 2.9, "s:", $0; n++} {delete until[key]}
         $2 == 429 {until[key] = $1 + 2.9} END {exit n == 0}' "$scratch/requests"; }
 check_fails "none was made again before it might be" early
 most() { awk '{sec = int($1); n[sec]++} END {for (sec in n) if (n[sec] > most) most = n[sec]; print most}' "$scratch/requests"; }
 note "in the worst second: $(most)"
-check "and never too many at once" eval '[ "$(most)" -le 150 ]'
+check "the daemon sends the proxy at most 150 requests in any second" eval '[ "$(most)" -le 150 ]'
 # Each kind has its own watch. While that of the pools is refused, the daemon sees a cluster without its pool.
 failed_steps() { tail -n "+$told" "$scratch/log" | grep "a step failed" | grep -v -e later -e "the cluster has no nodes"; }
 check_fails "no step fails because of a refused request" failed_steps
-check "the daemon ends as it should" daemon_down
+check "the daemon exits cleanly behind the refusing proxy" daemon_down

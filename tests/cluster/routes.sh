@@ -39,46 +39,46 @@ before=$(broker_state)
 
 # --- refused hosts
 
-check "the spec names hosts of another project" eval 'listener taken.example.com taken-too.example.com && soon is_asked_for taken.example.com'
-check "the broker stays while the router is silent" is_untouched
-check "the status says what it waits for" soon says kafka/c "waits for a router to admit taken.example.com"
+check "the daemon asks for a broker host that another project holds" eval 'listener taken.example.com taken-too.example.com && soon is_asked_for taken.example.com'
+check "the broker is unchanged while the router has not answered" is_untouched
+check "the status says that it waits for a router to admit the host" soon says kafka/c "waits for a router to admit taken.example.com"
 router
-check "a refusal is in the status" soon says kafka/c "a route in another namespace holds taken.example.com"
-check "the broker stays after the refusal" is_untouched
-check "its old host still leads to it" serves c-c-out-0 "$generated"
-check "the old bootstrap host stays too" eval 'serves c-kafka-out-bootstrap "$bootstrap" && same "$bootstrap:443" "$(first_contact)"'
-check "a new daemon changes nothing" eval 'daemon_down && daemon_up && soon is_untouched'
-check "taking the hosts back needs no restart" eval 'listener && soon fails is_asked_for taken.example.com && soon is_settled && is_untouched'
+check "the status reports the router's refusal of a host" soon says kafka/c "a route in another namespace holds taken.example.com"
+check "the broker is unchanged after the router refuses its new host" is_untouched
+check "the broker's old host is still served after the refusal" serves c-c-out-0 "$generated"
+check "the old bootstrap host is still served and in the status after the refusal" eval 'serves c-kafka-out-bootstrap "$bootstrap" && same "$bootstrap:443" "$(first_contact)"'
+check "a restart of the daemon leaves the broker with a refused host unchanged" eval 'daemon_down && daemon_up && soon is_untouched'
+check "removing the refused hosts from the spec restarts nothing" eval 'listener && soon fails is_asked_for taken.example.com && soon is_settled && is_untouched'
 
 # --- admitted hosts
 
-check "the spec names free hosts" eval 'listener own.example.com boot.example.com && soon is_asked_for own.example.com && soon is_asked_for boot.example.com'
-check "both hosts lead to the broker until its turn" serves c-c-out-0 "$generated own.example.com"
-check "its certificate gets the admitted hosts" soon eval 'has_name own.example.com && has_name boot.example.com'
-check "the old bootstrap host serves until the broker has that certificate" serves c-kafka-out-bootstrap "boot.example.com $bootstrap"
-check "the status names the old bootstrap host until then" same "$bootstrap:443" "$(first_contact)"
-check "the new certificate has that host too" has_name "$bootstrap"
-check "it moves in its turn" eval 'advertises "$generated" && turn && advertises own.example.com'
-check "one Route remains for each" soon eval 'router && same "c-c-out-0 c-kafka-out-bootstrap" "$(kubectl get routes -o "jsonpath={.items[*].metadata.name}")"'
-check "they have the new hosts" soon eval 'serves c-c-out-0 own.example.com && same boot.example.com:443 "$(first_contact)" && is_settled'
+check "the daemon asks for the free broker and bootstrap hosts of the spec" eval 'listener own.example.com boot.example.com && soon is_asked_for own.example.com && soon is_asked_for boot.example.com'
+check "the old and the new host both lead to the broker until it restarts" serves c-c-out-0 "$generated own.example.com"
+check "the broker's certificate gets the admitted hosts" soon eval 'has_name own.example.com && has_name boot.example.com'
+check "the old bootstrap host is served until the broker has the new certificate" serves c-kafka-out-bootstrap "boot.example.com $bootstrap"
+check "the status names the old bootstrap host until the broker restarts" same "$bootstrap:443" "$(first_contact)"
+check "the broker's new certificate keeps the old bootstrap host" has_name "$bootstrap"
+check "the broker advertises its new host only when its pod is replaced" eval 'advertises "$generated" && turn && advertises own.example.com'
+check "one Route each remains for the broker and the bootstrap Service" soon eval 'router && same "c-c-out-0 c-kafka-out-bootstrap" "$(kubectl get routes -o "jsonpath={.items[*].metadata.name}")"'
+check "the broker's Route and the bootstrap address have the new hosts" soon eval 'serves c-c-out-0 own.example.com && same boot.example.com:443 "$(first_contact)" && is_settled'
 
 # --- removed hosts
 
 check "the spec drops the broker's host" listener "" boot.example.com
-check "the plan has a restart" soon eval 'millctl plan | grep -E "^restart +c-c-0"'
-check "the Route waits for the broker's turn" same own.example.com "$(host_of c-c-out-0)"
+check "the plan has a restart of the broker whose host was dropped" soon eval 'millctl plan | grep -E "^restart +c-c-0"'
+check "the Route keeps a dropped host until the broker's pod is replaced" same own.example.com "$(host_of c-c-out-0)"
 pod_fails c-c-0-0 >/dev/null
-check "then it gets a generated host" soon eval 'same "$generated" "$(host_of c-c-out-0)"'
-check "which the broker does not advertise before it is admitted" advertises own.example.com
-check "but afterwards" soon eval 'router && advertises "$generated"'
-check "then the old host goes" soon serves c-c-out-0 "$generated"
-check "the broker settles" eval 'soon is_settled && before=$(broker_state)'
+check "the Route gets a generated host after the broker's pod fails" soon eval 'same "$generated" "$(host_of c-c-out-0)"'
+check "the broker advertises its old host until the generated one is admitted" advertises own.example.com
+check "the broker advertises the generated host once it is admitted" soon eval 'router && advertises "$generated"'
+check "the broker's dropped host is no longer served after the move" soon serves c-c-out-0 "$generated"
+check "the cluster settles after the broker returns to its generated host" eval 'soon is_settled && before=$(broker_state)'
 check "a dropped bootstrap host is generated again" eval 'listener && soon eval "router && same $bootstrap:443 \$(first_contact)"'
-check "the certificate still has it, so nothing restarts" eval 'soon serves c-kafka-out-bootstrap "$bootstrap" && soon is_settled && is_untouched'
+check "the return to the generated bootstrap host restarts nothing" eval 'soon serves c-kafka-out-bootstrap "$bootstrap" && soon is_settled && is_untouched'
 
 before=$(broker_state)
-check "the spec names the generated host" eval 'listener "" "$bootstrap" && soon is_settled'
-check "dropping that restarts nothing" eval 'listener && soon eval "serves c-kafka-out-bootstrap $bootstrap && is_settled" && is_untouched'
+check "the cluster settles when the spec names the generated bootstrap host" eval 'listener "" "$bootstrap" && soon is_settled'
+check "dropping the generated bootstrap host from the spec restarts nothing" eval 'listener && soon eval "serves c-kafka-out-bootstrap $bootstrap && is_settled" && is_untouched'
 
 # An earlier release left the host on the Route, without owning it, and wrote no annotation on the Service.
 daemon_down
@@ -87,7 +87,7 @@ kubectl annotate service/c-kafka-out-bootstrap millrace.io/host- >/dev/null
 router
 daemon_up >/dev/null
 check "a host that an earlier release dropped gives a warning" soon says kafka/c "HostNotInSpec route c-kafka-out-bootstrap keeps the host left.example.com"
-check "and stays" eval 'serves c-kafka-out-bootstrap left.example.com && same left.example.com:443 "$(first_contact)"'
+check "a host that an earlier release dropped is still served and in the status" eval 'serves c-kafka-out-bootstrap left.example.com && same left.example.com:443 "$(first_contact)"'
 
 # --- gateways
 
@@ -101,9 +101,9 @@ gateway() {
 type=tlsroute
 check "the listener moves to a gateway" eval 'listener g0.example.com g.example.com && soon has_name g0.example.com && turn && soon is_settled && gateway'
 before=$(broker_state)
-check "the gateway refuses another host" eval 'listener g0.example.org g.example.com && soon is_asked_for g0.example.org && gateway &&
+check "the status reports the gateway's refusal of a host" eval 'listener g0.example.org g.example.com && soon is_asked_for g0.example.org && gateway &&
         soon says kafka/c NoMatchingListenerHostname'
-check "the broker keeps the old one" eval 'is_untouched && is_asked_for g0.example.com'
-check "it moves to a host that the gateway accepts" eval 'listener g1.example.com g.example.com && soon is_asked_for g1.example.com && gateway &&
+check "the broker keeps its old host when the gateway refuses the new one" eval 'is_untouched && is_asked_for g0.example.com'
+check "the broker moves to a host that the gateway accepts" eval 'listener g1.example.com g.example.com && soon is_asked_for g1.example.com && gateway &&
         soon has_name g1.example.com && turn && advertises g1.example.com && soon fails is_asked_for g0.example.com'
 check "no step has failed, apart from the pods that this script fails" lacks -P "a step failed(?!.*no such image)" -- cat "$scratch/log"

@@ -31,57 +31,57 @@ tenant Kafka my-cluster "entityOperator: {topicOperator: {}}, kafka: {version: $
 tenant KafkaTopic orders "" | add_file topic
 { tenant KafkaUser bob "authentication: {type: scram-sha-512}" && tenant KafkaUser ann "authentication: {type: tls}"; } | add_file users
 printf '%s\n' 'apiVersion: v1' 'kind: Secret' 'metadata: {name: mine}' 'stringData: {word: x}' | add_file secret
-check "the cluster is ready" eval 'gets kafka/my-cluster true && settled 300' || bail "there is no cluster"
-check "the topic and the users are ready" eval 'ready kafkatopic/orders && ready kafkauser/bob && ready kafkauser/ann'
-check "the topic gets messages" fill orders
+check "a cluster from resource files becomes ready" eval 'gets kafka/my-cluster true && settled 300' || bail "there is no cluster"
+check "the topic and the users from resource files are ready" eval 'ready kafkatopic/orders && ready kafkauser/bob && ready kafkauser/ann'
+check "the topic from a resource file takes messages" fill orders
 jaas=$(secret bob sasl.jaas.config) first_keys=$(keys) first_pid=$(broker_pid)
-check "bob logs in" wait_for 30 "the login" as_bob "$jaas"
+check "a SCRAM user from a resource file logs in" wait_for 30 "the login" as_bob "$jaas"
 
 # --- files vanish and return
 
 move_out topic users secret pool cluster
-check "the topic says when it is deleted" unready kafkatopic/orders "it is deleted after"
+check "the status of a topic whose file is removed says when it is deleted" unready kafkatopic/orders "it is deleted after"
 check "the default grace time is 15 minutes" has kafkatopic/orders \
         '.metadata | (.deleteAfter | fromdate) - (.deletionTimestamp | fromdate) | . / 60 | round == 15'
-check "bob is locked out" wait_for 30 "the revocation" is_out "$jaas"
+check "a user whose file is removed cannot log in" wait_for 30 "the revocation" is_out "$jaas"
 end=$(deadline kafkatopic/orders)
-check "get shows the end of the grace time" ctl_prints "$end" get kafkatopics
-check "get shows it for a Secret" ctl_prints DELETE-AFTER get secrets
-check "plan says what the deletion waits for" ctl_prints "deleted after $end" plan kafkatopic orders
-check "describe warns about the cluster" wait_for 30 "the warning" ctl_prints "FileRemoved: " describe kafka my-cluster
-check "the daemon restarts" h1 systemctl restart millraced
-check "the deletion still waits for the same time" wait_for 60 "the plan" ctl_prints "deleted after $end" plan kafkatopic orders
+check "millctl get shows the end of a topic's grace time" ctl_prints "$end" get kafkatopics
+check "millctl get secrets has a DELETE-AFTER column during a grace time" ctl_prints DELETE-AFTER get secrets
+check "millctl plan shows the time that a topic's deletion waits for" ctl_prints "deleted after $end" plan kafkatopic orders
+check "millctl describe warns that the cluster's file is removed" wait_for 30 "the warning" ctl_prints "FileRemoved: " describe kafka my-cluster
+check "the daemon restarts during a grace time" h1 systemctl restart millraced
+check "a grace time keeps its end across a restart of the daemon" wait_for 60 "the plan" ctl_prints "deleted after $end" plan kafkatopic orders
 move_in topic users secret pool cluster
 for name in kafkatopic/orders kafkauser/bob kafkauser/ann secret/mine kafkanodepool/dual kafka/my-cluster; do
         check "the returning file cancels the deletion of $name" gets $name '.metadata | .deleteAfter == null and .deletionTimestamp == null'
 done
-check "the topic has all its messages" eval 'ready kafkatopic/orders && has_messages orders'
-check "bob logs in with his old password" wait_for 30 "the login" as_bob "$jaas"
-check "no key has changed" same "$first_keys" "$(keys)"
-check "the broker never stopped" same "$first_pid" "$(broker_pid)"
+check "the topic has all its messages after its file returns" eval 'ready kafkatopic/orders && has_messages orders'
+check "a user logs in with the old password after the file returns" wait_for 30 "the login" as_bob "$jaas"
+check "no key or password has changed after the files return" same "$first_keys" "$(keys)"
+check "the broker has not restarted while its files were gone" same "$first_pid" "$(broker_pid)"
 
 # --- between millctl apply and a file
 
-check "an applied topic gets messages" eval 'put KafkaTopic payments "" && fill payments'
+check "a topic created by millctl apply takes messages" eval 'put KafkaTopic payments "" && fill payments'
 tenant KafkaTopic payments "partitions: 2" | add_file payments
-check "a file takes the topic over" gets_shape payments "2 1"
-check "describe names the file" ctl_prints resources.d/payments.yaml describe kafkatopic payments
-check "the takeover keeps the messages" has_messages payments
+check "a resource file takes over a topic created by millctl apply" gets_shape payments "2 1"
+check "millctl describe names the file that took over a topic" ctl_prints resources.d/payments.yaml describe kafkatopic payments
+check "a topic keeps its messages when a file takes it over" has_messages payments
 move_out payments
-check "apply takes it back from the removed file" eval 'unready kafkatopic/payments "deleted after" && put KafkaTopic payments "partitions: 2"'
-check "that keeps the messages too" has_messages payments
+check "millctl apply takes a topic back from a removed file" eval 'unready kafkatopic/payments "deleted after" && put KafkaTopic payments "partitions: 2"'
+check "a topic keeps its messages when millctl apply takes it back" has_messages payments
 
 # --- broken files
 
 tenant KafkaTopic orders "partitions: many" | add_file topic
 tenant KafkaTopic new "replicas: few" | add_file new
-check "get explains a resource that is missing" wait_for 30 "the error" ctl_prints "new.yaml:5:18: spec.replicas" get kafkatopic new
-check "describe explains it too" ctl_prints "new.yaml:5:18: spec.replicas" describe kafkatopic new
-check "get shows the error of a changed file" ctl_prints "topic.yaml:5:20: spec.partitions" get kafkatopics
-check "describe shows it with the resource" ctl_prints "file error  /etc/millrace/resources.d/topic.yaml:5:20" describe kafkatopic orders
+check "millctl get shows the file error of a resource that was never created" wait_for 30 "the error" ctl_prints "new.yaml:5:18: spec.replicas" get kafkatopic new
+check "millctl describe shows the file error of a resource that was never created" ctl_prints "new.yaml:5:18: spec.replicas" describe kafkatopic new
+check "millctl get shows the error of a changed file" ctl_prints "topic.yaml:5:20: spec.partitions" get kafkatopics
+check "millctl describe shows the error of a changed file with its resource" ctl_prints "file error  /etc/millrace/resources.d/topic.yaml:5:20" describe kafkatopic orders
 move_out new
 tenant KafkaTopic orders "" | add_file topic
-check "the errors go with their causes" wait_for 30 "the files" fails ctl_prints refused get kafkatopics
+check "the file errors go once the files are fixed or removed" wait_for 30 "the files" fails ctl_prints refused get kafkatopics
 
 # --- the end of a grace time
 
@@ -89,10 +89,10 @@ move_out users
 check "millctl delete ends a grace time" eval 'unready kafkauser/ann "deleted after" && ctl delete kafkauser ann --timeout=60s && goes secret/ann'
 echo "file_grace_seconds: soon" >>"$etc/millraced.yaml"
 daemon=$(h1 systemctl show -P MainPID millraced)
-check "the reload of a wrong setting fails" fails h1 systemctl reload millraced
+check "the daemon's reload fails on an invalid setting" fails h1 systemctl reload millraced
 check "the daemon keeps running after a failed reload" same "$daemon" "$(h1 systemctl show -P MainPID millraced)"
 sed -i 's/: soon$/: 5/' "$etc/millraced.yaml"
 check "the daemon reloads a short grace time" h1 systemctl reload millraced
 move_out topic
-check "the topic is deleted after that time" eval 'goes kafkatopic/orders && gets_shape orders ""'
-check "an earlier grace time keeps its length" same "$jaas" "$(secret bob sasl.jaas.config)"
+check "a topic whose file is removed is deleted after the short grace time" eval 'goes kafkatopic/orders && gets_shape orders ""'
+check "a running grace time is not shortened by the new setting" same "$jaas" "$(secret bob sasl.jaas.config)"

@@ -34,7 +34,7 @@ small $nodes_directory 4m 755 root
 small /var/lib/millrace-data 200m 755 root
 h1 systemctl enable --now millraced
 example kafka-single | put cluster.yaml
-check "a cluster runs" ready my-cluster 120
+check "a cluster with one broker becomes ready" ready my-cluster 120
 remember_all
 
 # --- the disk of the daemon
@@ -42,26 +42,26 @@ remember_all
 mark
 h1 dd if=/dev/zero of=$state/fill bs=4k 2>/dev/null
 retained 7200000 | put cluster.yaml
-check "a full disk of the daemon is reported" says "no space left for $state/state.db; until that is fixed, changed resources are kept in memory"
-check "a client's write is refused" contains "no space left" < <(example kafka-single | sed 's/my-cluster/other/' | ctl apply -f - 2>&1)
-check "the changed file is kept in memory" spec_has 7200000
-check "and the cluster runs" nothing_harmed
+check "the daemon logs that its disk is full" says "no space left for $state/state.db; until that is fixed, changed resources are kept in memory"
+check "millctl apply is refused while the daemon's disk is full" contains "no space left" < <(example kafka-single | sed 's/my-cluster/other/' | ctl apply -f - 2>&1)
+check "a changed resource file is kept in memory while the daemon's disk is full" spec_has 7200000
+check "a full disk of the daemon restarts neither the daemon nor a node" nothing_harmed
 h1 rm $state/fill
-check "with space it is saved" wait_for 20 "the state file" is_saved 7200000
-check "and applied" wait_for 20 "the file" file_has log.retention.ms=7200000
-check "to the running broker" ready my-cluster
-check "and nothing else happened" lives_on
+check "the changed spec is saved once the daemon's disk has space" wait_for 20 "the state file" is_saved 7200000
+check "the changed spec reaches server.properties once the disk has space" wait_for 20 "the file" file_has log.retention.ms=7200000
+check "the cluster is ready after the daemon's disk was full" ready my-cluster
+check "nothing has crashed or restarted after the daemon's disk was full" lives_on
 
 # --- file systems that are read-only
 
 mark
 h1 mount -o remount,ro $nodes_directory
 retained 3600000 | put cluster.yaml
-check "read-only files of nodes are told" shows my-cluster "Read-only file system"
-check "with what to do" shows my-cluster "the file system is read-only, mount it writable"
+check "the status reports a read-only file system for the nodes' files" shows my-cluster "Read-only file system"
+check "the status advises to mount the nodes' file system writable" shows my-cluster "the file system is read-only, mount it writable"
 h1 mount -o remount,rw $nodes_directory
-check "writable again, it goes on by itself" wait_for 30 "the file" file_has log.retention.ms=3600000
-check "nothing was harmed" lives_on
+check "the change is applied once the nodes' file system is writable again" wait_for 30 "the file" file_has log.retention.ms=3600000
+check "nothing has crashed or restarted after the nodes' files were read-only" lives_on
 
 # --- the host service, and the bus
 
@@ -69,25 +69,25 @@ mark
 h1 systemctl mask --now millrace-hostd 2>/dev/null
 drift
 check "the error names a masked host service, and the remedy" error_says "run 'systemctl unmask millrace-hostd'"
-check "readiness says no" refuses
-check "the cluster runs" nothing_harmed
+check "/readyz fails while the host service is masked" refuses
+check "a masked host service restarts neither the daemon nor a node" nothing_harmed
 h1 systemctl unmask millrace-hostd 2>/dev/null
-check "given back, drift is repaired" repaired
-check "and all is well" healthy
+check "drift is repaired once the host service is unmasked" repaired
+check "the cluster is ready without an error once the host service is unmasked" healthy
 h1 systemctl kill -s KILL millrace-hostd
 drift
-check "killed, it is started again and does its work" repaired
+check "drift is repaired after the host service is killed" repaired
 h1 systemctl kill -s KILL dbus
 drift
-check "so it does when the bus was killed" repaired
+check "drift is repaired after D-Bus is killed" repaired
 mark
 h1 systemctl stop dbus.socket dbus.service
-check "a bus that is down is told" error_says "check 'systemctl status dbus'"
-check "the cluster runs" nothing_harmed
+check "the error advises to check D-Bus when the bus is down" error_says "check 'systemctl status dbus'"
+check "a stopped D-Bus restarts neither the daemon nor a node" nothing_harmed
 drift
 h1 systemctl start dbus.socket
-check "once it is back, drift is repaired" repaired
-check "all in one life of the daemon" nothing_harmed
+check "drift is repaired once D-Bus is back" repaired
+check "neither the daemon nor a node has restarted after D-Bus is back" nothing_harmed
 
 # --- the database
 
@@ -96,48 +96,48 @@ h1 systemctl stop millraced
 h1 dd if=/dev/urandom of=$state/state.db bs=1k seek=8 count=20 conv=notrunc 2>/dev/null
 damaged=$(h1 sha256sum $state/state.db)
 h1 systemctl start millraced 2>/dev/null
-check "a damaged database is told, and the cluster runs" daemon_says "the state file $state/state.db is damaged"
-check "with what to do" says "copy $state/state.db.backup to $state/state.db with the same owner and mode, and start it again"
-check "it was left as it is" same "$damaged" "$(h1 sha256sum $state/state.db)"
+check "the daemon logs that its database is damaged, and no node restarts" daemon_says "the state file $state/state.db is damaged"
+check "the daemon's log says how to restore the database from its backup" says "copy $state/state.db.backup to $state/state.db with the same owner and mode, and start it again"
+check "the daemon leaves a damaged database unchanged" same "$damaged" "$(h1 sha256sum $state/state.db)"
 h1 systemctl stop millraced
 h1 sh -c "cd $state && mv state.db damaged && rm -f state.db-wal && cp -p state.db.backup state.db"
 h1 systemctl start millraced
-check "with the copy in its place all is as before" wait_for 30 "the cluster" is_ready my-cluster
-check "the last spec among it" spec_has 3600000
+check "the cluster is ready after the database is restored from its backup" wait_for 30 "the cluster" is_ready my-cluster
+check "the restored database has the last spec" spec_has 3600000
 sleep 2
-check "nothing was issued or restarted" daemon_says "is ready, on rhel-baremetal"
+check "the daemon starts on the restored database, and no node restarts" daemon_says "is ready, on rhel-baremetal"
 check_fails "nothing at all" said_text "create "
 h1 systemctl stop millraced
 h1 mount -o remount,ro $state
 mark
 h1 systemctl start millraced 2>/dev/null
-check "a read-only disk of the daemon is told, with what to do, and the cluster runs" daemon_says \
+check "the daemon logs its read-only disk with the remedy, and no node restarts" daemon_says \
         "check its owner and mode, and that the file system is mounted writable: Read-only file system"
 h1 mount -o remount,rw $state
-check "writable again, the daemon is back by itself" wait_for 30 "the cluster" is_ready my-cluster
+check "the daemon comes back by itself once its disk is writable again" wait_for 30 "the cluster" is_ready my-cluster
 
 # --- the disk of the nodes
 
 kept() { same 100 "$(h1 kcat -C -q -e -o beginning -b h1:9092 -t kept | wc -l)"; }
 h1 sh -c 'seq 100 | kcat -P -b h1:9092 -t kept'
-check "a hundred messages are there" kept
+check "a topic has 100 messages before the broker's disk fills" kept
 mark
 h1 dd if=/dev/zero of=/var/lib/millrace-data/fill bs=64k 2>/dev/null
 h1 systemctl kill -s KILL kafka@my-cluster-kafka-0
-check "a broker whose disk is full is told" shows my-cluster "my-cluster-kafka-0: " 60
-check "and what to do about it" wait_for 30 "the warning" eval \
+check "the status names a broker whose disk is full" shows my-cluster "my-cluster-kafka-0: " 60
+check "a warning advises to free space on the broker's full disk" wait_for 30 "the warning" eval \
         'ctl get kafka my-cluster -o json | contains "the disk of storage class directory is nearly full, and a node exits when it cannot write: free space there"'
 h1 rm /var/lib/millrace-data/fill
-check "with space it comes back by itself" ready my-cluster 120
-check "with every message" kept
+check "the cluster becomes ready once the broker's disk has space" ready my-cluster 120
+check "the topic has every message after the broker's disk was full" kept
 read_only() { # before anybody has begun to write there again
         h1 sh -c "systemctl kill -s KILL $nodes; for i in \$(seq 50); do mount -o remount,ro /var/lib/millrace-data 2>/dev/null && exit; done; exit 1"
 }
-check "their disk becomes read-only" read_only
+check "the nodes are killed and their disk is remounted read-only" read_only
 # Of the two that are on it, the one that was begun with last.
 is_told() { condition my-cluster | grep -E "my-cluster-(kafka|zookeeper)-0: .*is read-only; check its disk, and mount it writable"; }
-check "a node whose disk is read-only is told, with what to do" wait_for 60 "the status" is_told
-check "by describe, too" shows my-cluster "mount it writable" 60
+check "the Ready condition names a node whose disk is read-only, and the remedy" wait_for 60 "the status" is_told
+check "millctl describe advises to mount the nodes' disk writable" shows my-cluster "mount it writable" 60
 h1 mount -o remount,rw /var/lib/millrace-data
-check "writable again, it comes back by itself" ready my-cluster 120
-check "with every message, too" kept
+check "the cluster becomes ready once the nodes' disk is writable again" ready my-cluster 120
+check "the topic has every message after the nodes' disk was read-only" kept

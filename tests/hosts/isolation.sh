@@ -42,14 +42,14 @@ check "a node can rename a file across directories" prints moved inside \
         'mkdir /tmp/a /tmp/b && touch /tmp/a/moved && python3 -c "import os; os.rename(\"/tmp/a/moved\", \"/tmp/b/moved\")" && ls /tmp/b'
 check "a node cannot make a user namespace" contains "not permitted" < <(inside "unshare -U true")
 check "a process of the nodes' user outside a node reads no key" fails as kafka cat /etc/millrace/nodes/a-1/key
-check "check says that the nodes are isolated" finds "^OK .*isolated"
+check "millctl check says that the nodes are isolated" finds "^OK .*isolated"
 
 h1 sh -c 'groupadd -f docker && usermod -aG docker,adm kafka && install -m 0640 -g docker /etc/hostname /srv/docker && install -m 0640 -g adm /etc/hostname /srv/adm'
-check "a new group that amounts to root outdates the drop-in" observes '.instances["a-0"].dropin' edited
+check "a new root-equivalent group of the nodes' user outdates the drop-in" observes '.instances["a-0"].dropin' edited
 check "the nodes start with the new drop-in" eval 'apply "$(node 0)" "$(node 1)" && start'
 check "a node keeps only the harmless groups of its user" prints /srv/adm inside 'grep -ls . /srv/docker /srv/adm'
 h1 sh -c 'cp /bin/sleep /srv/java && systemd-run -q -u own -p Type=exec -p User=kafka /srv/java infinity'
-check "check names a foreign service of the nodes' user" finds "^WARN .*own.service runs as kafka"
+check "millctl check names a foreign service of the nodes' user" finds "^WARN .*own.service runs as kafka"
 
 host sysctl h1 user.max_user_namespaces=0
 check "the nodes start just after user namespaces were switched off" start
@@ -60,11 +60,11 @@ else
 fi
 
 without_landlock
-check "the nodes start with neither" start
-check "with neither, a node reads the other's key" prints "key of 0 key of 1" keys_seen
-check "check warns of that" finds "^WARN .*can read the keys of other nodes"
+check "the nodes start without user namespaces and Landlock" start
+check "without user namespaces and Landlock, a node reads another node's key" prints "key of 0 key of 1" keys_seen
+check "millctl check warns that nodes can read each other's keys" finds "^WARN .*can read the keys of other nodes"
 
 host sysctl h1 user.max_user_namespaces=100
-check "check names the nodes that were started without isolation" finds "^WARN .*without isolation.*a-0, a-1"
+check "millctl check names the nodes that were started without isolation" finds "^WARN .*without isolation.*a-0, a-1"
 check "with only user namespaces, a node reads only its own key" eval 'start && prints "key of 0" keys_seen'
 host crash h1 # faster than a shutdown

@@ -267,30 +267,30 @@ verify_is_clean() {
 "$MILLRACE_REPOSITORY/tests/stack/distribution" 3.9.1 4.3.1 >/dev/null || bail "the distributions are missing"
 fresh >"$scratch/fresh" 2>&1
 mark
-check "units pass systemd-analyze verify" verify_is_clean
+check "the units pass systemd-analyze verify" verify_is_clean
 check "the message catalog is readable" h1 journalctl --update-catalog
 
 zookeeper_node
 checked "ZooKeeper starts, and is active once its port is bound" started_within zookeeper@z0
-check "its port is bound when it is active" h1 bash -c '</dev/tcp/127.0.0.1/2181'
-check "its status says so" is zookeeper@z0 StatusText running
-check "java is its main process, and only the watcher runs beside it" nothing_left_behind zookeeper@z0
-check "the manifest it started with is kept beside it" h1 grep -q f0 /run/zookeeper/z0/manifest.json
-check "myid was written" h1 grep -qx 1 /var/lib/millrace-data/z0/data/zookeeper/myid
+check "ZooKeeper's port accepts a connection once its unit is active" h1 bash -c '</dev/tcp/127.0.0.1/2181'
+check "the status text of ZooKeeper's unit is 'running'" is zookeeper@z0 StatusText running
+check "java is the main process of ZooKeeper's unit, with only the watcher beside it" nothing_left_behind zookeeper@z0
+check "the manifest that ZooKeeper started with is kept in its runtime directory" h1 grep -q f0 /run/zookeeper/z0/manifest.json
+check "the launcher writes ZooKeeper's myid" h1 grep -qx 1 /var/lib/millrace-data/z0/data/zookeeper/myid
 
 kafka_node
 checked "Kafka starts, and is active once its ports are bound" started_within kafka@k0
-check "java is its main process, and only the watcher runs beside it" nothing_left_behind kafka@k0
+check "java is the main process of Kafka's unit, with only the watcher beside it" nothing_left_behind kafka@k0
 limits() { for limit in LimitNOFILE MemorySwapMax TasksMax OOMScoreAdjust KillMode; do property "$1" "$limit"; done | xargs; } # UNIT
-check "its limits are those of its unit" same "1000000 0 16384 -500 mixed" "$(limits kafka@k0)"
-check "so are ZooKeeper's" same "65536 0 16384 -500 mixed" "$(limits zookeeper@z0)"
-check "its environment is small" environment_is_small kafka@k0
-check "a client gets metadata" metadata 9092
+check "Kafka's unit has the expected limits, OOM score and kill mode" same "1000000 0 16384 -500 mixed" "$(limits kafka@k0)"
+check "ZooKeeper's unit has the expected limits, OOM score and kill mode" same "65536 0 16384 -500 mixed" "$(limits zookeeper@z0)"
+check "Kafka's environment has only PATH, LANG and TZ" environment_is_small kafka@k0
+check "a client gets metadata from the broker with ZooKeeper" metadata 9092
 check "messages can be produced and read" produced_and_read 9092
 h1 touch /etc/millrace/hostd.yaml
-check "it sees no configuration but its own" lists kafka@k0 /etc/millrace nodes
-check "it sees no other node's files" lists kafka@k0 /etc/millrace/nodes k0
-check "it sees no other node's volumes" lists kafka@k0 /var/lib/millrace-data k0
+check "a broker sees only the nodes directory in /etc/millrace" lists kafka@k0 /etc/millrace nodes
+check "a broker sees no other node's files" lists kafka@k0 /etc/millrace/nodes k0
+check "a broker sees no other node's volumes" lists kafka@k0 /var/lib/millrace-data k0
 # systemd counts the launcher's right to a user namespace. It cannot see that java loses that right, which isolation.sh checks.
 for unit in kafka@k0 zookeeper@z0; do
         checked "exposure of $unit is at most 1.7" exposure_at_most "$unit" 1.7
@@ -300,21 +300,21 @@ for unit in millraced millrace-fetch@x-1; do
 done
 checked "exposure of millrace-hostd is at most 2.5" exposure_at_most millrace-hostd 2.5
 
-check "killed, it comes back" restarted_after kafka@k0 KILL
-check "asked to end by another than systemd, it comes back too" restarted_after kafka@k0 TERM
-check "stopped by hand, it stops" h1 systemctl stop kafka@k0
-check "and a stop is no failure" is kafka@k0 Result success
+check "a broker is restarted after SIGKILL" restarted_after kafka@k0 KILL
+check "a broker is restarted after a SIGTERM that is not part of a stop" restarted_after kafka@k0 TERM
+check "systemctl stop stops a broker" h1 systemctl stop kafka@k0
+check "the unit of a stopped broker has the result 'success'" is kafka@k0 Result success
 sleep 3
-check "and it stays stopped" is kafka@k0 ActiveState inactive
-check "the runtime directory is gone" fails h1 test -e /run/kafka/k0
+check "a broker that was stopped by hand stays stopped" is kafka@k0 ActiveState inactive
+check "the runtime directory of a stopped broker is gone" fails h1 test -e /run/kafka/k0
 
 mark
 h1 systemd-run -q --unit=squatter python3 -c 'import socket,time
 s=socket.socket(); s.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1); s.bind(("127.0.0.1", 9092)); s.listen(); time.sleep(600)'
 sleep 1
 h1 systemctl start --no-block kafka@k0
-check "a taken port is named" says kafka@k0 "port 9092 is taken by another process"
-check "in the status, too" wait_for 10 "the status" status_says kafka@k0 "port 9092 is taken"
+check "the launcher logs that a port is taken" says kafka@k0 "port 9092 is taken by another process"
+check "the unit's status text names the taken port" wait_for 10 "the status" status_says kafka@k0 "port 9092 is taken"
 h1 systemctl stop squatter
 check "once the port is free the node starts by itself" becomes kafka@k0 ActiveState active
 h1 systemctl stop kafka@k0
@@ -322,42 +322,42 @@ h1 systemctl stop kafka@k0
 mark
 java=/nowhere/java kafka_launch ""
 h1 systemctl start --no-block kafka@k0
-check "a missing java is named" says kafka@k0 "java not found at /nowhere/java; set 'java: /usr/lib/jvm/"
+check "the launcher logs that java is missing, and what to set" says kafka@k0 "java not found at /nowhere/java; set 'java: /usr/lib/jvm/"
 h1 systemctl stop kafka@k0
 
 mark
 java=/bin/true kafka_launch ""
 h1 systemctl start --no-block kafka@k0
-check "a java that is none does not become active" becomes kafka@k0 ActiveState activating
-check "and is tried again" wait_for 10 "a restart" restarts kafka@k0
+check "the unit is in the state 'activating' when java is /bin/true" becomes kafka@k0 ActiveState activating
+check "systemd restarts a unit whose java exits at once" wait_for 10 "a restart" restarts kafka@k0
 h1 systemctl stop kafka@k0
 
 mark
 kafka_launch "colour blue"
 h1 systemctl start --no-block kafka@k0
-check "an unknown key is refused with its line" says kafka@k0 "launch:13: colour: unknown key"
-check "and not tried again" becomes kafka@k0 ActiveState failed
+check "the launcher refuses an unknown key and names its line" says kafka@k0 "launch:13: colour: unknown key"
+check "a unit with an unknown key fails and is not retried" becomes kafka@k0 ActiveState failed
 
 mark
 kafka_launch $'prepared /var/lib/millrace-data/k0/data/other/meta.properties\nexpect-prepared yes\n'
 h1 systemctl start --no-block kafka@k0
-check "the empty disk of a known node stops it" says kafka@k0 "the disk of a known node is empty"
-check "and it is not tried again" becomes kafka@k0 ActiveState failed
+check "the launcher logs that the disk of a known node is empty" says kafka@k0 "the disk of a known node is empty"
+check "the unit of a known node with an empty disk fails and is not retried" becomes kafka@k0 ActiveState failed
 
 mark
 kafka_launch ""
 h1 mv /var/lib/millrace-data/k0/data /var/lib/millrace-data/k0/gone
 h1 systemctl start --no-block kafka@k0
-check "a missing volume is named" says kafka@k0 "its parent is missing; is the disk mounted?"
+check "the launcher logs that a volume is missing" says kafka@k0 "its parent is missing; is the disk mounted?"
 h1 mv /var/lib/millrace-data/k0/gone /var/lib/millrace-data/k0/data
-check "once it is there the node starts by itself" becomes kafka@k0 ActiveState active
+check "a node starts by itself once its missing volume is back" becomes kafka@k0 ActiveState active
 h1 systemctl stop kafka@k0 zookeeper@z0
 
 kraft_node
 checked "a KRaft node is formatted and starts" started_within kafka@r0
-check "a client gets metadata" metadata 19092
-check "what the format tool printed is not in the journal" never_said kafka@r0 "Formatting"
-check "nor any credential" never_said kafka@r0 "salt="
+check "a client gets metadata from the KRaft node" metadata 19092
+check "the output of Kafka's format tool is not in the journal" never_said kafka@r0 "Formatting"
+check "no SCRAM credential is in the KRaft node's journal" never_said kafka@r0 "salt="
 h1 systemctl stop kafka@r0
 checked "it starts again without being formatted" started_within kafka@r0
 h1 systemctl stop kafka@r0

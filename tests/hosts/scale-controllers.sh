@@ -25,24 +25,24 @@ change "a static quorum becomes ready" apply cluster 3.9.1
 clients_begin
 check "a group reads the first records" group_reads -c 10
 change "Kafka is upgraded" apply cluster "$KAFKA_VERSION"
-check "the quorum is still static" votes '[]'
-check "another value of the annotation is refused" fails ctl annotate kafka my-cluster millrace.io/quorum=static
+check "the quorum is still static after the upgrade of Kafka" votes '[]'
+check "the annotation millrace.io/quorum=static is refused" fails ctl annotate kafka my-cluster millrace.io/quorum=static
 change "the quorum is made dynamic" ctl annotate kafka my-cluster millrace.io/quorum=dynamic
-check "its voter has a directory" votes '[1]'
-check "the broker has no static voters" lacks controller.quorum.voters -- h1 cat "$(directory kafka 0)/server.properties"
+check "the dynamic quorum's voter has a directory id" votes '[1]'
+check "the broker has no controller.quorum.voters once the quorum is dynamic" lacks controller.quorum.voters -- h1 cat "$(directory kafka 0)/server.properties"
 
 before=$(pids "$(unit old-1)")
 change "two controllers are added" apply controllers new 2
-check "three vote" votes '[1,2,3]'
-check "the first did not restart" same "$before" "$(pids "$(unit old-1)")"
+check "the quorum has three voters after two controllers are added" votes '[1,2,3]'
+check "adding controllers does not restart the first controller" same "$before" "$(pids "$(unit old-1)")"
 
 mark
 before=$(pids "$(kafka 0)" "$(unit new-2)" "$(unit new-3)")
 change "the first controller is replaced" apply replacement
-check "the new ones vote" votes '[2,3,4]'
-check "the old one is gone" lacks old-1 -- units
-check "no other node restarted" same "$before" "$(pids "$(kafka 0)" "$(unit new-2)" "$(unit new-3)")"
+check "the three new controllers are the quorum's voters" votes '[2,3,4]'
+check "the replaced controller's unit is gone" lacks old-1 -- units
+check "replacing a controller restarts no other node" same "$before" "$(pids "$(kafka 0)" "$(unit new-2)" "$(unit new-3)")"
 check "the broker finds the new leader and creates a topic" passes "$bootstrap" afterwards
-[[ $KAFKA_VERSION == 4.[123].* ]] || check "the old one is unregistered" wait_for 120 "that" journal_says registration//controller-1
+[[ $KAFKA_VERSION == 4.[123].* ]] || check "the daemon logs the unregistration of the replaced controller" wait_for 120 "that" journal_says registration//controller-1
 clients_end
 calm "three new controllers"

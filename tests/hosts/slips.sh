@@ -190,8 +190,8 @@ host_with_package h1
 set_up "the client" client_build
 set_up "the faults" faults_prepare
 check "the cluster is applied" apply spec
-check "it becomes ready, with its topics" eval 'settled 300 && ctl wait kafkatopic "${topics[@]}" --timeout 10m' || bail "there is no cluster"
-check "the client writes" eval 'client_start && recovers' || bail "nothing is written"
+check "the cluster and its topics become ready" eval 'settled 300 && ctl wait kafkatopic "${topics[@]}" --timeout 10m' || bail "there is no cluster"
+check "the client starts, and the cluster takes its writes" eval 'client_start && recovers' || bail "nothing is written"
 for i in "${!chosen[@]}"; do
         step $((i + 1)) "${chosen[i]# }" || bail "repeat this with MILLRACE_SLIPS_SEED=$seed MILLRACE_SLIPS=$((i + 1))"
 done

@@ -33,22 +33,22 @@ check "a cluster is applied" ctl apply -f - <<-YAML
 	spec: {kafka: {version: 4.3.1, listeners: [{name: plain, port: 9092, type: internal, tls: false}]}}
 	$(pool 3)
 YAML
-check "it warns that there is no standby" wait_for 60 "the warning" warning NoStandby
-check "a host without a copy cannot take over" host_refuses "run this on a standby" h2 millctl host takeover
-check "the manual sets up standbys" typed standby h1 || bail "there is no standby"
-check "the warning ends" wait_for 30 "its end" no_warning
+check "the cluster warns that there is no standby" wait_for 60 "the warning" warning NoStandby
+check "a host without a standby copy cannot take over" host_refuses "run this on a standby" h2 millctl host takeover
+check "the manual's commands set up standbys" typed standby h1 || bail "there is no standby"
+check "the NoStandby warning ends once there is a standby" wait_for 30 "its end" no_warning
 check "the cluster becomes ready" settled 300 || bail "there is no cluster"
 
 topic orders 86400000 3 >"$(root_of h1)$orders"
 check "a user is added" ctl apply -f - < <(tenant KafkaUser ann "authentication: {type: scram-sha-512}")
-check "a Secret makes the copy larger than one part" ctl apply -f - \
+check "a Secret is applied that makes the standby copy larger than one part" ctl apply -f - \
         <<<"{apiVersion: v1, kind: Secret, metadata: {name: large}, data: {k: $(head -c 500000 /dev/urandom | base64 -w0)}}"
 check "the user and the topic become ready" wait_for 60 "both" ctl wait kafkauser/ann kafkatopic/orders
-check "the topic gets messages" fill h2 orders
-check "the copy follows without a command" copy_follows h2
-check "only root can read it and its key" same "600 root 600 root" "$(on h2 stat -c '%a %U' $copy ${copy%.*}.key | xargs)"
+check "the topic takes messages" fill h2 orders
+check "the standby copy follows a change without a command" copy_follows h2
+check "only root can read the standby copy and its key" same "600 root 600 root" "$(on h2 stat -c '%a %U' $copy ${copy%.*}.key | xargs)"
 check "a host that is not a standby has no copy" on h3 test ! -e $copy
-check "the manual checks the copy" typed standby-check h2
+check "the manual's commands check the standby copy" typed standby-check h2
 keys=$(keys) || bail "the keys cannot be read"
 pids=$(pids_on h2 h3)
 
@@ -56,42 +56,42 @@ pids=$(pids_on h2 h3)
 
 host crash h1
 brain=h2
-check "Kafka goes on without it" wait_for 60 "the messages" holds h2 orders 100
-check "one command of the manual takes over" typed takeover h2
-check "the CA and the password are the same" same "$keys" "$(keys)"
-check "the other host obeys" becomes h3 Online
-check "the lost standby is stale" wait_for 30 "the status" standby_is h1 Stale
-check "so the warning is back" wait_for 60 "the warning" warning NoStandby
+check "Kafka serves the messages without the control host" wait_for 60 "the messages" holds h2 orders 100
+check "the standby takes over with one command of the manual" typed takeover h2
+check "the CA and the password are the same after the takeover" same "$keys" "$(keys)"
+check "the third host is Online for the new control host" becomes h3 Online
+check "the lost control host is listed as a stale standby" wait_for 30 "the status" standby_is h1 Stale
+check "the NoStandby warning returns after the takeover" wait_for 60 "the warning" warning NoStandby
 topic orders -1 3 >"$(root_of h2)$orders"
-check "the new control host changes Kafka" wait_for 60 "the retention" retention_is orders -1
-check "a second takeover is refused" host_refuses "millraced is running" h2 millctl host takeover
+check "the new control host changes a topic's retention" wait_for 60 "the retention" retention_is orders -1
+check "a second takeover is refused while the daemon runs" host_refuses "millraced is running" h2 millctl host takeover
 
 # --- it returns before the new control host can reach it
 
 on h2 systemctl stop millraced
 host boot h1
-check "its broker starts" wait_for 120 "the broker" on h1 kcat -L -b h1:9092
-check "the former daemon leaves even its own host alone" wait_for 60 "the refusal" host_is_down h1 h1 "it is left alone"
-check "it has carried out no step" same 0 "$(brain=h1 metric steps_total)"
-check "the manual retires it" typed retire h1
+check "the broker of the former control host answers after a boot" wait_for 120 "the broker" on h1 kcat -L -b h1:9092
+check "the former control host's daemon leaves even its own host alone" wait_for 60 "the refusal" host_is_down h1 h1 "it is left alone"
+check "the former control host's daemon has carried out no step" same 0 "$(brain=h1 metric steps_total)"
+check "the manual's commands retire the former control host's daemon" typed retire h1
 on h2 systemctl start millraced
-check "the cluster is whole again" settled 200
-check "the former control host gets a copy" wait_for 60 "the copy" standby_is h1 Current
-check "which follows the changes" copy_follows h1
+check "the cluster settles after the former control host returns" settled 200
+check "the former control host gets a current standby copy" wait_for 60 "the copy" standby_is h1 Current
+check "the former control host's standby copy follows a change" copy_follows h1
 
 # --- back again, while the control host runs
 
-check "it takes over again" host_says "Nothing waits for consent" h1 millctl host takeover --timeout 3m
+check "the former control host takes over again" host_says "Nothing waits for consent" h1 millctl host takeover --timeout 3m
 brain=h1
-check "its old file did not win" h1 grep -e "retention.ms: -1" $orders
-check "the other daemon is refused" wait_for 30 "the refusal" host_is_down h2 h3 "the millraced on h1"
-check "the messages are there" holds h1 orders 100
-check "no node of the other hosts was restarted" same "$pids" "$(pids_on h2 h3)"
+check "the second takeover replaces an outdated resource file with the newer one" h1 grep -e "retention.ms: -1" $orders
+check "a host refuses the displaced daemon after the second takeover" wait_for 30 "the refusal" host_is_down h2 h3 "the millraced on h1"
+check "the topic has its messages after both takeovers" holds h1 orders 100
+check "the takeovers restart no node on the other hosts" same "$pids" "$(pids_on h2 h3)"
 
-check "the manual removes a standby" typed unstandby h1
-check "its copies and key are gone" lacks standby -- on h2 ls ${copy%/*}
+check "the manual's commands remove a standby" typed unstandby h1
+check "a removed standby has no copy or key left" lacks standby -- on h2 ls ${copy%/*}
 check "a backup with the host's key is made" ctl backup --host-key /root/local.backup
-check "it does not end the warning" wait_for 30 "the warning" warning NoStandby
+check "a backup with the host's key does not end the NoStandby warning" wait_for 30 "the warning" warning NoStandby
 h1 sh -c 'umask 077; echo correct horse >/root/passphrase'
 check "a backup with a passphrase is made" typed backup h1
-check "it ends the warning" wait_for 30 "its end" no_warning
+check "a backup with a passphrase ends the NoStandby warning" wait_for 30 "its end" no_warning

@@ -42,14 +42,14 @@ roll() { # WHAT SECONDS REASON CMD...: CMD makes all three brokers restart, for 
         calm "$what: every broker is there again"
         note "$what: $(watch_end)"
         for n in 0 1 2; do
-                check "$what: broker $n has restarted, and why is told" \
+                check "$what: the daemon logs the restart of broker $n with its reason" \
                         journal_says "restart my-cluster-kafka-$n: .*$reason"
         done
-        check "$what: no other process than before runs on" differ $before
-        check "$what: never two at once" one_at_a_time
-        check "$what: each of them once" each_once 9091 9101 9111
-        check "$what: the active controller last" same "$controller" "$(restarted_ports | tail -n 1)"
-        check "$what: never fewer replicas in sync than the topic demands" in_sync
+        check "$what: every broker has a new process" differ $before
+        check "$what: two brokers are never down at once" one_at_a_time
+        check "$what: each broker restarts once" each_once 9091 9101 9111
+        check "$what: the active controller restarts last" same "$controller" "$(restarted_ports | tail -n 1)"
+        check "$what: in-sync replicas never fall below min.insync.replicas" in_sync
         check "$what: no ZooKeeper node restarted" same "$zookeepers" "$(pids $(zookeeper 0) $(zookeeper 1) $(zookeeper 2))"
 }
 differ() { # PIDS of before
@@ -65,8 +65,8 @@ test_killed() { # UNIT NODE
         pid=$(property "$1" MainPID)
         mark
         h1 kill -KILL "$pid"
-        check "$2 killed: it runs again" wait_for 120 "$2" started_anew "$1" "$pid"
-        check "$2 killed: told with its reason" tells "Warning * $2: *"
+        check "$2 runs again after it is killed" wait_for 120 "$2" started_anew "$1" "$pid"
+        check "a Warning event names $2 after it is killed" tells "Warning * $2: *"
         calm "$2 killed: back to the spec"
 }
 
@@ -75,12 +75,12 @@ test_stopped() {
         others=$(pids $(kafka 0) $(kafka 2) $(zookeeper 0))
         mark
         h1 systemctl stop "$(kafka 1)"
-        check "a broker stopped by hand: it is said what the daemon waits for, and how to keep it down" \
+        check "the plan suggests millctl hold for a broker that was stopped by hand" \
                 wait_for 20 "the words" plan_says "'millctl hold my-cluster-kafka-1' keeps it down"
-        check "it is started after the grace period, with these words" \
+        check "an event reports the start of a broker stopped by hand, and suggests a hold" \
                 tells "Warning Repaired my-cluster-kafka-1: start my-cluster-kafka-1: *stopped by hand*millctl hold my-cluster-kafka-1*"
         calm "a broker stopped by hand: back to the spec"
-        check "nobody else was touched" same "$others" "$(pids $(kafka 0) $(kafka 2) $(zookeeper 0))"
+        check "the repair of a stopped broker restarts no other broker, nor ZooKeeper 0" same "$others" "$(pids $(kafka 0) $(kafka 2) $(zookeeper 0))"
 }
 plan_says() { ctl plan | contains "$1"; }
 
@@ -90,10 +90,10 @@ test_hold() {
         h1 systemctl stop "$(kafka 1)"
         sleep $((grace + 4))
         check "a held node that was stopped stays down" is_state "$(kafka 1)" inactive
-        check "and the plan says why" plan_says "it is held: a new disk"
-        check "and nothing was repaired" tells_not "* Repaired my-cluster-kafka-1: *"
+        check "the plan gives the reason for a hold" plan_says "it is held: a new disk"
+        check "no Repaired event names a held node" tells_not "* Repaired my-cluster-kafka-1: *"
         ctl release my-cluster-kafka-1
-        check "released, it is started" wait_for 120 "broker 1" is_state "$(kafka 1)" active
+        check "a stopped node is started when its hold is released" wait_for 120 "broker 1" is_state "$(kafka 1)" active
         calm "after a hold: back to the spec"
 }
 
@@ -109,28 +109,28 @@ test_files() {
                 rm $(directory kafka 1)/my-cluster-kafka-1.pem; rm -r $(directory zookeeper 2)
                 rm -r $(directory zookeeper 1)/log4j.properties; echo junk >$(directory kafka 2)/manifest.json
                 systemctl disable -q $(zookeeper 0)"
-        check "drop-in edited: told with its reason" \
+        check "an event reports the repair of an edited drop-in" \
                 tells "Warning Repaired my-cluster-kafka-0: update unit my-cluster-kafka-0: 50-millrace.conf was edited and is written again*"
-        check "drop-in removed: told with its reason" \
+        check "an event reports the repair of a removed drop-in" \
                 tells "Warning Repaired my-cluster-kafka-1: update unit my-cluster-kafka-1: 50-millrace.conf was removed and is written again*"
-        check "properties edited: told with its reason" \
+        check "an event reports the repair of an edited server.properties" \
                 tells "Warning Repaired my-cluster-kafka-0: update file my-cluster-kafka-0/server.properties: its content differs*"
-        check "properties removed: told with its reason" \
+        check "an event reports the repair of a removed server.properties" \
                 tells "Warning Repaired my-cluster-kafka-2: create file my-cluster-kafka-2/server.properties: it was removed"
-        check "ZooKeeper's configuration edited: told with its reason" \
+        check "an event reports the repair of an edited zoo.cfg" \
                 tells "Warning Repaired my-cluster-zookeeper-0: update file my-cluster-zookeeper-0/zoo.cfg: its content differs*"
-        check "ZooKeeper's configuration removed: told with its reason" \
+        check "an event reports the repair of a removed zoo.cfg" \
                 tells "Warning Repaired my-cluster-zookeeper-1: create file my-cluster-zookeeper-1/zoo.cfg: it was removed"
-        check "a node's key and certificate deleted: told with its reason" \
+        check "an event reports the repair of a node's deleted key and certificate" \
                 tells "Warning Repaired my-cluster-kafka-1: create file my-cluster-kafka-1/my-cluster-kafka-1.pem: it was removed"
-        check "all files of a node deleted, with their directory: told with its reason" \
+        check "an event reports the repair of a node's deleted directory" \
                 tells "Warning Repaired my-cluster-zookeeper-2: create file my-cluster-zookeeper-2/cluster-ca.crt: it was removed"
-        check "a damaged manifest: told with its reason" tells "Warning Repaired my-cluster-kafka-2: * unit my-cluster-kafka-2: *"
-        check "a disabled unit: told with its reason" \
+        check "an event reports the repair of a unit with a damaged manifest" tells "Warning Repaired my-cluster-kafka-2: * unit my-cluster-kafka-2: *"
+        check "an event reports the repair of a disabled unit" \
                 tells "Warning Repaired my-cluster-zookeeper-0: update unit my-cluster-zookeeper-0: *enabled false → true*"
         calm "files edited and removed: back to the spec"
-        check "they hold what they held, with their owners and modes" same "$sums" "$(file_sums)"
-        check "nothing was restarted" kept_running "$before"
+        check "the repaired files have their former contents, owners and modes" same "$sums" "$(file_sums)"
+        check "the repair of files restarts no node" kept_running "$before"
 }
 file_sums() {
         h1 bash -c "cd /etc && find millrace/nodes systemd/system/{kafka,zookeeper}@*.d -type f -exec stat -c '%n %U:%G %a' {} + | sort
@@ -141,16 +141,16 @@ test_dynamic() {
         local before
         before=$(all_pids)
         mark
-        check "a dynamic setting changes" change 's/^      min.insync/      background.threads: 11\n      log.retention.ms: 7200000\n&/'
-        check "it is told with its reason" tells "Normal SpecChanged *: background.threads: not set → 11*"
-        check "and so is one that had no value" wait_for 180 "the step" step_logged "* update setting broker/*/log.retention.ms: not set → 7200000*"
+        check "a spec with two new dynamic settings is applied" change 's/^      min.insync/      background.threads: 11\n      log.retention.ms: 7200000\n&/'
+        check "a SpecChanged event names the new value of background.threads" tells "Normal SpecChanged *: background.threads: not set → 11*"
+        check "the daemon logs the step that sets log.retention.ms" wait_for 180 "the step" step_logged "* update setting broker/*/log.retention.ms: not set → 7200000*"
         calm "dynamic settings: done"
-        check "the brokers have it" brokers_have background.threads=11 log.retention.ms=7200000
-        check "nothing was restarted" kept_running "$before"
-        check "it is taken back" change '/background.threads/d; s/log.retention.ms: .*/log.retention.ms: 3600000/'
+        check "all brokers have the new dynamic settings" brokers_have background.threads=11 log.retention.ms=7200000
+        check "new dynamic settings restart no node" kept_running "$before"
+        check "a spec that drops one dynamic setting and changes another is applied" change '/background.threads/d; s/log.retention.ms: .*/log.retention.ms: 3600000/'
         calm "dynamic settings taken back: done"
-        check "the brokers have what the spec says now" brokers_have background.threads=10 log.retention.ms=3600000
-        check "and still nothing was restarted" kept_running "$before"
+        check "all brokers have the default for a dropped setting, and the changed value" brokers_have background.threads=10 log.retention.ms=3600000
+        check "dropping a dynamic setting restarts no node" kept_running "$before"
 }
 brokers_have() { # KEY=VALUE...
         local n pair
@@ -165,12 +165,12 @@ test_limits() {
         local before
         before=$(all_pids)
         mark
-        check "a memory limit changes" change '0,/jvmOptions/s/^    jvmOptions/    resources: {limits: {memory: 900Mi, cpu: "1500m"}}\n&/'
-        check "it is told with its reason" wait_for 180 "the step" step_logged "* update unit my-cluster-kafka-0: *memory limit*"
+        check "a spec with memory and CPU limits is applied" change '0,/jvmOptions/s/^    jvmOptions/    resources: {limits: {memory: 900Mi, cpu: "1500m"}}\n&/'
+        check "the daemon logs the step that sets the memory limit" wait_for 180 "the step" step_logged "* update unit my-cluster-kafka-0: *memory limit*"
         calm "limits: done"
-        check "systemd knows the limits" eval 'same "943718400 1.500000s" "$(property $(kafka 0) MemoryMax) $(property $(kafka 0) CPUQuotaPerSecUSec)"'
-        check "and so does the kernel" same 943718400 "$(memory_limit "$(kafka 0)")"
-        check "nothing was restarted" kept_running "$before"
+        check "the broker's unit has the new memory and CPU limits" eval 'same "943718400 1.500000s" "$(property $(kafka 0) MemoryMax) $(property $(kafka 0) CPUQuotaPerSecUSec)"'
+        check "the broker's cgroup has the new memory limit" same 943718400 "$(memory_limit "$(kafka 0)")"
+        check "new resource limits restart no node" kept_running "$before"
 }
 
 # The daemon dies as soon as the first broker was told to restart.
@@ -189,11 +189,11 @@ test_edited_in_roll() {
         check "edited in a roll: a static setting changes, and again when one broker has it" edit_in_roll
         calm "edited in a roll: done"
         note "edited in a roll: $(watch_end)"
-        check "edited in a roll: all brokers have the second" eval 'for n in 0 1 2; do h1 grep -qx queued.max.requests=402 "$(directory kafka $n)/server.properties" || return 1; done'
-        check "edited in a roll: never two at once" one_at_a_time
-        check "edited in a roll: each of them" same "9091 9101 9111" "$(restarted_ports | sort -nu | xargs)"
-        check "edited in a roll: nobody for a change that was over: four or five restarts" eval '[[ $(restarted_ports | wc -l) == [45] ]]'
-        check "edited in a roll: never fewer replicas in sync than the topic demands" in_sync
+        check "edited in a roll: all brokers have the second value" eval 'for n in 0 1 2; do h1 grep -qx queued.max.requests=402 "$(directory kafka $n)/server.properties" || return 1; done'
+        check "edited in a roll: two brokers are never down at once" one_at_a_time
+        check "edited in a roll: every broker restarts" same "9091 9101 9111" "$(restarted_ports | sort -nu | xargs)"
+        check "edited in a roll: the two changes take only four or five restarts" eval '[[ $(restarted_ports | wc -l) == [45] ]]'
+        check "edited in a roll: in-sync replicas never fall below min.insync.replicas" in_sync
 }
 edit_in_roll() {
         change 's/queued.max.requests: 400/queued.max.requests: 401/' &&
@@ -208,11 +208,11 @@ test_ensemble() {
         mark
         watch_begin 2181 2191 2201
         check "a static setting of ZooKeeper changes" change '/^  zookeeper:/a\    config: {snapCount: 90000}'
-        check "which restarts it" tells "Normal Restarted my-cluster-zookeeper-0: *snapCount*"
+        check "an event reports a restart of ZooKeeper for the changed snapCount" tells "Normal Restarted my-cluster-zookeeper-0: *snapCount*"
         calm "a roll of ZooKeeper: done"
         note "a roll of ZooKeeper: $(watch_end)"
-        check "a roll of ZooKeeper: never two at once" one_at_a_time
-        check "a roll of ZooKeeper: each of them once" each_once 2181 2191 2201
+        check "a roll of ZooKeeper: two nodes are never down at once" one_at_a_time
+        check "a roll of ZooKeeper: each node restarts once" each_once 2181 2191 2201
         check "a roll of ZooKeeper: no broker restarted" same "$before" "$(pids $first)"
 }
 
@@ -223,23 +223,23 @@ test_broken() {
         declare -A before
         for n in 0 1 2; do before[$n]=$(property "$(kafka $n)" MainPID); done
         check "a setting that Kafka refuses is applied" change 's/^      min.insync/      create.topic.policy.class.name: nowhere.Policy\n&/'
-        check "one broker is restarted with it" tells "Normal Restarted my-cluster-kafka-*: *create.topic.policy.class.name*"
+        check "a broker is restarted with the setting that Kafka refuses" tells "Normal Restarted my-cluster-kafka-*: *create.topic.policy.class.name*"
         broken=$(events | sed -n 's/^Normal Restarted my-cluster-kafka-\(.\): .*/\1/p' | head -n 1)
         unit=$(kafka "$broken")
-        check "it fails again and again" wait_for 240 "three failures" eval '[ "$(property "$unit" NRestarts)" -ge 3 ]'
-        check "which the status says" wait_for 90 "the status" not_ready "my-cluster-kafka-$broken"
-        check "with the last error of its log" wait_for 60 "the cause" not_ready "Class nowhere.Policy could not be found"
-        check "the plan says what it waits for" plan_says "my-cluster-kafka-$broken"
+        check "the broker with the refused setting fails at least three times" wait_for 240 "three failures" eval '[ "$(property "$unit" NRestarts)" -ge 3 ]'
+        check "the Ready condition names the failing broker" wait_for 90 "the status" not_ready "my-cluster-kafka-$broken"
+        check "the Ready condition quotes the error in the failing broker's log" wait_for 60 "the cause" not_ready "Class nowhere.Policy could not be found"
+        check "the plan names the failing broker" plan_says "my-cluster-kafka-$broken"
         for n in 0 1 2; do
                 [ "$n" = "$broken" ] || others+=("$n")
         done
         for n in "${others[@]}"; do
                 check "the first failure stopped the roll: broker $n is untouched" same "${before[$n]}" "$(property "$(kafka "$n")" MainPID)"
         done
-        check "fixed, it recovers" change '/create.topic.policy.class.name/d'
+        check "a spec without the refused setting is applied" change '/create.topic.policy.class.name/d'
         calm "after the broken setting: back to the spec"
         for n in "${others[@]}"; do
-                check "broker $n never restarted" same "${before[$n]}" "$(property "$(kafka "$n")" MainPID)"
+                check "broker $n has not restarted after the refused setting is removed" same "${before[$n]}" "$(property "$(kafka "$n")" MainPID)"
         done
 }
 not_ready() { condition my-cluster Ready | contains "False" && condition my-cluster Ready | contains "$1"; }
@@ -249,11 +249,11 @@ test_asked() {
         pid=$(property "$(zookeeper 1)" MainPID)
         others=$(pids $(zookeeper 0) $(zookeeper 2) $first)
         mark
-        check "a restart is asked for" ctl restart my-cluster-zookeeper-1 --reason "an errand"
-        check "it is made" wait_for 120 "the restart" started_anew "$(zookeeper 1)" "$pid"
-        check "it is told with its reason" tells "Normal Restarted my-cluster-zookeeper-1: *asked for: an errand*"
+        check "millctl restart accepts a request for one ZooKeeper node" ctl restart my-cluster-zookeeper-1 --reason "an errand"
+        check "the ZooKeeper node restarts on request" wait_for 120 "the restart" started_anew "$(zookeeper 1)" "$pid"
+        check "an event gives the reason for the requested restart" tells "Normal Restarted my-cluster-zookeeper-1: *asked for: an errand*"
         calm "restart asked for: done"
-        check "nobody else was touched" same "$others" "$(pids $(zookeeper 0) $(zookeeper 2) $first)"
+        check "a requested restart of one node restarts no other" same "$others" "$(pids $(zookeeper 0) $(zookeeper 2) $first)"
 }
 
 test_daemon() {
@@ -264,21 +264,21 @@ test_daemon() {
         check "stopping the daemon and the host service stops no node" kept_running "$before"
         h1 systemctl start millraced
         calm "the daemon is back"
-        check "and nothing was restarted" kept_running "$before"
+        check "starting the daemon again restarts no node" kept_running "$before"
 }
 
 test_deleted() {
         local claims
         claims=$(h1 ls /var/lib/millrace-data | wc -l)
         check "the cluster is deleted" ctl delete -f - <"$spec"
-        check "its resources are gone" wait_for 120 "the end" eval 'ctl get kafka,kafkauser -o json | jq -e ".items == []"'
-        check "no unit is left" prints_nothing units
-        check "no file of a node is left" prints_nothing h1 find /etc/millrace/nodes -mindepth 1
-        check "no drop-in is left" prints_nothing h1 find /etc/systemd/system -name '*my-cluster*'
-        check "only the CAs' secrets stay, for the kept claims" same "$(echo my-cluster-{clients,cluster}-ca{,-cert})" \
+        check "the deleted cluster's Kafka and KafkaUser resources are gone" wait_for 120 "the end" eval 'ctl get kafka,kafkauser -o json | jq -e ".items == []"'
+        check "the deleted cluster leaves no unit" prints_nothing units
+        check "the deleted cluster leaves no node files" prints_nothing h1 find /etc/millrace/nodes -mindepth 1
+        check "the deleted cluster leaves no drop-in" prints_nothing h1 find /etc/systemd/system -name '*my-cluster*'
+        check "the deleted cluster leaves only the CAs' Secrets, for the kept claims" same "$(echo my-cluster-{clients,cluster}-ca{,-cert})" \
                 "$(ctl secret list | grep -o '^my-[^ ]*' | xargs)"
-        check "the claims are kept" eval 'same 6 $claims && same 6 "$(h1 ls /var/lib/millrace-data | wc -l)"'
-        check "with the data" h1 test -e /var/lib/millrace-data/data-my-cluster-kafka-0/data/kafka-log0/meta.properties
+        check "the deleted cluster's six claims are kept" eval 'same 6 $claims && same 6 "$(h1 ls /var/lib/millrace-data | wc -l)"'
+        check "a kept claim still has the broker's data" h1 test -e /var/lib/millrace-data/data-my-cluster-kafka-0/data/kafka-log0/meta.properties
 }
 
 memory() { h1 sed -n "s/^$1: *\([0-9]*\) kB/\1/p" "/proc/$(property millraced MainPID)/smaps_rollup"; } # FIELD: KiB
@@ -290,15 +290,15 @@ root=$(root_of h1)
 setting "grace_seconds: $grace"
 example kafka-persistent >"$spec"
 from=$(seconds)
-check "a cluster is applied" ctl apply -f - <"$spec"
-check "it becomes ready" settled 300
+check "a cluster with ZooKeeper is applied" ctl apply -f - <"$spec"
+check "the cluster with ZooKeeper becomes ready" settled 300
 note "Ready after $(since "$from") s"
-check "a producer begins" load_begin load
+check "a producer starts" load_begin load
 calm "nothing happens"
 check "the daemon has at most 8 MiB of private memory" test "$(memory Anonymous)" -le 8192
 note "the daemon takes $(memory Pss) KiB, $(memory Anonymous) of them its own"
 
-check "secrets cannot be removed under it: only their resource can" \
+check "the API refuses to delete a node's Secret with status 409" \
         same 409 "$(h1 curl -s -o /dev/null -w '%{http_code}' -X DELETE --unix-socket /run/millrace/api.sock http://localhost/api/v1/namespaces/default/secrets/my-cluster-kafka-0)"
 test_killed "$(kafka 1)" my-cluster-kafka-1
 test_killed "$(zookeeper 2)" my-cluster-zookeeper-2
@@ -308,7 +308,7 @@ test_files
 test_dynamic
 test_limits
 roll "a larger heap" -Xmx change '0,/-Xmx: 256m/s//-Xmx: 272m/'
-check "the heap reaches the process" eval 'command_line "$(kafka 2)" | contains -Xmx272m'
+check "the broker's command line has the larger heap" eval 'command_line "$(kafka 2)" | contains -Xmx272m'
 roll "a static setting, and the daemon killed in the middle" queued.max.requests kill_in_roll
 test_edited_in_roll
 test_ensemble

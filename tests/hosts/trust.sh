@@ -67,33 +67,33 @@ MILLRACE_PACKAGE=$(echo "$earlier"/build/packages/millrace_*.deb) host_with_pack
 pki=$(root_of h1)/root/pki
 set_up "the certificates" make_certificates
 check "the earlier release runs a cluster and a Connect with a chain" eval 'apply_cluster && both_ready' || bail "there is no cluster"
-check "it admits a sibling CA's client" logs_in stranger 9093
+check "the earlier release admits a sibling CA's client" logs_in stranger 9093
 before=$(processes)
 
 cp "$package" "$(root_of h1)/var/tmp/this.deb"
 check "the host is upgraded" h1 dpkg --force-confold -i /var/tmp/this.deb
-check "an approval lists the dropped root" wait_for 120 "the approval" lists kafka my-cluster "my-cluster-clients-ca drops CN=root"
-check "it lists the added partner" lists kafka my-cluster "my-cluster-clients-ca adds CN=partner"
-check "the Connect lists its root" wait_for 120 "the approval" lists kafkaconnect c "drops CN=root"
-check "both are ready" both_ready
-check "nothing has restarted" same "$before" "$(processes)"
-check "the sibling's client still gets in" logs_in stranger 9093
-check "the partner's client is still refused" is_refused guest 9093
-check "the worker still trusts the root" worker_trusts 2
+check "the cluster's approval lists the dropped root CA" wait_for 120 "the approval" lists kafka my-cluster "my-cluster-clients-ca drops CN=root"
+check "the cluster's approval lists the added partner CA" lists kafka my-cluster "my-cluster-clients-ca adds CN=partner"
+check "the Connect's approval lists the dropped root CA" wait_for 120 "the approval" lists kafkaconnect c "drops CN=root"
+check "the cluster and the Connect are ready after the upgrade" both_ready
+check "the upgrade restarts neither the broker nor the worker" same "$before" "$(processes)"
+check "the sibling CA's client is still admitted before the approval" logs_in stranger 9093
+check "the partner CA's client is still refused before the approval" is_refused guest 9093
+check "the worker still trusts the root CA before the approval" worker_trusts 2
 
-check "the user approves the cluster's change" approve kafka my-cluster
-check "the partner's client is admitted" wait_for 300 "the new trust" logs_in guest 9093
-check "the user approves the Connect's change" approve kafkaconnect c
-check "the worker trusts only the issuing CA" wait_for 300 "the new trust" worker_trusts 1
-check "both are ready again" both_ready
-check "the own CA's client is admitted" logs_in member 9093
-for port in 9093 9091 9090; do check "the sibling's client is refused on $port" is_refused stranger $port; done
-check "millctl sends a message without the root" sends
+check "the user approves the cluster's change of trust" approve kafka my-cluster
+check "the partner CA's client is admitted after the approval" wait_for 300 "the new trust" logs_in guest 9093
+check "the user approves the Connect's change of trust" approve kafkaconnect c
+check "the worker trusts only the issuing CA after the approval" wait_for 300 "the new trust" worker_trusts 1
+check "the cluster and the Connect are ready after the approvals" both_ready
+check "the issuing CA's client is admitted after the approval" logs_in member 9093
+for port in 9093 9091 9090; do check "the sibling CA's client is refused on port $port after the approval" is_refused stranger $port; done
+check "millctl sends a message after the root CA is dropped" sends
 
 before=$(processes)
 check "an expired listener certificate with a wrong key is applied" ctl apply -f - < <(secret own crt=expired.crt key=guest.key)
-check "a warning names both faults" wait_for 60 "the warning" warning "does not match the certificate, and the certificate expired on"
-check "the broker keeps its pair" shows member
-check "the good pair is applied again" ctl apply -f - < <(secret own crt=member.crt key=member.key)
+check "a warning names the listener's wrong key and its expired certificate" wait_for 60 "the warning" warning "does not match the certificate, and the certificate expired on"
+check "the broker keeps serving its valid listener certificate" shows member
+check "the valid listener certificate and key are applied again" ctl apply -f - < <(secret own crt=member.crt key=member.key)
 calm "the cluster is ready"
-check "that restarted nothing" same "$before" "$(processes)"
+check "the bad listener certificate and its repair restart nothing" same "$before" "$(processes)"

@@ -54,20 +54,20 @@ esac
 package=${MILLRACE_PACKAGE:-$("$MILLRACE_REPOSITORY/packaging/build")} || bail "the package does not build"
 MILLRACE_PACKAGE=$(echo "$earlier"/build/packages/*.deb) hosts_fresh h1 h2
 check "the earlier release adds a host" ctl host add root@h2 || bail "there is no host"
-check "the earlier release runs a broker without an agent or its rules" eval 'apply_cluster && settled 400' || bail "there is no cluster"
+check "the earlier release runs a broker without a metrics agent or its rules" eval 'apply_cluster && settled 400' || bail "there is no cluster"
 before=$(pid)
 [ "$before" -gt 0 ] || bail "the broker is not on h2"
 check "the control host is upgraded" upgrade
 check "a warning asks for the upgrade of the broker's host" wait_for 120 "the warning" warns "millctl host upgrade"
 calm "the cluster is ready"
 check "the broker's host is upgraded" ctl host upgrade
-check "a warning asks for a restart" wait_for 120 "the warning" warns "millctl restart"
+check "a warning asks for a restart to load the metrics agent" wait_for 120 "the warning" warns "millctl restart"
 calm "the cluster is still ready"
-check "the broker has not restarted" same "$before" "$(pid)"
+check "the upgrades of both hosts do not restart the broker" same "$before" "$(pid)"
 check "the user restarts the cluster" ctl restart kafka my-cluster
 check "the broker serves the metrics of its JVM" wait_for 300 "the agent" serves jvm_memory_used_bytes
-check "a warning names the missing rules" warns "there is no ConfigMap metrics"
-check "the rules are applied" apply_rules
-check "the broker serves the metric of the rules" wait_for 300 "the metric" serves kafka_leaders
+check "a warning names the missing ConfigMap with the metrics rules" warns "there is no ConfigMap metrics"
+check "the ConfigMap with the metrics rules is applied" apply_rules
+check "the broker serves the metric that the rules define" wait_for 300 "the metric" serves kafka_leaders
 calm "the cluster is ready with its agent"
 check "no warning about metrics is left" prints_nothing warnings

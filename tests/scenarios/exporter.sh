@@ -15,10 +15,10 @@ must "the daemon gets a Service for its metrics" in_millrace apply -f "$MILLRACE
 must "a topic takes 100 messages" eval 'new_topic lagging 1 1 && fill lagging 100'
 check "millctl kafka sets offsets from the daemon's pod" eval 'commit readers 40 && commit test-1 40'
 must "the exporter is turned on" exporter '{"groupRegex": "^[a-z]+$"}'
-check "the Service has the lag of a group" lag_becomes 60
-check "groupRegex leaves out another group" lacks test-1 -- scrape
-check "the lag follows a commit" eval 'commit readers 90 && lag_becomes 10'
+check "the daemon's Service exports the lag of a group" lag_becomes 60
+check "groupRegex leaves out a group that does not match" lacks test-1 -- scrape
+check "the exported lag follows a commit" eval 'commit readers 90 && lag_becomes 10'
 must "the exporter is turned off" exporter null
-check "the exporter's metrics go with it" wait_for 30 "their end" lacks -e ^kafka_ -e ^millrace_exporter -- scrape
+check "the exporter's metrics go when it is turned off" wait_for 30 "their end" lacks -e ^kafka_ -e ^millrace_exporter -- scrape
 check "the exporter needs no pod and no restart" same "$before" "$(processes)"
 must "the scenario's topic is deleted" delete_topics lagging

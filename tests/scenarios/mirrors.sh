@@ -52,14 +52,14 @@ test_power_loss() {
         local lost=$(worker_on node2)
         must "a worker's node loses power" eval 'node kill 2 && wait_for 40 "the node to be missed" is_missed node2'
         check "the other worker gets the tasks of a lost node" tasks_run_on 1
-        check "the copy goes on without the lost node" goes_on_copying
+        check "the mirror keeps copying without the lost node" goes_on_copying
         check "the mirror's status names the worker of the lost node" unready kafkamirrormaker2/m "$lost"
         check "the mirror is ready again when the node is back" eval 'node start 2 && settles_as kafkamirrormaker2/m'
 }
 
 apply mirror by_scram >/dev/null
 ! on_hosts || check "a mirror says that it waits for its source" says kafkamirrormaker2/m "there is no Kafka a"
-must "the source runs, and takes 100 messages" eval 'source_up && produce orders 1 100'
+must "the source cluster runs and takes 100 messages" eval 'source_up && produce orders 1 100'
 # The checkpoint connector has no task until there is a group.
 must "a group has read everything in the source" h1 millctl kafka -c a groups reset readers --topic orders --to 100 --yes
 on_hosts || must "the source's CA and users become Secrets" eval 'hand_over a-cluster-ca-cert && hand_over a-tls && hand_over a-scram'
@@ -70,18 +70,18 @@ check "the group's offset arrives in the target" wait_for 60 "the offset" has_of
 must "a load starts on the source" eval 'produce orders 101 101 && at_source load_start orders'
 before=$(workers)
 check "new credentials for the source restart the mirror's workers" eval 'apply mirror by_mtls && recovers "$before"'
-check "the copy goes on with mTLS" goes_on_copying
+check "the mirror keeps copying after the change to mTLS" goes_on_copying
 before=$(workers | grep "^$(on_hosts && echo m || worker_on node1)")
 check "a killed worker of the mirror comes back and gets a task" eval 'signal_node KILL "${before% *}" && recovers "$before"'
-check "the copy goes on after a worker was killed" goes_on_copying
+check "the mirror keeps copying after a worker was killed" goes_on_copying
 on_hosts || test_power_loss
 at_source load_stop
 check "the target has each message that the source acknowledged" copies_load
-check "the group reads on in the target where it was in the source" prints 101 kcat -q -c 1 -G readers a.orders
+check "the group resumes in the target at its position in the source" prints 101 kcat -q -c 1 -G readers a.orders
 must "MirrorMaker 2 is deleted" res delete kafkamirrormaker2 m
 
 apply object KafkaMirrorMaker old "spec: {replicas: 1, $heap, template: {pod: {$pod}}, include: old, producer: {$(by_mtls my-cluster)},
   consumer: {$(from_source by_scram), groupId: old, config: {auto.offset.reset: earliest}}}" kafka.strimzi.io/v1beta2 >/dev/null
-check "the first MirrorMaker copies a topic" eval 'produce old 1 50 && settles_as kafkamirrormaker/old && seq 50 | copies old'
-check "a running mirror leaves nothing to do" settles
+check "MirrorMaker 1 copies a topic" eval 'produce old 1 50 && settles_as kafkamirrormaker/old && seq 50 | copies old'
+check "the target cluster settles while a mirror runs" settles
 on_hosts || check "the daemon has never crashed" daemon_never_crashed

@@ -28,25 +28,25 @@ must "the retention of a month is applied again" settle retain "$month"
 
 before=$(processes)
 must "the roll windows are closed" annotate kafka my-cluster "millrace.io/roll-windows=* * 3 1 1 ?"
-check "apply names no loss for the same retention in minutes" lacks deleted -- retain "$minutes"
+check "millctl apply names no loss for the same retention in minutes" lacks deleted -- retain "$minutes"
 check "the messages stay while the restart waits for its window" eval 'keeps_all && still_run "$before"'
 must "the broker restarts when the windows open" eval 'annotate kafka my-cluster millrace.io/roll-windows- &&
         wait_for 120 "a restart" has_restarted "$before" && settled'
 check "the restarted broker has no override of the retention" lacks log.retention.ms -- configs --describe
 check "the restarted broker has all messages" holds data 1000
 
-check "a typo in the size reaches the claim" eval 'retain "$minutes" 100Ti &&
+check "a typo in the storage size reaches the claim" eval 'retain "$minutes" 100Ti &&
         wait_for 30 "the claim" in_claim data-my-cluster-dual-0 "grep -q 109951162777600 ../claim.json"'
-check "a typo in the size can be taken back" eval 'settle retain "$minutes" && lacks -e StorageChange -e DiskTooSmall -- status "conditions[].reason"'
+check "a typo in the storage size can be taken back" eval 'settle retain "$minutes" && lacks -e StorageChange -e DiskTooSmall -- status "conditions[].reason"'
 
 must "101 topics become ready" eval 'apply topics 101 60000 && ctl wait kafkatopic/t{1,101}'
 check "unchanged topics give no warning" lacks warning -- eval 'apply topics 101 60000 2>&1'
-check "plan names a topic's shorter retention" previews "loss     in topic t1, messages older than 1 second" topics 1 1000
-check "apply names the loss in each of 101 topics, beside its usual output" eval 'apply topics 101 1000 >"$scratch/out" 2>"$scratch/err" &&
+check "millctl plan names a topic's shorter retention" previews "loss     in topic t1, messages older than 1 second" topics 1 1000
+check "millctl apply names the loss in each of 101 topics, beside its usual output" eval 'apply topics 101 1000 >"$scratch/out" 2>"$scratch/err" &&
         same "101 101 101" "$(wc -l <"$scratch/out") $(grep -c " configured$" "$scratch/out") $(grep -c "older than 1 second" "$scratch/err")"'
 
 must "an administrator sets an unlimited retention" configs --alter --add-config log.retention.ms=-1
 must "a spec with a retention of one second is applied" retain "$minutes, log.retention.ms: 1000"
 must "the change of an administrator's retention waits for an approval" wait_for 90 "the approval" token
-check "the messages stay until the approval" keeps_all
+check "the messages stay until the shorter retention is approved" keeps_all
 check "the approved retention deletes the messages" eval 'annotate kafka my-cluster "millrace.io/approve=$(token)" && wait_for 60 "the deletion" holds data 0'

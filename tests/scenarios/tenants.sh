@@ -19,34 +19,34 @@ test_topics() {
         long=$(printf 'x%.0s' {1..249})
         check "a topic from the cluster's own file is ready" ready kafkatopic/orders
         check "Kafka has the topic of the cluster's file" partitions_get orders "$sizes" "[2,1]"
-        check "that topic takes messages" fill orders 250
+        check "the topic of the cluster's file takes messages" fill orders 250
         check "a topic is ready with more partitions and replicas, and other options" \
                 put KafkaTopic orders "partitions: 3, replicas: 2, config: {segment.ms: 600000}"
         check "the new replicas are in sync" partitions_get orders "$sizes" "[3,2]"
-        check "the change of replicas ends" gets kafkatopic/orders '.status.replicasChange == null'
-        check "Kafka has only the new option, and no throttle" eval 'same segment.ms=600000 "$(configs --describe --topic orders | awk "/sensitive=/ {print \$1}")"'
+        check "the topic's status shows no replicasChange after the change" gets kafkatopic/orders '.status.replicasChange == null'
+        check "Kafka has only the topic's new option, and no throttle" eval 'same segment.ms=600000 "$(configs --describe --topic orders | awk "/sensitive=/ {print \$1}")"'
         check "the changed topic has its messages" holds orders 500
         # From here on the list of topics is so large that the daemon compares digests of it.
         for id in {1..25}; do tenant KafkaTopic "filler-$id" "partitions: 1, replicas: 1"; done | res apply -f - >/dev/null
-        check "25 more topics are ready, and the daemon lists them twice" eval 'ready kafkatopic/filler-25 && sleep 5'
+        check "the last of 25 more topics becomes ready" eval 'ready kafkatopic/filler-25 && sleep 5'
         check "Kafka's tool changes a topic's option" configs --alter --topic orders --add-config retention.ms=3600000
-        check "the resource follows the tool's change" gets kafkatopic/orders '.spec.config == {"retention.ms": 3600000, "segment.ms": 600000}'
+        check "a KafkaTopic follows a change made with Kafka's tool" gets kafkatopic/orders '.spec.config == {"retention.ms": 3600000, "segment.ms": 600000}'
         check "Kafka's tool creates a topic" topics --create --topic by.tool --partitions 4
-        check "the tool's topic gets a resource" gets kafkatopic/by.tool '.spec.partitions == 4 and .status.topicId != null'
+        check "a topic created with Kafka's tool gets a KafkaTopic" gets kafkatopic/by.tool '.spec.partitions == 4 and .status.topicId != null'
         { tenant KafkaTopic "$long" "" && tenant KafkaTopic upper "topicName: Upper_Case" &&
                 tenant KafkaTopic twin "topicName: by_tool" && tenant KafkaTopic typo "config: {retention.mss: 1}"; } | res apply -f - >/dev/null
-        check "of one batch, a name of 249 characters and one in upper case work" eval "ready kafkatopic/$long && ready kafkatopic/upper"
+        check "topics with a name of 249 characters and one in upper case become ready" eval "ready kafkatopic/$long && ready kafkatopic/upper"
         check "a topic a_b beside a.b is refused" unready kafkatopic/twin collides
-        check "the status names an unknown option" unready kafkatopic/typo retention.mss
+        check "a KafkaTopic's status names an unknown option" unready kafkatopic/typo retention.mss
         check "refused and working KafkaTopics are deleted" res delete kafkatopic twin typo "$long" --timeout=120s
         check "the topic of a deleted resource is gone" is_deleted "$long"
         id=$(res get kafkatopic/upper -o json | jq .status.topicId)
         check "the deletion of a KafkaTopic begins" res delete kafkatopic upper "$no_wait"
         check "a deleted KafkaTopic is created again at once" wait_for 30 "its name" replaces upper "topicName: Upper_Case, partitions: 2"
-        check "the new resource has a new topic" \
+        check "a recreated KafkaTopic gets a new topic in Kafka" \
                 eval 'gets kafkatopic/upper ".status.topicId | . != null and . != $id" && partitions_get Upper_Case "$sizes" "[2,1]"'
         check "Kafka's tool deletes a topic" topics --delete --topic by.tool
-        check "the resource of that topic goes" goes kafkatopic/by.tool
+        check "the KafkaTopic goes when Kafka's tool deletes its topic" goes kafkatopic/by.tool
 }
 
 as_ann() { # KCAT-OPTION...
@@ -68,12 +68,12 @@ test_users() {
         check "a user with a certificate and the right to write is ready" put KafkaUser ann "authentication: {type: tls}, $(may Write)"
         secret my-cluster-cluster-ca-cert ca.crt >"$scratch/ca.crt"
         for name in user.crt user.key; do secret ann $name >"$scratch/$name"; done
-        check "a user who may write writes" wait_for 10 "the right" as_ann -P
+        check "a user with the Write right can produce" wait_for 10 "the right" as_ann -P
         check "a user who may only write cannot read" is_denied as_ann -C -e
-        check "a user is ready with all rights and a rule against writing" \
+        check "a user with all rights and a rule that denies Write is ready" \
                 put KafkaUser ann "authentication: {type: tls}, $(may All "{type: deny, resource: {type: topic, name: orders}, operations: [Write]}")"
         check "a user with all rights reads" wait_for 10 "the right" eval 'as_ann -C -e | contains by-ann'
-        check "a rule against writing stops a user with all rights" is_denied as_ann -P
+        check "a rule that denies Write stops a user with all rights" is_denied as_ann -P
         check "a user with a password and quotas is ready" put KafkaUser bob "authentication: {type: scram-sha-512}, $(may Write),
                 quotas: {producerByteRate: 1000000, consumerByteRate: 2000000, requestPercentage: 55, controllerMutationRate: 1.5}"
         first=$(secret bob sasl.jaas.config)
@@ -91,8 +91,8 @@ test_users() {
         check "a user is ready with a password from a Secret" \
                 put KafkaUser bob "authentication: {type: scram-sha-512, password: {valueFrom: {secretKeyRef: {name: mine, key: word}}}}, $(may Write)"
         second=$(secret bob sasl.jaas.config)
-        check "the password from the Secret works" as_bob "$second"
-        check "the former password no longer works" is_out "$first"
+        check "a user writes with the password from a Secret" as_bob "$second"
+        check "a user's former password no longer works" is_out "$first"
         check "two users are deleted" res delete kafkauser ann bob --timeout=120s
         check "a deleted user's certificate has no rights" wait_for 10 "the revocation" is_denied as_ann -C -e
         check "a deleted user's password no longer works" is_out "$second"
@@ -103,7 +103,7 @@ test_files_of_a_host() {
         local i file
         check "a user for a local application is ready" put KafkaUser app "authentication: {type: scram-sha-512}"
         check "millctl writes a user's files for an account" ctl secret get app -o /srv/app --owner daemon
-        check "only that account can read the user's files" same "daemon 700 daemon 600" "$(h1 stat -c '%U %a' /srv/app /srv/app/password | xargs)"
+        check "a user's files belong to the given account, and only it can read them" same "daemon 700 daemon 600" "$(h1 stat -c '%U %a' /srv/app /srv/app/password | xargs)"
 
         setting "file_grace_seconds: 0"
         file=$(root_of h1)/etc/millrace/resources.d/topics.yaml
@@ -111,8 +111,8 @@ test_files_of_a_host() {
         check "topics from a resource file are ready" eval 'ready kafkatopic/f1 && ready kafkatopic/f5'
         rm "$file"
         check "the topics of a removed file wait for a confirmation" eval 'unready kafkatopic/f1 confirm-deletion && partitions_have f1 "$sizes" "[1,1]"'
-        check "an annotation confirms their deletion" ctl annotate kafkatopic f1 f2 f3 f4 f5 millrace.io/confirm-deletion=true
-        check "the confirmed topics are deleted" is_deleted f5
+        check "millctl annotates the topics of a removed file to confirm their deletion" ctl annotate kafkatopic f1 f2 f3 f4 f5 millrace.io/confirm-deletion=true
+        check "a topic of a removed file is deleted after the confirmation" is_deleted f5
         check "the cluster settles after the changes of topics and users" settles
 }
 

@@ -54,14 +54,14 @@ scenario_first_commands() {
         local from
         from=$(seconds)
         check "three hosts are added" ctl host add root@h1 root@h2 root@h3 --zones a,b,c || bail "there are no hosts"
-        check "get hosts shows them" eval 'ctl get hosts | grep -E "^h2 +True +Online +b +0 +ok +[0-9]"'
-        check "the plan says which node goes where" eval 'ctl plan -f - <"$spec" | contains "it goes to h3: "'
+        check "millctl get hosts shows an added host as online, with its zone" eval 'ctl get hosts | grep -E "^h2 +True +Online +b +0 +ok +[0-9]"'
+        check "the plan names the host that a node goes to" eval 'ctl plan -f - <"$spec" | contains "it goes to h3: "'
         check "the cluster is applied" ctl apply -f - <"$spec"
-        check "it becomes ready" settled 300
+        check "the cluster on three hosts becomes ready" settled 300
         note "from fresh machines to Ready: $(since "$from") s"
         check "each host has one node of each role" is_spread h1 h2 h3
-        check "every broker has the standard port" eval 'same 3 "$(broker_count h3:9092)"'
-        check "describe says that it survives the loss of a host" survives
+        check "a client of the standard port on h3 finds three brokers" eval 'same 3 "$(broker_count h3:9092)"'
+        check "millctl describe says that the new cluster survives the loss of a host" survives
         check "a second pass plans nothing" second_pass
 }
 
@@ -70,23 +70,23 @@ scenario_power() { # HOST OTHER...: not the brain
         before=$(pids_on "${@:2}")
         mark
         host crash "$1"
-        check "$1 has no power: it is offline" becomes "$1" Offline
-        check "its nodes are unknown" wait_for 30 "the nodes" are "$1" unknown
-        check "the load goes on without it" load_goes_on
-        check "the daemon restarts meanwhile" h1 systemctl restart millraced
-        check "it still knows the nodes of $1" wait_for 30 "the nodes" are "$1" unknown
-        check "it plans nothing" wait_for 30 "an empty plan" unplanned
-        check "$1 boots" host boot "$1"
+        check "$1 is Offline after it loses power" becomes "$1" Offline
+        check "the nodes of a host without power are in the state 'unknown'" wait_for 30 "the nodes" are "$1" unknown
+        check "the load goes on while a host has no power" load_goes_on
+        check "the daemon restarts while a host has no power" h1 systemctl restart millraced
+        check "the restarted daemon still lists the nodes of $1 as unknown" wait_for 30 "the nodes" are "$1" unknown
+        check "the daemon plans nothing while a host has no power" wait_for 30 "an empty plan" unplanned
+        check "$1 boots after a power loss" host boot "$1"
         calm "$1 is back"
-        check "no other node was restarted" same "$before" "$(pids_on "${@:2}")"
+        check "a host's power loss restarts no node on the other hosts" same "$before" "$(pids_on "${@:2}")"
         note_gap "$1 without power"
 }
 
 scenario_power_of_brain() {
         mark
         host crash "$brain"
-        check "the brain's host has no power: the load goes on" load_goes_on
-        check "it boots" host boot "$brain"
+        check "the load goes on while the control host has no power" load_goes_on
+        check "the control host boots after a power loss" host boot "$brain"
         calm "the brain's host is back"
         note_gap "$brain without power"
 }
@@ -94,9 +94,9 @@ scenario_power_of_brain() {
 scenario_network() { # HOST
         mark
         host cut "$1"
-        [ "$1" = "$brain" ] || check "$1 has no network: it is offline" becomes "$1" Offline
+        [ "$1" = "$brain" ] || check "$1 is Offline after it loses its network" becomes "$1" Offline
         sleep 12 # longer than a broker's session
-        check "the load goes on without $1" load_goes_on
+        check "the load goes on while $1 has no network" load_goes_on
         host join "$1"
         calm "$1 has its network again"
         note_gap "$1 without network"
@@ -109,7 +109,7 @@ scenario_clock() { # HOST
         echo /usr/lib/skew.so >"$root/etc/ld.so.preload"
         check "$1 boots with a clock that is an hour ahead" eval "host poweroff $1 && host boot $1"
         calm "its nodes are back"
-        [ "$1" = "$brain" ] || check "get hosts shows the difference" eval "ctl get hosts | grep -E '^$1 .* \+(3599|360[01])s '"
+        [ "$1" = "$brain" ] || check "millctl get hosts shows a clock skew of an hour" eval "ctl get hosts | grep -E '^$1 .* \+(3599|360[01])s '"
         rm "$root/etc/ld.so.preload"
         check "$1 boots with the right time" eval "host poweroff $1 && host boot $1"
         calm "its nodes are back again"
@@ -121,7 +121,7 @@ scenario_disk() { # HOST
         host crash "$1"
         rm -rf "$(root_of "$1")"/var/lib/millrace-data/*
         check "$1 boots with an empty disk" host boot "$1"
-        check "its nodes do not start empty" wait_for 60 "the reason" eval 'plans | contains "the disk of a known node is empty"'
+        check "the plan reports the empty disk of a known node" wait_for 60 "the reason" eval 'plans | contains "the disk of a known node is empty"'
         for node in $nodes; do
                 check "$node is renewed" ctl renew "$node"
         done
@@ -137,15 +137,15 @@ scenario_partition_in_roll() { # HOST
         before=$(pids_on h1 h2 h3)
         mark
         sed -i 's/^    config:/&\n      queued.max.requests: 400/' "$spec"
-        check "a change needs a roll" ctl apply -f - <"$spec"
-        check "the roll begins" wait_for 60 "the first restart" has_restarted "$before"
-        check "the brain is cut off from $1" link_cut "$1"
-        check "$1 is offline" becomes "$1" Offline
-        check "the roll waits for it" wait_for 120 "the reason" eval "condition my-cluster Reconciling | contains True && own describe | contains 'host $1 is offline'"
+        check "a spec with a new static setting is applied" ctl apply -f - <"$spec"
+        check "the roll for the static setting restarts a first node" wait_for 60 "the first restart" has_restarted "$before"
+        check "the daemon's link to $1 is cut during a roll" link_cut "$1"
+        check "$1 is Offline after its link is cut during a roll" becomes "$1" Offline
+        check "the roll waits for the offline host, and describe names the host" wait_for 120 "the reason" eval "condition my-cluster Reconciling | contains True && own describe | contains 'host $1 is offline'"
         sleep 5 # the restart that had begun
         before=$(pids_on h1 h2 h3)
         sleep 30
-        check "no node restarts meanwhile" same "$before" "$(pids_on h1 h2 h3)"
+        check "no node restarts while the roll waits for the offline host" same "$before" "$(pids_on h1 h2 h3)"
         link_filter "$1" delete
         calm "the roll resumes and ends"
         note_gap "the roll"
@@ -154,8 +154,8 @@ scenario_partition_in_roll() { # HOST
 scenario_roll() {
         mark
         sed -i 's/-Xms: 64m/-Xms: 72m/' "$spec"
-        check "a change needs a roll of all nodes" ctl apply -f - <"$spec"
-        check "the roll begins" tells "Normal Restarted *"
+        check "a spec with a new initial heap size is applied" ctl apply -f - <"$spec"
+        check "an event reports the first restart for the new heap size" tells "Normal Restarted *"
         calm "the roll ends"
         note_gap "the roll"
 }
@@ -164,12 +164,12 @@ scenario_drain_without_room() { # HOST
         local nodes
         nodes=$(nodes_on "$1")
         mark
-        check "$1 is drained, and no other host is free" ctl host drain "$1"
-        check "its nodes stop" wait_for 120 "the drain" host_is "$1" Drained
-        check "they keep their place" same "$nodes" "$(nodes_on "$1")"
-        check "and their data" eval "ls $(root_of "$1")/var/lib/millrace-data/*/data/* >/dev/null"
-        check "the load goes on" load_goes_on
-        check "the drain ends" ctl host undrain "$1"
+        check "the drain of $1 is accepted while no other host is free" ctl host drain "$1"
+        check "a drained host reaches the state Drained without a free host" wait_for 120 "the drain" host_is "$1" Drained
+        check "the nodes of a drained host stay assigned to it when no host is free" same "$nodes" "$(nodes_on "$1")"
+        check "a drained host keeps its nodes' data when no host is free" eval "ls $(root_of "$1")/var/lib/millrace-data/*/data/* >/dev/null"
+        check "the load goes on while a host is drained" load_goes_on
+        check "millctl host undrain succeeds on the drained host" ctl host undrain "$1"
         calm "its nodes run again"
         note_gap "the drain of $1"
 }
@@ -181,20 +181,20 @@ scenario_drain_to() { # HOST NEW
         host_fresh "$2"
         check "$2 is added" ctl host add "root@$2" --zones "$(host_field "$brain" "$1" .status.zone)"
         calm "a new host changes nothing"
-        check "no node was restarted for it" same "$before" "$(pids_on $(described '[.nodes[].host] | unique[]'))"
+        check "adding a host restarts no node" same "$before" "$(pids_on $(described '[.nodes[].host] | unique[]'))"
         mark
-        check "$1 is drained" ctl host drain "$1"
-        check "its nodes move to $2" wait_for 400 "the move" eval "same '$nodes' \"\$(nodes_on $2)\""
-        check "all nodes know the new address" settles 400
-        check "no data is left on $1" prints_nothing ls "$(root_of "$1")/var/lib/millrace-data"
+        check "the drain of $1 is accepted while another host is free" ctl host drain "$1"
+        check "the nodes of the drained host move to $2" wait_for 400 "the move" eval "same '$nodes' \"\$(nodes_on $2)\""
+        check "the cluster settles after the nodes move to a new host" settles 400
+        check "no data is left on $1 after its nodes have moved" prints_nothing ls "$(root_of "$1")/var/lib/millrace-data"
         note_gap "the move from $1 to $2"
-        check "$1 is removed" ctl host remove "$1"
+        check "the drained host $1 is removed" ctl host remove "$1"
 }
 
 second_replacement_waits() { # HOST
         link_cut "$1"
-        check "the brain is cut off from $1" becomes "$1" Offline
-        check "a second replacement is refused" host_refuses "one host at a time" "$brain" millctl host replace "$1" root@client
+        check "$1 is Offline after its link is cut during a replacement" becomes "$1" Offline
+        check "a second host replacement is refused while the first runs" host_refuses "one host at a time" "$brain" millctl host replace "$1" root@client
         link_filter "$1" delete
 }
 
@@ -203,24 +203,24 @@ scenario_replace() { # LOST NEW OTHER
         nodes=$(nodes_on "$1")
         mark
         host crash "$1"
-        check "$1 is lost" becomes "$1" Offline
+        check "$1 is Offline after a crash, before it is replaced" becomes "$1" Offline
         host_fresh "$2"
         ctl hold "${nodes%% *}" >/dev/null
-        check "$2 replaces it" wait_for 30 "the brokers to notice" ctl host replace "$1" "root@$2"
-        check "the same nodes are on $2" wait_for 60 "the nodes" eval "same '$nodes' \"\$(nodes_on $2)\""
+        check "$2 replaces the lost host" wait_for 30 "the brokers to notice" ctl host replace "$1" "root@$2"
+        check "the nodes of the lost host are assigned to $2" wait_for 60 "the nodes" eval "same '$nodes' \"\$(nodes_on $2)\""
         second_replacement_waits "$3"
         ctl release "${nodes%% *}" >/dev/null
-        check "they have the data again" settles 400
-        check "describe says that it survives the loss of a host" survives
+        check "the cluster settles after a host is replaced" settles 400
+        check "describe says that the cluster survives a host's loss after a replacement" survives
         note_gap "the replacement of $1"
 }
 
 scenario_lost_host_returns() { # LOST
-        check "$1 comes back after all" host boot "$1"
-        check "its old nodes are stopped" wait_for 120 "the units to go" prints_nothing units_on "$1"
-        check "their data stays" eval "ls $(root_of "$1")/var/lib/millrace-data/*/data/* >/dev/null"
+        check "the replaced host $1 boots again" host boot "$1"
+        check "the old nodes on a replaced host are stopped when it returns" wait_for 120 "the units to go" prints_nothing units_on "$1"
+        check "a replaced host that returns keeps its old data" eval "ls $(root_of "$1")/var/lib/millrace-data/*/data/* >/dev/null"
         calm "the cluster is as before"
-        check "$1 is removed" ctl host remove "$1"
+        check "the replaced host $1 is removed" ctl host remove "$1"
 }
 
 # The hosts boot MILLRACE_APART seconds apart. The default stands for ten minutes: it is longer than every timeout of a start.
@@ -232,8 +232,8 @@ scenario_cold_start() { # HOST...
                 check "$name is powered on, without the daemon" host boot "$name"
                 [ "$name" = "${*: -1}" ] || sleep "${MILLRACE_APART:-100}"
         done
-        check "all three brokers serve" wait_for 120 "the brokers" eval "same 3 \"\$(broker_count $1:9092)\""
-        check "the load goes on" load_goes_on
+        check "all three brokers are listed after a cold start without the daemon" wait_for 120 "the brokers" eval "same 3 \"\$(broker_count $1:9092)\""
+        check "the load goes on after a cold start without the daemon" load_goes_on
         h1 systemctl enable -q --now millraced
         calm "the daemon runs again"
 }
@@ -241,15 +241,15 @@ scenario_cold_start() { # HOST...
 scenario_new_brain() { # HOST ALL...
         local before
         before=$(pids_on "${@:2}")
-        check "the state is saved" h1 sh -c 'umask 077; echo several-hosts-passphrase >/root/pass; millctl backup --passphrase-file /root/pass /root/state'
+        check "millctl backup saves the daemon's state" h1 sh -c 'umask 077; echo several-hosts-passphrase >/root/pass; millctl backup --passphrase-file /root/pass /root/state'
         cp -p "$(root_of "$brain")"/root/{pass,state} "$(root_of "$1")/root/"
         old_brain=$brain
         brain=$1
-        check "it is restored on $1" ctl restore --passphrase-file /root/pass /root/state
-        check "the daemon starts there" h1 systemctl enable -q --now millraced
+        check "the backup is restored on $1" ctl restore --passphrase-file /root/pass /root/state
+        check "the daemon starts on the new control host" h1 systemctl enable -q --now millraced
         calm "the new brain has taken over"
-        check "no node was restarted" same "$before" "$(pids_on "${@:2}")"
-        check "the old brain is refused" wait_for 30 "the refusal" eval "same False \"\$(host_ready $old_brain $1)\""
+        check "the move to a new control host restarts no node" same "$before" "$(pids_on "${@:2}")"
+        check "the former control host's daemon sees the new control host as not ready" wait_for 30 "the refusal" eval "same False \"\$(host_ready $old_brain $1)\""
         on "$old_brain" systemctl disable -q --now millraced
 }
 
@@ -257,16 +257,16 @@ scenario_five_hosts() { # NEW NEW
         host_fresh "$@"
         check "two more hosts are added" ctl host add "root@$1" "root@$2" --zones a,b
         sed -i '0,/replicas: 3/s//replicas: 5/' "$spec"
-        check "the cluster grows to five brokers" ctl apply -f - <"$spec"
-        check "it becomes ready" settles 400
-        check "each broker has its own host" same 5 "$(described '[.nodes[] | select(.role == "kafka") | .host] | unique | length')"
+        check "a spec with five brokers is applied" ctl apply -f - <"$spec"
+        check "the cluster settles with five brokers" settles 400
+        check "each of the five brokers has its own host" same 5 "$(described '[.nodes[] | select(.role == "kafka") | .host] | unique | length')"
 }
 
 scenario_all() {
         local name
         hosts_fresh h1 h2 h3
         scenario_first_commands
-        check "a producer begins" load_begin h1 h2 h3
+        check "a producer starts" load_begin h1 h2 h3
         scenario_partition_in_roll h3
         scenario_power h2 h1 h3
         scenario_power h3 h1 h2

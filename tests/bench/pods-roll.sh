@@ -37,7 +37,7 @@ measure() { # ALIASES
         for ((round = 1; round <= ${MILLRACE_BENCH_ROUNDS:-2}; round++)); do
                 roll "$1" "$round" || return
         done
-        load_end && nothing_lost && cluster_end "the cluster" && daemon_down
+        load_end && nothing_lost && cluster_end "after the measured rolls" && daemon_down
 }
 
 nodes_up 1 4.3.1

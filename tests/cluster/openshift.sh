@@ -53,7 +53,7 @@ for spec in etc/examples/kafka-persistent etc/examples/kraft-single-node tests/g
         check "the node pods get the user and group of the project" every_pod "$(jq -s length "$scratch/pods.json")" "$fills_in"
 done
 check "pods for Kubernetes are rendered from kraft-single-node" nodes_of kubernetes "$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml"
-check_fails "are not" assigned "$scratch/pods.json"
+check_fails "the node pods rendered for Kubernetes are not admitted" assigned "$scratch/pods.json"
 
 # --- rights
 
@@ -126,10 +126,10 @@ for route in my-cluster-kafka-rth-bootstrap my-cluster-mixed-rt-0; do
         check "a Route is marked as refused by the router" refuse "$route"
         check "the status quotes the router's reason for refusing a Route" wait_for 10 "the status" is_warned "$route"
 done
-check_fails "and is no address" is_in_status
+check_fails "the status lacks the bootstrap address while its Route is refused" is_in_status
 check "a node keeps its configuration when its Route is refused" same "$before" "$(properties)"
 check "the bootstrap address returns to the status once its Route is admitted" eval 'admit && wait_for 10 "the status" is_in_status'
-check_fails "when nothing is told any more" is_warned my-cluster-kafka-rth-bootstrap
+check_fails "the warning about a refused Route ends once the Route is admitted" is_warned my-cluster-kafka-rth-bootstrap
 
 # routes.sh and optional-kinds.sh have more cases.
 says() { kubectl -n millrace get kafka my-cluster -o json | jq -r '.status.conditions[].message' | contains "$1"; } # TEXT

@@ -171,7 +171,7 @@ check "a Service in east is restored while west is forbidden" comes_back east
 check "a restarted daemon restores a Service in east while west is forbidden" eval 'down apart; up apart && comes_back east'
 check "a ConfigMap is edited in the forbidden namespace" edit_file west
 sleep 3
-check_fails "stays edited" file_is_right west
+check_fails "the ConfigMap in west stays edited while west is forbidden" file_is_right west
 check "the ConfigMap in west is restored once the RoleBinding is back" eval 'role west && wait_for 45 "the file" file_is_right west'
 check "the cluster CA key in west is unchanged" eval '[ -n "$key" ] && [ "$(key_of west)" = "$key" ]'
 down apart

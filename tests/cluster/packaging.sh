@@ -58,7 +58,7 @@ is_modest() { # OBJECTS: one a line
                         .livenessProbe.httpGet.path == "/healthz" and .readinessProbe.httpGet.path == "/readyz"))' >"$scratch/modest"
 }
 check "the daemon's pod is non-root, read-only, unprivileged, small and has probes" eval 'kustomized kubernetes/namespaced | is_modest'
-check_fails "a root that is written is seen" eval 'kustomized kubernetes/namespaced | sed "s/\"readOnlyRootFilesystem\": *true/\"readOnlyRootFilesystem\": false/" | is_modest'
+check_fails "the check of the daemon's pod detects a writable root file system" eval 'kustomized kubernetes/namespaced | sed "s/\"readOnlyRootFilesystem\": *true/\"readOnlyRootFilesystem\": false/" | is_modest'
 # Beside nodes, the policies of a cluster let in whoever has certain labels, in any namespace.
 peers() { # KIND-OF-CLUSTER
         millctl plan --platform kubernetes -f "$MILLRACE_REPOSITORY/etc/examples/$1.yaml" -o manifests | documents objects |
@@ -72,8 +72,8 @@ is_let_in() { # LABELS: the daemon's pod, by the policies of all clusters
 }
 labels=$(kustomized kubernetes/namespaced | jq -c 'select(.kind == "Deployment") | .spec.template.metadata.labels')
 check "the NetworkPolicies of clusters admit the daemon's pod" is_let_in "$labels"
-check_fails "and nobody without its labels" is_let_in '{"app.kubernetes.io/name": "millrace"}'
-check_fails "another value is a difference" equal kubernetes/namespaced --set replicas=2
+check_fails "the NetworkPolicies of clusters do not admit a pod with only the name label" is_let_in '{"app.kubernetes.io/name": "millrace"}'
+check_fails "the comparison of chart and kustomization detects other replicas" equal kubernetes/namespaced --set replicas=2
 # The patch of the manual.
 without_adoption() { # FOLDER
         mkdir -p "$scratch/narrow" && ln -sfn "$packaging" "$scratch/packaging" &&
@@ -87,7 +87,7 @@ for scope in namespaced cluster-wide; do
         check "$scope: Helm's value drops the rights for cert-manager" lacks -E 'certificaterequests|millrace-cert-manager' -- \
                 rendered --set "scope=$scope,certManager=false"
 done
-check_fails "another right is one" equal kubernetes/namespaced --set platform=openshift
+check_fails "the comparison of chart and kustomization detects another platform" equal kubernetes/namespaced --set platform=openshift
 
 # --- an installation, as the manual has it
 
@@ -166,7 +166,7 @@ kubectl delete -f "$crds" >"$scratch/deleted" 2>&1
 check "Helm installs the chart's archive" helm install millrace "$archive" --namespace millrace
 check "the CRDs are established after helm install" established "$crds"/*.yaml
 check "the Helm release has all nine objects" eval 'same 9 "$(release)"'
-check_fails "another one beside it is refused" helm install other "$archive" --namespace millrace
+check_fails "Helm refuses a second release in the same namespace" helm install other "$archive" --namespace millrace
 check "Helm upgrades the release" helm upgrade millrace "$archive" --namespace millrace --set replicas=2
 check "helm uninstall removes the release's objects" eval 'helm uninstall millrace --namespace millrace && same 0 "$(release)"'
 check "the CRDs are established after helm uninstall" established "$crds"/*.yaml
@@ -268,7 +268,7 @@ check "the chart, the bundle and the image have the version of meson.build" same
         "$(documents objects <"$chart/Chart.yaml" | jq -r '"\(.version) \(.appVersion)"') $(csv .spec.version | jq -r .) $(of Deployment millrace '.spec.template.spec.containers[0].image' | jq -r .)"
 monitoring() { kustomized kubernetes/monitoring | jq 'select(.apiVersion != "v1")' | jq -r '"---\n\(tojson)"'; }
 check "the monitors and rules have only fields that the Prometheus Operator knows" eval 'monitoring | documents monitoring'
-check_fails "another field is seen" eval 'monitoring | sed "s/podMetricsEndpoints/endpoints/" | documents monitoring'
+check_fails "the check of the monitors detects an unknown field" eval 'monitoring | sed "s/podMetricsEndpoints/endpoints/" | documents monitoring'
 # A monitor that selects nothing is a valid object.
 finds='def finds($selector; $labels): $selector | length > 0 and (to_entries | all($labels[.key] == .value)); '
 one() { jq -c "select(.kind == \"$1\")"; } # KIND

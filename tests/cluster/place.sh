@@ -42,7 +42,7 @@ may() { same "$1" "$(kubectl auth can-i "${@:2}" --as=system:serviceaccount:defa
 
 check "a Node with a label and addresses is created" machine
 check "a ServiceAccount with a token is created" token
-check_fails "without the right it learns nothing" place A=label:example.com/shelf
+check_fails "millrace-place fails without the right to read the Node" place A=label:example.com/shelf
 check "millrace-place names the ClusterRole to bind when it may not read the Node" contains "bind the ClusterRole millrace-machine-reader" < <(place A=label:example.com/shelf 2>&1)
 check "the ClusterRoleBinding that millctl plans for a rack is applied" binding
 check "millrace-place succeeds once it may read the Node" wait_for 20 "the right" place A=label:example.com/shelf B=address: C=address:InternalIP D=label:none
@@ -50,4 +50,4 @@ check "millrace-place writes the Node's label and addresses" same "A=s7 B=m1.exa
 check "the pod's ServiceAccount may not list Nodes" may no list nodes
 check "the pod's ServiceAccount may not read Secrets" may no get secrets
 rm "$account/token"
-check_fails "without a token it learns nothing" place A=label:example.com/shelf
+check_fails "millrace-place fails without a token" place A=label:example.com/shelf

@@ -43,18 +43,18 @@ serves_with_it() { # WHAT
         check "$1: messages pass over mTLS" passes in_clients $bootstrap:9094 demo "$mtls"
 }
 check "the clients have the cluster's CA certificate" wait_for 150 "the file" same_authority
-restarts_no_broker "a renewed authority" made_anew my-cluster-cluster-ca-cert force-renew ca.crt
-serves_with_it "a renewed authority"
+restarts_no_broker "the cluster CA is renewed" made_anew my-cluster-cluster-ca-cert force-renew ca.crt
+serves_with_it "the cluster CA is renewed"
 check "the CA grace period is set to 0" kubectl annotate kafka my-cluster millrace.io/ca-grace-period=0
-gently "a new key of the authority" made_anew my-cluster-cluster-ca force-replace ca.key
-serves_with_it "a new key of the authority"
+gently "the cluster CA gets a new key" made_anew my-cluster-cluster-ca force-replace ca.key
+serves_with_it "the cluster CA gets a new key"
 
 # --- one broker
 
 restarted() { replaced pod/my-cluster-dual-1-0 kubectl annotate pod my-cluster-dual-1-0 strimzi.io/manual-rolling-update=true; }
 others() { uids | grep -v dual-1; }
 before=$(others)
-gently "a restart that is asked for" restarted
+gently "a broker is restarted on request" restarted
 check "a requested restart of one broker restarts no other" same "$before" "$(others)"
 
 # --- another release
@@ -63,17 +63,17 @@ runs() { # VERSION: everywhere
         same "3 localhost/millrace/kafka:$1" "$(kubectl get pods -l strimzi.io/cluster=my-cluster -o json | jq -r '.items[].spec.containers[0].image' | sort | uniq -c | xargs)"
 }
 upgraded() { change 's/version: 4.2.2/version: 4.3.1/' && wait_for 240 "the new release" runs 4.3.1; }
-gently "another release of Kafka" upgraded
+gently "Kafka is upgraded to 4.3.1" upgraded
 
 # --- a further broker
 
 more() { kubectl apply -f - <<<"$(awk -v RS=---'\n' '/KafkaNodePool/' "$spec" | sed 's/name: dual/name: more/; s/replicas: 3/replicas: 1/; s/\[controller, broker\]/[broker]/')"; }
 is_there() { kubectl wait --for=condition=Ready pod/my-cluster-more-3-0 --timeout=2s; }
 brokers=4
-gently "a further broker" eval 'more && wait_for 90 "the pod" is_there'
+gently "a fourth broker is added" eval 'more && wait_for 90 "the pod" is_there'
 brokers=3
 gone() { remove knp/more && wait_for 90 "its end" is_gone pod/my-cluster-more-3-0; }
-gently "it goes again" gone
+gently "the fourth broker is removed" gone
 
 check "the daemon logs no failed step" has_not_failed
 brokers_down

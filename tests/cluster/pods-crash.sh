@@ -83,21 +83,21 @@ started_again() { replaced pod/my-cluster-dual-1-0 kubectl scale sts my-cluster-
 kubectl apply --server-side -f "$MILLRACE_REPOSITORY/packaging/kubernetes/cluster-wide/machines.yaml" >/dev/null
 check "the daemon's settings are written" daemon_config
 check "the daemon starts" daemon_up
-dying "it dies after each step: three brokers are made" after_each_step 5 made
-dying "it dies after each step: all of it goes" after_each_step 2 gone
+dying "three brokers are created while the daemon crashes after each step" after_each_step 5 made
+dying "a cluster is deleted while the daemon crashes after each step" after_each_step 2 gone
 check "the claims that the deleted cluster kept are deleted" kubectl delete pvc --all --timeout=30s
-dying "it dies at any moment: three brokers are made" at_any_moment 10 made
+dying "three brokers are created while the daemon crashes at any moment" at_any_moment 10 made
 check "the producer starts" load_begin
 
-dying "it dies after each step: a roll, in which each restarts once" after_each_step 3 rolled_once 401
+dying "a roll restarts each broker once while the daemon crashes after each step" after_each_step 3 rolled_once 401
 check "messages are acknowledged after a roll with a crash after each step" goes_on
 check "no write waits for a session timeout in a roll with a crash after each step" is_gentle
-dying "it dies after each step: a broker that somebody has stopped is started" after_each_step 1 started_again
+dying "a stopped broker is started while the daemon crashes after each step" after_each_step 1 started_again
 before=$(uids)
-dying "it dies after each step: what others did is put right" after_each_step 2 damaged
-dying "it dies at any moment: what others did is put right" at_any_moment 1 damaged_often
+dying "damaged objects are repaired while the daemon crashes after each step" after_each_step 2 damaged
+dying "damaged objects are repaired while the daemon crashes at any moment" at_any_moment 1 damaged_often
 check "no broker's pod is replaced by repairs during which the daemon crashes" same "$before" "$(uids)"
-dying "it dies at any moment: a roll, in which each restarts once" at_any_moment 10 rolled_once 402
+dying "a roll restarts each broker once while the daemon crashes at any moment" at_any_moment 10 rolled_once 402
 check "messages are acknowledged after a roll with crashes at any moment" goes_on
 check "no write waits for a session timeout in a roll with crashes at any moment" is_gentle
 note "longest gap $(gap 1) s"

@@ -11,7 +11,7 @@ brokers_up
 
 for object in pod/my-cluster-dual-0-0 statefulset/my-cluster-dual-1 service/my-cluster-kafka-brokers service/$bootstrap \
         secret/my-cluster-dual-2 secret/my-cluster-cluster-ca-cert; do
-        survives "a deleted $object" replaced "$object" remove "$object"
+        survives "a deleted $object is recreated" replaced "$object" remove "$object"
 done
 
 # --- what others change is put right, and no broker is touched for it
@@ -22,12 +22,12 @@ edited() { # OBJECT PATH [VALUE]
         local was
         was=$(value "$1" "$2") && patch "$1" "$2" "${3:-b3RoZXI=}" && wait_for 30 "the former value" eval "same '$was' \"\$(value '$1' '$2')\""
 }
-harms_no_pod "an edited set" edited statefulset/my-cluster-dual-0 /spec/template/spec/containers/0/image
-harms_no_pod "an edited Service" edited service/$bootstrap /spec/selector/strimzi.io~1cluster other
-harms_no_pod "an edited Secret" edited secret/my-cluster-dual-2 /data/my-cluster-dual-2.crt
-harms_no_pod "an edited file" edited configmap/my-cluster-dual-1 /data/server.properties
+harms_no_pod "an edited StatefulSet is restored" edited statefulset/my-cluster-dual-0 /spec/template/spec/containers/0/image
+harms_no_pod "an edited Service is restored" edited service/$bootstrap /spec/selector/strimzi.io~1cluster other
+harms_no_pod "an edited Secret is restored" edited secret/my-cluster-dual-2 /data/my-cluster-dual-2.crt
+harms_no_pod "an edited ConfigMap is restored" edited configmap/my-cluster-dual-1 /data/server.properties
 
-harms_no_pod "a pod without the label its Services go by" eval 'kubectl label pod/my-cluster-dual-1-0 strimzi.io/cluster- &&
+harms_no_pod "a pod's removed strimzi.io/cluster label is restored" eval 'kubectl label pod/my-cluster-dual-1-0 strimzi.io/cluster- &&
         wait_for 30 "the label" eval "kubectl get pods -l strimzi.io/cluster=my-cluster -o name | grep -x pod/my-cluster-dual-1-0"'
 
 # --- a namespace goes, with a cluster in it
@@ -44,12 +44,12 @@ goes_and_comes() {
                 made_elsewhere && [ "$id" != "$(other get pvc -o json | jq -r '.items[0].metadata.uid')" ] &&
                 kubectl delete namespace other --wait=false
 }
-harms_no_pod "a namespace goes with its cluster, and comes back" goes_and_comes
+harms_no_pod "another namespace with a cluster is deleted and recreated" goes_and_comes
 
 # --- a roll
 
 all_replaced() { roll_begin 400 && roll_end; }
-survives "a roll" all_replaced
+survives "a roll replaces all broker pods" all_replaced
 check "a roll: no write waits for a session timeout" is_gentle
 
 # --- an image that nobody has
@@ -63,7 +63,7 @@ check "a condition reports the failed image pull" wait_for 30 "the condition" is
 sleep 15
 check "the missing image stops only one broker, and two stay ready" eval 'stuck && are_ready 2'
 check "writes are acknowledged while one broker cannot pull its image" goes_on
-survives "the image that everybody has" change '/localhost.nobody/d'
+survives "the missing image is removed from the spec" change '/localhost.nobody/d'
 check "the return to a valid image: no write waits for a session timeout" is_gentle
 
 # --- a disk that is lost, and one that is given up
@@ -74,15 +74,15 @@ is_missed_disk() { condition Ready | contains "the disk of a known node is empty
 check "the Ready condition reports an empty disk after a broker's claim is deleted" lost
 check "a broker whose claim is deleted gets no new one by itself" eval 'sleep 10; is_gone "pvc/$claim" && are_ready 2'
 check "writes are acknowledged while a broker has no disk" goes_on
-survives "it does when it is told to" millctl renew my-cluster-dual-2
+survives "millctl renew accepts the broker that lost its claim" millctl renew my-cluster-dual-2
 check "the Ready condition reports an empty disk after a second loss of the claim" lost
 check "the Ready condition advises the delete-pod-and-pvc annotation" eval 'condition Ready | contains "StatefulSet my-cluster-dual-2 with strimzi.io/delete-pod-and-pvc=true"'
-survives "the advice is followed" kubectl annotate statefulset my-cluster-dual-2 strimzi.io/delete-pod-and-pvc=true
+survives "the StatefulSet without a claim is annotated with delete-pod-and-pvc" kubectl annotate statefulset my-cluster-dual-2 strimzi.io/delete-pod-and-pvc=true
 
 claim=${claim/dual-2/dual-1}
-survives "a pod and its disk are given up" replaced "pvc/$claim" \
+survives "delete-pod-and-pvc on a pod replaces its claim" replaced "pvc/$claim" \
         kubectl annotate pod my-cluster-dual-1-0 strimzi.io/delete-pod-and-pvc=true
-check "a pod and its disk are given up: no write waits for a session timeout" is_gentle
+check "delete-pod-and-pvc on a pod: no write waits for a session timeout" is_gentle
 
 # --- a node without power
 
@@ -94,6 +94,6 @@ check "$victim loses power" power_lost
 check "at most two broker pods are ready after a node loses power" wait_for 60 "the pods" eval '[ "$(ready_pods)" -le 2 ]'
 check "writes are acknowledged while a node has no power" goes_on
 note "$victim without power: longest gap $(gap "$line") s"
-survives "power is back" power_back
+survives "the node that lost power is started again" power_back
 
 brokers_down

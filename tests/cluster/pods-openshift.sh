@@ -58,7 +58,7 @@ cluster_end "the README's example in default"
 kubectl config set-context --current --namespace=shop >/dev/null
 millctl() { in_millrace exec deployment/millrace -- millctl "$@" -n shop; }
 sed 's/type: nodeport/type: route/' "$specs/kraft-combined.yaml" >"$scratch/routes.yaml"
-becomes_ready "routes" "$scratch/routes.yaml" 3
+becomes_ready "listener of type route" "$scratch/routes.yaml" 3
 check "each broker runs with the project's uid" same "1000680000 1000680000 1000680000" "$(node exec 1 ps -C java -o uid= | xargs)"
 check "the bootstrap address is in the router's domain" eval 'first_contact | contains ".$domain:443"'
 check "brokers tell clients the names of their routes" same "$(for id in 0 1 2; do echo "$(name_of $id):443"; done | xargs)" "$(brokers)"

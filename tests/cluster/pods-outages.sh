@@ -20,7 +20,7 @@ check "$victim is drained: no write waits for a session timeout" is_gentle
 neighbour() { kubectl get pods -l strimzi.io/cluster=my-cluster -o json |
         jq -r '[.items | group_by(.spec.nodeName)[] | select(length > 1)][0][0].metadata.name'; }
 apart() { local pod && pod=$(neighbour) && replaced "pod/$pod" remove "pod/$pod"; }
-survives "a broker gets a machine for itself" apart
+survives "the pod of a broker that shares a machine is replaced" apart
 
 # --- a machine is cut off: nobody knows whether its broker runs
 
@@ -31,7 +31,7 @@ check "$victim is cut off, and Kubernetes reports its state as Unknown" cut_off
 check "messages are still acknowledged while a machine is cut off" goes_on
 check "two broker pods stay ready while a machine is cut off" eval 'sleep 10; are_ready 2'
 note "$victim cut off: longest gap $(gap "$line") s"
-survives "$victim is within reach again" node mend "${victim#node}"
+survives "$victim is reconnected to the network" node mend "${victim#node}"
 
 # --- without those that manage
 
@@ -40,7 +40,7 @@ away_for() { # SECONDS [etcd]
                 wait_for 60 "the API server" kubectl get --raw /readyz
 }
 harms_no_pod "the API server is away for a minute" away_for 60
-harms_no_pod "what keeps its data starts anew" away_for 3 etcd
+harms_no_pod "etcd is restarted" away_for 3 etcd
 
 # The pause lets each broker catch up, which its pod does not show.
 alone() {
@@ -58,14 +58,14 @@ daemon_killed() {
         wait "$pid" 2>/dev/null
         true
 }
-survives "each pod dies while there is no daemon" alone
+survives "each deleted broker pod comes back while the daemon is down" alone
 
 # --- the daemon dies in the middle of a roll
 
 rolled_on() {
         roll_begin 400 && wait_for 60 "the first restart" is_rolling && daemon_killed && daemon_up && roll_end
 }
-survives "the daemon dies in a roll" rolled_on
+survives "a roll completes after the daemon is killed in the middle" rolled_on
 check "the daemon dies in a roll: no write waits for a session timeout" is_gentle
 
 brokers_down

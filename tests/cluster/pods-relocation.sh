@@ -104,8 +104,8 @@ stage_start() {
         set_up "Routes" established $types
         set_up "the hosts of Routes" kubectl apply --server-side -f "$kube/routes.yaml"
         host_with_package h1
-        set_up "the way between both sides" way
-        set_up "the names" names_up
+        set_up "a route between the host and the nodes" way
+        set_up "DNS for the host and the pods" names_up
         router_up
         check "the daemon of the pods starts" eval 'daemon_config && daemon_up'
         resources old 0 internal | h1 millctl apply -f - >/dev/null

@@ -47,12 +47,12 @@ check "the daemon's service runs as the user millrace" same millrace "$(h1 ps -o
 check "the daemon logs no forbidden request" lacks -i forbidden -- daemon_log
 
 rolled() { roll_begin 400 && roll_end; }
-survives "a roll" rolled
+survives "a roll replaces all broker pods" rolled
 check "a roll: no write waits for a session timeout" is_gentle
-survives "a deleted pod" replaced pod/my-cluster-dual-0-0 remove pod/my-cluster-dual-0-0
-survives "a deleted set" replaced statefulset/my-cluster-dual-1 remove statefulset/my-cluster-dual-1
+survives "a deleted pod is recreated" replaced pod/my-cluster-dual-0-0 remove pod/my-cluster-dual-0-0
+survives "a deleted StatefulSet is recreated" replaced statefulset/my-cluster-dual-1 remove statefulset/my-cluster-dual-1
 was_killed() { h1 systemctl kill -s KILL millraced && wait_for 30 "the service" h1 systemctl is-active millraced; }
-harms_no_pod "the service is killed" was_killed
+harms_no_pod "the daemon's unit is active again after SIGKILL" was_killed
 
 # --- ways for those outside change with the brokers that tell them, one after the other
 
@@ -94,7 +94,7 @@ check "all brokers are reached from outside" eval 'looks_begin; wait_for 20 "the
 
 # A listener that keeps its ports under another name: only one service can have them.
 ports="[{broker: 0, nodePort: 32010}, {broker: 1, nodePort: 32011}, {broker: 2, nodePort: 32012}]"
-survives "ports of its own" change "s/\(name: outside, .*\)}$/\1, configuration: {preferredNodePortAddressType: Hostname, bootstrap: {nodePort: 32009}, brokers: $ports}}/"
+survives "the listener gets fixed node ports" change "s/\(name: outside, .*\)}$/\1, configuration: {preferredNodePortAddressType: Hostname, bootstrap: {nodePort: 32009}, brokers: $ports}}/"
 check "fixed node ports: no write waits for a session timeout" is_gentle
 survives "the listener gets another name" change 's/name: outside/name: beyond/'
 check "the listener gets another name: no write waits for a session timeout" is_gentle

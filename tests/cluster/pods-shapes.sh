@@ -17,16 +17,16 @@ check "zookeeper: messages are written and read over mTLS" passes in_clients $bo
 cluster_end "zookeeper"
 
 # The first example that comes with Strimzi 0.45, as it is.
-becomes_ready "of Strimzi" "$MILLRACE_REPOSITORY/tests/golden/parity/zk-kafka-persistent.yaml" 6
+becomes_ready "Strimzi's example" "$MILLRACE_REPOSITORY/tests/golden/parity/zk-kafka-persistent.yaml" 6
 check "Strimzi's example: the client pod has the new cluster's CA" wait_for 120 "the file" same_authority
 check "Strimzi's example: messages are written and read in plain text" passes in_clients $bootstrap:9092 demo ""
 check "Strimzi's example: messages are written and read over TLS" passes in_clients $bootstrap:9093 demo "$tls"
-cluster_end "of Strimzi"
+cluster_end "Strimzi's example"
 
-becomes_ready "dedicated" "$specs/kraft-dedicated.yaml" 6
+becomes_ready "dedicated controllers" "$specs/kraft-dedicated.yaml" 6
 check "dedicated controllers: the client pod has the new cluster's CA" wait_for 120 "the file" same_authority
 check "dedicated controllers: messages are written and read over mTLS" passes in_clients $bootstrap:9093 demo "$mtls"
-cluster_end "dedicated"
+cluster_end "dedicated controllers"
 
 sed 's|^    version: 4.3.1|&\n    image: localhost/strimzi/kafka:latest-kafka-4.3.1|' "$specs/kraft-one.yaml" >"$scratch/image.yaml"
 becomes_ready "another image" "$scratch/image.yaml" 1

@@ -46,7 +46,7 @@ crowded() {
         kubectl create quota small --hard=pods=4 && wait_for 10 "the quota" counts && remove pod/my-cluster-dual-0-0 &&
                 wait_for 60 "the status" says "exceeded quota: small" && are_ready 2 && is_spared my-cluster-dual-1-0 && goes_on && kubectl delete quota small
 }
-survives "a broker without room" crowded
+survives "a quota that blocks a broker's pod is reported, and no other is evicted" crowded
 
 # --- a roll that is in somebody's way: it waits where it is
 
@@ -63,7 +63,7 @@ forbidden() { forbid default "" configmaps && wait_for 20 "it" refuses && roll_b
 unable() { without_pods && wait_for 10 "it" may_not && forbid_no_more && untouched 'cannot delete resource "pods"'; }
 check "a policy against ConfigMaps holds a roll, and the status names it" forbidden
 check "a missing right to delete pods holds a roll, and the status names it" unable
-survives "the roll ends once it is allowed" eval 'kubectl apply -f "$scratch/rights" && roll_end'
+survives "a held roll completes once the daemon may delete pods" eval 'kubectl apply -f "$scratch/rights" && roll_end'
 check "a roll that was held: no write waits for a session timeout" is_gentle
 
 # --- a file that somebody else writes
@@ -73,7 +73,7 @@ overwritten() {
         kubectl apply --server-side --force-conflicts --field-manager=other -f - <<<'{"apiVersion": "v1", "kind": "ConfigMap",
                 "metadata": {"name": "my-cluster-dual-1"}, "data": {"server.properties": "broker.id=7"}}' && wait_for 10 "the file" file_is_right
 }
-harms_no_pod "a file that somebody else writes" overwritten
+harms_no_pod "a ConfigMap that another field manager overwrote is restored" overwritten
 
 # --- rolls over a bad way
 
@@ -81,11 +81,11 @@ refused() {
         level 0 "{kind: User, user: {name: a}}" "" apps policy networking.k8s.io kafka.strimzi.io && roll_begin 403 && roll_end &&
                 [ "$(refusals)" -gt 0 ] && level_no_more
 }
-survives "a roll when the server has little time" refused
+survives "a roll completes under API throttling" refused
 check "a roll under API throttling: no write waits for a session timeout" is_gentle
 
 cut() { mode a cut 2 && roll_begin 404 && roll_end && mode a pass; }
-survives "a roll when connections are cut" cut
+survives "a roll completes while connections to the API server are cut" cut
 check "a roll when connections are cut: no write waits for a session timeout" is_gentle
 
 # --- the replica that leads dies in a roll
@@ -94,7 +94,7 @@ followed() {
         roll_begin 405 && wait_for 60 "the first restart" is_rolling && kill -KILL "${pid[a]}" && wait_for 20 "the lease" leads b &&
                 leader=b && roll_end
 }
-survives "another replica ends the roll" followed
+survives "another replica completes the roll after the leader is killed" followed
 check "another replica ends the roll: no write waits for a session timeout" is_gentle
 
 brokers_down

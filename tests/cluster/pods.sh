@@ -24,7 +24,7 @@ check "the daemon starts" daemon_up
 
 # --- one node of both roles
 
-becomes_ready "one" "$specs/kraft-one.yaml" 1
+becomes_ready "one node" "$specs/kraft-one.yaml" 1
 check "one node: the client pod has the cluster's CA certificate" wait_for 120 "the file" has_file /authority/ca.crt
 check "one node: messages are written and read over the plain listener" passes in_clients $bootstrap:9092 demo ""
 check "one node: messages are written and read over TLS" passes in_clients $bootstrap:9093 demo "$tls"
@@ -38,7 +38,7 @@ spec_use "$scratch/more.yaml"
 check "one node: the pod's CPU request follows the spec to 150m" wait_for 60 "the pod" asks_for 150m
 check "one node: the cluster settles after the change of CPU request" settled 120
 check "one node: the change of CPU request does not restart the pod" same "$before" "$(pod '{.metadata.uid} {.status.containerStatuses[0].restartCount}')"
-cluster_end "one"
+cluster_end "one node"
 
 # --- three of both roles, with a listener of each kind that needs nothing else
 

@@ -72,7 +72,7 @@ check "the proxy has refused at least 20 requests" eval '[ "$refused" -ge 20 ]'
 # The same request, apart from how far a watch has come, is not made again before it may be.
 early() { awk '{sub(/resourceVersion=[0-9]*/, ""); key = $3 " " $4} key in until && $1 < until[key] {print "after", $1 - until[key] + 2.9, "s:", $0; n++} {delete until[key]}
         $2 == 429 {until[key] = $1 + 2.9} END {exit n == 0}' "$scratch/requests"; }
-check_fails "none was made again before it might be" early
+check_fails "the daemon retries no refused request before its Retry-After" early
 most() { awk '{sec = int($1); n[sec]++} END {for (sec in n) if (n[sec] > most) most = n[sec]; print most}' "$scratch/requests"; }
 note "in the worst second: $(most)"
 check "the daemon sends the proxy at most 150 requests in any second" eval '[ "$(most)" -le 150 ]'

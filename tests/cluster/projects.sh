@@ -48,7 +48,7 @@ check "the role admin alone cannot grant the daemon's rights" eval 'fails ann_in
 check "a cluster administrator binds the shipped ClusterRole" grant
 check "the project administrator installs millrace once the ClusterRole is bound" wait_for 10 "the installation" ann_installs || { ann_installs; kubectl apply --server-side -k "$scratch/overlay"; } >&2
 check "the project administrator may create a KafkaConnect" connect "" --as=ann --dry-run=server
-check_fails "but not in another project" kubectl auth can-i create kafkas.kafka.strimzi.io -n default --as=ann
+check_fails "the project administrator may not create a Kafka in another project" kubectl auth can-i create kafkas.kafka.strimzi.io -n default --as=ann
 
 # --- image streams, with the rights that ann gave the daemon
 

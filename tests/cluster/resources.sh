@@ -67,7 +67,7 @@ check "an apply without validation still refuses an unknown field" contains "not
         kubectl apply --server-side --validate=ignore -f - <<<"{apiVersion: v1, kind: ConfigMap, metadata: {name: typo}, dta: {}}" 2>&1)
 check "a PVC without deleteClaim has no owner" prints_nothing owners "pvc/data-0-$set_of"
 check "millctl gets a Kafka that was applied with kubectl" is_stored kafka my-cluster
-check_fails "and does not change it" eval 'millctl delete kafka my-cluster >"$scratch/refused" 2>&1'
+check_fails "millctl refuses to delete a Kafka that was applied with kubectl" eval 'millctl delete kafka my-cluster >"$scratch/refused" 2>&1'
 check "millctl's refusal to delete a Kafka points to kubectl" eval 'contains kubectl <"$scratch/refused"'
 
 # --- nothing is done twice
@@ -161,7 +161,7 @@ check "the daemon does not revert an edited ConfigMap while the Kafka is paused"
 check "the pause-reconciliation annotation is removed" kubectl annotate kafka my-cluster strimzi.io/pause-reconciliation-
 is_restored() { ! field "cm/$set_of" "{.data}" | contains broker.id=7; }
 check "the daemon reverts an edited ConfigMap after the pause" wait_for 20 "the node" is_restored
-check_fails "which the status says" is_paused
+check_fails "the status no longer says ReconciliationPaused after the pause" is_paused
 
 asks() { field "$1" '{.metadata.annotations}' | contains "$2"; }
 authority() { field secret/my-cluster-cluster-ca-cert '{.data.ca\.crt}'; }
@@ -182,10 +182,10 @@ made_anew() { # WHAT SECRET ANNOTATION KEY
         check "the daemon removes the annotation that asked for a new key or certificate" wait_for 10 "the secret" fails asks "secret/$2" "$3"
         before=$(value "$2" "$4")
         sleep 2
-        check_fails "once" is_another "$2" "$4"
+        check_fails "an annotation replaces a key or certificate only once" is_another "$2" "$4"
 }
-made_anew "a new key of an authority" my-cluster-cluster-ca force-replace 'ca\.key'
-made_anew "a new certificate of a user" ann force-renew 'user\.crt'
+made_anew "a new key for the cluster CA" my-cluster-cluster-ca force-replace 'ca\.key'
+made_anew "a new certificate for a user" ann force-renew 'user\.crt'
 check "a StatefulSet is annotated with manual-rolling-update" kubectl annotate sts "$set_of" strimzi.io/manual-rolling-update=true
 check "the daemon removes manual-rolling-update from the StatefulSet" wait_for 10 "the set" fails asks "sts/$set_of" manual-rolling-update
 check "the daemon logs that it accepted manual-rolling-update" is_logged "manual-rolling-update of StatefulSet default/$set_of was accepted"
@@ -215,7 +215,7 @@ check "the StatefulSet stays after a deletion with --cascade=orphan" same "$made
 check "a Kafka of the same name is applied over the orphaned objects" kubectl apply -f "$example"
 check "the new Kafka owns the orphaned bootstrap Service" wait_for 20 "the service" eval 'same "Kafka $(uid_of kafka/my-cluster)" "$(owners svc/my-cluster-kafka-bootstrap)"'
 check "the new Kafka keeps the orphaned StatefulSet" same "$made" "$(uid_of "sts/$set_of")"
-check_fails "and the same authority" is_another my-cluster-cluster-ca 'ca\.key'
+check_fails "the new Kafka keeps the key of the orphaned cluster CA" is_another my-cluster-cluster-ca 'ca\.key'
 
 # --- it goes
 
@@ -280,8 +280,8 @@ check "the daemon starts with a list of two namespaces" eval 'daemon_down; daemo
 check "a cluster is applied in each of three namespaces" eval 'in_namespace red && in_namespace blue && in_namespace green'
 check "the cluster in the first listed namespace gets a StatefulSet" wait_for 30 "the set" has_set red
 check "the cluster in the second listed namespace gets a StatefulSet" wait_for 30 "the set" has_set blue
-check_fails "the third is not" has_set green
-check_fails "nor has it a status" eval 'field kafka/my-cluster "{.status}" -n green | contains conditions'
+check_fails "the cluster in an unlisted namespace gets no StatefulSet" has_set green
+check_fails "the cluster in an unlisted namespace gets no conditions" eval 'field kafka/my-cluster "{.status}" -n green | contains conditions'
 sets >"$scratch/sets"
 check "the daemon restarts with one namespace removed from its list" eval 'daemon_down; daemon_config "$KUBECONFIG" "namespaces: [red]"; daemon_up'
 check "the daemon drops the Kafka of a namespace that is no longer listed" wait_for 15 "the store" is_not_stored kafka my-cluster blue

@@ -81,27 +81,27 @@ restored() { # NAME CMD...
 restores() { "$@" && wait_for 45 "it" is_restored && wait_for 5 "the plan" is_settled; } # CMD...
 
 merge() { kubectl patch "$1" --type=merge -p "$2"; } # OBJECT PATCH
-restored "an edited file" merge "cm/$set_of" '{"data":{"server.properties":"broker.id=7"}}'
-restored "a file taken away" merge "cm/$set_of" '{"data":{"server.properties":null}}'
-restored "an edited secret" merge secret/my-cluster-trustbundle '{"data":{"cluster-ca.crt":"aGFoYQ=="}}'
-restored "an edited image" kubectl set image "sts/$set_of" kafka=example.com/other:1
-restored "a label" kubectl label "sts/$set_of" app.kubernetes.io/part-of=other --overwrite
-restored "a budget" merge pdb/my-cluster-kafka '{"spec":{"minAvailable":3}}'
-restored "a budget with the other bound" merge pdb/my-cluster-kafka '{"spec":{"minAvailable":null,"maxUnavailable":3}}'
+restored "an edited server.properties in a ConfigMap" merge "cm/$set_of" '{"data":{"server.properties":"broker.id=7"}}'
+restored "a server.properties that was removed from a ConfigMap" merge "cm/$set_of" '{"data":{"server.properties":null}}'
+restored "an edited Secret" merge secret/my-cluster-trustbundle '{"data":{"cluster-ca.crt":"aGFoYQ=="}}'
+restored "an edited image of a StatefulSet" kubectl set image "sts/$set_of" kafka=example.com/other:1
+restored "an edited label of a StatefulSet" kubectl label "sts/$set_of" app.kubernetes.io/part-of=other --overwrite
+restored "an edited minAvailable of a PodDisruptionBudget" merge pdb/my-cluster-kafka '{"spec":{"minAvailable":3}}'
+restored "a PodDisruptionBudget that was switched to maxUnavailable" merge pdb/my-cluster-kafka '{"spec":{"minAvailable":null,"maxUnavailable":3}}'
 # As an earlier version has written it.
 former_budget() {
         kubectl get pdb/my-cluster-kafka -o json | jq '{apiVersion, kind, metadata: (.metadata | {name, labels}), spec: {maxUnavailable: 1, selector: .spec.selector}}' |
                 kubectl apply --server-side --force-conflicts --field-manager=millrace -f -
 }
 budget=$(field pdb/my-cluster-kafka "{.metadata.uid}")
-restored "a budget of an earlier version" former_budget
+restored "a PodDisruptionBudget as an earlier version wrote it" former_budget
 check "the PodDisruptionBudget of an earlier version is changed in place" same "$budget" "$(field pdb/my-cluster-kafka "{.metadata.uid}")"
-restored "ports" kubectl patch svc/my-cluster-kafka-bootstrap --type=json -p '[{"op":"remove","path":"/spec/ports/0"}]'
+restored "a port that was removed from the bootstrap Service" kubectl patch svc/my-cluster-kafka-bootstrap --type=json -p '[{"op":"remove","path":"/spec/ports/0"}]'
 for object in svc/my-cluster-kafka-bootstrap "cm/$set_of" "secret/$set_of" pdb/my-cluster-kafka \
         networkpolicy/my-cluster-network-policy-kafka sa/my-cluster-kafka "sts/$set_of"; do
         restored "a deleted $object" remove "$object"
 done
-restored "everything at once" remove svc,cm,secret,pdb,networkpolicy,sts -l app.kubernetes.io/managed-by=millrace
+restored "objects of six kinds that were deleted at once" remove svc,cm,secret,pdb,networkpolicy,sts -l app.kubernetes.io/managed-by=millrace
 another_pod() { [ "$(field "pod/$set_of-0" "{.metadata.uid}")" != "$uid" ]; }
 uid=$(field "pod/$set_of-0" "{.metadata.uid}")
 restored "a deleted pod" remove "pod/$set_of-0"
@@ -147,7 +147,7 @@ is_missed() { tail -n 5 "$scratch/log" | contains "cannot be reached"; }
 check "the daemon logs that the API server cannot be reached" wait_for 20 "the log" is_missed
 sleep 3
 check "the API server comes back after the first outage" "$kube/kube" back "$MILLRACE_STACK"
-restored "a file edited while nobody looked" merge "cm/$set_of" '{"data":{"server.properties":"broker.id=7"}}'
+restored "a ConfigMap that was edited right after an API server outage" merge "cm/$set_of" '{"data":{"server.properties":"broker.id=7"}}'
 
 # --- pods that cannot run
 

@@ -51,6 +51,6 @@ needs() { # WHAT MAJOR|MINOR SED
                 cut -d' ' -f2 | sort -u | diff - <(echo "MR_PLUGIN_ABI_$2"))"
 }
 needs "a new member of a struct" MAJOR 's/^} MrProbe;/bool added; &/'
-needs "another type of a member" MAJOR 's/int64_t sweep_ms/int sweep_ms/'
-needs "another value of a constant" MAJOR 's/MR_REQUIRED = 1U << 0/MR_REQUIRED = 1U << 30/'
-needs "a new last operation" MINOR 's/^} MrOperandOps;/void (*added)(void); &/'
+needs "a changed type of a struct member" MAJOR 's/int64_t sweep_ms/int sweep_ms/'
+needs "a changed value of a constant" MAJOR 's/MR_REQUIRED = 1U << 0/MR_REQUIRED = 1U << 30/'
+needs "an operation appended to MrOperandOps" MINOR 's/^} MrOperandOps;/void (*added)(void); &/'

@@ -13,12 +13,12 @@ keys_in() { # FILE...
 }
 millctl explain annotations -o markdown | grep -oP '^\| `\K[^`:]+' | sort >"$scratch/rows"
 mapfile -t code < <(sources | grep -vE '/(annotation-rows|core-annotations)\.c$')
-verdict "the table has every annotation that the code uses" "$(keys_in "${code[@]}" | comm -23 - "$scratch/rows")"
-verdict "the table has every annotation that the manual names" \
+verdict "the table of annotations has every key that the code uses" "$(keys_in "${code[@]}" | comm -23 - "$scratch/rows")"
+verdict "the table of annotations has every key that the manual names" \
         "$(keys_in packaging/doc/*.md packaging/man/* | grep ^millrace | comm -23 - "$scratch/rows")"
-verdict "no key has two rows" "$(uniq -d "$scratch/rows")"
+verdict "no key has two rows in the table of annotations" "$(uniq -d "$scratch/rows")"
 echo 'f("millrace.io/new", "kafka.strimzi.io/v1");' >"$scratch/new.c"
-verdict "that search finds a new key" "$(diff <(echo millrace.io/new) <(keys_in "$scratch/new.c"))"
+verdict "the search for annotation keys finds a new key in a source" "$(diff <(echo millrace.io/new) <(keys_in "$scratch/new.c"))"
 verdict "the key that pauses a procedure is written once" \
         "$(grep -n 'millrace\.io/procedure' "${code[@]}" | grep -v '^daemon/sdk/annotation.h:')"
 
@@ -28,9 +28,9 @@ says() { # NAME TEXT ARGUMENT...
         verdict "$1" "$([[ $output == *"$2"* ]] || echo "$output")"
 }
 says "explain shows one annotation" "on: Kafka, KafkaTopic" explain millrace.io/replication-throttle
-says "explain corrects a key" "did you mean millrace.io/procedure?" explain millrace.io/procedur
+says "explain corrects a misspelled annotation key" "did you mean millrace.io/procedure?" explain millrace.io/procedur
 says "explain lists the annotations of a kind" millrace.io/username explain kafkauser.metadata.annotations
-verdict "it lists none of another kind" "$(millctl explain kafkauser.metadata.annotations | grep topic-id)"
+verdict "explain does not list a topic's annotation for a KafkaUser" "$(millctl explain kafkauser.metadata.annotations | grep topic-id)"
 
 plan() { # ANNOTATIONS [LABEL]: the warnings about a rebalance with them
         printf '%s\n' "apiVersion: kafka.strimzi.io/v1" "kind: KafkaRebalance" "spec: {}" \
@@ -54,7 +54,7 @@ warns "a misspelled switch of Strimzi gets a warning" "strimzi.io/pause-reconcil
         'metadata.annotations["strimzi.io/pause-reconcilation"]: is unknown and has no effect; write strimzi.io/pause-reconciliation'
 warns "a switch with a misspelled value gets a warning" "strimzi.io/pause-reconciliation: ture" \
         'metadata.annotations["strimzi.io/pause-reconciliation"]: has no effect with this value; write "true" or "false"'
-warns "a key that is like no other gets a warning" "millrace.io/colour: red" \
+warns "an unknown key without a close match gets a warning" "millrace.io/colour: red" \
         "metadata.annotations[\"millrace.io/colour\"]: is unknown and has no effect; 'millctl explain annotations' lists the keys"
 warns "an annotation among the labels gets a warning" "" \
         'metadata.labels["millrace.io/procedure"]: has no effect as a label; move it below metadata.annotations' "millrace.io/procedure: pause"

@@ -5,8 +5,8 @@
 run() { errors_of python3 tests/golden/commands.py "$1" "$(realpath "$build")"; }
 
 verdict "each verb, command and option in the help of 366c17f6 is still taken" "$(run released-options)"
-verdict "its commands send the same requests from a terminal, without a prompt" "$(run released-effects)"
-verdict "with --yes, a new name does what the former name does" "$(run new-names)"
+verdict "the commands of 366c17f6 send the same requests from a terminal, without a prompt" "$(run released-effects)"
+verdict "with --yes, a renamed command does what its former name does" "$(run new-names)"
 verdict "a preview or a list names the data and changes nothing" "$(run previews)"
 verdict "wait fails during an outage, and --for=complete also waits for what is held back" "$(run waits)"
 verdict "logs names the command of kubectl where there is no journal" "$(run logs)"

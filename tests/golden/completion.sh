@@ -29,33 +29,33 @@ only() { # NAME WANTED WORD...: and nothing else
         verdict "$name" "$(diff <(tr ' ' '\n' <<<"$wanted") <(offered "$@"))"
 }
 
-offers "verbs" "apply get describe plan wait hold pause delete-data bundle" ""
-offers "verbs that begin so" "release restart resume restore" re
-only "a former name is not offered" "recover-quorum" reco
-only "the names of lists are offered" "set-aside" list s
-offers "global options" "--socket --version" --
-offers "options of a verb" "--watch --namespace" get --
-offers "kinds" "kafkas kafka kafkanodepools" get ""
-only "a kind that is paused" "kafkausers kafkauser" pause kafkau
-only "a kind that is edited" "kafkausers kafkauser" edit kafkau
-only "a kind that is scaled" "kafkanodepools kafkanodepool" scale kafkan
-only "the size of a pool" "--replicas" scale --rep
-only "platforms" "kubernetes openshift rhel-baremetal" plan --platform ""
-only "one platform" "openshift" plan --platform o
-only "formats of a table" "wide yaml json name" get -o ""
-only "formats of a reference" "markdown man" explain -o ""
-only "the spec of a kind" "kafka.spec" explain kafka.
-offers "fields" "kafka.spec.kafka.listeners kafka.spec.kafka.replicas" explain kafka.spec.kafka.
-only "fields that begin so" "kafka.spec.kafka.listeners.authentication" explain kafka.spec.kafka.listeners.au
-only "nothing below a value" "" explain kafka.spec.kafka.replicas.
-only "a capital letter begins a reason" "DiskFilling DiskFull" explain DiskF
-only "conditions" "condition=Ready" wait kafka/x --for cond
-only "words of secret" "list get" secret ""
-offers "nouns of kafka" "topics groups acls log-dirs produce consume" kafka ""
-offers "options of consume" "--from --follow" kafka consume orders --f
-only "commands of a noun" "delete describe" kafka -c one groups de
-only "options of a kafka command" "--to --topic" kafka groups reset g --t
-only "values of its options" "earliest latest" kafka groups reset g --to ""
+offers "completion offers the verbs" "apply get describe plan wait hold pause delete-data bundle" ""
+offers "completion offers the verbs that match a prefix" "release restart resume restore" re
+only "completion does not offer a verb's former name" "recover-quorum" reco
+only "completion offers the names of lists" "set-aside" list s
+offers "completion offers the global options" "--socket --version" --
+offers "completion offers the options of a verb" "--watch --namespace" get --
+offers "get completes the kinds" "kafkas kafka kafkanodepools" get ""
+only "pause completes a kind" "kafkausers kafkauser" pause kafkau
+only "edit completes a kind" "kafkausers kafkauser" edit kafkau
+only "scale completes a kind" "kafkanodepools kafkanodepool" scale kafkan
+only "scale completes --replicas" "--replicas" scale --rep
+only "plan --platform completes the platforms" "kubernetes openshift rhel-baremetal" plan --platform ""
+only "plan --platform completes a platform from its prefix" "openshift" plan --platform o
+only "get -o completes its formats" "wide yaml json name" get -o ""
+only "explain -o completes its formats" "markdown man" explain -o ""
+only "explain completes the spec of a kind" "kafka.spec" explain kafka.
+offers "explain completes the fields of an object" "kafka.spec.kafka.listeners kafka.spec.kafka.replicas" explain kafka.spec.kafka.
+only "explain completes a field from its prefix" "kafka.spec.kafka.listeners.authentication" explain kafka.spec.kafka.listeners.au
+only "explain completes nothing below a scalar field" "" explain kafka.spec.kafka.replicas.
+only "explain completes reasons after a capital letter" "DiskFilling DiskFull" explain DiskF
+only "wait --for completes the Ready condition" "condition=Ready" wait kafka/x --for cond
+only "secret completes its commands" "list get" secret ""
+offers "kafka completes its subcommands" "topics groups acls log-dirs produce consume" kafka ""
+offers "kafka consume completes its options" "--from --follow" kafka consume orders --f
+only "kafka groups completes its commands" "delete describe" kafka -c one groups de
+only "kafka groups reset completes its options" "--to --topic" kafka groups reset g --t
+only "kafka groups reset completes the values of --to" "earliest latest" kafka groups reset g --to ""
 only "adopt completes its commands" "inspect start consent revoke" adopt ""
 only "procedure completes its commands" "status pause resume finish undo" procedure ""
 only "procedure completes a kind after its command" "kafkaconnects" procedure pause kafkaconnects

@@ -9,6 +9,6 @@ for kind in kafka kafkanodepool kafkatopic kafkauser kafkaconnect kafkaconnector
         file=$crds/${kind}s.kafka.strimzi.io.yaml
         [ $kind != kafkaaccess ] || file=$crds/kafkaaccesses.access.strimzi.io.yaml
         [ -z "${MILLRACE_UPDATE_GOLDEN:-}" ] || { mkdir -p "$crds"; "$build/millctl" crd "$kind" >"$file"; }
-        verdict "the definition of $kind is what the tables say" "$("$build/millctl" crd "$kind" 2>&1 | diff -u "$file" - 2>&1 | head -n 20)"
+        verdict "the CRD of $kind matches the field tables" "$("$build/millctl" crd "$kind" 2>&1 | diff -u "$file" - 2>&1 | head -n 20)"
 done
-verdict "each kind has its file" "$(diff <("$build/millctl" crd | grep -c '^kind: CustomResourceDefinition') <(ls "$crds"/*.yaml | wc -l))"
+verdict "there are as many CRD files as kinds" "$(diff <("$build/millctl" crd | grep -c '^kind: CustomResourceDefinition') <(ls "$crds"/*.yaml | wc -l))"

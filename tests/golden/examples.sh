@@ -19,8 +19,8 @@ refusals() { # FILE
 IFS=: read -ra folders <<<"$MILLRACE_STRIMZI_EXAMPLES"
 for folder in "${folders[@]}"; do
         mapfile -t files < <(grep -rlE --include='*.yaml' '^kind: Kafka(Connect|Mirror|Bridge)' "$folder" | sort)
-        [ ${#files[@]} -gt 0 ] || verdict "$folder" "it has no example"
+        [ ${#files[@]} -gt 0 ] || verdict "$folder has examples of Connect, mirrors or the bridge" "it has no example"
         for file in "${files[@]}"; do
-                verdict "$file" "$(refusals "$file")"
+                verdict "$file gives a plan on every platform" "$(refusals "$file")"
         done
 done

@@ -49,9 +49,9 @@ plans "a correct ACL rule has no warning" '!warning' < <(rule "$orders, type: de
 refuses "an unknown field in an ACL rule is refused" "acls[0].permission: unknown field" "use only type," < <(rule "$orders, permission: deny")
 refuses "an unknown field in an ACL resource is refused" "resource.pattern: unknown" < <(rule "resource: {type: topic, name: a, pattern: prefix}")
 refuses "operation beside operations is refused" "both operation and operations" < <(rule "$orders, operation: All")
-plans "a name that ends in * is not a prefix" "write name salary- with patternType prefix" < <(rule "resource: {type: topic, name: 'salary-*'}")
-plans "the prefix * does not match all" "with patternType literal" < <(rule "resource: {type: group, name: '*', patternType: prefix}")
-plans "a list of topics in one name matches nothing" "matches nothing" < <(rule "resource: {type: topic, name: 'a,b'}")
+plans "an ACL name that ends in * gets advice to use patternType prefix" "write name salary- with patternType prefix" < <(rule "resource: {type: topic, name: 'salary-*'}")
+plans "the ACL prefix * gets advice to use patternType literal" "with patternType literal" < <(rule "resource: {type: group, name: '*', patternType: prefix}")
+plans "a list of topics in one ACL name is reported to match nothing" "matches nothing" < <(rule "resource: {type: topic, name: 'a,b'}")
 plans "an ACL host must be an address" "host: is not an IP address" < <(rule "$orders, host: app.example.com")
 refuses "a misspelled authentication is refused" "write authentication" < <(kafka "authentification: {type: tls}")
 refuses "a misplaced authorization is refused" "as spec.kafka.authorization" < <(kafka "" "" "authorization: {type: simple}")
@@ -88,7 +88,7 @@ EOF
 
 pair() { resource KafkaConnect "c, namespace: shop" "bootstrapServers: '$1'" && resource KafkaConnect "c, namespace: billing" "bootstrapServers: '$2'"; }
 while read -r first second; do
-        refuses "$first and $second share a group" "KafkaConnect shop/c already uses connect-cluster" '!billing/c' < <(pair "$first" "$second")
+        refuses "two Connect clusters on $first and $second may not share a group" "KafkaConnect shop/c already uses connect-cluster" '!billing/c' < <(pair "$first" "$second")
 done <<'EOF'
 k-kafka-bootstrap.kafka.svc:9092 k-kafka-bootstrap.kafka.svc:9092
 k-kafka-bootstrap.kafka:9092 k-kafka-bootstrap.kafka.svc.cluster.local.:9093
@@ -97,9 +97,9 @@ kafka:9092 kafka.shop:9093
 a.example.com:1,B.example.com:1 SSL://b.example.com:1
 EOF
 for servers in k-kafka-bootstrap:9092 kafka:9092 '${env:SERVERS}'; do
-        plans "$servers is another Kafka in each namespace" '!warning' < <(pair "$servers" "$servers")
+        plans "bootstrapServers $servers in two namespaces causes no group conflict" '!warning' < <(pair "$servers" "$servers")
 done
-plans "two ports of a machine may be two clusters" '!warning' < <(pair a.example.com:1 a.example.com:2)
+plans "Connect clusters on two ports of one machine have no group conflict" '!warning' < <(pair a.example.com:1 a.example.com:2)
 plans "the topics of Connect need enough brokers" "offset.storage.replication.factor is 3 (Kafka's default)" '!config.storage' \
         < <(kafka && connect "config: {config.storage.replication.factor: -1}")
 plans "the topics of a mirror need enough brokers" "sourceConnector.config: replication.factor is 2" '!offset-syncs' < <(kafka && mirror "")
@@ -108,25 +108,25 @@ plans "a shell's wildcard in a mirror's pattern is a warning" "topicsPattern: th
 plans "regular expressions in a mirror's patterns have no warning" '!warning' \
         < <(mirror "" "topicsPattern: 'orders-.*,(?!a)[a-z_-]*', groupsPattern: '.*', groupsExcludePattern: 'a[-*]'")
 plans "a short checksum is a warning" "has 4 digits, but a SHA-512 has 128" < <(artifact "url: 'https://h/a', sha512sum: abab")
-refuses "a line break after a URL is named" "a line break at its end" '!sesame' < <(artifact 'url: "https://h/sesame\n"')
-refuses "a space in a URL is named" "a space" < <(artifact 'url: "https://h/a b"')
+refuses "a line break after an artifact's URL is refused and named" "a line break at its end" '!sesame' < <(artifact 'url: "https://h/sesame\n"')
+refuses "a space in an artifact's URL is refused and named" "a space" < <(artifact 'url: "https://h/a b"')
 
 volume() { connect "externalConfiguration: {volumes: [{name: $1, ${2:-"secret: {secretName: s}"}}]}"; } # NAME [SOURCE]
 for name in db.login DB_login "$(printf 'a%.0s' {1..60})"; do
         prints "the external volume $name keeps its path" "external-configuration/$name" "!ext-conf-$name" < <(volume "$name")
 done
-refuses "an external volume stays in its directory" "no volume can be called" < <(volume ../a)
+refuses "an external volume named ../a is refused" "no volume can be called" < <(volume ../a)
 platform=rhel-baremetal plans "a binary Secret on a host is a warning" "v/a.jks is missing" < <(data Secret "data: {a.jks: /u3+7QAA}" && volume v)
 platform=rhel-baremetal plans "a binary ConfigMap on a host is a warning" "v/a.jks is missing" \
         < <(data ConfigMap "binaryData: {a.jks: /u3+7QAA}" && volume v "configMap: {name: s}")
-prints "a user's text is not a directive" "a=see @{with:thing} @{label:thing} here" '!warning' '!jar thing' '!LABEL_THING' \
+prints "a config value with @{...} is not taken as a directive" "a=see @{with:thing} @{label:thing} here" '!warning' '!jar thing' '!LABEL_THING' \
         < <(connect "config: {a: 'see @{with:thing} @{label:thing} here'}")
-prints "a user's text that equals a directive is escaped" '\{variable:MILLRACE_ZONE}' "client.rack=@{variable:MILLRACE_ZONE}" \
+prints "a config value that equals a directive is escaped" '\{variable:MILLRACE_ZONE}' "client.rack=@{variable:MILLRACE_ZONE}" \
         < <(connect "rack: {topologyKey: topology.kubernetes.io/zone}, config: {a: '@{variable:MILLRACE_ZONE}'}")
-prints "a broker's Java property is not a reference" "-Da=@{secret:s/k}" \
+prints "@{secret:...} in a broker's Java property stays literal" "-Da=@{secret:s/k}" \
         < <(kafka "" "jvmOptions: {javaSystemProperties: [{name: a, value: '@{secret:s/k}'}]}")
-plans "True in an annotation is true" "connector one" < <(connect "" True && connector "")
-plans "False in an annotation is false" '!topic t' < <(kafka && member KafkaTopic "t, annotations: {strimzi.io/managed: 'False'}" "")
+plans "the annotation value True counts as true" "connector one" < <(connect "" True && connector "")
+plans "the annotation value False counts as false" '!topic t' < <(kafka && member KafkaTopic "t, annotations: {strimzi.io/managed: 'False'}" "")
 
 key_pair() { data Secret "data: {c: $(base64 -w0 <<<"$certificate"), k: $(base64 -w0 <<<"$1")}"; }
 login() { connect "authentication: {type: tls, certificateAndKey: {secretName: s, certificate: c, key: k}}"; }
@@ -142,9 +142,9 @@ plans "an encrypted client key is a warning" "without a password" < <(key_pair "
 
 # --- memory
 
-refuses "a limit in thousandths of a byte is refused" "spec.kafka.resources.limits.memory: no JVM" "640Mi" < <(kafka "" "resources: {limits: {memory: 640m}}")
-refuses "a limit without a unit is refused" "768 bytes" "768Mi" < <(connect "resources: {limits: {memory: 768}}")
-prints "a tiny request is a warning and sets no heap" "requests.memory is less" '!-Xmx1m' < <(connect "resources: {requests: {memory: 512}}")
+refuses "a memory limit in thousandths of a byte is refused" "spec.kafka.resources.limits.memory: no JVM" "640Mi" < <(kafka "" "resources: {limits: {memory: 640m}}")
+refuses "a memory limit without a unit is refused" "768 bytes" "768Mi" < <(connect "resources: {limits: {memory: 768}}")
+prints "a tiny memory request is a warning and sets no heap" "requests.memory is less" '!-Xmx1m' < <(connect "resources: {requests: {memory: 512}}")
 refuses "a heap that is a number needs a unit, not quotes" "such as 512m" '!quotes' < <(connect "jvmOptions: {-Xmx: 256}")
 refuses "a heap of a few bytes is refused" "a heap of 256 bytes" < <(connect "jvmOptions: {-Xmx: '256'}")
 
@@ -163,14 +163,14 @@ plans "each wrong value of a topic has a warning with its line" "spec.replicas: 
         ':3:17: warning: spec.config["retention.ms"]: must be an integer' "use retention.ms" '"compacted" is not one' "use segment.bytes" \
         < <(topic "replicas: 3, config: {
   retention.ms: 7d, log.retention.hours: 4, cleanup.policy: compacted, segment.byte: 1}")
-plans "a topic's minimum above its replicas is a warning" "2 is more than spec.replicas" < <(topic "replicas: 1, config: {min.insync.replicas: 2}")
-plans "a single replica with a minimum of 1 has no warning" '!warning' < <(topic "replicas: 1, config: {min.insync.replicas: 1}")
+plans "a topic's min.insync.replicas above its replicas is a warning" "2 is more than spec.replicas" < <(topic "replicas: 1, config: {min.insync.replicas: 2}")
+plans "a single replica with min.insync.replicas 1 has no warning" '!warning' < <(topic "replicas: 1, config: {min.insync.replicas: 1}")
 prints "an option that Kafka 4 removed is not sent" "no longer has this option" '!enable: ' < <(topic "config: {message.downconversion.enable: true}")
-prints "Kafka 3 still gets that option" '!warning: spec.config' "message.downconversion.enable: " < <(topic "config: {message.downconversion.enable: true}" "version: 3.9.1")
-plans "an option beside config is moved, not removed" 'spec["retention.ms"]: unknown field, ignored; move it below spec.config' < <(topic "retention.ms: 1")
-plans "a field at the wrong level is moved, not removed" "move it below spec.kafka" < <(kafka "" "" "metadataVersion: a")
+prints "Kafka 3 still gets a topic option that Kafka 4 removed" '!warning: spec.config' "message.downconversion.enable: " < <(topic "config: {message.downconversion.enable: true}" "version: 3.9.1")
+plans "a topic option outside of config gets advice to move it" 'spec["retention.ms"]: unknown field, ignored; move it below spec.config' < <(topic "retention.ms: 1")
+plans "a field at the wrong level gets advice to move it" "move it below spec.kafka" < <(kafka "" "" "metadataVersion: a")
 plans "two resources for one topic are a warning" "KafkaTopic t already manages the Topic t" < <(topic "" && member KafkaTopic u "topicName: t")
-plans "a.b beside a_b is a warning" "Kafka refuses a_b beside a.b" < <(topic "topicName: a_b" && member KafkaTopic a.b "")
+plans "a topic a.b beside a topic a_b is a warning" "Kafka refuses a_b beside a.b" < <(topic "topicName: a_b" && member KafkaTopic a.b "")
 
 # --- clusters that cannot work
 
@@ -235,15 +235,15 @@ plans "ephemeral ZooKeeper beside claims is a warning" "zookeeper.storage is eph
 plans "a cluster without claims may have ephemeral metadata" '!is on ephemeral' < <(cluster "" "storage: {type: ephemeral}")
 
 windows() { more="maintenanceTimeWindows: [$1]" cluster ""; }
-plans "a window in a past year is a warning" "never opens again, so certificates" < <(windows "'* * 2 ? * SUN 2024'")
-plans "a window on 30 February is a warning beside another" "never opens again; correct" < <(windows "'* * 2 30 2 ?', '* * 2 ? * SUN'")
-plans "a window on 29 February opens" '!never opens' < <(windows "'* * 2 29 2 ?'")
+plans "a maintenance window in a past year is a warning" "never opens again, so certificates" < <(windows "'* * 2 ? * SUN 2024'")
+plans "a maintenance window on 30 February is a warning beside a valid one" "never opens again; correct" < <(windows "'* * 2 30 2 ?', '* * 2 ? * SUN'")
+plans "a maintenance window on 29 February is not said to never open" '!never opens' < <(windows "'* * 2 29 2 ?'")
 plans "a window for rolls in a past year is a warning" "restarts never happen" < <(notes="millrace.io/roll-windows: '* * 2 ? * * 2024'" cluster "")
 
 for text in '${IMAGE}' 'a/kafka:${TAG:-latest}' '{{ .Values.image }}'; do
         plans "the unfilled placeholder in $text is a warning" "warning: spec.kafka.image: holds a placeholder" < <(cluster "image: '$text'")
 done
-refuses "an unfilled placeholder is no number for a broker" 'must be an integer, is "${isr}"' < <(cluster "config: {min.insync.replicas: '\${isr}'}")
+refuses "an unfilled placeholder in a broker's integer option is refused" 'must be an integer, is "${isr}"' < <(cluster "config: {min.insync.replicas: '\${isr}'}")
 plans "a config provider may supply a number" '!placeholder' < <(cluster "config: {config.providers: env, num.io.threads: '\${env:THREADS}'}")
 plans "a connector's own placeholder has no warning" '!warning' < <(connect && connector "table.name.format: '\${topic}'")
 platform=rhel-baremetal plans "a storage class that a new host lacks is a warning" "lacks the storage class gp3" \
@@ -262,17 +262,17 @@ echo "replicas: 3" >"$scratch/files/values.yaml"
 echo "{apiVersion: v2, name: chart}" >"$scratch/files/Chart.yaml"
 echo "- hosts: all" >"$scratch/files/playbook.yml"
 from=$scratch/files plans "a directory may hold files of other programs" "3 file without resources"
-from=$scratch/files/values.yaml refuses "such a file is refused when it is named" "apiVersion: is missing"
+from=$scratch/files/values.yaml refuses "a file of another program is refused when it is named directly" "apiVersion: is missing"
 echo "{kind: KafkaTopic, metadata: {name: t}}" >"$scratch/files/topic.yaml"
 from=$scratch/files refuses "a resource without apiVersion in a directory is refused" "topic.yaml:1:1: apiVersion: is missing"
 
 rebalance() { member KafkaRebalance r "$1" && kafka; } # SPEC
 plans "a rebalance of a broker that the cluster lacks is warned about" "KafkaRebalance r: the cluster has no broker 7" \
         < <(rebalance "mode: remove-brokers, brokers: [7]")
-plans "so is one of its volumes" "no broker 7; correct spec.moveReplicasOffVolumes" \
+plans "a rebalance off the volumes of a missing broker is warned about" "no broker 7; correct spec.moveReplicasOffVolumes" \
         < <(rebalance "mode: remove-disks, moveReplicasOffVolumes: [{brokerId: 7, volumeIds: [1]}]")
-plans "a goal for leaders is not ignored" '!spec.goals' < <(rebalance "goals: [PreferredLeaderElectionGoal]")
-plans "with other goals, a warning says that replicas move" "this rebalance moves replicas" \
+plans "PreferredLeaderElectionGoal is not reported as ignored" '!spec.goals' < <(rebalance "goals: [PreferredLeaderElectionGoal]")
+plans "PreferredLeaderElectionGoal beside other goals warns that replicas move" "this rebalance moves replicas" \
         < <(rebalance "goals: [PreferredLeaderElectionGoal, RackAwareGoal]")
 demoting() { kafka | sed "/kind: Kafka,/s|name: k|&, annotations: {millrace.io/demoted-brokers: '$1'}|"; } # VALUE
 refuses "demoted brokers must be a list of ids" "is not a list of ids" < <(demoting kafka-0)
@@ -288,10 +288,10 @@ same_host="configuration: {advertisedHostTemplate: k.example.com}"
 plans "two brokers behind one host and one port are warned about" "brokers 0 and 1 both advertise k.example.com:9093" \
         < <(two_brokers "$same_host" | sed 's/type: internal/type: loadbalancer/')
 plans "brokers with a node port each may share a host" '!both advertise' < <(two_brokers "$same_host" | sed 's/type: internal/type: nodeport/')
-platform=rhel-baremetal plans "so may brokers that share a machine" '!both advertise' < <(two_brokers "$same_host")
+platform=rhel-baremetal plans "brokers on one machine may share an advertised host" '!both advertise' < <(two_brokers "$same_host")
 plans "an advertised name that no pod has is warned about" "k-all-0.k-kafka-brokers.default.svc" "{nodePodName}-0" \
         < <(kafka "configuration: {advertisedHostTemplate: '{nodePodName}.k-kafka-brokers.default.svc'}")
-plans "the name of the pod itself is not" '!warning' < <(kafka "configuration: {advertisedHostTemplate: '{nodePodName}-0.k-kafka-brokers.default.svc'}")
+plans "an advertised name that matches the pod's name has no warning" '!warning' < <(kafka "configuration: {advertisedHostTemplate: '{nodePodName}-0.k-kafka-brokers.default.svc'}")
 platform=rhel-baremetal plans "Keycloak's authorizer needs a jar of its own" "jar kafka-oauth-keycloak-authorizer" '!jar kafka-oauth-server' \
         < <(kafka "" "authorization: {type: custom, authorizerClass: io.strimzi.kafka.oauth.server.authorizer.KeycloakAuthorizer}")
 # shellcheck disable=SC2016 # the placeholder is Kafka's

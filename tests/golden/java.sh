@@ -24,24 +24,24 @@ for platform in $host kubernetes; do
                 ' "?-Da=one"?$' ' "?-Db=\$\(A\)"?$' ' "?-Dc=\$\(LATER\)"?$' ' "?-Dd=@\{lib\}"?$'
         shows "variables without an effect are named" $platform more-variables 'KAFKA_JMX_OPTS has no effect' 'KAFKA_HEAP_OPTS gives the JVM no'
         shows "a mirror gets Kafka's identity policy" $platform former-classes 'org.apache.kafka.connect.mirror.IdentityRep' '!io.strimzi.kafka'
-        shows "a mirror has the provider file" $platform former-classes 'config.providers=file,' 'config.providers.file.class=.*FileConfigProvider'
-        shows "a worker gets Kafka's provider of variables" $platform more-classes 'providers.env.class=org.apache.kafka.*EnvVarConfigProvider'
+        shows "a mirror has the config provider named file" $platform former-classes 'config.providers=file,' 'config.providers.file.class=.*FileConfigProvider'
+        shows "a worker gets Kafka's EnvVarConfigProvider" $platform more-classes 'providers.env.class=org.apache.kafka.*EnvVarConfigProvider'
         shows "the bridge's loggers need no names" $platform bridge 'logger.bridge.level=DEBUG' 'logger.healthy.level=INFO' '!has no effect'
 done
 shows "a missing class is named with its jar" $host more-classes 'LoginCallbackHandler, which .* kafka-oauth-client' '!has no kafka-kub'
 shows "a worker gets the jars for OAuth" kubernetes more-classes 'value: .*kafka-oauth-common' '!LoginCallbackHandler, which' '!has no kafka-kub'
-shows "a variable may name an earlier one" $host host-java-variables 'variable_env_B.expanded' 'one-two'
-shows "expansion is bounded" $host more-variables 'variable_env_C.expanded' '!HUGE.expanded'
-shows "options that hostd refuses are left out" $host more-variables 'option -agentlib:jdwp, which' '!- "?-(agentlib|XX:OnError)'
+shows "an environment variable may refer to an earlier one" $host host-java-variables 'variable_env_B.expanded' 'one-two'
+shows "the expansion of environment variables is bounded" $host more-variables 'variable_env_C.expanded' '!HUGE.expanded'
+shows "JVM options that hostd refuses are left out" $host more-variables 'option -agentlib:jdwp, which' '!- "?-(agentlib|XX:OnError)'
 shows "CLASSPATH gives a warning" $host class-path 'CLASSPATH has no effect on a host'
 shows "Kaniko's options are accepted" $host build-option
 shows "Kaniko's options become Buildah's" kubernetes build-option 'buildah push .*--tls-verify=false' '!--insecure'
-shows "the launcher brings Strimzi's provider" kubernetes provider-jar MILLRACE_SUPPLY 'automountServiceAccountToken: true'
-shows "a pool's broker gets that provider and its token" kubernetes broker-classes MILLRACE_SUPPLY 'automountServiceAccountToken: true'
-shows "pods get the token that their spec names" kubernetes account-token 'automountServiceAccountToken: true' '!Token: false'
-shows "that token restarts no pod at an upgrade" kubernetes account-token 'fingerprint: "?e5d55024482b4c30'
+shows "the launcher supplies Strimzi's config provider" kubernetes provider-jar MILLRACE_SUPPLY 'automountServiceAccountToken: true'
+shows "a pool's broker gets Strimzi's config provider and a token" kubernetes broker-classes MILLRACE_SUPPLY 'automountServiceAccountToken: true'
+shows "pods get the ServiceAccount token that their spec names" kubernetes account-token 'automountServiceAccountToken: true' '!Token: false'
+shows "the ServiceAccount token restarts no pod at an upgrade" kubernetes account-token 'fingerprint: "?e5d55024482b4c30'
 sed '$a\  template: {pod: {automountServiceAccountToken: false}}' tests/golden/java/account-token.yaml >"$scratch/declined.yaml"
-folder=$scratch shows "a template can decline that token" kubernetes declined 'automountServiceAccountToken: false'
+folder=$scratch shows "a template can decline the ServiceAccount token" kubernetes declined 'automountServiceAccountToken: false'
 shows "a template can ask for the token and a projected volume" kubernetes pod-volumes 'Token: true' 'serviceAccountToken:' \
         '!(projected|Token): unknown'
 shows "only what is left out of the pod is called ignored" kubernetes pod-volumes 'path: "?/srv/example' \
@@ -52,7 +52,7 @@ shows "the default image has a registry and user 1000" kubernetes class-path 'im
 shows "Maven may use an http:// repository" kubernetes maven-http '<mirrorOf>artifacts</mirrorOf>'
 shows "a user's image runs as Strimzi's user" kubernetes own-image 'runAsUser: 1001' 'runAsGroup: 0'
 namespace=shop shows "the platform assigns the user of a user's image" openshift own-image '!runAsUser'
-shows "in default, a user's image runs as Strimzi's user" openshift own-image 'runAsUser: 1001' 'runAsGroup: 0'
+shows "in the namespace default, a user's image runs as Strimzi's user" openshift own-image 'runAsUser: 1001' 'runAsGroup: 0'
 shows "an image without a version gets settings for both log libraries" kubernetes own-image \
         '-Dlog4j.configuration=' 'log4j.rootLogger=WARN' '-Dlog4j2.configurationFile=' 'rootLogger.level=WARN'
 

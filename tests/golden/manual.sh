@@ -13,7 +13,7 @@ verdict "the journal's catalog explains every message" "$missing"
 unsaid=$(sed -n 's/^#define \(MSG_[A-Z_]*\) .*/\1/p' "$repository/daemon/base/message-ids.h" | while read -r id; do
         grep -rqw "$id" --include='*.c' "$repository/daemon" || echo "$id"
 done)
-verdict "every message is said somewhere" "$unsaid"
+verdict "every journal message id is used in the daemon's code" "$unsaid"
 unmarked=$(awk '/^```console$/ && before !~ /^<!-- checked: / {print FILENAME ":" FNR} {before = $0}' \
         "$doc"/*.md "$repository/README.md")
 verdict "every command of the manual is run by a test" "$unmarked"
@@ -22,10 +22,10 @@ mapfile -t naming < <(git grep -lI --untracked '\.md\b\|](' -- . ':!tests/golden
 verdict "every page and heading that a file names exists" "$(errors_of tests/golden/links.py "${naming[@]}")"
 printf '%s\n' '[a](#nowhere) [b](gone.png)' >"$scratch/page.md"
 printf '%s\n' 'f("gone.md, hosts.md#ports, hosts.md#no"' '  "where, \"Ports\" in hosts.md, \"No such\" in hosts.md");' >"$scratch/code.c"
-verdict "that check finds a missing file, page, anchor and title" "$(diff <(tests/golden/links.py "$scratch"/{page.md,code.c} | cut -d' ' -f2) \
+verdict "the link check finds a missing file, page, anchor and title" "$(diff <(tests/golden/links.py "$scratch"/{page.md,code.c} | cut -d' ' -f2) \
         <(printf '%s\n' '#nowhere' gone.png gone.md hosts.md#nowhere hosts.md#no-such))"
 verdict "no link leaves the installed manual" "$(grep -n '](\.\./' "$doc"/*.md)"
-verdict "the index links to every page" "$(cd "$doc" && for page in [a-z]*.md; do grep -qF "($page)" README.md || echo "$page"; done)"
+verdict "the manual's index links to every page" "$(cd "$doc" && for page in [a-z]*.md; do grep -qF "($page)" README.md || echo "$page"; done)"
 
 # Runs the commands of listeners.md that store a certificate, and keeps the Secret that they apply.
 mkdir "$scratch/own"
@@ -83,7 +83,7 @@ stands_somewhere() { # FRAGMENT
 awk -v at="$scratch" '/^```yaml$/ {part = at "/" ++n ".yaml"; next} /^```$/ {part = ""} part {print >part}' \
         "$doc"/*.md "$repository/README.md"
 for part in "$scratch"/*.yaml; do
-        verdict "YAML of the manual: $(head -n 1 "$part")" "$(errors_of stands_somewhere "$part")"
+        verdict "the manual's YAML example is valid: $(head -n 1 "$part")" "$(errors_of stands_somewhere "$part")"
 done
 cd "$repository/etc/examples" || exit 1
 PATH=$build:$PATH MILLRACE_PLUGINS=$build LC_ALL=C.UTF-8 "$repository/tests/stack/manual.py" offline \

@@ -15,4 +15,4 @@ nodes=()
 for template in "$build"/units/*@.service; do nodes+=("$(basename "$template" .service)other_c-a-0.service"); done
 
 verdict "needrestart restarts no class of node" "$(with_answer 1 "${nodes[@]}" dbus.service)"
-verdict "it still restarts the daemons, and a user's own Kafka" "$(with_answer 0 millraced.service millrace-hostd.service kafka.service)"
+verdict "needrestart still restarts the daemons and a user's own Kafka" "$(with_answer 0 millraced.service millrace-hostd.service kafka.service)"

@@ -25,7 +25,7 @@ twice() { # PLATFORM FILE FORMAT
         grep -m 1 'PRIVATE KEY' "$scratch/1"
 }
 
-[ "$(id -u)" != 0 ] || verdict "whoever does it can reach nothing" "$(as_nobody sh -c 'id -u; cat /proc/net/route /etc/shadow' 2>/dev/null |
+[ "$(id -u)" != 0 ] || verdict "the offline plans run as nobody, without routes or access to /etc/shadow" "$(as_nobody sh -c 'id -u; cat /proc/net/route /etc/shadow' 2>/dev/null |
         grep -v -e '^65534$' -e '^Iface')"
 
 # Passwords where none should be, and a key somebody brought.
@@ -69,11 +69,11 @@ told() { # PLATFORM FORMAT: what it says, and what of that nobody should read
 
 for platform in rhel-baremetal kubernetes openshift; do
         for format in text json manifests; do
-                verdict "no password on $platform, as $format" "$(told "$platform" "$format")"
+                verdict "the plan for $platform as $format shows no password or key" "$(told "$platform" "$format")"
         done
         for file in kafka-persistent kraft-single-node; do
                 for format in text json manifests; do
-                        verdict "$file on $platform, as $format" "$(twice "$platform" "$file.yaml" "$format")"
+                        verdict "the offline plan of $file for $platform as $format is the same twice" "$(twice "$platform" "$file.yaml" "$format")"
                 done
         done
 done
@@ -85,5 +85,5 @@ from_build() { # FILE|FOLDER...
         env -u MILLRACE_PLUGINS "$build/millctl" --socket /nowhere plan -o wide --platform rhel-baremetal "${@/#/-f$scratch/}" 2>/dev/null
 }
 both=$(from_build specs other.yaml)
-verdict "from the build tree, a folder and a file" "$(diff <(echo "$both") <(from_build specs && from_build other.yaml) &&
+verdict "millctl in the build tree plans a folder and a file together" "$(diff <(echo "$both") <(from_build specs && from_build other.yaml) &&
         grep -L -e '^create .*my-cluster-kafka-2' <<<"$both")"

@@ -3,5 +3,5 @@
 . "$(dirname "$0")/../lint/tap.sh"
 
 verdict "a Java compiler is installed" "$(errors_of packaging/dependencies nodes)"
-verdict "Kafka is assembled" "$(errors_of tests/stack/distribution 3.9.1 4.3.1)"
-verdict "options of brokers and topics are what Kafka says" "$(tests/stack/options.py | head -n 20)"
+verdict "the Kafka distributions are assembled" "$(errors_of tests/stack/distribution 3.9.1 4.3.1)"
+verdict "the table of broker and topic options matches Kafka's own" "$(tests/stack/options.py | head -n 20)"

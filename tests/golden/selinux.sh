@@ -18,10 +18,10 @@ link_into() { # NAME TYPE...
                 semodule_link -o "$base.linked" "$base.pp" "$build/packaging/millrace.pp" && semodule_expand "$base.linked" "$base"
 }
 
-verdict "the module links into a policy with RHEL's types" "$(errors_of link_into rhel init_t sysadm_t unconfined_service_t)"
-verdict "the module links into a policy without them" "$(errors_of link_into other init_t)"
-verdict "systemd may follow a link of each type" "$(diff <(grep -o 'millrace_[a-z]*_t' packaging/selinux/millrace.fc | sort -u) \
+verdict "the SELinux module links into a policy with RHEL's types" "$(errors_of link_into rhel init_t sysadm_t unconfined_service_t)"
+verdict "the SELinux module links into a policy without RHEL's types" "$(errors_of link_into other init_t)"
+verdict "systemd may follow a symlink of each of millrace's SELinux types" "$(diff <(grep -o 'millrace_[a-z]*_t' packaging/selinux/millrace.fc | sort -u) \
         <(sesearch -A -s init_t -c lnk_file -p read "$scratch/rhel" | grep -o 'millrace_[a-z]*_t' | sort))"
 verdict "only a boolean lets sysadm_t connect to the daemon" "$(sesearch -A -c unix_stream_socket "$scratch/rhel" |
         diff - <(echo "allow sysadm_t unconfined_service_t:unix_stream_socket connectto; [ millrace_sysadm_connect ]:True"))"
-verdict "that boolean is off by default" "$(seinfo -x -b millrace_sysadm_connect "$scratch/rhel" | grep -q 'connect false' || echo "it is not")"
+verdict "the boolean millrace_sysadm_connect is off by default" "$(seinfo -x -b millrace_sysadm_connect "$scratch/rhel" | grep -q 'connect false' || echo "it is not")"

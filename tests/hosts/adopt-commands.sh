@@ -28,7 +28,7 @@ install_by_hand() {
 }
 
 host_with_package h1
-set_up "Kafka is installed by hand" install_by_hand
+set_up "a manual installation of Kafka" install_by_hand
 check "a topic is created on the hand-installed broker" wait_for 300 "the broker" slowly client topics create orders -p 1 -r 1
 check "the hand-installed broker gets log.retention.ms at run time" on h1 "$OWN_HOME/bin/kafka-run-class.sh" kafka.admin.ConfigCommand --bootstrap-server h1:9092 \
         --alter --broker-defaults --add-config log.retention.ms=999999999

@@ -84,7 +84,7 @@ check "the state is restored with the passphrase" eval 'ctl restore /root/backup
 check "the restore reports an unchanged resource file as the same" eval 'contains "my-cluster.yaml: is the same" <"$scratch/restored"'
 check "the restored state database belongs to the daemon's user" same "600 millrace millrace" "$(h1 stat -c '%a %U %G' $state/state.db)"
 h1 systemctl start millraced
-calm "restored: nothing is left to do"
+calm "the cluster settles after a restore with the passphrase"
 same_as_before restored
 
 # --- state, directory and files are lost
@@ -95,13 +95,13 @@ check "the state is restored with the host's key" eval 'ctl restore /root/backup
 check "the restore brings back a lost resource file" eval 'contains "my-cluster.yaml: restored" <"$scratch/restored"'
 check "the restored resource file is readable by the daemon's group" same "640 root millrace" "$(h1 stat -c '%a %U %G' $spec)"
 h1 systemctl start millraced
-calm "restored once more: nothing is left to do"
-same_as_before "once more"
+calm "the cluster settles after a restore with the host's key"
+same_as_before "after a restore with the host's key"
 
 # --- what is there is not lost by a restore
 
 h1 systemctl stop millraced
 check "a restore moves an existing state to state.db.before-restore" eval 'ctl restore /root/backup.host | contains "moved to /var/lib/millrace/state.db.before-restore"'
 h1 systemctl start millraced
-calm "restored over a state: nothing is left to do"
-same_as_before "over a state"
+calm "the cluster settles after a restore over an existing state"
+same_as_before "after a restore over an existing state"

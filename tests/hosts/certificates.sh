@@ -157,12 +157,12 @@ test_renewal() {
         local before key leaf serial
         before=$(all_pids) key=$(authority cluster -pubkey) serial=$(authority cluster -serial) leaf=$(shown 9093)
         check "a renewal of the cluster CA is requested" ask my-cluster-cluster-ca-cert force-renew
-        calm "the cluster's authority is renewed"
+        calm "the cluster settles after the cluster CA is renewed"
         check "the renewed cluster CA has a new certificate" fails same "$serial" "$(authority cluster -serial)"
         check "the renewed cluster CA keeps its key" same "$key" "$(authority cluster -pubkey)"
         check "a broker keeps its certificate when the cluster CA is renewed" same "$leaf" "$(shown 9093)"
         check "a renewal of a user's certificate is requested" ask my-user force-renew
-        calm "the user's certificate is renewed"
+        calm "the cluster settles after a user's certificate is renewed"
         check "the renewed user has a new certificate" fails same "$(h1 cat $kept/user.crt)" "$(value my-user user.crt)"
         check "renewing the cluster CA and a user's certificate restarts no node" kept_running "$before"
 }
@@ -174,10 +174,10 @@ test_due() {
         check "a spec that makes the cluster CA due for renewal is applied" ctl apply -f - < <(
                 zookeeper_spec "clusterCa: {validityDays: 400, renewalDays: 399, certificateExpirationPolicy: renew-certificate}")
         check "a cluster CA that is due gets a new certificate" wait_for 60 "another certificate" is_renewed "$serial"
-        calm "a certificate that was due"
+        calm "the cluster settles after a due cluster CA is renewed"
         check "a cluster CA that was due keeps its key" same "$key" "$(authority cluster -pubkey)"
         check "the original validity of the cluster CA is applied again" ctl apply -f - <"$spec"
-        calm "the terms as they were"
+        calm "the cluster settles with the CA's original validity"
 }
 
 replaced="update secret my-cluster-cluster-ca: requested by the annotation"
@@ -195,7 +195,7 @@ test_cluster_key() {
         mark
         check "a new key for the cluster CA is requested" ask my-cluster-cluster-ca force-replace
         check "the trust bundle ends up with only the new cluster CA" wait_for 240 "the last stage" trusted_are cluster "cluster-ca v1"
-        calm "the cluster's key is replaced"
+        calm "the cluster settles after the cluster CA's key is replaced"
         check "the replaced cluster CA has a new key" fails same "$key" "$(authority cluster -pubkey)"
         check "the new cluster CA is trusted, then signs, then the old one is dropped" in_order "$replaced" "$trusted_too" "$signed_anew" "$needless"
         check "every node loads the new cluster CA before it signs a certificate" stage "$trusted_too" "$signed_anew" \
@@ -222,7 +222,7 @@ test_window() {
         before=$(all_pids) user=$(value my-user user.crt)
         check "a spec makes the clients CA due outside of the maintenance window" terms "* * * * * ? 2199"
         check "a warning says that the renewal waits for the maintenance window" wait_for 60 "the warning" warning "it is renewed in the next window of spec.maintenanceTimeWindows"
-        calm "it is waited for"
+        calm "the cluster settles while a renewal waits for its window"
         check "the clients CA is not replaced outside of the maintenance window" same "clients-ca v0" "$(trusted clients)"
         check "a user's certificate is not renewed outside of the maintenance window" same "$user" "$(value my-user user.crt)"
         check "no node restarts while a renewal waits for the maintenance window" kept_running "$before"
@@ -240,7 +240,7 @@ test_clients_key() { # WHAT HOW CMD...: whatever runs is told
         mark
         check "$1: $2" "${@:3}"
         check "$1: the user gets a certificate from the new clients CA" wait_for 120 "it" signed_by "clients-ca v1" my-user user
-        calm "$1: the clients' key is replaced"
+        calm "$1: the cluster settles with the new clients CA"
         check "$1: the new clients CA is trusted before it signs the user's certificate" in_order \
                 "$trusted_too" "clients-ca.crt must be reloaded" "update secret my-user: its CA has a new key"
         check "$1: replacing the clients CA's key restarts no node" kept_running "$before"
@@ -251,7 +251,7 @@ test_clients_key() { # WHAT HOW CMD...: whatever runs is told
 cluster_begin() { # WHAT
         from=$(seconds)
         check "$1: a cluster is applied" ctl apply -f - <"$spec"
-        calm "$1: it becomes ready"
+        calm "$1: the cluster becomes ready"
         slow=$(since "$from" | awk '{n = int($1 / 20) + 1; print (n > 3 ? 3 : n)}')
         note "Ready after $(since "$from") s"
         secret_files my-user
@@ -265,8 +265,8 @@ cluster_end() { # WHAT
         mark=$begun
         clients_end "$1"
         check "$1: the journal shows no refused certificate" nobody_refused
-        check_fails "$1: a stranger is refused" stranger $bootstrap
-        check_fails "$1: and that is seen" nobody_refused
+        check_fails "$1: a client with a self-signed certificate is refused" stranger $bootstrap
+        check_fails "$1: the journal shows the refusal of a self-signed certificate" nobody_refused
 }
 
 # --- with a quorum of controllers, one of them on its own and two that are brokers, too
@@ -367,7 +367,7 @@ test_short_lives() {
         check "no write waits for a session timeout while KRaft nodes get new certificates" short_gap
         test_dead_controller
         days_of_seconds 86400
-        calm "with days as they are"
+        calm "the KRaft cluster settles with long-lived certificates again"
         check "KRaft brokers serve certificates that last for days again" live_for_days $ports
         check "the KRaft nodes' short-lived certificates were renewed before they expired" tells_of_renewals "(controller|mixed)"
 }
@@ -412,12 +412,12 @@ test_short_lives_with_zookeeper() {
         check "the first short-lived certificates expire" wait_for 240 "their end" expired "$scratch/first"
         check "no write waits for a session timeout during renewals with ZooKeeper" short_gap
         days_of_seconds 86400
-        calm "with days as they are"
+        calm "the ZooKeeper cluster settles with long-lived certificates again"
         check "brokers with ZooKeeper serve certificates that last for days again" live_for_days $ports
         check "the ZooKeeper nodes' Secrets have certificates that last for days again" members_live_for_days
         check "certificates of brokers and ZooKeeper nodes were renewed before they expired" tells_of_renewals kafka zookeeper
         check "a ZooKeeper node is killed" h1 systemctl kill -s KILL "$(zookeeper 1)"
-        calm "a member died"
+        calm "the cluster settles after a ZooKeeper node is killed"
 }
 members_live_for_days() {
         local n
@@ -448,7 +448,7 @@ with_zookeeper() {
         test_cluster_key
         test_kinds_of_keys
         test_window
-        test_clients_key "with ZooKeeper" "the window opens" terms "* * * * * ?"
+        test_clients_key "with ZooKeeper" "a spec that opens the maintenance window is applied" terms "* * * * * ?"
         check "no write has waited for a session timeout after both CA keys are replaced" short_gap
         cluster_end "with ZooKeeper"
         check "with ZooKeeper: the cluster is deleted" ctl delete -f - <"$spec"
@@ -464,7 +464,7 @@ with_controllers() {
         check "the user-provided CA has signed every node's certificate" all_of "own v1"
         h1 sh -c "cat /root/own-*.crt >>$kept/ca.crt"
         check "with controllers: the clients start" clients_begin $kept/ca.crt
-        test_clients_key "with controllers" "a new key of the clients' authority is asked for" ask my-cluster-clients-ca force-replace
+        test_clients_key "with controllers" "a new key for the clients CA is requested" ask my-cluster-clients-ca force-replace
         test_own_key
         test_short_lives
         cluster_end "with controllers"
@@ -474,14 +474,14 @@ with_controllers() {
 
 with_short_lives() {
         zookeeper_spec "clusterCa: {generateCertificateAuthority: false, validityDays: 10, renewalDays: 5}" >"$spec"
-        check "short lives with ZooKeeper: a user-provided cluster CA is applied" ctl apply -f - < <(own_authority 1)
+        check "short-lived certificates with ZooKeeper: a user-provided cluster CA is applied" ctl apply -f - < <(own_authority 1)
         own_authority 2 >/dev/null
-        cluster_begin "short lives with ZooKeeper"
+        cluster_begin "short-lived certificates with ZooKeeper"
         h1 sh -c "cat /root/own-*.crt >>$kept/ca.crt"
-        check "short lives with ZooKeeper: the clients start" clients_begin $kept/ca.crt
+        check "short-lived certificates with ZooKeeper: the clients start" clients_begin $kept/ca.crt
         test_short_lives_with_zookeeper
-        cluster_end "short lives with ZooKeeper"
-        deleted_soon "short lives with ZooKeeper"
+        cluster_end "short-lived certificates with ZooKeeper"
+        deleted_soon "short-lived certificates with ZooKeeper"
 }
 
 host_with_package h1

@@ -145,7 +145,7 @@ test_processes() {
         check "the nodes start when the daemon dies after each batch" eval 'for node in $nodes; do release "$node"; done; settled'
         died millraced 2 # ZooKeeper, Kafka
         live
-        calm "the nodes run"
+        calm "the cluster settles after a start with crashes"
         check "a producer starts on another host" eval 'REPLICATION=1 DELIVERY_TIMEOUT=900000 producer start h2 h1:9092 load 100'
 
         mark
@@ -155,7 +155,7 @@ test_processes() {
         live
         check "a static setting starts the broker only once despite the crashes" started_once "$(kafka 0)"
         check "a static setting of the broker does not restart ZooKeeper" same 0 "$(starts "$(zookeeper 0)")"
-        calm "a static setting"
+        calm "the cluster settles after a static change with crashes"
 
         before=$(all_pids)
         mark
@@ -164,7 +164,7 @@ test_processes() {
         died millraced 1
         live
         check "a dynamic setting restarts no node despite the crashes" kept_running "$before"
-        calm "a dynamic setting"
+        calm "the cluster settles after a dynamic change with crashes"
 
         mark
         daemon_dies_always
@@ -177,7 +177,7 @@ test_processes() {
         died millraced 8
         live
         check "a repair of files restarts no node when the daemon dies" kept_running "$before"
-        calm "files of a running cluster"
+        calm "the cluster settles after repairs with daemon crashes"
 
         mark
         daemon_dies_always
@@ -185,7 +185,7 @@ test_processes() {
         died millraced 1
         live
         check "a requested restart starts ZooKeeper only once despite the crashes" started_once "$(zookeeper 0)"
-        calm "a restart that was asked for"
+        calm "the cluster settles after a requested restart with crashes"
 
         for k in 1 2 3; do
                 mark
@@ -194,7 +194,7 @@ test_processes() {
                 live
                 check "the broker starts only once when hostd dies during a restart" started_once "$(kafka 0)"
         done
-        calm "restarts"
+        calm "the cluster settles after restarts with hostd crashes"
         before=$(all_pids)
         sed -i '0,/jvmOptions/s/^    jvmOptions/    resources: {limits: {memory: 900Mi}}\n&/' "$spec"
         check "a new memory limit takes effect when hostd dies before systemd has read it" dies_at 1 apply settled limited
@@ -203,7 +203,7 @@ test_processes() {
                 check "damaged files are repaired when hostd dies after step $k of the repair" dies_at "$k" damage settled undamaged
         done
         check "a new limit and repairs restart no node when hostd dies" kept_running "$before"
-        calm "repairs"
+        calm "the cluster settles after repairs with hostd crashes"
 }
 release() { wait_for 30 "the release of $1" released "$1"; } # NODE
 released() { # by this request, or by an earlier one whose answer never came
@@ -231,4 +231,4 @@ preload
 for node in $nodes; do ctl hold "$node" --reason "no process yet"; done
 test_creation_and_deletion
 test_processes
-load_end "deaths"
+load_end "crashes of the daemon and hostd"

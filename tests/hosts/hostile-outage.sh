@@ -106,7 +106,7 @@ check "the cluster is ready after the database is restored from its backup" wait
 check "the restored database has the last spec" spec_has 3600000
 sleep 2
 check "the daemon starts on the restored database, and no node restarts" daemon_says "is ready, on rhel-baremetal"
-check_fails "nothing at all" said_text "create "
+check_fails "the daemon logs no create step after the database is restored" said_text "create "
 h1 systemctl stop millraced
 h1 mount -o remount,ro $state
 mark

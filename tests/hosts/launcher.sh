@@ -359,5 +359,5 @@ check "a client gets metadata from the KRaft node" metadata 19092
 check "the output of Kafka's format tool is not in the journal" never_said kafka@r0 "Formatting"
 check "no SCRAM credential is in the KRaft node's journal" never_said kafka@r0 "salt="
 h1 systemctl stop kafka@r0
-checked "it starts again without being formatted" started_within kafka@r0
+checked "a KRaft node that is already formatted starts again" started_within kafka@r0
 h1 systemctl stop kafka@r0

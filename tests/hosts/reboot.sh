@@ -18,7 +18,7 @@ test_watchdog() {
         check "a daemon that hangs is restarted" wait_for 50 "a new daemon" started_anew millraced "$pid"
         note "a new daemon $(since "$from") s after the other stood still"
         check "the journal names the watchdog as the cause of the daemon's restart" journal_says "Watchdog timeout"
-        calm "the daemon hung: back to the spec"
+        calm "the cluster settles after the daemon hung"
         check "the daemon's hang has restarted no node" kept_running "$before"
 }
 
@@ -31,7 +31,7 @@ test_poweroff() {
         note "the host was off after $took s"
         check "the host with brokers and ZooKeeper shuts down in under 90 s" [ "${took%.*}" -lt 90 ]
         check "the host boots after the shutdown" host boot h1
-        calm "the host was shut down: everything is there again"
+        calm "the cluster settles after the host was shut down"
         check "no node had to be killed during the shutdown" fails stack_says "stop-sigterm.*timed out\|Main process exited, code=killed"
         check "no ZooKeeper node began to stop before the last broker had stopped" zookeeper_went_last
         check "the daemon does not log the shutdown as a node stopped by hand" fails journal_says "stopped by hand"
@@ -49,7 +49,7 @@ zookeeper_went_last() {
 
 test_reboot() {
         check "the host loses its power, and boots" eval 'host crash h1 && host boot h1'
-        calm "the host rebooted: everything is there again"
+        calm "the cluster settles after the host lost power"
         note "Ready $(since "$from") s after the power failure"
 }
 
@@ -65,7 +65,7 @@ test_reboot_alone() {
         before=$(all_pids)
         mark
         h1 systemctl enable -q --now millraced
-        calm "the daemon enabled again"
+        calm "the cluster settles after the daemon is enabled again"
         check "the daemon restarts no node when it is enabled again" kept_running "$before"
         check "the daemon reports the broker that restarted while it was not running" tells \
                 "Warning Repaired my-cluster-kafka-1: my-cluster-kafka-1 ended by itself and was started again: *while millraced was not running; see the log of kafka@my-cluster-kafka-1.service"
@@ -84,4 +84,4 @@ test_poweroff
 from=$(seconds)
 test_reboot
 test_reboot_alone
-load_end "shutdowns"
+load_end "shutdowns and reboots"

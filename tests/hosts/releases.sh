@@ -26,7 +26,7 @@ runs() { command_line "$unit" | contains "kafka-$1/libs"; } # VERSION
 test_release() { # VERSION METADATA
         sed -i "s/^    version: .*/    version: $1/" "$spec"
         check "$1 is applied" apply
-        calm "$1: it becomes ready"
+        calm "the cluster settles on Kafka $1"
         check "$1 runs" runs "$1"
         check "$1: the status has this release and metadata version $2" wait_for 60 "the version" release_is "$1" "$2"
         check "$1: the first 100 messages are still there" same 100 "$(read_all)"
@@ -54,16 +54,16 @@ begin() {
         example kafka-single | sed 's/^\( *\)type: ephemeral/\1type: persistent-claim\n\1size: 1Gi/; /^  kafka:/a\    version: 3.8.0' |
                 grep -v '^    version: 3.9' >"$spec"
         check "3.8.0 with ZooKeeper is applied" apply
-        calm "3.8.0 with ZooKeeper: it becomes ready"
+        calm "3.8.0 with ZooKeeper becomes ready"
         check "messages are produced and consumed on 3.8.0 with ZooKeeper" passes "$(bootstrap)" demo
 }
 test_zookeeper() { # VERSION METADATA
         sed -i "s/^    version: .*/    version: $1/" "$spec"
         check "$1 with ZooKeeper is applied" apply
-        calm "$1 with ZooKeeper: it becomes ready"
+        calm "the cluster with ZooKeeper settles on Kafka $1"
         check "the broker and ZooKeeper run $1" zookeeper_runs "$1"
         check "inter.broker.protocol.version follows the release" wait_for 60 "the protocol" protocol_is "${2%-*}"
-        calm "$1 with ZooKeeper: the protocol followed"
+        calm "$1 with ZooKeeper settles on the new protocol version"
         check "the first 100 messages are still there after an upgrade with ZooKeeper" same 100 "$(h1 kcat -C -q -e -o beginning -b "$(bootstrap)" -t demo | wc -l)"
 }
 through_zookeeper() {
@@ -78,19 +78,19 @@ through_zookeeper() {
 # Three and three from one line to the next under load: for a while members of both are one quorum.
 test_mixed() {
         local from
-        deleted_soon "a broker and a ZooKeeper"
+        deleted_soon "one broker with ZooKeeper"
         check "the daemon restarts with its state and data wiped" h1 sh -c "systemctl stop millraced; rm -rf /var/lib/millrace/* /var/lib/millrace-data/*; systemctl start millraced"
         sed 's/^    version: .*/    version: 3.8.1/; s/protocol.version: "3.9"/protocol.version: "3.8"/' "$MILLRACE_REPOSITORY/tests/specs/zookeeper.yaml" >"$spec"
         check "3.8.1 with three brokers and three ZooKeeper members is applied" apply
-        calm "three of each: they become ready"
+        calm "three brokers and three ZooKeeper members become ready"
         check "a producer starts" load_begin load
         from=$(seconds)
         check "3.9.2 is applied to the cluster of six nodes" eval 'sed -i "s/3\.8\.1/3.9.2/; s/\"3\.8\"/\"3.9\"/" "$spec" && apply'
         check "ZooKeeper members run from Kafka 3.8 and 3.9 at the same time" wait_for 300 "both at once" both_lines
-        calm "3.9.2 with three of each"
+        calm "the cluster of six nodes settles on 3.9.2"
         note "six nodes followed in $(since "$from") s"
         check "all brokers and ZooKeeper members run 3.9.2" eval 'for n in 0 1 2; do command_line "$(kafka $n)" | contains kafka-3.9.2/libs && command_line "$(zookeeper $n)" | contains kafka-3.9.2/libs || exit 1; done'
-        load_end "from one line to the next"
+        load_end "upgrade from 3.8.1 to 3.9.2"
 }
 both_lines() {
         local n seen=
@@ -102,13 +102,13 @@ through_all() {
         local version metadata
         sed 's/^    version: .*/    version: 3.8.0\n    jvmOptions: {-Xms: 64m, -Xmx: 256m, -XX: {TieredStopAtLevel: 1}}/' "$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml" >"$spec"
         check "3.8.0 is applied" apply
-        calm "it becomes ready"
+        calm "3.8.0 with KRaft becomes ready"
         check "messages are produced and consumed on 3.8.0 with KRaft" passes h1:9092 demo
         while read -r version metadata <&3; do
                 test_release "$version" "$metadata"
         done 3<"$releases"
         test_back
-        deleted_soon "the newest"
+        deleted_soon "the newest release"
 }
 
 host_with_package h1

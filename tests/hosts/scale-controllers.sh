@@ -45,4 +45,4 @@ check "replacing a controller restarts no other node" same "$before" "$(pids "$(
 check "the broker finds the new leader and creates a topic" passes "$bootstrap" afterwards
 [[ $KAFKA_VERSION == 4.[123].* ]] || check "the daemon logs the unregistration of the replaced controller" wait_for 120 "that" journal_says registration//controller-1
 clients_end
-calm "three new controllers"
+calm "the cluster settles with three new controllers"

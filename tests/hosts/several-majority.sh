@@ -45,11 +45,11 @@ check "the host is replaced" ctl host replace h2 root@h3 --lose-data
 check "the status reports the lost majority" wait_for 60 "the warning" warning "QuorumLost: 2 of 4"
 check "a recovery is interrupted" interrupt_at "temporary controllers"
 check "the lost nodes stay held" same 2 "$(ctl hold | grep -c 'recover has not finished')"
-recovers "two of four"
+recovers "two of four voters lost"
 check "the cluster is deleted" ctl delete --timeout 15m -f - <"$spec"
 
 { pool_spec a 1 controller && pool_spec b 1 broker && kafka_spec 3.9.1; } >"$spec"
 cluster_begin 1
 on "$(host_of my-cluster-a-0)" sh -c 'systemctl stop kafka@my-cluster-a-0; rm -rf /var/lib/millrace-data/data-my-cluster-a-0'
 check "the status reports the lost controller" wait_for 60 "the warning" warning "QuorumLost: 1 of 1"
-recovers "a static quorum"
+recovers "a static quorum's only voter lost"

@@ -23,9 +23,9 @@ check "a producer starts" load_begin h1
 before=$(pids_on h1)
 cp "$package" "$(root_of h1)/var/tmp/this.deb"
 check "this version is installed over the earlier release" h1 dpkg --force-confold -i /var/tmp/this.deb
-calm "it has taken over"
+calm "the cluster settles after the upgrade of millrace"
 check "two hosts are added" ctl host add root@h1 root@h2 root@h3 --zones a,b,c
-calm "that changes nothing by itself"
+calm "the cluster settles after hosts are added"
 check "neither the upgrade nor the added hosts restart a node" same "$before" "$(pids_on h1)"
 check "describe says that the loss of h1 can stop the cluster" eval 'ctl describe kafka my-cluster | contains "the loss of one host can stop it: h1 has"'
 hints=$(described '.hints[]')

@@ -69,7 +69,7 @@ test_dedicated() {
         } >"$spec"
         from=$(seconds)
         check "3.9.1: three controllers and two brokers are applied" apply
-        calm "they become ready"
+        calm "3.9.1: three controllers and two brokers become ready"
         note "Ready after $(since "$from") s"
         check "3.9.1: the dedicated controllers are a quorum of three" quorum_of 3
         check "clients see two brokers, and no controller among them" eval 'same 2 "$(broker_count $(bootstrap))"'
@@ -86,7 +86,7 @@ test_unclean() {
         local before
         before=$(all_pids)
         check "a spec that turns off unclean leader election is applied" change 's/unclean.leader.election.enable: true/unclean.leader.election.enable: false/'
-        calm "that is told"
+        calm "the cluster settles with unclean leader election off"
         check "turning off unclean leader election restarts no node" same "$before" "$(all_pids)"
         check "a topic is created with broker 1 as its preferred leader" tool org.apache.kafka.tools.TopicCommand --bootstrap-server "$(bootstrap)" --create --topic unclean --replica-assignment 1:0
         ctl hold my-cluster-broker-0
@@ -100,7 +100,7 @@ test_unclean() {
         sleep 10
         check "the out-of-sync broker 0 is still not elected ten seconds later" partition_is "leader -1,"
         ctl release my-cluster-broker-1
-        calm "both are back"
+        calm "the cluster settles after both brokers are released"
         check "the message written while broker 0 was down can still be read" eval 'same one "$(h1 kcat -C -q -e -o beginning -b "$(bootstrap)" -t unclean)"'
         check "the topic for unclean leader election is deleted" tool org.apache.kafka.tools.TopicCommand --bootstrap-server "$(bootstrap)" --delete --topic unclean
 }
@@ -116,7 +116,7 @@ test_poweroff() {
         note "the host was off after $took s"
         check "the host with brokers and controllers shuts down in under 60 s" [ "${took%.*}" -lt 60 ]
         check "the host boots after the shutdown" host boot h1
-        calm "the host was shut down: everything is there again"
+        calm "the cluster settles after the host was shut down"
         check "no controller began to stop before the last broker had stopped" controllers_went_last
 }
 ended() { h1 journalctl -u "kafka@my-cluster-$1-*" --no-pager -o short-unix --since "@$mark" | sed -n "s/^\([0-9.]*\) .* systemd\[1\]: $2 .*/\1/p" | sort -n; } # POOL WORD
@@ -132,7 +132,7 @@ test_disks() {
         local before
         before=$(pids "$(unit controller-2)" "$(unit controller-3)" "$(unit controller-4)")
         check "a spec that adds a disk to the brokers is applied" change 's/volumes: \[/&{id: 1, type: persistent-claim, size: 1Gi}, /'
-        calm "a disk added"
+        calm "the cluster settles after a disk is added"
         check "both brokers have two log directories after a disk is added" eval 'has_disks broker-0 2 && has_disks broker-1 2'
         check "the added disk is formatted with the broker's node id" same 1 "$(meta data-1-my-cluster-broker-1 node.id)"
         check "adding a disk to the brokers restarts no controller" same "$before" "$(pids "$(unit controller-2)" "$(unit controller-3)" "$(unit controller-4)")"
@@ -148,7 +148,7 @@ test_disks() {
         check "the topic demo is deleted to empty the removed disk" tool org.apache.kafka.tools.TopicCommand --bootstrap-server "$(bootstrap)" --delete --topic demo
         check "the broker drops the removed disk once it has no replicas" wait_for 300 "one disk" has_disks broker-0 1
         check "the scale-down annotation is removed" ctl annotate kafka my-cluster millrace.io/scale-down-
-        calm "a disk given up"
+        calm "the cluster settles after a disk is removed"
         check "the data directory of the removed disk is kept" h1 test -e "$data/data-1-my-cluster-broker-0/data"
         check "messages are written and read after a disk is removed" passes "$(bootstrap)" demo
 }
@@ -167,7 +167,7 @@ test_foreign() {
         check "the plan says whose data is in a claim copied from another node" wait_for 60 "the reason" says "data-0-my-cluster-broker-1 holds data of kafka 0, not of kafka 1"
         check "the broker with another node's claim stays down while the other broker runs" eval 'is_state "$(unit broker-0)" active && fails is_state "$(unit broker-1)" active'
         h1 sh -c "rm -rf $two && mv $two.away $two"
-        calm "with its own disk it comes back"
+        calm "the cluster settles once a broker has its own claim back"
 }
 
 test_empty() {
@@ -183,7 +183,7 @@ test_empty() {
         check "the broker with the empty disk stays down" fails is_state "$(unit broker-1)" active
         check "clients see the other broker while the one with the empty disk is down" eval 'same 1 "$(broker_count $(bootstrap))"'
         check "millctl renew accepts the broker with the empty disk" ctl renew my-cluster-broker-1 --reason "its disk died"
-        calm "it begins anew and catches up"
+        calm "the cluster settles after a broker is renewed"
         check "the renewed broker's disk has the old node id" same 1 "$(meta data-0-my-cluster-broker-1 node.id)"
         check "messages are written and read after a broker is renewed" passes "$(bootstrap)" demo
         claim=$data/data-my-cluster-controller-4
@@ -192,7 +192,7 @@ test_empty() {
         check "the plan says that a controller whose disk is gone has lost its data" wait_for 60 "the reason" says "data-my-cluster-controller-4 has lost its data"
         check "the quorum still lists three voters while a controller's disk is gone" quorum_of 3
         h1 mv "$claim.away" "$claim"
-        calm "with its disk it comes back"
+        calm "the cluster settles once a controller has its disk back"
 }
 
 test_leaves() {
@@ -203,7 +203,7 @@ test_leaves() {
                 tool org.apache.kafka.tools.TopicCommand --bootstrap-server "$(bootstrap)" --delete --topic "$topic" >/dev/null
         done
         check "the removed broker's files are deleted once it hosts no partitions" wait_for 180 "its end" fails h1 test -e /etc/millrace/nodes/my-cluster-broker-1
-        calm "a broker gone"
+        calm "the cluster settles after a broker is removed"
         check "the removed broker's data is kept" h1 test -e "$data/data-0-my-cluster-broker-1/data/kafka-log1/meta.properties"
 }
 
@@ -211,7 +211,7 @@ test_leaves() {
 test_follows() { # VERSION METADATA
         KAFKA_VERSION=$1
         check "an upgrade to Kafka $1 is applied" change "s/version: [0-9.]*,/version: $1,/; s/default.replication.factor: 2/default.replication.factor: 1/"
-        calm "$1: controllers apart from brokers"
+        calm "the cluster with dedicated controllers settles on $1"
         check "the broker and the dedicated controllers run the new Kafka version" eval 'for i in broker-0 controller-2 controller-3 controller-4; do command_line "$(unit $i)" | contains "kafka-$KAFKA_VERSION/libs" || exit 1; done'
         check "the metadata version follows the upgrade with dedicated controllers" wait_for 60 "the version" eval 'same '"$2"' "$(ctl get kafka my-cluster -o json | jq -r .status.kafkaMetadataVersion)"'
         check "the dedicated controllers are a quorum of three after the upgrade" quorum_of 3
@@ -232,7 +232,7 @@ test_static() {
                 pool dual 3 'controller, broker' '{type: ephemeral}'
         } >"$spec"
         check "3.9.1: three nodes of both roles are applied" apply
-        calm "3.9.1: three nodes of both roles"
+        calm "3.9.1: three nodes of both roles become ready"
         check "3.9.1: the nodes of both roles are a quorum of three" quorum_of 3
         check "3.9.1: messages are written and read with nodes of both roles" passes "$(bootstrap)" demo
         deleted_soon "three nodes of both roles"
@@ -246,21 +246,21 @@ test_combined() {
                 pool dual 3 'controller, broker' '{type: jbod, volumes: [{id: 0, type: ephemeral, sizeLimit: 1Gi}, {id: 1, type: ephemeral, kraftMetadata: shared}]}'
         } >"$spec"
         check "4.1.2: three nodes of both roles are applied" apply
-        calm "they become ready"
+        calm "4.1.2: three nodes of both roles become ready"
         check "4.1.2: the nodes of both roles are a quorum of three" quorum_of 3
         check "the metadata log is only on the volume with kraftMetadata: shared" eval 'h1 test -d "$data/data-1-my-cluster-dual-1/data/kafka-log1/__cluster_metadata-0" && fails h1 test -e "$data/data-0-my-cluster-dual-1/data/kafka-log1/__cluster_metadata-0"'
         check "a disk is formatted with the directory id in its identity.json" eval 'same "$(h1 jq -r .directory_id $data/data-1-my-cluster-dual-1/identity.json)" "$(meta data-1-my-cluster-dual-1 directory.id)"'
         check "4.1.2: messages are written and read with nodes of both roles" passes "$(bootstrap)" demo
         down dual-2
         h1 sh -c "rm -rf $data/data-*-my-cluster-dual-2"
-        calm "an ephemeral one that lost its disk begins anew, because the others have a majority"
+        calm "the cluster settles after an ephemeral node lost its disks"
         check "messages are written and read after an ephemeral node lost its disks" passes "$(bootstrap)" demo
 }
 
 test_release() {
         export KAFKA_VERSION=4.3.1
         check "an upgrade to 4.3.1 with a third disk is applied" change 's/version: 4.1.2/version: 4.3.1/; s/volumes: \[/&{id: 2, type: ephemeral}, /'
-        calm "another release and another disk"
+        calm "the cluster settles on 4.3.1 with a third disk"
         check "4.3.1: the nodes of both roles are a quorum of three" quorum_of 3
         check "every node of both roles runs Kafka 4.3.1" eval 'for i in 0 1 2; do command_line "$(unit dual-$i)" | contains kafka-4.3.1/libs || exit 1; done'
         check "a node has three log directories after the upgrade to 4.3.1" has_disks dual-1 3
@@ -280,13 +280,13 @@ registered() { # NUMBER
 }
 test_votes() {
         check "a spec with a fourth node of both roles and next-node-ids is applied" change '/name: dual,/{s/labels:/annotations: {strimzi.io\/next-node-ids: "[7-9]"}, &/;n;s/replicas: 3/replicas: 4/}'
-        calm "a fourth node"
+        calm "the cluster settles after a fourth node is added"
         check "the fourth node runs with the id 7 from next-node-ids" is_state "$(unit dual-7)" active
         check "the fourth node becomes a voter" wait_for 60 "four voters" quorum_of 4
         check "a spec without the fourth node is applied" change '/name: dual,/{n;s/replicas: 4/replicas: 3/}'
         check "the quorum returns to three voters when the fourth node is removed" wait_for 90 "three voters" quorum_of 3
         check "the files of the removed fourth node are deleted" wait_for 90 "its end" fails h1 test -e /etc/millrace/nodes/my-cluster-dual-7
-        calm "three nodes again"
+        calm "the cluster settles after the fourth node is removed"
         check "the removed fourth node is unregistered from Kafka" wait_for 90 "three members" registered 3
 }
 
@@ -326,7 +326,7 @@ test_device() {
         check "an event says that a disk with a file system does not count as blank" wait_for 60 "the reason" told "has no blank disk left for $claim: ${loops[0]} holds ext4"
         check "the used disk keeps its ext4 file system while no blank disk is offered" same ext4 "$(shows "${loops[0]}")"
         disks_offer "${loops[0]}," "${loops[1]}"
-        calm "with a blank one it becomes ready"
+        calm "the node becomes ready once a blank disk is offered"
         check "the blank disk is formatted with XFS" same xfs "$(shows "${loops[1]}")"
         check "the formatted disk is mounted at the claim's directory" same "xfs ${loops[1]}" "$(h1 findmnt -n -o FSTYPE,SOURCE --mountpoint "$where" | xargs)"
         check "the used disk still has ext4 after the blank one is formatted" same ext4 "$(shows "${loops[0]}")"
@@ -344,7 +344,7 @@ test_device() {
         h1 systemctl start "$(unit one-0)"
         check "starting the node mounts its disk" h1 mountpoint -q "$where"
         h1 systemctl start millraced
-        calm "with its disk it goes on"
+        calm "the cluster settles after the disk is mounted again"
         check "messages are written and read after the disk is mounted again" passes "$(bootstrap)" demo
         check "the cluster settles with deleteClaim on the node's disk" eval 'change "s/class: disks/class: disks, deleteClaim: true/" && settles'
         check "the cluster with its own disk is deleted" ctl delete -f - <"$spec"
@@ -358,13 +358,13 @@ test_growth() { # CLAIM DIRECTORY
         before=$(pid one-0)
         check "a spec that asks for more space than the disk has is applied" change 's/size: 300Mi/size: 500Mi/'
         check "a disk that is too small gets a warning" wait_for 60 "the warning" warning "$1 asks for 500.0 MiB, but its disk has 3"
-        calm "more is asked for"
+        calm "the cluster settles with a disk that is too small"
         mark
         truncate -s 700M "$scratch/blank" && losetup --set-capacity "${loops[1]}"
         h1 systemctl reload millraced
         check "an event says that the disk has grown" wait_for 60 "the event" event_says "* update volume $1: its disk has grown*"
         check "the file system grows with its disk" wait_for 30 "the size" has_mebibytes 600 "$2"
-        calm "a disk that has grown"
+        calm "the cluster settles after a disk has grown"
         check "the warning about the small disk ends after the disk has grown" fails warning "$1 asks for"
         check "growing the disk does not restart the node" same "$before" "$(pid one-0)"
         check "messages are written and read after the disk has grown" passes "$(bootstrap)" demo
@@ -406,7 +406,7 @@ if [[ $shapes == *dedicated* ]]; then
         test_leaves
         test_follows 4.1.2 4.1-IV1
         test_follows 4.3.1 4.3-IV0
-        deleted_soon "controllers apart from brokers"
+        deleted_soon "dedicated controllers"
 fi
 if [[ $shapes == *combined* ]]; then
         [[ $shapes != *dedicated* ]] || make_room

@@ -35,7 +35,7 @@ END
 
 check "certmonger's local signer issues a certificate" issues local
 check "Sign reports a role that Vault lacks" answers "unknown role" vault
-set_up "the role" vault_signs_with first
+set_up "Vault's role" vault_signs_with first
 check "Vault issues a certificate" issues vault
 check "Sign reports HTTP 403 for a wrong Vault token" answers "HTTP 403" stranger
 check "Vault stops" h1 systemctl stop vault

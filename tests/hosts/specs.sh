@@ -28,7 +28,7 @@ test_file() { # VERSION NODES
         name=$(basename "$spec" .yaml)
         from=$(seconds)
         check "$name is applied" ctl apply -f - <"$spec"
-        calm "$name: ready"
+        calm "$name: the cluster becomes ready"
         note "$name: ready after $(since "$from") s"
         check "$name: the expected number of nodes runs" same "$2" "$(units | wc -l)"
         h1 sh -c "rm -rf /root/ca && umask 077 && millctl secret get my-cluster-cluster-ca-cert -o /root/ca" >/dev/null

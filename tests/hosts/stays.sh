@@ -39,7 +39,7 @@ roll() { # WHAT SECONDS REASON CMD...: CMD makes all three brokers restart, for 
         mark
         watch_begin 9091 9101 9111
         check "$what" "$@"
-        calm "$what: every broker is there again"
+        calm "$what: the cluster settles"
         note "$what: $(watch_end)"
         for n in 0 1 2; do
                 check "$what: the daemon logs the restart of broker $n with its reason" \
@@ -67,7 +67,7 @@ test_killed() { # UNIT NODE
         h1 kill -KILL "$pid"
         check "$2 runs again after it is killed" wait_for 120 "$2" started_anew "$1" "$pid"
         check "a Warning event names $2 after it is killed" tells "Warning * $2: *"
-        calm "$2 killed: back to the spec"
+        calm "the cluster settles after $2 is killed"
 }
 
 test_stopped() {
@@ -79,7 +79,7 @@ test_stopped() {
                 wait_for 20 "the words" plan_says "'millctl hold my-cluster-kafka-1' keeps it down"
         check "an event reports the start of a broker stopped by hand, and suggests a hold" \
                 tells "Warning Repaired my-cluster-kafka-1: start my-cluster-kafka-1: *stopped by hand*millctl hold my-cluster-kafka-1*"
-        calm "a broker stopped by hand: back to the spec"
+        calm "the cluster settles after a broker is stopped by hand"
         check "the repair of a stopped broker restarts no other broker, nor ZooKeeper 0" same "$others" "$(pids $(kafka 0) $(kafka 2) $(zookeeper 0))"
 }
 plan_says() { ctl plan | contains "$1"; }
@@ -94,7 +94,7 @@ test_hold() {
         check "no Repaired event names a held node" tells_not "* Repaired my-cluster-kafka-1: *"
         ctl release my-cluster-kafka-1
         check "a stopped node is started when its hold is released" wait_for 120 "broker 1" is_state "$(kafka 1)" active
-        calm "after a hold: back to the spec"
+        calm "the cluster settles after a hold is released"
 }
 
 # Everything at once: each repair is on its own, and none restarts anything.
@@ -128,7 +128,7 @@ test_files() {
         check "an event reports the repair of a unit with a damaged manifest" tells "Warning Repaired my-cluster-kafka-2: * unit my-cluster-kafka-2: *"
         check "an event reports the repair of a disabled unit" \
                 tells "Warning Repaired my-cluster-zookeeper-0: update unit my-cluster-zookeeper-0: *enabled false → true*"
-        calm "files edited and removed: back to the spec"
+        calm "the cluster settles after files are edited and removed"
         check "the repaired files have their former contents, owners and modes" same "$sums" "$(file_sums)"
         check "the repair of files restarts no node" kept_running "$before"
 }
@@ -144,11 +144,11 @@ test_dynamic() {
         check "a spec with two new dynamic settings is applied" change 's/^      min.insync/      background.threads: 11\n      log.retention.ms: 7200000\n&/'
         check "a SpecChanged event names the new value of background.threads" tells "Normal SpecChanged *: background.threads: not set → 11*"
         check "the daemon logs the step that sets log.retention.ms" wait_for 180 "the step" step_logged "* update setting broker/*/log.retention.ms: not set → 7200000*"
-        calm "dynamic settings: done"
+        calm "the cluster settles with new dynamic settings"
         check "all brokers have the new dynamic settings" brokers_have background.threads=11 log.retention.ms=7200000
         check "new dynamic settings restart no node" kept_running "$before"
         check "a spec that drops one dynamic setting and changes another is applied" change '/background.threads/d; s/log.retention.ms: .*/log.retention.ms: 3600000/'
-        calm "dynamic settings taken back: done"
+        calm "the cluster settles after a dynamic setting is dropped"
         check "all brokers have the default for a dropped setting, and the changed value" brokers_have background.threads=10 log.retention.ms=3600000
         check "dropping a dynamic setting restarts no node" kept_running "$before"
 }
@@ -167,7 +167,7 @@ test_limits() {
         mark
         check "a spec with memory and CPU limits is applied" change '0,/jvmOptions/s/^    jvmOptions/    resources: {limits: {memory: 900Mi, cpu: "1500m"}}\n&/'
         check "the daemon logs the step that sets the memory limit" wait_for 180 "the step" step_logged "* update unit my-cluster-kafka-0: *memory limit*"
-        calm "limits: done"
+        calm "the cluster settles with memory and CPU limits"
         check "the broker's unit has the new memory and CPU limits" eval 'same "943718400 1.500000s" "$(property $(kafka 0) MemoryMax) $(property $(kafka 0) CPUQuotaPerSecUSec)"'
         check "the broker's cgroup has the new memory limit" same 943718400 "$(memory_limit "$(kafka 0)")"
         check "new resource limits restart no node" kept_running "$before"
@@ -187,7 +187,7 @@ test_edited_in_roll() {
         mark
         watch_begin 9091 9101 9111
         check "edited in a roll: a static setting changes, and again when one broker has it" edit_in_roll
-        calm "edited in a roll: done"
+        calm "edited in a roll: the cluster settles"
         note "edited in a roll: $(watch_end)"
         check "edited in a roll: all brokers have the second value" eval 'for n in 0 1 2; do h1 grep -qx queued.max.requests=402 "$(directory kafka $n)/server.properties" || return 1; done'
         check "edited in a roll: two brokers are never down at once" one_at_a_time
@@ -209,7 +209,7 @@ test_ensemble() {
         watch_begin 2181 2191 2201
         check "a static setting of ZooKeeper changes" change '/^  zookeeper:/a\    config: {snapCount: 90000}'
         check "an event reports a restart of ZooKeeper for the changed snapCount" tells "Normal Restarted my-cluster-zookeeper-0: *snapCount*"
-        calm "a roll of ZooKeeper: done"
+        calm "a roll of ZooKeeper: the cluster settles"
         note "a roll of ZooKeeper: $(watch_end)"
         check "a roll of ZooKeeper: two nodes are never down at once" one_at_a_time
         check "a roll of ZooKeeper: each node restarts once" each_once 2181 2191 2201
@@ -237,7 +237,7 @@ test_broken() {
                 check "the first failure stopped the roll: broker $n is untouched" same "${before[$n]}" "$(property "$(kafka "$n")" MainPID)"
         done
         check "a spec without the refused setting is applied" change '/create.topic.policy.class.name/d'
-        calm "after the broken setting: back to the spec"
+        calm "the cluster settles after the refused setting is removed"
         for n in "${others[@]}"; do
                 check "broker $n has not restarted after the refused setting is removed" same "${before[$n]}" "$(property "$(kafka "$n")" MainPID)"
         done
@@ -252,7 +252,7 @@ test_asked() {
         check "millctl restart accepts a request for one ZooKeeper node" ctl restart my-cluster-zookeeper-1 --reason "an errand"
         check "the ZooKeeper node restarts on request" wait_for 120 "the restart" started_anew "$(zookeeper 1)" "$pid"
         check "an event gives the reason for the requested restart" tells "Normal Restarted my-cluster-zookeeper-1: *asked for: an errand*"
-        calm "restart asked for: done"
+        calm "the cluster settles after a requested restart"
         check "a requested restart of one node restarts no other" same "$others" "$(pids $(zookeeper 0) $(zookeeper 2) $first)"
 }
 
@@ -263,7 +263,7 @@ test_daemon() {
         h1 systemctl stop millrace-hostd
         check "stopping the daemon and the host service stops no node" kept_running "$before"
         h1 systemctl start millraced
-        calm "the daemon is back"
+        calm "the cluster settles after the daemon is started again"
         check "starting the daemon again restarts no node" kept_running "$before"
 }
 
@@ -294,7 +294,7 @@ check "a cluster with ZooKeeper is applied" ctl apply -f - <"$spec"
 check "the cluster with ZooKeeper becomes ready" settled 300
 note "Ready after $(since "$from") s"
 check "a producer starts" load_begin load
-calm "nothing happens"
+calm "the cluster stays settled under load"
 check "the daemon has at most 8 MiB of private memory" test "$(memory Anonymous)" -le 8192
 note "the daemon takes $(memory Pss) KiB, $(memory Anonymous) of them its own"
 
@@ -307,9 +307,9 @@ test_hold
 test_files
 test_dynamic
 test_limits
-roll "a larger heap" -Xmx change '0,/-Xmx: 256m/s//-Xmx: 272m/'
+roll "a larger heap is applied" -Xmx change '0,/-Xmx: 256m/s//-Xmx: 272m/'
 check "the broker's command line has the larger heap" eval 'command_line "$(kafka 2)" | contains -Xmx272m'
-roll "a static setting, and the daemon killed in the middle" queued.max.requests kill_in_roll
+roll "the daemon is killed in a roll for a static setting" queued.max.requests kill_in_roll
 test_edited_in_roll
 test_ensemble
 test_broken

@@ -95,5 +95,5 @@ check "an expired listener certificate with a wrong key is applied" ctl apply -f
 check "a warning names the listener's wrong key and its expired certificate" wait_for 60 "the warning" warning "does not match the certificate, and the certificate expired on"
 check "the broker keeps serving its valid listener certificate" shows member
 check "the valid listener certificate and key are applied again" ctl apply -f - < <(secret own crt=member.crt key=member.key)
-calm "the cluster is ready"
+calm "the cluster is ready with the valid listener certificate"
 check "the bad listener certificate and its repair restart nothing" same "$before" "$(processes)"

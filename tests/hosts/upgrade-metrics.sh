@@ -59,15 +59,15 @@ before=$(pid)
 [ "$before" -gt 0 ] || bail "the broker is not on h2"
 check "the control host is upgraded" upgrade
 check "a warning asks for the upgrade of the broker's host" wait_for 120 "the warning" warns "millctl host upgrade"
-calm "the cluster is ready"
+calm "the cluster is ready after the control host's upgrade"
 check "the broker's host is upgraded" ctl host upgrade
 check "a warning asks for a restart to load the metrics agent" wait_for 120 "the warning" warns "millctl restart"
-calm "the cluster is still ready"
+calm "the cluster is ready after the upgrade of the broker's host"
 check "the upgrades of both hosts do not restart the broker" same "$before" "$(pid)"
 check "the user restarts the cluster" ctl restart kafka my-cluster
 check "the broker serves the metrics of its JVM" wait_for 300 "the agent" serves jvm_memory_used_bytes
 check "a warning names the missing ConfigMap with the metrics rules" warns "there is no ConfigMap metrics"
 check "the ConfigMap with the metrics rules is applied" apply_rules
 check "the broker serves the metric that the rules define" wait_for 300 "the metric" serves kafka_leaders
-calm "the cluster is ready with its agent"
+calm "the cluster is ready with the metrics agent"
 check "no warning about metrics is left" prints_nothing warnings

@@ -59,7 +59,7 @@ fi
 before=$(all_pids)
 mark
 check "this version is installed over the earlier release" install
-calm "it has taken over"
+calm "the cluster settles after the upgrade of millrace"
 check "the KRaft cluster is ready after the upgrade" settled 600 other
 check "the upgrade has restarted no node" same "$before" "$(all_pids)"
 check "the cluster without a version keeps Kafka 4.3.1" same 4.3.1 "$(release_of other)"
@@ -76,8 +76,8 @@ fi
 [ "${MILLRACE_UPGRADE_FROM:-}" != 2d7f5cb ] || check "ZooKeeper keeps its old heap until its next start" eval \
         'h1 cat /etc/millrace/nodes/my-cluster-zookeeper-0/manifest.json | contains -Xmx768m && command_line "$(zookeeper 0)" | contains -Xmx512m'
 check "the new daemon restarts" h1 systemctl restart millraced
-calm "it has started again"
+calm "the cluster settles after the new daemon restarts"
 check "the restart of the new daemon has restarted no node" same "$before" "$(all_pids)"
 check "messages are produced and consumed after the upgrade" passes h1:9092 demo
 check "a change of min.insync.replicas is applied after the upgrade" eval 'sed "s/min.insync.replicas: 2/min.insync.replicas: 1/" "$scratch/spec.yaml" | ctl apply -f -'
-calm "a change by this version"
+calm "the cluster settles on a change after the upgrade"

@@ -33,7 +33,7 @@ succeeds() { # NAME TITLE
         wait "${pids[$1]}"
         check "$2" eval "[ $? = 0 ] && is_installed || fails cat '$scratch/$1'"
 }
-remove() { set_up "the removal" dpkg "--log=$scratch/dpkg.log" -P socat; }
+remove() { set_up "a root without socat" dpkg "--log=$scratch/dpkg.log" -P socat; }
 declare -A pids
 
 set_up "a root for apt" root_make
@@ -44,8 +44,8 @@ for lock in var/lib/apt/lists/lock var/cache/apt/archives/lock var/lib/dpkg/lock
         start second "$dependencies" relay
         check "a second run of the installer waits for the first" says second "waiting for another run"
         release
-        succeeds first "the first run installs the package"
-        succeeds second "the second run succeeds"
+        succeeds first "the first run of the installer installs the package"
+        succeeds second "the second run of the installer succeeds"
         check "the second run of the installer installs nothing" lacks installing -- cat "$scratch/second"
         remove
 done

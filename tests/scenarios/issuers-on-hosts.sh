@@ -14,7 +14,7 @@ cluster_local() {
 serial_is_not() { served "$bootstrap" -noout -serial | grep -vxF "$1"; } # SERIAL
 
 set_up certmonger certmonger_unpack
-set_up "its CAs" eval 'local_ca $ca >"$scratch/nodes.crt" && local_ca $ca/users >"$scratch/users.crt"'
+set_up "certmonger's CAs" eval 'local_ca $ca >"$scratch/nodes.crt" && local_ca $ca/users >"$scratch/users.crt"'
 must "two issuers are configured in hostd.yaml" configure hostd issuers: "- {name: nodes, command: [$local_submit]}" \
         "- {name: users, command: [$local_submit, -d, $ca/users], namespaces: [default]}"
 must "a cluster with two issuers becomes ready" settle apply cluster_local

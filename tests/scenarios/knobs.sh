@@ -77,12 +77,12 @@ metadata_is() { # VERSION
 
 test_live() {
         local listener=listener.name.plain-9092 steps
-        is_live "the unit" 'k.resources = {limits: {memory: "1536Mi", cpu: "1500m"}, requests: {memory: "256Mi", cpu: "500m"}}' \
+        is_live "the broker's resources block" 'k.resources = {limits: {memory: "1536Mi", cpu: "1500m"}, requests: {memory: "256Mi", cpu: "500m"}}' \
                 "update unit $broker: *memory limit*live limit?"
         check "the broker's unit has the limits and requests of the spec" same "1610612736 1.500000s 268435456 50" \
                 "$(for name in MemoryMax CPUQuotaPerSecUSec MemoryMin CPUWeight; do property "$unit" "$name"; done | xargs)"
         check "the broker's drop-in has the memory limit" h1 grep -x MemoryMax=1610612736 "/etc/systemd/system/$unit.d/50-millrace.conf"
-        is_live "a set of dynamic options, quotas, peers and the time to stop" 'k.config["log.retention.ms"] = 7654321 |
+        is_live "a set of dynamic options, quotas, peers and the stop timeout" 'k.config["log.retention.ms"] = 7654321 |
                 k.listeners[0] += {configuration: {maxConnections: 77, maxConnectionCreationRate: 66}, networkPolicyPeers: [{ipBlock: {cidr: "10.77.0.0/24"}}]} |
                 k.quotas = {type: "kafka", producerByteRate: 50000000, controllerMutationRate: 2.5} | k.template.pod.terminationGracePeriodSeconds = 77' \
                 "update setting "{"broker/0/$listener.max.connection"{s,.creation.rate},"*log.retention.ms","quota/*producer_byte_rate"}": *alter?" \
@@ -131,7 +131,7 @@ plan_roll() {
         joins_roll "a flag of the JVM" $broker 'k.jvmOptions["-XX"].UseSerialGC = true' ""
         joins_roll "a system property" $broker 'k.jvmOptions.javaSystemProperties = [{name: "a.b", value: "c d"}]' ""
         joins_roll "the log of the garbage collector" $broker 'k.jvmOptions.gcLoggingEnabled = true' ""
-        joins_roll "a rack" $broker 'k.rack.topologyKey = "topology.kubernetes.io/zone"' "broker.rack.*west"
+        joins_roll "a new rack" $broker 'k.rack.topologyKey = "topology.kubernetes.io/zone"' "broker.rack.*west"
         joins_roll "a static option" $broker 'k.config["queued.max.requests"] = 321' queued.max.requests
         joins_roll "the JMX exporter" $broker "k.metricsConfig = $exporter" "(javaagent|metric.reporters)"
         joins_roll "the plugin for quotas" $broker 'k.quotas = {type: "strimzi", producerByteRate: 50000000, minAvailableBytesPerVolume: 1000000}' client.quota
@@ -144,7 +144,7 @@ plan_roll() {
                 joins_roll "a log level" $member 'z.logging = {type: "inline", loggers: {"zookeeper.root.logger": "WARN"}}' log4j.logger.root
                 joins_roll "the JMX exporter" $member "z.metricsConfig = $exporter" javaagent
                 joins_roll "a new heap" $member 'z.jvmOptions["-Xmx"] = "144m"' "-Xmx128m → -Xmx144m"
-                joins_roll "an option" $member 'z.config["autopurge.snapRetainCount"] = 5' snapRetainCount
+                joins_roll "a ZooKeeper option" $member 'z.config["autopurge.snapRetainCount"] = 5' snapRetainCount
                 joins_roll "the JMX port" $member 'z.jmxOptions = {}' jmxremote
         else
                 joins_roll "tiered storage" $broker 'k.tieredStorage = {type: "custom", remoteStorageManager: {classPath: "'"$tiers"'/*",

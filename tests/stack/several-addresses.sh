@@ -52,7 +52,7 @@ scenario_address_lost() {
         check "the nodeAddress of h3 is set to its new address" node_address h3 fd77::33
         check "h3 is added again at its new address" ctl host add 'h3=root@[fd77::33]'
         check "the broker on h3 advertises its new address" wait_for 120 "the new address" advertises fd77::1:9092 fd77::2:9092 fd77::33:9092
-        calm "the cluster has followed"
+        calm "the cluster settles after h3 has changed its address"
         check "the certificate of the broker on h3 has the new address" passes_tls fd77::33
 }
 
@@ -60,7 +60,7 @@ scenario_address_added() {
         address_add h2 fd77::22
         check "the nodes of h2 get a new address, and the former one stays" node_address h2 fd77::22
         check "the broker on h2 advertises its new address" wait_for 120 "the new address" advertises fd77::1:9092 fd77::22:9092 fd77::33:9092
-        calm "the cluster has followed"
+        calm "the cluster settles after h2 has got a second address"
         check "the certificate of the broker on h2 has the new address" passes_tls fd77::22
 }
 

@@ -77,7 +77,7 @@ scenario_power() { # HOST OTHER...: not the brain
         check "the restarted daemon still lists the nodes of $1 as unknown" wait_for 30 "the nodes" are "$1" unknown
         check "the daemon plans nothing while a host has no power" wait_for 30 "an empty plan" unplanned
         check "$1 boots after a power loss" host boot "$1"
-        calm "$1 is back"
+        calm "the cluster settles after $1 has power again"
         check "a host's power loss restarts no node on the other hosts" same "$before" "$(pids_on "${@:2}")"
         note_gap "$1 without power"
 }
@@ -87,7 +87,7 @@ scenario_power_of_brain() {
         host crash "$brain"
         check "the load goes on while the control host has no power" load_goes_on
         check "the control host boots after a power loss" host boot "$brain"
-        calm "the brain's host is back"
+        calm "the cluster settles after the control host has power again"
         note_gap "$brain without power"
 }
 
@@ -98,7 +98,7 @@ scenario_network() { # HOST
         sleep 12 # longer than a broker's session
         check "the load goes on while $1 has no network" load_goes_on
         host join "$1"
-        calm "$1 has its network again"
+        calm "the cluster settles after $1 has its network again"
         note_gap "$1 without network"
 }
 
@@ -108,11 +108,11 @@ scenario_clock() { # HOST
         cc -shared -fPIC -DSKEW_SEC=3600 -o "$root/usr/lib/skew.so" "$MILLRACE_REPOSITORY/tests/stack/skew.c" -ldl || bail "skew.c"
         echo /usr/lib/skew.so >"$root/etc/ld.so.preload"
         check "$1 boots with a clock that is an hour ahead" eval "host poweroff $1 && host boot $1"
-        calm "its nodes are back"
+        calm "the cluster settles with one host's clock an hour ahead"
         [ "$1" = "$brain" ] || check "millctl get hosts shows a clock skew of an hour" eval "ctl get hosts | grep -E '^$1 .* \+(3599|360[01])s '"
         rm "$root/etc/ld.so.preload"
         check "$1 boots with the right time" eval "host poweroff $1 && host boot $1"
-        calm "its nodes are back again"
+        calm "the cluster settles after the host's clock is corrected"
 }
 
 scenario_disk() { # HOST
@@ -125,7 +125,7 @@ scenario_disk() { # HOST
         for node in $nodes; do
                 check "$node is renewed" ctl renew "$node"
         done
-        calm "they have their data again"
+        calm "the cluster settles after nodes with empty disks are renewed"
 }
 
 # Only the daemon's link is cut, so the nodes of that host keep serving.
@@ -147,7 +147,7 @@ scenario_partition_in_roll() { # HOST
         sleep 30
         check "no node restarts while the roll waits for the offline host" same "$before" "$(pids_on h1 h2 h3)"
         link_filter "$1" delete
-        calm "the roll resumes and ends"
+        calm "the roll ends after the host's link is restored"
         note_gap "the roll"
 }
 
@@ -156,7 +156,7 @@ scenario_roll() {
         sed -i 's/-Xms: 64m/-Xms: 72m/' "$spec"
         check "a spec with a new initial heap size is applied" ctl apply -f - <"$spec"
         check "an event reports the first restart for the new heap size" tells "Normal Restarted *"
-        calm "the roll ends"
+        calm "the roll for the new heap size ends"
         note_gap "the roll"
 }
 
@@ -170,7 +170,7 @@ scenario_drain_without_room() { # HOST
         check "a drained host keeps its nodes' data when no host is free" eval "ls $(root_of "$1")/var/lib/millrace-data/*/data/* >/dev/null"
         check "the load goes on while a host is drained" load_goes_on
         check "millctl host undrain succeeds on the drained host" ctl host undrain "$1"
-        calm "its nodes run again"
+        calm "the cluster settles after the host is undrained"
         note_gap "the drain of $1"
 }
 
@@ -180,7 +180,7 @@ scenario_drain_to() { # HOST NEW
         before=$(pids_on $(described '[.nodes[].host] | unique[]'))
         host_fresh "$2"
         check "$2 is added" ctl host add "root@$2" --zones "$(host_field "$brain" "$1" .status.zone)"
-        calm "a new host changes nothing"
+        calm "the cluster settles after a host is added"
         check "adding a host restarts no node" same "$before" "$(pids_on $(described '[.nodes[].host] | unique[]'))"
         mark
         check "the drain of $1 is accepted while another host is free" ctl host drain "$1"
@@ -219,7 +219,7 @@ scenario_lost_host_returns() { # LOST
         check "the replaced host $1 boots again" host boot "$1"
         check "the old nodes on a replaced host are stopped when it returns" wait_for 120 "the units to go" prints_nothing units_on "$1"
         check "a replaced host that returns keeps its old data" eval "ls $(root_of "$1")/var/lib/millrace-data/*/data/* >/dev/null"
-        calm "the cluster is as before"
+        calm "the cluster settles after a replaced host returns"
         check "the replaced host $1 is removed" ctl host remove "$1"
 }
 
@@ -235,7 +235,7 @@ scenario_cold_start() { # HOST...
         check "all three brokers are listed after a cold start without the daemon" wait_for 120 "the brokers" eval "same 3 \"\$(broker_count $1:9092)\""
         check "the load goes on after a cold start without the daemon" load_goes_on
         h1 systemctl enable -q --now millraced
-        calm "the daemon runs again"
+        calm "the cluster settles once the daemon runs after a cold start"
 }
 
 scenario_new_brain() { # HOST ALL...
@@ -247,7 +247,7 @@ scenario_new_brain() { # HOST ALL...
         brain=$1
         check "the backup is restored on $1" ctl restore --passphrase-file /root/pass /root/state
         check "the daemon starts on the new control host" h1 systemctl enable -q --now millraced
-        calm "the new brain has taken over"
+        calm "the cluster settles under the new control host"
         check "the move to a new control host restarts no node" same "$before" "$(pids_on "${@:2}")"
         check "the former control host's daemon sees the new control host as not ready" wait_for 30 "the refusal" eval "same False \"\$(host_ready $old_brain $1)\""
         on "$old_brain" systemctl disable -q --now millraced

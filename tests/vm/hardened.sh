@@ -71,7 +71,7 @@ stage_selinux() {
         check "the cluster is applied" guest "systemctl enable --now millraced && millctl apply -f /opt/parcel/cluster.yaml" || exit
         check "the status says why Java cannot start" eventually says "denied executable memory" "millctl describe kafka c"
         # Without -P, which recompiles the policy.
-        set_up "the boolean" guest setsebool allow_execmem on
+        set_up "the SELinux boolean allow_execmem" guest setsebool allow_execmem on
 }
 
 stage_cluster() {

@@ -89,7 +89,7 @@ test_mixed() {
         check "ZooKeeper members run from Kafka 3.8 and 3.9 at the same time" wait_for 300 "both at once" both_lines
         calm "the cluster of six nodes settles on 3.9.2"
         note "six nodes followed in $(since "$from") s"
-        check "all brokers and ZooKeeper members run 3.9.2" eval 'for n in 0 1 2; do command_line "$(kafka $n)" | contains kafka-3.9.2/libs && command_line "$(zookeeper $n)" | contains kafka-3.9.2/libs || exit 1; done'
+        check "all brokers and ZooKeeper members run 3.9.2" eval 'for n in 0 1 2; do command_line "$(kafka $n)" | contains kafka-3.9.2/libs && command_line "$(zookeeper $n)" | contains kafka-3.9.2/libs || return; done'
         load_end "upgrade from 3.8.1 to 3.9.2"
 }
 both_lines() {

@@ -43,6 +43,8 @@ check "a failed assertion is not retried, and has its file and line" is_red "its
 system_script 'at_exit "touch build-clean"' 'check a true' 'echo $unset'
 check "a system script that dies fails" is_red "the script ends"
 check "a system script that dies cleans up" rm "$copy/build-clean"
+system_script 'check a true' 'check "a loop" eval "for n in 1 2; do false || return 1; done"'
+check "a check fails when its eval returns early" is_red "a loop (tests/cluster/case.sh:4)"
 system_script 'check_fails a mistyped'
 check "a mistyped command fails" is_red "mistyped at tests/cluster/case.sh:3"
 system_script 'at_exit "touch build-clean"' 'check a true' 'kill "$RUNNER"; while sleep .1; do :; done'

@@ -73,12 +73,15 @@ not_ok() { # NAME WHY...
 
 note() { echo "# $*"; }
 
+# A "return" inside of an eval ends this function, and not the one that reports the result.
+called() { "$@"; } # CMD...
+
 # A test that is a command: its output is shown only when it fails.
 check() { # NAME CMD...
         local name=$1 status=0
         shift
         checking=$name
-        "$@" >"$scratch/check" 2>&1 || status=$?
+        called "$@" >"$scratch/check" 2>&1 || status=$?
         checking=
         if [ "$status" = 0 ]; then
                 ok "$name"

@@ -33,7 +33,8 @@ all_down() {
         for who in "${!ways[@]}"; do kill "${ways[$who]}" 2>/dev/null; done
 }
 
-told() { tail -n "+$((${seen[$1]:-0} + 1))" "$scratch/$1/log" | grep -c "$2"; } # WHO WORDS: how often since forget
+news() { tail -n "+$((${seen[$1]:-0} + 1))" "$scratch/$1/log"; } # WHO: the log since forget
+told() { news "$1" | grep -c "$2"; }                              # WHO WORDS: how often
 forget() { seen[$1]=$(wc -l <"$scratch/$1/log"); } # WHO
 declare -A seen=()
 

@@ -46,6 +46,8 @@ changes() {
 }
 requests() { jq -r --arg who "$1" --arg since "$2" 'select(.user.username == $who and .requestReceivedTimestamp > $since) |
         "\(.requestReceivedTimestamp) \(.verb) \(.requestURI) \(.responseStatus.code)"' "$directory/audit.log"; } # WHO SINCE
+# After a recovery, the same error is news.
+repeated_errors() { news main | matching -o "Cannot observe.*works\|can be observed again" | uniq -d; }
 moment() { date -u +%Y-%m-%dT%H:%M:%S.%6NZ; }
 
 check "the CRDs are established" established "$crds"/*.yaml
@@ -83,7 +85,7 @@ check "the plan is empty after the cut connections" wait_for 10 "the plan" is_se
 changes main "$start" | grep -v " events/" >"$scratch/changes"
 note "$(told main "Cannot observe") times told; $(wc -l <"$scratch/changes") writes"
 check "eight changes over cut connections cause at most ten writes" eval '[ "$(wc -l <"$scratch/changes")" -le 10 ]'
-check "the daemon logs the cut connections at most four times" eval '[ "$(told main "Cannot observe")" -le 4 ]'
+check "the log does not repeat an error while connections are cut" prints_nothing repeated_errors
 check "watches resume after a cut connection without a new list request" prints_nothing eval 'requests main "$start" | matching " list "'
 
 # --- somebody else wants a file otherwise, and takes it by force, five times a second
@@ -148,7 +150,7 @@ check "a namespace is deleted" kubectl delete namespace three --timeout=60s
 check "the daemon forgets the cluster of the deleted namespace" eval 'forget_three() { ! millctl main get kafka my-cluster -n three; }; wait_for 10 "it" forget_three'
 check "the namespace is recreated and its cluster applied again" eval 'kubectl create namespace three && apply three'
 check "the cluster in the recreated namespace gets its StatefulSet" wait_for 30 "the set" is_there three
-check "the cluster in the recreated namespace has a new cluster id" eval '[ -n "$id" ] && [ "$(id_of three)" != "$id" ]'
+check "the cluster in the recreated namespace has a new cluster id" lacks -F "$id" -- id_of three
 
 # --- of two namespaces with a Role each, one loses it
 
@@ -171,7 +173,7 @@ check "a Service in east is restored while west is forbidden" comes_back east
 check "a restarted daemon restores a Service in east while west is forbidden" eval 'down apart; up apart && comes_back east'
 check "a ConfigMap is edited in the forbidden namespace" edit_file west
 sleep 3
-check_fails "the ConfigMap in west stays edited while west is forbidden" file_is_right west
+check "the ConfigMap in west stays edited while west is forbidden" prints broker.id=7 field west "cm/$set_of" '{.data.server\.properties}'
 check "the ConfigMap in west is restored once the RoleBinding is back" eval 'role west && wait_for 45 "the file" file_is_right west'
 check "the cluster CA key in west is unchanged" eval '[ -n "$key" ] && [ "$(key_of west)" = "$key" ]'
 down apart
@@ -284,8 +286,7 @@ for what in "" etcd; do
         check "a spec is changed after a control plane restart" budget one "$((2 + ${#what}))"
         check "the change after a control plane restart is carried out" wait_for 30 "the budget" budget_is one "$((2 + ${#what}))"
         check "the plan is empty after a control plane restart" wait_for 20 "the plan" is_settled main one
-        check "the log does not repeat an error of ${what:-the API server}" prints_nothing eval \
-                'tail -n "+$((seen[main] + 1))" "$scratch/main/log" | matching -o "Cannot observe.*works" | uniq -d'
+        check "the log does not repeat an error of ${what:-the API server}" prints_nothing repeated_errors
         changes main "$start" | grep " 200" >"$scratch/changes"
         check "no object is written twice after a control plane restart" prints_nothing eval 'cut -d" " -f2-4 "$scratch/changes" | sort | uniq -d'
 done

@@ -186,7 +186,7 @@ cluster_end() { # WHAT
 are_in_a_hurry() {
         kubectl get pods -l app.kubernetes.io/managed-by=millrace -o json | jq -e '[.items[].metadata | .deletionTimestamp and .deletionGracePeriodSeconds <= 30] | all'
 }
-are_none() { same 0 "$(kubectl get pods -l app.kubernetes.io/managed-by=millrace --no-headers 2>/dev/null | wc -l)"; }
+are_none() { prints_nothing kubectl get pods -l app.kubernetes.io/managed-by=millrace -o name; }
 
 becomes_ready() { # WHAT FILE PODS
         local from

@@ -91,7 +91,7 @@ power_lost() { node kill "${victim#node}" && wait_for 40 "the node to be missed"
 power_back() { node start "${victim#node}"; }
 line=$(wc -l <"$scratch/acks")
 check "$victim loses power" power_lost
-check "at most two broker pods are ready after a node loses power" wait_for 60 "the pods" eval '[ "$(ready_pods)" -le 2 ]'
+check "two broker pods are ready after a node loses power" wait_for 60 "the pods" are_ready 2
 check "writes are acknowledged while a node has no power" goes_on
 note "$victim without power: longest gap $(gap "$line") s"
 survives "the node that lost power is started again" power_back

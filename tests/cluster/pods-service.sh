@@ -103,5 +103,5 @@ check "the renamed listener's Services have the fixed node ports" same "32009 32
         "$(kubectl get services -o json | jq -r '[.items[] | select(.metadata.name | contains("beyond")) | .spec.ports[].nodePort] | sort | join(" ")')"
 check "the renamed listener's status names the brokers' Kubernetes nodes" same "$(kubectl get pods -l strimzi.io/cluster=my-cluster -o json | jq -r '[.items[].spec.nodeName] | sort | join(" ")')" \
         "$(kubectl get kafka my-cluster -o json | jq -r '[.status.listeners[] | select(.name == "beyond") | .addresses[].host] | sort | join(" ")')"
-check "no Service with the listener's old name is left" eval '! kubectl get services -o name | grep outside'
+check "no Service with the listener's old name is left" lacks outside -- kubectl get services -o name
 brokers_down

@@ -84,8 +84,8 @@ refused() {
 survives "a roll completes under API throttling" refused
 check "a roll under API throttling: no write waits for a session timeout" is_gentle
 
-cut() { mode a cut 2 && roll_begin 404 && roll_end && mode a pass; }
-survives "a roll completes while connections to the API server are cut" cut
+cut_roll() { mode a cut 2 && roll_begin 404 && roll_end && mode a pass; }
+survives "a roll completes while connections to the API server are cut" cut_roll
 check "a roll when connections are cut: no write waits for a session timeout" is_gentle
 
 # --- the replica that leads dies in a roll

@@ -159,7 +159,7 @@ check "a node's ConfigMap is edited while the Kafka is paused" merge "cm/$set_of
 sleep 3
 check "the daemon does not revert an edited ConfigMap while the Kafka is paused" eval 'field "cm/$set_of" "{.data}" | contains broker.id=7'
 check "the pause-reconciliation annotation is removed" kubectl annotate kafka my-cluster strimzi.io/pause-reconciliation-
-is_restored() { ! field "cm/$set_of" "{.data}" | contains broker.id=7; }
+is_restored() { lacks -F broker.id=7 -- field "cm/$set_of" "{.data}"; }
 check "the daemon reverts an edited ConfigMap after the pause" wait_for 20 "the node" is_restored
 check_fails "the status no longer says ReconciliationPaused after the pause" is_paused
 
@@ -303,16 +303,17 @@ may_choose() {
         kubectl create clusterrole millrace-namespaces --verb=get,list,watch --resource=namespaces &&
                 kubectl create clusterrolebinding millrace-namespaces --clusterrole=millrace-namespaces --user=chooser
 }
+stays_deleted() { kubectl delete -n "$1" svc my-cluster-kafka-bootstrap && sleep 4 && prints_nothing kubectl get -n "$1" svc my-cluster-kafka-bootstrap --ignore-not-found; } # NAMESPACE
 comes_back() { kubectl delete -n "$1" svc my-cluster-kafka-bootstrap && wait_for "$2" "the service" kubectl get -n "$1" svc my-cluster-kafka-bootstrap; } # NAMESPACE SECONDS
 check "the daemon starts with a namespace selector but no right to read namespaces" eval 'daemon_down; "$kube/kube" certificate "$MILLRACE_STACK" chooser /O=nobodies/CN=chooser && give chooser &&
         daemon_config "$directory/chooser.conf" "namespace_selector: kafka=managed" && forget_steps && daemon_up'
 check "the daemon logs that it cannot watch namespaces" wait_for 10 "the log" is_logged "namespaces cannot be watched"
 check "the right to read namespaces is granted, and a namespace is labelled" eval 'may_choose && label red kafka=managed'
 check "the daemon recreates a deleted Service in a labelled namespace" eval 'wait_for 30 "the store" is_stored kafka my-cluster red && comes_back red 15'
-check "the daemon ignores the Kafka in a namespace without the label" eval 'is_not_stored kafka my-cluster blue && fails comes_back blue 1'
+check "the daemon ignores the Kafka in a namespace without the label" eval 'is_not_stored kafka my-cluster blue && stays_deleted blue'
 check "the daemon recreates a Service once its namespace gets the label" eval 'label blue kafka=managed && wait_for 15 "the service" kubectl get -n blue svc my-cluster-kafka-bootstrap'
 check "the daemon drops the Kafka of a namespace that loses the label" eval 'label red kafka- && wait_for 15 "the store" is_not_stored kafka my-cluster red'
-check "the daemon does not recreate a Service in a namespace that lost the label" fails comes_back red 1
+check "the daemon does not recreate a Service in a namespace that lost the label" stays_deleted red
 check "the daemon recreates a Service once its namespace has the label again" eval 'label red kafka=managed && wait_for 15 "the service" kubectl get -n red svc my-cluster-kafka-bootstrap'
 check "the daemon's log has no panic or AddressSanitizer report" eval '! grep -c "\"MESSAGE\": \"[^\"]*panic\|AddressSanitizer" "$scratch/log"'
 check "the daemon exits cleanly at the end" daemon_down

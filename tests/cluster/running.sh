@@ -102,7 +102,7 @@ for object in svc/my-cluster-kafka-bootstrap "cm/$set_of" "secret/$set_of" pdb/m
         restored "a deleted $object" remove "$object"
 done
 restored "objects of six kinds that were deleted at once" remove svc,cm,secret,pdb,networkpolicy,sts -l app.kubernetes.io/managed-by=millrace
-another_pod() { [ "$(field "pod/$set_of-0" "{.metadata.uid}")" != "$uid" ]; }
+another_pod() { is_another "pod/$set_of-0" "$uid"; }
 uid=$(field "pod/$set_of-0" "{.metadata.uid}")
 restored "a deleted pod" remove "pod/$set_of-0"
 check "a deleted pod is replaced by a new one" wait_for 10 "the pod" another_pod
@@ -205,7 +205,7 @@ check "the claim requests 20Gi when the size in the spec grows" eval 'grow_to 20
 uid=$(field "pod/$pod" "{.metadata.uid}")
 check "the claim is marked as FileSystemResizePending" waits_for_start
 check "the daemon logs a restart to grow the file system" wait_for 90 "the restart" restarts_for_disk
-check "the pod is replaced to grow the file system" wait_for 20 "the pod" eval '[ "$(field "pod/$pod" "{.metadata.uid}")" != "$uid" ]'
+check "the pod is replaced to grow the file system" wait_for 20 "the pod" is_another "pod/$pod" "$uid"
 check "the daemon logs only one restart to grow the file system" eval 'sleep 3; [ "$(restarts_for_disk | wc -l)" = 1 ]'
 check "the cluster with the grown claim is deleted" eval 'rm "$scratch/resources.d/growing.yaml" && wait_for 30 "its objects" eval "! kubectl get sts/growing-disk-0" &&
         kubectl delete "pvc/$claim"'
@@ -342,7 +342,7 @@ check "the log has no unexpected failed step" eval '! grep "a step failed" "$scr
 # --- a daemon that begins while the API server is away, and without any of the kinds it may know
 
 some_file() { kubectl get cm -A -l app.kubernetes.io/managed-by=millrace -o 'jsonpath={.items[0].metadata.name} -n {.items[0].metadata.namespace}'; }
-is_right() { ! kubectl get cm $file -o json | contains broker.id=8; }
+is_right() { lacks -F broker.id=8 -- kubectl get cm $file -o json; }
 file=$(some_file)
 check "the API server goes away again" "$kube/kube" away "$MILLRACE_STACK"
 check "a daemon that starts during an outage logs the unreachable API server" eval 'daemon_down; daemon_up && wait_for 20 "the log" is_missed'

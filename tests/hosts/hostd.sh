@@ -218,7 +218,8 @@ files() (
 
 # What a node's user can plant in its data, and root must not fall for.
 test_planted() {
-        h1 sh -c 'mkdir -p /root/precious && echo precious >/root/precious/file && chmod 755 /root/precious'
+        h1 sh -c 'mkdir -p /root/precious && echo precious >/root/precious/file && chmod 755 /root/precious &&
+                head -c 4000000 /dev/urandom >/root/precious/large && cp /run/kafka/a-0/manifest.json /root/precious/'
         apply "$(claim 7)" >/dev/null
         as kafka sh -c "cd $data/data-a-7/data && ln -s /root/precious evil && ln -s /root/precious/file file && mkfifo pipe &&
                 for i in \$(seq 200); do mkdir d && cd -P d || exit; done; ln -s /root/precious deep"
@@ -229,9 +230,11 @@ test_planted() {
         check "claim.purge succeeds for a claim that was set aside" apply "$(call millrace Observe | jq -c '.data[0] | fromjson | .host.aside[0] | {op: "claim.purge", storage_class, aside: .name}')"
         check "the removed claim leaves no directory" prints_nothing h1 find "$data" -maxdepth 1 \( -name data-a-7 -o -name ".*" \) ! -name .millrace-reserve
         check "purging a claim leaves the target of its symlinks intact" same precious "$(h1 cat /root/precious/file)"
-        as kafka sh -c "rm -f /run/kafka/a-0/manifest.json && ln -s /etc/shadow /run/kafka/a-0/manifest.json"
+        # Both hold a valid manifest, so only the guard keeps them from being read.
+        check "Observe reports the running configuration from a plain manifest.json" observes '.instances["a-0"].running | type' object
+        as kafka sh -c "cd /run/kafka/a-0 && mv manifest.json valid && ln -s /root/precious/manifest.json ."
         check "Observe reports no running configuration when manifest.json is a symlink" observes '.instances["a-0"].running' null
-        as kafka sh -c "rm /run/kafka/a-0/manifest.json && head -c 3000000 /dev/zero >/run/kafka/a-0/manifest.json"
+        as kafka sh -c "cd /run/kafka/a-0 && rm manifest.json && yes '' | head -c 3000000 | cat valid - >manifest.json"
         check "Observe reports no running configuration when manifest.json is huge" observes '.instances["a-0"].running' null
 }
 

@@ -9,7 +9,7 @@
 sed s/10Gi/1Gi/ "$MILLRACE_REPOSITORY/tests/specs/${MILLRACE_SHAPE:-kraft-combined}.yaml" >"$spec"
 hosts_fresh h1 h2 h3
 scenario_first_commands
-check "a producer begins" load_begin h1 h2 h3
+RATE=50 check "a producer begins" load_begin h1 h2 h3
 for change in ${MILLRACE_CHANGES:-roll drain move}; do
         case $change in
         roll) scenario_roll ;;

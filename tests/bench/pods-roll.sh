@@ -33,7 +33,7 @@ measure() { # ALIASES
         local round
         daemon_config && sed -i "s/^platform_config:/&\n  aliases: $1/" "$scratch/millraced.yaml" && daemon_up || return
         sed '/name: \(tls\|mtls\|scram\|outside\),/d; s/^      default.replication/      num.partitions: 3\n&/' "$specs/kraft-combined.yaml" >"$spec"
-        kubectl apply -f "$spec" && rests 600 && load_begin || return
+        kubectl apply -f "$spec" && rests 600 && RATE=100 load_begin || return
         for ((round = 1; round <= ${MILLRACE_BENCH_ROUNDS:-2}; round++)); do
                 roll "$1" "$round" || return
         done

@@ -220,7 +220,7 @@ load_begin() {
 		  - name: load
 		    image: localhost/millrace/kafka:4.3.1
 		    command: [/opt/java/openjdk/bin/java, -Xmx128m, -XX:TieredStopAtLevel=1, -XX:+UseSerialGC, -cp, /opt/kafka/libs/*,
-		      org.apache.kafka.tools.VerifiableProducer, --bootstrap-server, "$bootstrap:9092", --topic, load, --acks, "-1", --throughput, "100",
+		      org.apache.kafka.tools.VerifiableProducer, --bootstrap-server, "$bootstrap:9092", --topic, load, --acks, "-1", --throughput, "${RATE:-10}",
 		      ${load_options:-} --producer.config, /load/client.properties]
 		    volumeMounts: [{name: load, mountPath: /load}]
 		  volumes: [{name: load, configMap: {name: load}}]
@@ -234,7 +234,7 @@ acked() { grep -c producer_send_success "$scratch/acks" || true; }
 goes_on() { # after something was done
         local n
         n=$(acked)
-        wait_for 30 "messages to be acknowledged" eval "[ \"\$(acked)\" -gt $((n + 50)) ]"
+        wait_for 30 "messages to be acknowledged" eval "[ \"\$(acked)\" -gt $((n + 10)) ]"
 }
 gap() { # FROM-LINE: for how many seconds nothing was acknowledged, at most
         tail -n "+$1" "$scratch/acks" | sed -n 's/.*"timestamp":\([0-9]*\),"name":"producer_send_success".*/\1/p' |

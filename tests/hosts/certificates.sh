@@ -50,7 +50,7 @@ trust() { value my-cluster-trustbundle cluster-ca.crt >"$root/root/trust"; } # w
 
 servers() { ctl get kafka my-cluster -o json | jq -r --arg name "$1" '.status.listeners[] | select(.name == $name) | .bootstrapServers'; } # LISTENER
 clients_begin() { # [FILE]: one producer and one consumer that keep what they have, and clients that come anew
-        CREDENTIALS=$kept REPLICATION=2 producer start h1 $bootstrap load 100 || return
+        CREDENTIALS=$kept REPLICATION=2 producer start h1 $bootstrap load || return
         h1 systemd-run -q --unit=consumer -p SuccessExitStatus=143 -p "StandardOutput=truncate:/var/lib/consumed" -p "StandardError=truncate:/var/lib/consumer" \
                 java -Xmx128m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$MILLRACE_TEST_CACHE/dist/kafka-${KAFKA_VERSION:-3.9.1}/libs/*" \
                 org.apache.kafka.tools.consumer.ConsoleConsumer --bootstrap-server $bootstrap --topic load --from-beginning \

@@ -146,7 +146,7 @@ test_processes() {
         died millraced 2 # ZooKeeper, Kafka
         live
         calm "the cluster settles after a start with crashes"
-        check "a producer starts on another host" eval 'REPLICATION=1 DELIVERY_TIMEOUT=900000 producer start h2 h1:9092 load 100'
+        check "a producer starts on another host" eval 'REPLICATION=1 DELIVERY_TIMEOUT=900000 producer start h2 h1:9092 load'
 
         mark
         daemon_dies_always

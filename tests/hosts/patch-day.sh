@@ -40,7 +40,7 @@ hosts_fresh h1 h2 h3
 check "three hosts are added" ctl host add root@h1 root@h2 root@h3 --zones a,b,c || bail "there are no hosts"
 check "the cluster is applied" ctl apply -f - <"$spec"
 check "the cluster becomes ready" ready || bail "there is no cluster"
-RATE=10 check "a producer starts" load_begin h1 h2 h3
+check "a producer starts" load_begin h1 h2 h3
 host_sshd client
 check "a host of a healthy cluster is ok to stop" exits 0 "h2 is ok to stop" ctl host ok-to-stop h2 --wait
 check "no host of a healthy cluster inhibits shutdown" uninhibited

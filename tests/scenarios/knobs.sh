@@ -209,7 +209,7 @@ configure hostd "labels: {topology.kubernetes.io/zone: west}" && extras_use
 first_spec >"$spec"
 cluster_up knobs
 # The load is Java's producer. librdkafka gives up when the only broker has just restarted, and does not know a topic or a batch.
-must "the load starts" eval 'REPLICATION=1 DELIVERY_TIMEOUT=900000 producer start h1 "$bootstrap" load 100'
+must "the load starts" eval 'REPLICATION=1 DELIVERY_TIMEOUT=900000 producer start h1 "$bootstrap" load'
 test_live
 "test_live_with_$quorum"
 test_roll

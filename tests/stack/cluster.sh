@@ -160,7 +160,7 @@ java_tool() { # CLASS ARGUMENT...
 load_begin() { # TOPIC
         secret_files my-user
         mkdir -p "$(root_of h2)/root/user" && cp "$(root_of h1)/root/my-user/"* "$(root_of h2)/root/user/" || return
-        CREDENTIALS=/root/user REPLICATION=3 DELIVERY_TIMEOUT=900000 producer start h2 h1:9093,h1:9103,h1:9113 "$1" 100
+        CREDENTIALS=/root/user REPLICATION=3 DELIVERY_TIMEOUT=900000 producer start h2 h1:9093,h1:9103,h1:9113 "$1"
 }
 acked_more() {
         local n

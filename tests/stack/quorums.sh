@@ -19,7 +19,7 @@ change() { # WHAT COMMAND...
 
 clients_begin() {
         bootstrap=$(status 'listeners[0].bootstrapServers')
-        REPLICATION=1 DELIVERY_TIMEOUT=900000 check "the producer starts" producer start h1 "$bootstrap" counted 10
+        REPLICATION=1 DELIVERY_TIMEOUT=900000 check "the producer starts" producer start h1 "$bootstrap" counted
 }
 group_reads() { h1 timeout 120 kcat -q "$@" -b "$bootstrap" -X auto.offset.reset=earliest -G readers counted >>"$scratch/read"; } # OPTION...
 clients_end() {

@@ -32,7 +32,7 @@ is_spread() { # HOST...
 
 load_begin() { # HOST...
         host up client && REBOOTSTRAP=yes REPLICATION=3 DELIVERY_TIMEOUT=$(((700 + 2 * ${MILLRACE_APART:-100}) * 1000)) \
-                producer start client "$(printf '%s:9092\n' "$@" | paste -sd,)" load "${RATE:-50}"
+                producer start client "$(printf '%s:9092\n' "$@" | paste -sd,)" load "${RATE:-}"
 }
 acked_more() {
         local n

@@ -99,7 +99,9 @@ stranger() { # comes with a certificate of his own making
 # --- in which order
 
 mark() { mark=$(h1 date +%s.%N); }
-journal() { h1 journalctl -u millraced --no-pager -o cat --since "@$mark"; }
+# The daemon's log, and each reload in the brokers' own words. The daemon logs no request that timed out, yet a broker may have obeyed it.
+reloaded='Created new SERVER SSL engine'
+journal() { h1 journalctl --no-pager -o with-unit --since "@$mark" | matching -E " millraced\.service\[|$reloaded"; }
 in_order() { # REGEX...: all that matches one comes before all that matches the next, and something matches each
         local regex first last=0 before=
         journal >"$scratch/journal"
@@ -199,10 +201,10 @@ test_cluster_key() {
         check "the replaced cluster CA has a new key" fails same "$key" "$(authority cluster -pubkey)"
         check "the new cluster CA is trusted, then signs, then the old one is dropped" in_order "$replaced" "$trusted_too" "$signed_anew" "$needless"
         check "every node loads the new cluster CA before it signs a certificate" stage "$trusted_too" "$signed_anew" \
-                restart.*zookeeper-{0,1,2}/cluster-ca.crt kafka-{0,1}/cluster-ca.crt.must.be.reloaded
+                restart.*zookeeper-{0,1,2}/cluster-ca.crt kafka-{0,1}".service.*$reloaded"
         check "every node loads its new certificate before the old cluster CA is dropped" stage "$signed_anew" "$needless" \
-                restart.*zookeeper-{0,1,2}.pem kafka-{0,1}.pem.must.be.reloaded
-        check "every node loads the trust bundle again after the old cluster CA is dropped" stage "$needless" "" restart.*zookeeper-{0,1,2}/cluster-ca.crt kafka-{0,1}/cluster-ca.crt.must.be.reloaded
+                restart.*zookeeper-{0,1,2}.pem kafka-{0,1}".service.*$reloaded"
+        check "every node loads the trust bundle again after the old cluster CA is dropped" stage "$needless" "" restart.*zookeeper-{0,1,2}/cluster-ca.crt kafka-{0,1}".service.*$reloaded"
         check "replacing the cluster CA's key restarts no broker" same "$brokers" "$(pids $(kafka 0) $(kafka 1))"
         check "each ZooKeeper node restarts once per stage of the key replacement" each_started 3 $ensemble
         check "the brokers serve their new certificates" eval 'shows my-cluster-kafka-0 9093 && shows my-cluster-kafka-1 9103'
@@ -242,7 +244,7 @@ test_clients_key() { # WHAT HOW CMD...: whatever runs is told
         check "$1: the user gets a certificate from the new clients CA" wait_for 120 "it" signed_by "clients-ca v1" my-user user
         calm "$1: the cluster settles with the new clients CA"
         check "$1: the new clients CA is trusted before it signs the user's certificate" in_order \
-                "$trusted_too" "clients-ca.crt must be reloaded" "update secret my-user: its CA has a new key"
+                "$trusted_too" "$reloaded" "update secret my-user: its CA has a new key"
         check "$1: replacing the clients CA's key restarts no node" kept_running "$before"
         check "$1: the old clients CA stays trusted beside the new one" same "clients-ca v0,clients-ca v1" "$(trusted clients)"
         check "$1: a client with a certificate from the old clients CA is served" eval 'trust && broker_count $bootstrap "$(tls_options kept | sed s:/root/kept/ca.crt:/root/trust:)"'

@@ -18,6 +18,14 @@ link_into() { # NAME TYPE...
                 semodule_link -o "$base.linked" "$base.pp" "$build/packaging/millrace.pp" && semodule_expand "$base.linked" "$base"
 }
 
+untyped_directories() {
+        local path
+        for path in $(awk '$1 == "d" {print $2}' units/millrace.tmpfiles); do
+                awk -v path="$path" 'path ~ "^" $1 "$" {found = 1} END {if (!found) print path}' packaging/selinux/millrace.fc
+        done
+}
+
+verdict "each directory of the package has an SELinux type" "$(untyped_directories)"
 verdict "the SELinux module links into a policy with RHEL's types" "$(errors_of link_into rhel init_t sysadm_t unconfined_service_t)"
 verdict "the SELinux module links into a policy without RHEL's types" "$(errors_of link_into other init_t)"
 verdict "systemd may follow a symlink of each of millrace's SELinux types" "$(diff <(grep -o 'millrace_[a-z]*_t' packaging/selinux/millrace.fc | sort -u) \

@@ -49,18 +49,6 @@ PY
         done
 }
 
-# Every path of the package's directories has a type that the module brings.
-module_has_contexts() {
-        local tree=$scratch/module path type
-        mkdir "$tree"
-        (cd "$tree" && rpm2archive - <"$package" | tar -xz ./usr/share/selinux/packages/millrace.pp) || return
-        semodule_unpackage "$tree/usr/share/selinux/packages/millrace.pp" "$tree/millrace.mod" "$tree/millrace.fc" || return
-        for path in $(awk '$1 == "d" {print $2}' "$MILLRACE_REPOSITORY/units/millrace.tmpfiles"); do
-                type=$(awk -v path="$path" 'path ~ "^" $1 "$" {split($2, part, ":"); type = part[3]} END {print type}' "$tree/millrace.fc")
-                grep -q "^type $type;" "$MILLRACE_REPOSITORY/packaging/selinux/millrace.te" || { echo "$path has no type"; return 1; }
-        done
-}
-
 # --- what RHEL's base provides
 
 library_provides() {
@@ -146,7 +134,6 @@ check "the RPM has its SELinux, firewalld, polkit, systemd, D-Bus and millctl fi
         /usr/share/dbus-1/system.d/org.millrace.Host1.conf /usr/lib/systemd/catalog/millrace.catalog \
         /usr/share/bash-completion/completions/millctl /usr/share/man/man1/millctl.1.gz
 check "each firewalld service file has a description and valid TCP ports" services_are_services
-check "the SELinux module has a type for each directory" module_has_contexts
 check "an RPM with a higher version is built" higher_package
 
 # --- on a host

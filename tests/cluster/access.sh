@@ -99,7 +99,7 @@ daemon_config "$KUBECONFIG" "selector: team=a, namespace_selector: team=a"
 check "a daemon with selectors keeps the Secret of a selected cluster" eval 'soon is_copied app && before=$(version web secret/app) &&
         kubectl -n kafka label kafka c team=a && kubectl label namespace kafka web team=a && restart_without_state &&
         access web first "$ours" && soon says first True && prints "$before" version web secret/app'
-is_left() { fails millctl --socket "$scratch/api.sock" get -n web kafkaaccess app; }
+is_left() { fails millctl get -n web kafkaaccess app; }
 for object in kafka/c namespace/kafka; do
         check "the daemon leaves the Secret alone once $object is not selected" eval 'kubectl -n kafka label $object team- && soon is_left &&
                 access web "new-${object%/*}" "$ours" && prints "$before" version web secret/app'

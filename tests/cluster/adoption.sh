@@ -88,7 +88,7 @@ check "the pod set is narrowed before nodes move" eval 'confirm_pause && reaches
 check "the claims get Strimzi's cluster id, quorum and file owner" wait_for 30 "the claims" prints "3 $cluster_id kraft-static 1001:0" identities
 check "the port of Strimzi's agent stays open" eval 'kubectl get networkpolicies -o "jsonpath={..port}" | contains 8443'
 check "the adoption record survives Strimzi's status update and a crash without state" eval 'since=$(adoption .procedure.since) && strimzi wake v1 "$scratch" && crash_without_state &&
-        wait_for 30 "the progress" eval "millctl --socket $scratch/api.sock describe kafka my-cluster | contains \"0 of 3 nodes adopted\"" && prints "$since" adoption .procedure.since'
+        wait_for 30 "the progress" eval "millctl describe kafka my-cluster | contains \"0 of 3 nodes adopted\"" && prints "$since" adoption .procedure.since'
 check "a running daemon writes a deleted adoption record again" eval 'kubectl annotate kafka my-cluster millrace.io/adoption-status- && reaches Moving &&
         prints "$since" adoption .procedure.since'
 check "no node is taken while the cluster is not ready" eval 'prints "$all" listed && prints_nothing kubectl get sts -o name && binds strimzi-kafka-broker'
@@ -123,8 +123,8 @@ answer() { kubectl patch "$set" --subresource=status --type=merge -p "$(kubectl 
 
 check "a new adoption takes all three nodes" eval 'request kafka/my-cluster =start && confirm_pause && reaches Moving &&
         stop_node my-cluster-dual-0 && stop_node my-cluster-dual-2 && stop_node my-cluster-dual-5' || bail "$(tail -n 20 "$scratch/log")"
-check "users are managed only after all nodes have moved" eval '! millctl --socket "$scratch/api.sock" get kafkauser ann && resume_in Settling && reaches Adopted &&
-        wait_for 30 "the user" millctl --socket "$scratch/api.sock" get kafkauser ann'
+check "users are managed only after all nodes have moved" eval '! millctl get kafkauser ann && resume_in Settling && reaches Adopted &&
+        wait_for 30 "the user" millctl get kafkauser ann'
 check "finish waits while Strimzi answers a change of its pod set" eval 'steer =finish && wait_for 30 "the test" probe && daemon_down &&
         age_probe && answer && daemon_up && wait_for 30 "a new test" eval "probe | grep -vx 1" && reports "must ignore the cluster"'
 check "finish stops waiting when Strimzi does not answer the change of its pod set" eval 'age_probe && wait_for 30 "its end" lacks "must ignore" -- adoption .'

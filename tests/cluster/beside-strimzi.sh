@@ -30,8 +30,8 @@ watches_apps() {
         kubectl create namespace apps && topic apps remote &&
                 kubectl patch kafka my-cluster --type=merge -p '{"spec": {"entityOperator": {"topicOperator": {"watchedNamespace": "apps"}}}}'
 }
-is_managed() { millctl --socket "$scratch/api.sock" get "$@"; }
-shows() { wait_for 30 "'$2'" eval "millctl --socket '$scratch/api.sock' $1 | contains \"$2\""; } # ARGUMENTS TEXT
+is_managed() { millctl get "$@"; }
+shows() { wait_for 30 "'$2'" eval "millctl $1 | contains \"$2\""; } # ARGUMENTS TEXT
 
 served=v1
 check "the CRDs of Strimzi 1.x are installed" strimzi_crds v1
@@ -215,7 +215,7 @@ check "a user and the cluster can be deleted after the hand-back" kubectl delete
 
 own=(-n own kafka/my-cluster)
 node=my-cluster-dual-role-0
-ctl() { millctl --socket "$scratch/api.sock" "$@" -n own; }
+ctl() { millctl "$@" -n own; }
 daemon_has() { wait_for 30 "$1" eval "same '$2' \"\$(ctl get kafka my-cluster -o json | jq -r '.status | $1')\""; } # FILTER VALUE
 map_has() { wait_for 30 "$1" eval "same '$2' \"\$(saved '$1' ${own[*]})\""; }                                   # FILTER VALUE
 condition_says() { wait_for 30 "the condition" eval "saved_condition ${own[*]} | grep '$1'"; }

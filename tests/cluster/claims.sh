@@ -9,10 +9,7 @@ export STRIMZI_LABELS_EXCLUSION_PATTERN='(^app.kubernetes.io/(?!part-of).*|^helm
 claim=pvc/data-c-dual-0
 pod=pod/c-dual-0-0
 
-must() { check "$@" || bail "the rest depends on this"; }
 soon() { wait_for 60 "$*" "$@"; }
-millctl() { "$MILLRACE_BUILD/millctl" --socket "$scratch/api.sock" "$@"; }
-field() { kubectl get "$1" -o "jsonpath=$2"; } # OBJECT PATH
 has() { same "$3" "$(field "$1" "$2")"; }      # OBJECT PATH VALUE
 plans() { millctl plan -o wide | contains "$1"; }
 labels() { kubectl get statefulset,pvc,service,configmap,secret,pdb,networkpolicy,sa -l app.kubernetes.io/managed-by=millrace -o json |

@@ -6,9 +6,6 @@
 server_up
 set_of=my-cluster-dual-role-0
 
-millctl() { "$MILLRACE_BUILD/millctl" --socket "$scratch/api.sock" "$@"; }
-merge() { kubectl patch "$1" --type=merge -p "$2"; } # OBJECT PATCH
-is_settled() { millctl plan | contains "Nothing to do"; }
 ours() { kubectl get events.events.k8s.io -A -o json | jq '[.items[] | select(.reportingController == "millrace.io/millraced")]'; }
 # Of an object, of a reason: how often it was told, and in how many objects.
 tally() { # KIND NAME REASON [WORDS]

@@ -6,7 +6,6 @@
 server_up
 set_of=my-cluster-dual-role-0
 
-millctl() { "$MILLRACE_BUILD/millctl" --socket "$scratch/api.sock" "$@"; }
 restart() { daemon_down && forget_steps && daemon_up; }
 runs() { wc -l <"$scratch/runs"; }
 works() { # a resource of the API is known, and what is taken away from it comes back

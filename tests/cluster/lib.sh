@@ -8,7 +8,9 @@ kube=$MILLRACE_REPOSITORY/tests/stack/kube
 crds=$MILLRACE_REPOSITORY/packaging/kubernetes/crds
 export MILLRACE_PLUGINS=$MILLRACE_BUILD MILLRACE_LOG_FORMAT=json
 
-millctl() { "$MILLRACE_BUILD/millctl" "$@"; }
+millctl() { "$MILLRACE_BUILD/millctl" --socket "$scratch/api.sock" "$@"; }
+res() { kubectl "$@"; }
+is_settled() { millctl plan | contains "Nothing to do"; }
 
 server_up() {
         at_exit 'daemon_down; "$kube/kube" down "$MILLRACE_STACK"'
@@ -55,6 +57,8 @@ check_many() { # WHAT FILE...
 # shellcheck disable=SC2086
 uid_of() { kubectl get $1 -o 'jsonpath={.metadata.uid}'; }          # OBJECT
 is_another() { [ "$(uid_of "$1")" != "$2" ] && [ -n "$(uid_of "$1")" ]; } # OBJECT UID
+field() { kubectl get "$1" "${@:3}" -o "jsonpath=$2"; }       # OBJECT PATH [OPTION...]
+merge() { kubectl patch "${@:3}" "$1" --type=merge -p "$2"; } # OBJECT PATCH [OPTION...]
 remove() { kubectl delete "$@" --wait=false; }
 
 # As a kubelet says it.

@@ -54,7 +54,6 @@ image_make() {
 node() { "$kube/nodes" "$1" "$MILLRACE_STACK" "${@:2}"; } # VERB I ...
 
 # A host h1, and a way between its network and that of the nodes.
-h1() { on h1 "$@"; }
 way() {
         local there=millrace_$MILLRACE_STACK
         ip link add way type veth peer name way netns "$there" && ip addr add 10.78.0.1/30 dev way && ip link set way up &&
@@ -95,7 +94,6 @@ daemon_down() {
 }
 daemon_log() { cat "$scratch/log"; }
 
-millctl() { "$MILLRACE_BUILD/millctl" --socket "$scratch/api.sock" "$@"; }
 condition() { # TYPE: "STATUS REASON: MESSAGE"
         millctl get kafka my-cluster -o json | jq -r --arg type "$1" \
                 '.status.conditions[]? | select(.type == $type) | "\(.status) \(.reason): \(.message)"'

@@ -10,7 +10,7 @@
 
 nodes_up 1 strimzi-3.9.1
 
-must() { check "$@" || { millctl describe kafka my-cluster | sed 's/^/# /'; bail "the next steps depend on that"; }; }
+explain() { millctl describe kafka my-cluster; }
 members() { kubectl get pods -l "strimzi.io/name=my-cluster-zookeeper${1:+,app.kubernetes.io/managed-by=$1}" -o json | jq -er '.items[].status.podIP'; } # MANAGER, or "" for all
 modes() {
         local address
@@ -19,7 +19,6 @@ modes() {
                         -key "$scratch/cluster-operator.key" 2>/dev/null
         done | sed -n 's/^Mode: //p' | sort | xargs
 }
-slowly() { "$@" || { sleep 3 && false; }; }
 all_serve() { wait_for 120 "the ensemble" slowly prints "follower follower leader" modes; }
 # Without the request, no further node is taken.
 mix() { request kafka/my-cluster =start && wait_for 300 "a member" slowly members millrace && request kafka/my-cluster - && all_serve; }

@@ -14,7 +14,6 @@ connect=kafkaconnect/c mirror=kafkamirrormaker2/m kafka=a-kafka-bootstrap image=
 copying='{"replication.factor": "1", "offset-syncs.topic.replication.factor": "1", "sync.topic.acls.enabled": "false"}'
 sent=0
 
-res() { kubectl "$@"; }
 rest() { # OBJECT PATH [OPTION...]
         local address
         address=$(kubectl get "$1" -o 'jsonpath={.status.podIP}{.spec.clusterIP}') &&

@@ -8,7 +8,6 @@
 
 [ -n "${MILLRACE_NODES_IMAGES:-}" ] || "$MILLRACE_REPOSITORY/packaging/dependencies" images >&2 || bail "Buildah is not installed"
 nodes_up 1 4.3.1 strimzi-3.9.1
-res() { kubectl "$@"; }
 address=10.200.0.1
 registry=$address:5000
 servers=()

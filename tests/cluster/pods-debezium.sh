@@ -8,7 +8,6 @@
 . "$(dirname "$0")/../stack/connectors.sh"
 . "$(dirname "$0")/../stack/database.sh"
 
-res() { kubectl "$@"; }
 consume() { within kcat -C -q -e -o beginning -b "$bootstrap:9092" -t "$1"; }
 
 nodes_up 1 4.3.1 debezium-4.3.1

@@ -9,8 +9,6 @@ proxy=
 at_exit '[ -z "$proxy" ] || kill "$proxy"'
 pki=/run/millrace-kube/$MILLRACE_STACK/pki
 
-millctl() { "$MILLRACE_BUILD/millctl" --socket "$scratch/api.sock" "$@"; }
-is_settled() { millctl plan | contains "Nothing to do"; }
 cluster() { # NAME
         sed "s/my-cluster/$1/g; s/name: dual-role/name: $1/" "$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml" | kubectl apply -f -
 }

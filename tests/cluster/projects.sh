@@ -28,7 +28,7 @@ connect() { # FIELDS [OPTION...]
 }
 set=statefulset/c-connect-0 worker=pod/c-connect-0-0
 worker_runs() { k patch $worker --subresource=status --type=merge -p '{"status": {"phase": "Running", "conditions": [{"type": "Ready", "status": "True"}]}}'; }
-is_settled() { millctl --socket "$scratch/api.sock" plan kafkaconnect c -n "$project" | contains "Nothing to do"; }
+is_settled() { millctl plan kafkaconnect c -n "$project" | contains "Nothing to do"; }
 
 # --- a project administrator installs
 

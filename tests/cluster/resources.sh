@@ -9,9 +9,6 @@ example=$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml
 set_of=my-cluster-dual-role-0
 kinds=statefulset,persistentvolumeclaim,service,configmap,secret,poddisruptionbudget,networkpolicy,serviceaccount
 
-millctl() { "$MILLRACE_BUILD/millctl" --socket "$scratch/api.sock" "$@"; }
-merge() { kubectl patch "${@:3}" "$1" --type=merge -p "$2"; } # OBJECT PATCH
-field() { kubectl get "$1" "${@:3}" -o "jsonpath=$2"; } # OBJECT PATH
 count() { kubectl get "$1" -A -l app.kubernetes.io/managed-by=millrace --no-headers 2>/dev/null | wc -l; }
 counts() { for kind in ${kinds//,/ }; do count "$kind"; done | paste -sd " "; }
 ready() { kubectl get "$@" -o json | jq -e '.status.conditions[] | select(.type == "Ready")'; } # OBJECT

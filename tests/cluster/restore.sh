@@ -41,7 +41,7 @@ is_restored() { soon is_complete && same "$saved" "$(credentials)"; }
 lose_all_but_claims() {
         remove_users --all && k delete -f "$example" &&
                 soon eval 'prints_nothing k get secrets,sts -o name' &&
-                soon fails millctl --socket "$scratch/api.sock" get kafka my-cluster -n "$ns"
+                soon fails millctl get kafka my-cluster -n "$ns"
 }
 bind_claim() {
         kubectl create -f - <<<"{apiVersion: v1, kind: PersistentVolume, metadata: {name: disk},

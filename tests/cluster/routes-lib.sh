@@ -3,7 +3,6 @@
 
 domain=apps.example.com
 soon() { wait_for 15 "$1" "$@"; }
-millctl() { "$MILLRACE_BUILD/millctl" --socket "$scratch/api.sock" "$@"; }
 router() { "$kube/router" "$domain"; }
 
 route_for() { # NAMESPACE [HOST]
@@ -33,4 +32,3 @@ first_contact() { kubectl get kafka/c -o json | jq -r '.status.listeners[0].boot
 advertises() { kubectl get configmap/c-c-0 -o json | jq -r '.data["server.properties"]' | grep ^advertised | contains "//$1:443"; } # HOST
 # What a restart of the broker would change.
 broker_state() { kubectl get statefulset/c-c-0 configmap/c-c-0 secret/c-c-0 -o json | jq -c '.items[] | [.spec, .data]' | sha256sum; }
-is_settled() { millctl plan | contains "Nothing to do"; }

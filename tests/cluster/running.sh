@@ -7,8 +7,6 @@ server_up
 set_of=my-cluster-dual-role-0
 kinds=statefulset,persistentvolumeclaim,service,configmap,secret,poddisruptionbudget,networkpolicy,serviceaccount
 
-millctl() { "$MILLRACE_BUILD/millctl" --socket "$scratch/api.sock" "$@"; }
-
 # What a claim is bound to is never written to.
 volume() {
         kubectl apply -f - <<-YAML
@@ -27,8 +25,6 @@ content() { ours | jq -S '[.items[] | {kind, name: .metadata.name, labels: .meta
         with_entries(select(.key | startswith("millrace.io")))), data, template: .spec.template, ports: .spec.ports, type,
         limits: [.spec.minAvailable, .spec.maxUnavailable], ingress: .spec.ingress, volumes: .spec.resources}] | sort_by(.kind, .name) | map(del(.ports[]?.nodePort))'; }
 count() { kubectl get "$1" -A -l app.kubernetes.io/managed-by=millrace --no-headers 2>/dev/null | wc -l; }
-is_settled() { millctl plan | contains "Nothing to do"; }
-field() { kubectl get "$1" -o "jsonpath=$2"; } # OBJECT PATH
 
 # --- it is made
 
@@ -80,7 +76,6 @@ restored() { # NAME CMD...
 }
 restores() { "$@" && wait_for 45 "it" is_restored && wait_for 5 "the plan" is_settled; } # CMD...
 
-merge() { kubectl patch "$1" --type=merge -p "$2"; } # OBJECT PATCH
 restored "an edited server.properties in a ConfigMap" merge "cm/$set_of" '{"data":{"server.properties":"broker.id=7"}}'
 restored "a server.properties that was removed from a ConfigMap" merge "cm/$set_of" '{"data":{"server.properties":null}}'
 restored "an edited Secret" merge secret/my-cluster-trustbundle '{"data":{"cluster-ca.crt":"aGFoYQ=="}}'

@@ -6,7 +6,6 @@
 . "$(dirname "$0")/standalone-lib.sh"
 . "$(dirname "$0")/../stack/tenants.sh"
 
-res() { kubectl "$@"; }
 client() { sh -c "$1"; }
 tool() { java -Xmx128m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$broker_libs/*" "$@"; }
 start() {

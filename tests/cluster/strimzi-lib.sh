@@ -24,7 +24,7 @@ has_event() { kubectl get events --field-selector "involvedObject.name=$1,reason
 gets_event() { wait_for 30 "the event $2" has_event "$@"; }
 
 request() { kubectl annotate --overwrite "$1" "millrace.io/take-over$2"; } # RESOURCE =VALUE|-
-open_token() { millctl --socket "$scratch/api.sock" get "$1" "$2" -o json | jq -er '.status.approvals[0].token'; } # KIND NAME
+open_token() { millctl get "$1" "$2" -o json | jq -er '.status.approvals[0].token'; } # KIND NAME
 approve() { wait_for 30 "the approval" open_token "$@" && kubectl annotate --overwrite "$@" "millrace.io/approve=$(open_token "$@")"; }
 binding=clusterrolebinding/strimzi-default-my-cluster-kafka-init
 binds() { wait_for 30 "the binding" prints "$1" kubectl get "$binding" -o 'jsonpath={.roleRef.name}'; } # ROLE

@@ -5,8 +5,6 @@
 . "$(dirname "$0")/../stack/lib.sh"
 . "$(dirname "$0")/own-units-lib.sh"
 
-ctl() { on h1 millctl "$@"; }
-slowly() { "$@" || { sleep 3; false; }; }
 refuses() { local said && ! said=$("${@:2}" 2>&1) && contains "$1" <<<"$said"; } # TEXT CMD...
 procedure() { ctl procedure "$1" kafka my-cluster "${@:2}"; } # VERB OPTION...
 client() { ctl kafka -b h1:9092 "$@"; }

@@ -8,7 +8,7 @@
 
 export MILLRACE_STACK_DISK=8g
 
-must() { check "$@" || { ctl describe kafka second | sed 's/^/# /'; bail "the next steps depend on that"; }; }
+explain() { ctl describe kafka second; }
 old() { on h2 millctl "$@"; }
 running() { on h1 systemctl list-units --plain --no-legend --state=running "$1" && on h2 systemctl list-units --plain --no-legend --state=running "$1"; }
 is_secured() { is_settled second && ! warning InternalTraffic second || { sleep 5; false; }; }

@@ -11,8 +11,6 @@ export MILLRACE_STACK_DISK=8g MILLRACE_VERSIONS=4.3.1
 id=MkU3OEVBNTcwNTJENDM2Qg
 node=my-cluster-kafka2-2
 
-must() { check "$@" || { ctl describe kafka my-cluster | sed 's/^/# /'; bail "the next steps depend on that"; }; }
-slowly() { "$@" || { sleep 2; false; }; }
 eventually() { wait_for 60 "$*" slowly "$@"; }
 brokers() { ctl kafka -b h1:9092 brokers list -o json | jq -r 'map(.host // .address | sub(":.*"; "")) | join(" ")'; }
 runs_on() { on "$1" systemctl is-active "kafka@$node"; } # HOST

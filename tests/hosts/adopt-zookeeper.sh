@@ -13,7 +13,6 @@ version=${1:-3.6.2} n=${2:-3}
 mapfile -t hosts < <(seq -f h%g "$n")
 bootstrap=$(seq -s, -f h%g:9092 "$n")
 
-must() { check "$@" || { ctl describe kafka my-cluster | sed 's/^/# /'; bail "the next steps depend on that"; }; }
 everywhere() { # FUNCTION ARGUMENT...: it gets the host first
         local name
         for name in "${hosts[@]}"; do "$1" "$name" "${@:2}" || return; done
@@ -21,7 +20,6 @@ everywhere() { # FUNCTION ARGUMENT...: it gets the host first
 client() { ctl kafka -b "$bootstrap" "$@"; }
 has() { same "$2" "$(ctl get kafka my-cluster -o json | jq -r ".status.$1")"; } # PATH VALUE
 change() { ctl get kafka my-cluster -o json | jq "del(.status, .metadata.resourceVersion) | $1" | ctl apply -f -; } # JQ-FILTER
-slowly() { "$@" || { sleep 3; false; }; }
 eventually() { wait_for 300 "$*" slowly "$@"; }
 runs() { on "$1" pgrep -u "$OWN_USER" -f "$2"; } # HOST COMMAND-REGEX
 is_closed() { prints_nothing on "$1" ss -Hltn "sport = :$2"; } # HOST PORT

@@ -16,8 +16,6 @@ by_certificate=h1:7293,h1:7393
 by_password=h1:7294,h1:7394
 scram=org.apache.kafka.common.security.scram.ScramLoginModule
 
-must() { check "$@" || { ctl describe kafka my-cluster | sed 's/^/# /'; bail "the next steps depend on that"; }; }
-slowly() { "$@" || { sleep 2; false; }; }
 eventually() { wait_for 200 "$*" slowly "$@"; }
 admin() { ctl kafka -b "$by_certificate" --ca-file $keys/ca.crt --cert-file $keys/node.crt --key-file $keys/node.key "$@"; }
 configs() { java_tool kafka.admin.ConfigCommand --bootstrap-server "$by_certificate" --command-config $keys/admin.properties --entity-type brokers "$@"; }

@@ -11,7 +11,6 @@ jar=$libs/connect-file-4.3.1.jar
 worker=connect@c-connect-0.service
 open=http://127.0.0.1:8000
 private=http://me:s3cr%40t@127.0.0.1:8000/private
-res() { ctl "$@"; }
 
 build() { # ARTIFACTS [FIELDS]
         object KafkaConnect c "spec: {version: 4.3.1, replicas: 1, bootstrapServers: 'a-kafka-bootstrap:9092', $heap, $(group c),${2:+ $2,}

@@ -119,7 +119,6 @@ stage() { # FROM TO REGEX...
         journal | sed -nE "/$1/,/${2:-never}/p" >"$scratch/stage"
         for regex in "${@:3}"; do grep -qE -- "$regex" "$scratch/stage" || { echo "nothing says there: $regex"; cat "$scratch/stage"; return 1; }; done
 }
-starts() { h1 journalctl -u "$1" --no-pager -o cat --since "@$mark" | grep -c '^Started '; } # UNIT
 each_started() { # TIMES UNIT...
         local unit
         for unit in "${@:2}"; do same "$unit $1" "$unit $(starts "$unit")" || return; done

@@ -19,7 +19,6 @@ cluster() {
         resource Kafka my-cluster "kafka: {version: $KAFKA_VERSION, listeners: [{name: plain, port: 9092, type: internal, tls: false}],
                 config: {log.cleaner.dedupe.buffer.size: 4194304, replica.fetch.max.bytes: 65536}}"
 }
-apply() { "$@" | ctl apply -f -; }
 status() { ctl get kafka my-cluster -o json | jq -c ".status.$1"; } # PATH
 topic() { apply resource KafkaTopic "$1" "partitions: 12, replicas: 2" && ctl wait kafkatopic "$1" --timeout 120s; } # NAME
 brokers_of() { h1 kcat -L -J -m 20 -b "$bootstrap" -t "$1" | jq -c '[.topics[].partitions[].replicas[].id] | unique'; } # TOPIC

@@ -8,7 +8,7 @@ spec=$scratch/spec.yaml
 nodes="my-cluster-zookeeper-0 my-cluster-kafka-0"
 
 # The daemon may die before it answers; what it was told holds all the same, or is told again.
-change() { sed -i "$1" "$spec" && again apply; } # SED
+change() { sed -i "$1" "$spec" && again apply_spec; } # SED
 again() { "$@" || { sleep 1; "$@"; } || { sleep 3; "$@"; }; }
 
 # Only the journal is asked here, and it knows more than seconds.
@@ -66,12 +66,10 @@ things() {
         ctl secret list | awk '/my-/ {print $1, $2, $3}'
 }
 as_expected() { same "$expected" "$(things)"; }
-apply() { ctl apply -f - <"$spec"; }
 # Said again it is an error, because some of it is gone already.
 delete() { again ctl_delete || again ctl delete --no-wait kafkauser my-user || true; }
 ctl_delete() { ctl delete --no-wait -f - <"$spec"; }
 
-starts() { h1 journalctl -u "$1" --no-pager -o cat --since "@$mark" | grep -c '^Started '; } # UNIT
 started_once() { same 1 "$(starts "$1")"; }
 
 # --- plans without a process
@@ -79,7 +77,7 @@ started_once() { same 1 "$(starts "$1")"; }
 test_creation_and_deletion() {
         local steps removals k
         mark
-        check "without a crash, all files, claims and units are created" eval 'apply && made'
+        check "without a crash, all files, claims and units are created" eval 'apply_spec && made'
         steps=$(hostd_steps)
         expected=$(things)
         mark
@@ -89,14 +87,14 @@ test_creation_and_deletion() {
 
         mark
         daemon_dies_always
-        check "creation completes when the daemon dies after each batch" eval 'again apply && made && as_expected'
+        check "creation completes when the daemon dies after each batch" eval 'again apply_spec && made && as_expected'
         died millraced 2 # secrets are no steps of the host service
         mark
         check "deletion completes when the daemon dies after each batch" eval 'delete && gone'
         died millraced 1
         mark
         daemon_dies_within
-        check "creation completes when the daemon dies after each step of hostd" eval 'again apply && made && as_expected'
+        check "creation completes when the daemon dies after each step of hostd" eval 'again apply_spec && made && as_expected'
         died millraced "$steps"
         mark
         check "deletion completes when the daemon dies after each step of hostd" eval 'delete && gone'
@@ -104,7 +102,7 @@ test_creation_and_deletion() {
         live
 
         for ((k = 1; k <= steps; k++)); do
-                check "creation completes when hostd dies after step $k of $steps" dies_at "$k" apply made as_expected
+                check "creation completes when hostd dies after step $k of $steps" dies_at "$k" apply_spec made as_expected
                 check "deletion completes when hostd dies after step $((k % removals + 1)) of $removals" \
                         dies_at $((k % removals + 1)) delete gone true
         done
@@ -127,7 +125,7 @@ orphaned() { # STEP
         local service daemon
         service=$(hostd) && daemon=$(pid millraced) || return
         die_after "$service" "$1" 19
-        apply && wait_for 120 "the host service to stand still" eval 'h1 grep -q "^State:.*T" /proc/'"$service"'/status' || return
+        apply_spec && wait_for 120 "the host service to stand still" eval 'h1 grep -q "^State:.*T" /proc/'"$service"'/status' || return
         h1 kill -KILL "$daemon"
         wait_for 60 "a new daemon" started_anew millraced "$daemon" || return
         h1 kill -CONT "$service"
@@ -139,7 +137,7 @@ orphaned() { # STEP
 test_processes() {
         local k before
         for node in $nodes; do ctl hold "$node"; done
-        apply && made
+        apply_spec && made
         mark
         daemon_dies_always
         check "the nodes start when the daemon dies after each batch" eval 'for node in $nodes; do release "$node"; done; settled'
@@ -190,14 +188,14 @@ test_processes() {
         for k in 1 2 3; do
                 mark
                 sed -i "s/queued.max.requests: .*/queued.max.requests: 40$k/" "$spec"
-                check "the broker comes back when hostd dies after step $k of a restart" dies_at "$k" apply restarted settled
+                check "the broker comes back when hostd dies after step $k of a restart" dies_at "$k" apply_spec restarted settled
                 live
                 check "the broker starts only once when hostd dies during a restart" started_once "$(kafka 0)"
         done
         calm "the cluster settles after restarts with hostd crashes"
         before=$(all_pids)
         sed -i '0,/jvmOptions/s/^    jvmOptions/    resources: {limits: {memory: 900Mi}}\n&/' "$spec"
-        check "a new memory limit takes effect when hostd dies before systemd has read it" dies_at 1 apply settled limited
+        check "a new memory limit takes effect when hostd dies before systemd has read it" dies_at 1 apply_spec settled limited
         undamaged=$(files)
         for k in 1 3 5 7; do
                 check "damaged files are repaired when hostd dies after step $k of the repair" dies_at "$k" damage settled undamaged

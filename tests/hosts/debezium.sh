@@ -9,7 +9,6 @@
 
 version=${KAFKA_VERSION:-3.9.1}
 export MILLRACE_VERSIONS=$version
-res() { ctl "$@"; }
 consume() { h1 kcat -C -q -e -b h1:9092 -t "$1"; }
 
 "$MILLRACE_REPOSITORY/packaging/dependencies" database >&2 || bail "there is no PostgreSQL"

@@ -4,7 +4,6 @@ export MILLRACE_VERSIONS=4.3.1 MILLRACE_CLASSES=no
 . "$(dirname "$0")/../stack/lib.sh"
 . "$(dirname "$0")/../stack/several.sh"
 
-h1() { on h1 "$@"; }
 h2() { on h2 "$@"; }
 h3() { on h3 "$@"; }
 hosts_are() { h1 millctl get hosts -o json | prints "$*" jq -r '[.items[].metadata.name] | join(" ")'; }

@@ -6,8 +6,6 @@ fetch=${MILLRACE_FETCH:-$MILLRACE_BUILD/millrace-fetch}
 units=$MILLRACE_REPOSITORY/units
 base=/var/lib/millrace-dist
 
-h1() { on h1 "$@"; }
-
 fresh() {
         host up h1 || bail "the host does not boot"
         root=$(root_of h1)

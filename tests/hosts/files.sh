@@ -8,7 +8,6 @@ export KAFKA_VERSION=4.3.1
 export MILLRACE_VERSIONS=$KAFKA_VERSION
 at=h1 plain=h1:9092 producer_class=org.apache.kafka.tools.ConsoleProducer
 tool() { java_tool "$@"; }
-res() { ctl "$@"; }
 client() { h1 sh -c "$1"; }
 
 host_with_package h1

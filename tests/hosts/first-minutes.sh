@@ -4,7 +4,6 @@
 . "$(dirname "$0")/../stack/lib.sh"
 
 MILLRACE_VERSIONS=4.3.1 MILLRACE_CLASSES=no host_with_package h1
-h1() { on h1 "$@"; }
 root=$(root_of h1)
 settings=$root/etc/millrace/hostd.yaml
 { cat "$MILLRACE_REPOSITORY/etc/hostd.yaml" && echo "address: h1"; } | tee "$scratch/shipped" >"$settings"

@@ -4,7 +4,6 @@ units=$MILLRACE_REPOSITORY/units
 data=/var/lib/millrace-data
 id=AbCdEfGhIjKlMnOpQrStUv
 
-h1() { on h1 "$@"; }
 as() { # USER CMD...
         local user=$1
         shift

@@ -8,8 +8,6 @@ kafka39=$MILLRACE_TEST_CACHE/dist/kafka-3.9.1
 kafka43=$MILLRACE_TEST_CACHE/dist/kafka-4.3.1
 units=$MILLRACE_REPOSITORY/units
 
-h1() { on h1 "$@"; }
-property() { h1 systemctl show -P "$2" "$1"; }
 is() { # UNIT PROPERTY VALUE
         local value
         value=$(property "$1" "$2")

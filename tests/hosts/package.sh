@@ -6,16 +6,10 @@
 
 export MILLRACE_VERSIONS=3.9.1
 nodes="zookeeper@my-cluster-zookeeper-0 kafka@my-cluster-kafka-0"
-h1() { on h1 "$@"; }
 
 lintian_clean() {
         lintian --allow-root --fail-on error,warning --tag-display-limit 0 "$package"
 }
-
-node_pids() { h1 systemctl show -P MainPID $nodes; }
-daemon_pid() { h1 systemctl show -P MainPID millraced; }
-gone() { ! h1 test -e "$1" || { echo "$1 is still there"; return 1; }; }
-there() { h1 test -e "$1" || { echo "$1 is gone"; return 1; }; }
 
 # The version before this one: another schema of the state, another protocol of the host service, a lower number. It is
 # made of these very sources, so that its only differences are those an upgrade has to bridge.
@@ -73,11 +67,7 @@ upgrade() {
         return 1
 }
 
-daemon_is_another() { [ "$(daemon_pid)" != "$1" ] && [ "$(daemon_pid)" != 0 ]; }
 settings_kept() { h1 grep -q "^address: h1" /etc/millrace/hostd.yaml; }
-ready() { h1 millctl wait kafka/my-cluster --timeout=4m; }
-
-nothing_to_do() { h1 millctl plan kafka my-cluster | contains "Nothing to do"; }
 
 apply() {
         sed 's/^\( *\)type: ephemeral/\1type: persistent-claim\n\1size: 1Gi/' "$MILLRACE_REPOSITORY/etc/examples/kafka-single.yaml" |

@@ -5,7 +5,6 @@
 MILLRACE_STACK=${MILLRACE_STACK:-test-quickstart-modes}
 . "$(dirname "$0")/../stack/lib.sh"
 
-h1() { on h1 "$@"; }
 package=${MILLRACE_PACKAGE:-$("$MILLRACE_REPOSITORY/packaging/build")} || bail "the package does not build"
 set_up Kafka "$MILLRACE_REPOSITORY/tests/stack/distribution" 3.9.1 4.3.2
 

@@ -7,7 +7,6 @@
 MILLRACE_STACK=${MILLRACE_STACK:-test-quickstart}
 . "$(dirname "$0")/../stack/lib.sh"
 
-h1() { on h1 "$@"; }
 units="millraced kafka@my-cluster-kafka-{0,1,2}"
 pids() { h1 bash -c "systemctl show -P MainPID $units"; }
 

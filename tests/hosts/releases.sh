@@ -16,8 +16,6 @@ node=my-cluster-dual-role-0
 unit=kafka@$node.service
 spec=$scratch/spec.yaml
 
-apply() { ctl apply -f - <"$spec"; }
-status() { ctl get kafka my-cluster -o json | jq -r ".status.$1"; }
 release_is() { same "$1 $2" "$(status kafkaVersion) $(status kafkaMetadataVersion)"; } # VERSION METADATA
 read_all() { h1 kcat -C -q -e -o beginning -b h1:9092 -t demo | wc -l; }
 runs() { command_line "$unit" | contains "kafka-$1/libs"; } # VERSION
@@ -25,7 +23,7 @@ runs() { command_line "$unit" | contains "kafka-$1/libs"; } # VERSION
 # A cluster that began with a metadata version that takes no changed voters keeps its static quorum.
 test_release() { # VERSION METADATA
         sed -i "s/^    version: .*/    version: $1/" "$spec"
-        check "$1 is applied" apply
+        check "$1 is applied" apply_spec
         calm "the cluster settles on Kafka $1"
         check "$1 runs" runs "$1"
         check "$1: the status has this release and metadata version $2" wait_for 60 "the version" release_is "$1" "$2"
@@ -36,7 +34,7 @@ test_back() {
         local before
         before=$(property "$unit" MainPID)
         sed -i "s/^    version: .*/    version: 4.2.0/" "$spec"
-        check "a spec with a release that cannot read the metadata is applied" apply
+        check "a spec with a release that cannot read the metadata is applied" apply_spec
         check "the status says that Kafka 4.2.0 cannot read the metadata" wait_for 60 "the reason" eval 'condition my-cluster Ready | contains "which Kafka 4.2.0 cannot read; use a version that can"'
         check "the refused downgrade does not restart the node" same "$before" "$(property "$unit" MainPID)"
 }
@@ -53,13 +51,13 @@ bootstrap() { ctl get kafka my-cluster -o json | jq -r '.status.listeners[0].boo
 begin() {
         example kafka-single | sed 's/^\( *\)type: ephemeral/\1type: persistent-claim\n\1size: 1Gi/; /^  kafka:/a\    version: 3.8.0' |
                 grep -v '^    version: 3.9' >"$spec"
-        check "3.8.0 with ZooKeeper is applied" apply
+        check "3.8.0 with ZooKeeper is applied" apply_spec
         calm "3.8.0 with ZooKeeper becomes ready"
         check "messages are produced and consumed on 3.8.0 with ZooKeeper" passes "$(bootstrap)" demo
 }
 test_zookeeper() { # VERSION METADATA
         sed -i "s/^    version: .*/    version: $1/" "$spec"
-        check "$1 with ZooKeeper is applied" apply
+        check "$1 with ZooKeeper is applied" apply_spec
         calm "the cluster with ZooKeeper settles on Kafka $1"
         check "the broker and ZooKeeper run $1" zookeeper_runs "$1"
         check "inter.broker.protocol.version follows the release" wait_for 60 "the protocol" protocol_is "${2%-*}"
@@ -81,11 +79,11 @@ test_mixed() {
         deleted_soon "one broker with ZooKeeper"
         check "the daemon restarts with its state and data wiped" h1 sh -c "systemctl stop millraced; rm -rf /var/lib/millrace/* /var/lib/millrace-data/*; systemctl start millraced"
         sed 's/^    version: .*/    version: 3.8.1/; s/protocol.version: "3.9"/protocol.version: "3.8"/' "$MILLRACE_REPOSITORY/tests/specs/zookeeper.yaml" >"$spec"
-        check "3.8.1 with three brokers and three ZooKeeper members is applied" apply
+        check "3.8.1 with three brokers and three ZooKeeper members is applied" apply_spec
         calm "three brokers and three ZooKeeper members become ready"
         check "a producer starts" load_begin load
         from=$(seconds)
-        check "3.9.2 is applied to the cluster of six nodes" eval 'sed -i "s/3\.8\.1/3.9.2/; s/\"3\.8\"/\"3.9\"/" "$spec" && apply'
+        check "3.9.2 is applied to the cluster of six nodes" eval 'sed -i "s/3\.8\.1/3.9.2/; s/\"3\.8\"/\"3.9\"/" "$spec" && apply_spec'
         check "ZooKeeper members run from Kafka 3.8 and 3.9 at the same time" wait_for 300 "both at once" both_lines
         calm "the cluster of six nodes settles on 3.9.2"
         note "six nodes followed in $(since "$from") s"
@@ -101,7 +99,7 @@ both_lines() {
 through_all() {
         local version metadata
         sed 's/^    version: .*/    version: 3.8.0\n    jvmOptions: {-Xms: 64m, -Xmx: 256m, -XX: {TieredStopAtLevel: 1}}/' "$MILLRACE_REPOSITORY/etc/examples/kraft-single-node.yaml" >"$spec"
-        check "3.8.0 is applied" apply
+        check "3.8.0 is applied" apply_spec
         calm "3.8.0 with KRaft becomes ready"
         check "messages are produced and consumed on 3.8.0 with KRaft" passes h1:9092 demo
         while read -r version metadata <&3; do

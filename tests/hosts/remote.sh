@@ -4,7 +4,6 @@ export MILLRACE_VERSIONS=4.3.1
 . "$(dirname "$0")/../stack/lib.sh"
 . "$(dirname "$0")/../stack/several.sh"
 
-h1() { on h1 "$@"; }
 h2() { on h2 "$@"; }
 node=my-cluster-dual-role-0
 ports() { h2 firewall-cmd "$@" --list-ports; }

@@ -2,7 +2,6 @@
 # A signed RPM on a host whose dnf has localpkg_gpgcheck=1, and either curl of RHEL. The dnf is Debian's build of 4.14.
 . "$(dirname "$0")/../stack/lib.sh"
 
-h1() { on h1 "$@"; }
 build() { "$MILLRACE_REPOSITORY/packaging/build" --from "${MILLRACE_BUILD:-$MILLRACE_REPOSITORY/build}" "$@"; }
 refuses() { ! "${@:2}" >"$scratch/said" 2>&1 && contains "$1" <"$scratch/said"; } # TEXT CMD...
 enrol() { h1 "$MILLRACE_REPOSITORY/packaging/ssh/millrace-enrol" install <"$1"; }

@@ -7,7 +7,6 @@
 
 export MILLRACE_VERSIONS=3.9.1
 nodes=$(echo {zookeeper@my-cluster-zookeeper,kafka@my-cluster-kafka}-{0,1,2})
-h1() { on h1 "$@"; }
 
 rpmlint_clean() {
         rpmlint -c "$MILLRACE_REPOSITORY/packaging/rpm/rpmlint.toml" "$package" >"$scratch/rpmlint"
@@ -113,14 +112,7 @@ repack_rebuilds() {
                 diff <(contents /var/tmp/millrace.rpm) <(contents /root/copy.rpm) && rpm_there -U --force --test /root/copy.rpm
 }
 
-node_pids() { h1 systemctl show -P MainPID $nodes; }
-daemon_pid() { h1 systemctl show -P MainPID millraced; }
-daemon_is_another() { [ "$(daemon_pid)" != "$1" ] && [ "$(daemon_pid)" != 0 ]; }
 active_daemon() { wait_for 15 "millraced" h1 systemctl -q is-active millraced; }
-gone() { ! h1 test -e "$1" || { echo "$1 is still there"; return 1; }; }
-there() { h1 test -e "$1" || { echo "$1 is gone"; return 1; }; }
-ready() { h1 millctl wait kafka/my-cluster --timeout=4m; }
-nothing_to_do() { h1 millctl plan kafka my-cluster | contains "Nothing to do"; }
 
 # --- the package by itself
 

@@ -18,7 +18,6 @@ cluster() { # VERSION
 }
 replacement() { controllers old 0 && controllers new 3; }
 votes() { same "$1" "$(status 'quorum.voters | map(select(.directoryId).nodeId) | sort')"; } # IDS
-unit() { echo "kafka@my-cluster-$1.service"; }
 
 host_with_package h1
 change "a static quorum becomes ready" apply cluster 3.9.1

@@ -7,7 +7,6 @@
 . "$(dirname "$0")/../stack/workers.sh"
 
 export MILLRACE_VERSIONS=4.3.1
-res() { ctl "$@"; }
 create() { # FROM TO NAME CONFIG
         wait_for 60 "the connector $3" on "$1" curl -s --fail-with-body -X PUT -H 'Content-Type: application/json' -d "$4" "http://$2:8083/connectors/$3/config"
 }

@@ -9,9 +9,7 @@ export MILLRACE_VERSIONS="3.9.1 4.1.2 4.3.1"
 data=/var/lib/millrace-data
 spec=$scratch/spec.yaml
 
-apply() { ctl apply -f - <"$spec"; }
-change() { sed -i "$1" "$spec" && apply; } # SED
-unit() { echo "kafka@my-cluster-$1.service"; }
+change() { sed -i "$1" "$spec" && apply_spec; } # SED
 pid() { property "$(unit "$1")" MainPID; }
 says() { own plan | jq -r '.steps[] | select(.waits) | "\(.verb) \(.subject) waits: \(.waits)"' | contains "$1"; } # TEXT
 disks() { h1 grep -h "^log.dirs=" "/etc/millrace/nodes/my-cluster-$1/server.properties" | tr ',' '\n' | grep -c .; } # NODE
@@ -68,7 +66,7 @@ test_dedicated() {
                 pool broker 2 broker '{type: jbod, volumes: [{id: 0, type: persistent-claim, size: 1Gi}]}'
         } >"$spec"
         from=$(seconds)
-        check "3.9.1: three controllers and two brokers are applied" apply
+        check "3.9.1: three controllers and two brokers are applied" apply_spec
         calm "3.9.1: three controllers and two brokers become ready"
         note "Ready after $(since "$from") s"
         check "3.9.1: the dedicated controllers are a quorum of three" quorum_of 3
@@ -231,7 +229,7 @@ test_static() {
                 kafka_kraft 3.9.1 "${config//factor: 2/factor: 3}"
                 pool dual 3 'controller, broker' '{type: ephemeral}'
         } >"$spec"
-        check "3.9.1: three nodes of both roles are applied" apply
+        check "3.9.1: three nodes of both roles are applied" apply_spec
         calm "3.9.1: three nodes of both roles become ready"
         check "3.9.1: the nodes of both roles are a quorum of three" quorum_of 3
         check "3.9.1: messages are written and read with nodes of both roles" passes "$(bootstrap)" demo
@@ -245,7 +243,7 @@ test_combined() {
                 kafka_kraft 4.1.2 "${config//factor: 2/factor: 3}"
                 pool dual 3 'controller, broker' '{type: jbod, volumes: [{id: 0, type: ephemeral, sizeLimit: 1Gi}, {id: 1, type: ephemeral, kraftMetadata: shared}]}'
         } >"$spec"
-        check "4.1.2: three nodes of both roles are applied" apply
+        check "4.1.2: three nodes of both roles are applied" apply_spec
         calm "4.1.2: three nodes of both roles become ready"
         check "4.1.2: the nodes of both roles are a quorum of three" quorum_of 3
         check "the metadata log is only on the volume with kraftMetadata: shared" eval 'h1 test -d "$data/data-1-my-cluster-dual-1/data/kafka-log1/__cluster_metadata-0" && fails h1 test -e "$data/data-0-my-cluster-dual-1/data/kafka-log1/__cluster_metadata-0"'
@@ -322,7 +320,7 @@ test_device() {
                 kafka_kraft 4.3.1 "${config//factor: 2/factor: 1}"
                 pool one 1 'controller, broker' '{type: persistent-claim, size: 300Mi, class: disks}'
         } >"$spec"
-        check "a node that wants a disk of its own is applied" apply
+        check "a node that wants a disk of its own is applied" apply_spec
         check "an event says that a disk with a file system does not count as blank" wait_for 60 "the reason" told "has no blank disk left for $claim: ${loops[0]} holds ext4"
         check "the used disk keeps its ext4 file system while no blank disk is offered" same ext4 "$(shows "${loops[0]}")"
         disks_offer "${loops[0]}," "${loops[1]}"

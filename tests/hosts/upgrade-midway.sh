@@ -7,7 +7,6 @@ MILLRACE_VERSIONS=3.9.1
 . "$(dirname "$0")/../stack/cluster.sh"
 . "$(dirname "$0")/own-units-lib.sh"
 
-must() { check "$@" || { ctl describe kafka my-cluster | sed 's/^/# /'; bail "the next steps depend on that"; }; }
 has() { same "$2" "$(ctl get kafka my-cluster -o json | jq -r ".status.$1")"; } # PATH VALUE
 annotate() { ctl annotate kafka my-cluster "$1"; }
 produce() { KEYS=16 DELIVERY_TIMEOUT=900000 producer start h1 h1:9092 counted 5; }

@@ -1,8 +1,8 @@
 # What tests of whole clusters share, beside lib.sh: a host h1, on it a cluster my-cluster.
 
-h1() { on h1 "$@"; }
-ctl() { h1 millctl "$@"; }
-property() { h1 systemctl show -P "$2" "$1"; } # UNIT PROPERTY
+explain() { ctl describe kafka my-cluster; }
+apply_spec() { apply cat "$spec"; }
+unit() { echo "kafka@my-cluster-$1.service"; } # POOL-ID
 kafka() { echo "kafka@my-cluster-kafka-$1.service"; }
 zookeeper() { echo "zookeeper@my-cluster-zookeeper-$1.service"; }
 directory() { echo "/etc/millrace/nodes/my-cluster-$1-$2"; } # ROLE NUMBER
@@ -17,6 +17,7 @@ setting() { # LINE...: of /etc/millrace/millraced.yaml
 api() { h1 curl -sf --unix-socket /run/millrace/api.sock "http://localhost$1"; } # TARGET
 metric() { api /metrics | sed -n "s/^millrace_$1 //p"; }
 own() { api "/apis/millrace.io/v1/namespaces/default/kafkas/${2:-my-cluster}/$1"; } # plan|events|describe [NAME]
+status() { ctl get kafka my-cluster -o json | jq -cr ".status.$1"; } # PATH
 condition() { # NAME TYPE: "STATUS REASON: MESSAGE" of each condition of this type
         ctl get kafka "$1" -o json | jq -r --arg type "$2" \
                 '.status.conditions[]? | select(.type == $type) | "\(.status) \(.reason): \(.message)"'
@@ -25,6 +26,7 @@ warning() { condition "${2:-my-cluster}" Warning | contains "$1"; } # TEXT [NAME
 
 # Events are looked for from the last mark on. Their time is in seconds.
 mark() { mark=$(h1 date +%s); }
+starts() { h1 journalctl -u "$1" --no-pager -o cat --since "@$mark" | grep -c '^Started '; } # UNIT
 events() { own events "${1:-my-cluster}" | jq -r --argjson since "$mark" \
         '.[] | select(.time >= $since) | "\(.type) \(.reason) \(.node): \(.message)"'; }
 event_says() { # LINE: type, reason, node and words of an event; * stands for anything

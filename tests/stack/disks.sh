@@ -21,8 +21,6 @@ kafka_resource() { # retention runs within seconds
                 replica.fetch.max.bytes: 262144, log.segment.bytes: 1048576, log.index.size.max.bytes: 16384,
                 log.retention.check.interval.ms: 2000, log.segment.delete.delay.ms: 1000}}, cruiseControl: {}"
 }
-apply() { "$@" | ctl apply -f -; }
-status() { ctl get kafka my-cluster -o json | jq -r ".status.$1"; } # PATH
 write() { # TOPIC PARTITION LINES: of a kilobyte
         h1 sh -c "seq -f %01000g $3 | kcat -P -b $(status 'listeners[0].bootstrapServers') -t $1 -p $2 -X acks=all \
                 -X batch.size=50000 -X message.timeout.ms=${WRITE_TIMEOUT_MS:-120000} 2>/dev/null"

@@ -1,9 +1,6 @@
 # What tests of hostile and bad input share, beside lib.sh: one host h1, one small cluster my-cluster.
 
-h1() { on h1 "$@"; }
 resources() { echo "$root/etc/millrace/resources.d"; }
-property() { h1 systemctl show -P "$2" "$1"; } # UNIT PROPERTY
-ctl() { h1 millctl "$@"; }
 mark() { mark=$(h1 date +%s.%N); }
 said() { h1 journalctl -u millraced -u millrace-hostd --no-pager -o cat --since "@$mark"; }
 

@@ -27,6 +27,11 @@ host() { "$MILLRACE_REPOSITORY/tests/stack/host" "$@"; }
 producer() { "$MILLRACE_REPOSITORY/tests/stack/producer" "$@"; }
 on() { host exec "$@"; } # HOST CMD...
 root_of() { host root "$1"; }
+h1() { on h1 "$@"; }
+ctl() { h1 millctl "$@"; }
+res() { ctl "$@"; } # the user's own tool for resources; on Kubernetes it is kubectl
+apply() { "$@" | res apply -f -; } # CMD...: applies what it prints
+property() { h1 systemctl show -P "$2" "$1"; } # UNIT PROPERTY
 
 # An example with heaps that fit a test. It gets Kafka 4.3.1, which most scripts install, unless MILLRACE_VERSIONS has its release.
 example() { # NAME
@@ -92,6 +97,9 @@ check() { # NAME CMD...
                 return 1
         fi
 }
+
+# A check that the rest depends on.
+must() { check "$@" || bail "it depends on that check"; } # NAME CMD...
 
 # The reverse: that CMD fails is what is right.
 check_fails() { # NAME CMD...
@@ -184,6 +192,9 @@ wait_for() { # SECONDS WHAT CMD...
                 sleep "${poll_pauses[(SECONDS - start) / 5]:-${poll_pauses[-1]}}"
         done
 }
+
+# For a poll that is expensive.
+slowly() { "$@" || { sleep 2 && false; }; } # CMD...
 
 # --- hosts
 
@@ -283,6 +294,9 @@ explain_interruption() {
         done
 }
 
+# A script may define this to describe what it left when it gave up.
+explain() { :; }
+
 # Scripts set no EXIT trap of their own, which would lose the exit status. The last command runs first.
 at_exit() { cleanups=("$1" "${cleanups[@]}"); } # COMMAND
 
@@ -291,6 +305,7 @@ finish() {
         # Within a test everything goes to its own file; whoever runs this script still has what was there before.
         [ -z "$checking" ] || exec >>"/proc/$PPID/fd/1" 2>&1
         [ "$status" != 130 ] || explain_interruption
+        [ "$status" != 1 ] || explain 2>&1 | sed 's/^/# /'
         [ "$status" = 0 ] || [ "$tests_failed" -gt 0 ] || not_ok "the script ends" "with status $status"
         [ ! -e "$scratch/not-found" ] || not_ok "every command exists" "$(head -n 1 "$scratch/not-found")"
         for cleanup in "${cleanups[@]}"; do

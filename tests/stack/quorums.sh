@@ -8,8 +8,6 @@ resource() { # KIND NAME SPEC
         printf '%s\n' --- 'apiVersion: kafka.strimzi.io/v1beta2' "kind: $1" \
                 "metadata: {name: $2, labels: {strimzi.io/cluster: my-cluster}}" "spec: {$3}"
 }
-apply() { "$@" | ctl apply -f -; }
-status() { ctl get kafka my-cluster -o json | jq -cr ".status.$1"; } # PATH
 # The checks after a failed change would only wait.
 change() { # WHAT COMMAND...
         "${@:2}" >"$scratch/change" 2>&1 && ctl wait kafka my-cluster --timeout 900s >>"$scratch/change" 2>&1 ||

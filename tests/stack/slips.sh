@@ -31,7 +31,6 @@ spec_one() { resource KafkaTopic one "partitions: 1, replicas: 1"; }
 spec_two() { resource KafkaTopic two "partitions: 3, replicas: 2"; }
 spec_three() { resource KafkaTopic three "partitions: 3, replicas: 3, config: {min.insync.replicas: 2}"; }
 spec() { spec_brokers && spec_voter && spec_kafka && spec_one && spec_two && spec_three; }
-apply() { "$@" | ctl apply -f -; }
 
 # --- what Kafka says
 

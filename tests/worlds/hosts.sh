@@ -8,7 +8,6 @@ hosts_remove() { MILLRACE_STACK_PATIENCE=0 host down; }
 [ -n "${MILLRACE_KEEP:-}" ] || at_exit hosts_remove
 
 millctl() { ctl "$@"; }
-res() { ctl "$@"; }
 annotate() { ctl annotate "$@"; }
 daemon_log() { h1 journalctl -u millraced --no-pager -o cat; }
 metrics() { api /metrics; }

@@ -1,8 +1,6 @@
 # What the worlds with an API server share. The daemon is a process with a kubeconfig.
 . "$worlds/verbs.sh"
 
-millctl() { "$MILLRACE_BUILD/millctl" --socket "$scratch/api.sock" "$@"; }
-res() { kubectl "$@"; }
 annotate() { kubectl annotate --overwrite "$@"; }
 daemon_log() { jq -rR 'fromjson? | .MESSAGE' "$scratch/log"; }
 metrics() { curl -sf --unix-socket "$scratch/api.sock" http://localhost/metrics; }

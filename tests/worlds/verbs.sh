@@ -18,8 +18,6 @@
 
 poll_pauses=(.5 1)
 
-# A check that the rest of the scenario depends on.
-must() { check "$@" || bail "it depends on that check"; } # NAME CMD...
 on_hosts() { [[ $world == *host* ]]; }
 has_zookeeper() { [ "$quorum" = zookeeper ]; }
 explain() { millctl describe kafka my-cluster; processes; daemon_log | tail -n 15; }
@@ -38,7 +36,6 @@ resource() { # KIND NAME SPEC [ANNOTATIONS]
         printf '%s\n' --- "apiVersion: kafka.strimzi.io/$version" "kind: $1" \
                 "metadata: {name: $2, labels: {strimzi.io/cluster: my-cluster}, annotations: {${4:-}}}" "spec: {$3}"
 }
-apply() { "$@" | res apply -f -; } # CMD...: applies what it prints
 
 # The daemon's view, which is cheaper to poll than kubectl's.
 field() { millctl get "$1" -o json | jq -cr "$2"; } # KIND/NAME FILTER

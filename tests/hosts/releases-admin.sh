@@ -1,5 +1,6 @@
 #!/bin/bash
 # The admin client and `millctl kafka` against the newest patch of each minor release. Those that have ZooKeeper run with it, too.
+# patience: 5400
 . "$(dirname "$0")/../stack/lib.sh"
 
 stack=$MILLRACE_REPOSITORY/tests/stack

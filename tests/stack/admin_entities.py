@@ -1,4 +1,5 @@
 """Tests of daemon/kafka/entities/entities.h; admin.py runs them. A test that returns a text was skipped for that reason."""
+from urllib.parse import unquote
 
 ODD_USERS = ["CN=Zoë \\, Müller+x,O=a*b", "spiffe://example.org/ns/a", "<default>", "用户"]
 
@@ -108,7 +109,8 @@ def test_a_password_logs_in_until_it_changes(kafka):
     kafka.wait("the removal", lambda: not logs_in("sécond"))
     kafka.change("Password", dict.fromkeys(ODD_USERS, {"password": "x"}))
     same(set(kafka.describe("Password", "ann", *ODD_USERS)), set(ODD_USERS))
-    same(set(kafka.describe("Password")), set(ODD_USERS))
+    # Before 3.5.2, Kafka lists the names as ZooKeeper has them (KAFKA-15243).
+    same({unquote(name) if kafka.version < "3.5.2" else name for name in kafka.describe("Password")}, set(ODD_USERS))
 
 
 def test_what_is_denied_does_not_look_missing(kafka):

@@ -57,7 +57,7 @@ becomes_ready "the README's example in default" "$MILLRACE_REPOSITORY/etc/exampl
 cluster_end "the README's example in default"
 kubectl config set-context --current --namespace=shop >/dev/null
 millctl() { in_millrace exec deployment/millrace -- millctl "$@" -n shop; }
-sed 's/type: nodeport/type: route/' "$specs/kraft-combined.yaml" >"$scratch/routes.yaml"
+sed 's/type: nodeport/type: route/; s/version: 4.3.1/version: 4.3.2/' "$specs/kraft-combined.yaml" >"$scratch/routes.yaml"
 becomes_ready "listener of type route" "$scratch/routes.yaml" 3
 check "each broker runs with the project's uid" same "1000680000 1000680000 1000680000" "$(node exec 1 ps -C java -o uid= | xargs)"
 check "the bootstrap address is in the router's domain" eval 'first_contact | contains ".$domain:443"'

@@ -517,16 +517,41 @@ static void a_finish_that_is_left_in_git_does_not_finish_a_migration(void **stat
         assert_waits(*state, "a finish was asked for too early");
 }
 
+static bool has_field(Sim *sim, const char *map, const char *key) {
+        _cleanup_resource_ StoreResource stored = {};
+
+        assert_int_equal(store_get(sim->store, "Kafka", "default", "c", &stored, NULL), 0);
+        return mr_tree_get(mr_tree_find(stored.tree, map, false), key);
+}
+
+#define HAS_REQUEST(sim) has_field(sim, "metadata.annotations", "millrace.io/procedure")
+
+/* Kubernetes reports a cluster as new at the end of its adoption. */
+static void a_used_finish_is_removed_from_a_resource_that_is_stored_again(void **state) {
+        _cleanup_resource_ StoreResource stored = {};
+        Sim *sim = *state;
+
+        reach(sim, ASK("migration"), "KRaftPostMigration");
+        patch(sim, FINISH);
+        for (int i = 0; i < 1000000 && has_field(sim, "status", "procedure"); i++)
+                sim_run(sim, SIM_MSEC);
+        assert_true(HAS_REQUEST(sim));
+        assert_int_equal(store_get(sim->store, "Kafka", "default", "c", &stored, NULL), 0);
+        assert_true(store_remove(sim->store, "Kafka", "default", "c", NULL) >= 0);
+        assert_true(store_create(sim->store, stored.tree, NULL, NULL) >= 0);
+        assert_true(store_update_status(sim->store, "Kafka", "default", "c",
+                                        mr_tree_get(stored.tree, "status"), 0, NULL) >= 0);
+        assert_settled(sim, "KRaft");
+        assert_false(HAS_REQUEST(sim));
+}
+
 static void a_finished_migration_gets_its_controller_back_with_the_old_spec(void **state) {
         Sim *sim = *state;
 
         reach(sim, ASK("migration"), "KRaftPostMigration");
         patch(sim, FINISH);
         assert_settled(sim, "KRaft");
-        _cleanup_resource_ StoreResource stored = {};
-        assert_int_equal(store_get(sim->store, "Kafka", "default", "c", &stored, NULL), 0);
-        assert_null(mr_tree_get(mr_tree_find(stored.tree, "metadata.annotations", false),
-                                "millrace.io/procedure"));
+        assert_false(HAS_REQUEST(sim));
         sim_stop(sim);
         sim_node_remove(sim, "c-controller-2");
         mr_tree_remove(sim->instances, "c-controller-2");
@@ -624,6 +649,7 @@ int main(void) {
                 WITH_POOLS(no_node_changes_until_the_api_server_has_the_phase),
                 cmocka_unit_test(random_requests_and_faults_end_in_kraft),
                 WITH_POOLS(a_finish_that_is_left_in_git_does_not_finish_a_migration),
+                WITH_POOLS(a_used_finish_is_removed_from_a_resource_that_is_stored_again),
                 WITH_POOLS(a_finished_migration_gets_its_controller_back_with_the_old_spec),
                 WITH_POOLS(the_migration_of_a_later_version_keeps_its_record),
         };

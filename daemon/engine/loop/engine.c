@@ -230,7 +230,8 @@ static void make_modules(Engine *engine) {
                                     .observer = observer,
                                     .emitter = emitter};
         engine->meter = meter_new(args, cache, observer);
-        engine->procedures = (Procedures){.args = args, .cache = cache, .observer = observer};
+        engine->procedures =
+                (Procedures){args, cache, observer, .used_finishes = mr_tree_new_map()};
         engine->review = review_new(args, cache, observer);
         engine->tenants = tenants_new(args, engine->tls, cache, observer, queue, emitter,
                                       engine->review, engine_steps_ended, engine);
@@ -295,6 +296,7 @@ Engine *engine_free(Engine *engine) {
         engine_forget_all(engine);
         status_writer_free(engine->writer);
         meter_free(engine->meter);
+        mr_tree_free(engine->procedures.used_finishes);
         tenants_free(engine->tenants);
         review_free(engine->review);
         requests_free(engine->requests);

@@ -24,9 +24,8 @@
 typedef struct ProcedureState {
         MrTree *record; /* as stored when the last pass began; may be NULL */
         bool is_saved;
-        bool has_used_finish; /* the present annotation has finished work */
-        MrTree *described;    /* all long work, as of the last pass; may be NULL */
-        MrTree *requests;     /* key of a tenant → {request, until}; may be NULL */
+        MrTree *described; /* all long work, as of the last pass; may be NULL */
+        MrTree *requests;  /* key of a tenant → {request, until}; may be NULL */
         Computing computing;
         /* A cancel lasts until then, because tenants may not have repeated their requests since
          * the daemon started. 0: no pass has set it. */
@@ -256,14 +255,16 @@ static void end_cancel(Procedures *procedures, Tracked *tracked, const PlanInput
 
 /* Only a finish that was used is removed. Any other may come from Git, and must keep new work from
  * beginning: it would come back in the middle of that work, and finish it. */
-static void end_finish(const Tracked *tracked, Desire *desire) {
-        ProcedureState *state = tracked->procedure;
-        const MrPairs *annotations = &tracked->document->resource.annotations;
+static void end_finish(MrTree *used, const Tracked *tracked, Desire *desire) {
+        const MrResource *resource = &tracked->document->resource;
 
-        state->has_used_finish =
-                mr_streq(mr_pairs_get(annotations, MR_PROCEDURE_ANNOTATION), "finish") &&
-                (state->has_used_finish || work_is_finishing(desire));
-        if (state->has_used_finish && !state->record && !desire->procedure.kind)
+        if (resource->is_deleted ||
+            !mr_streq(mr_pairs_get(&resource->annotations, MR_PROCEDURE_ANNOTATION), "finish"))
+                mr_tree_remove(used, tracked->key);
+        else if (work_is_finishing(desire))
+                mr_tree_set_bool(used, tracked->key, true);
+        if (mr_tree_get(used, tracked->key) && !tracked->procedure->record &&
+            !desire->procedure.kind)
                 mr_strings_add(desire->arena, &desire->answered, MR_PROCEDURE_ANNOTATION);
 }
 
@@ -276,7 +277,7 @@ void procedures_guard(Procedures *procedures, Tracked *tracked, const PlanInput 
         if (!tracked->instead) {
                 mr_tree_free(state->described);
                 state->described = work_describe(desire);
-                end_finish(tracked, desire);
+                end_finish(procedures->used_finishes, tracked, desire);
         }
         if (input->is_deleted)
                 return;

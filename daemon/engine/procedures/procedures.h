@@ -7,11 +7,13 @@
 
 #include "engine/monitor/monitor.h"
 
-/* The modules that it calls. */
 typedef struct Procedures {
         const EngineArgs *args;
         ResourceCache *cache;
         Observer *observer;
+        /* The keys of the resources whose present annotation has finished work. They outlive a
+         * Tracked, because a platform may report a resource as new when its adoption ends. */
+        MrTree *used_finishes;
 } Procedures;
 
 /* Adds the stored record of the resource, or of a tenant's cluster. */

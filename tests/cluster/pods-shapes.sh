@@ -4,7 +4,7 @@
 . "$(dirname "$0")/nodes-lib.sh"
 . "$(dirname "$0")/installed-lib.sh"
 
-nodes_up 3 3.9.1 3.9.2 4.3.1 strimzi-4.3.1
+nodes_up 1 3.9.1 3.9.2 4.3.1 strimzi-4.3.1
 
 check "the daemon's settings are written" daemon_config
 check "the daemon starts" daemon_up

@@ -21,7 +21,7 @@ link_into() { # NAME TYPE...
 untyped_directories() {
         local path
         for path in $(awk '$1 == "d" {print $2}' units/millrace.tmpfiles); do
-                awk -v path="$path" 'path ~ "^" $1 "$" {found = 1} END {if (!found) print path}' packaging/selinux/millrace.fc
+                awk -v path="$path" 'path ~ "^" $1 "$" {type = $2} END {if (type !~ /:millrace_[a-z]*_t:/) print path}' packaging/selinux/millrace.fc
         done
 }
 

@@ -157,9 +157,10 @@ def test_replicas_move_with_a_throttle_and_can_go_back(kafka):
     first = kafka.set("Topic", "moved", {"partitions": 1, "replicas": 1})
     kafka.produce("moved", ("x" * 9999 + "\n") * 2000)
     assert "running brokers" in kafka.change("Topic", {"moved": {"replicas": 9}})["moved"]["error"]
-    same(kafka.set("Topic", "moved", {"replicas": 2, "throttle": 1000}),
-         {**first, "replicas": 2, "moving": 1, "throttled": True, "under_replicated": 1})
-    same((now()["moving"], rates(kafka)), (1, 2))
+    moving = {**first, "replicas": 2, "moving": 1, "throttled": True, "under_replicated": 1}
+    # A broker's metadata can show the new replica later than the controller shows the move.
+    same({"under_replicated": 1, **kafka.set("Topic", "moved", {"replicas": 2, "throttle": 1000})}, moving)
+    kafka.wait("the new replica and both rates", lambda: (now(), rates(kafka)) == (moving, 2))
     same(kafka.set("Topic", "moved", {"replicas": 1}), {**first, "throttled": True})
     same(kafka.set("Topic", "moved", {"throttled": True}), {**first, "throttled": True})
     same((kafka.set("Topic", "moved", {}), rates(kafka)), (first, 0))

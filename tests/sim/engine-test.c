@@ -385,6 +385,20 @@ static void what_is_new_after_a_change_waits_for_a_look(void **state) {
         assert_well(sim);
 }
 
+/* The user deletes a cluster and its claims, and applies it again. */
+static void a_new_cluster_sees_a_change_that_concerned_no_resource(void **state) {
+        Sim *sim = *state;
+
+        sim->in_deletion = true;
+        sim_delete(sim, "Kafka", "c");
+        sim_run(sim, 30 * SIM_SEC);
+        assert_false(sim_is_stored(sim, "Kafka", "c"));
+        unsigned batches = sim->batches, observations = sim->observations;
+        sim_platform_changed(sim, "c");
+        sim_apply(sim, SMALL("c"));
+        assert_int_equal(looks_before_acting(sim, batches, observations), 1);
+}
+
 /* --- data that a platform has to read first */
 
 static char turns[16];     /* whose they were, by the last letter of their keys */
@@ -484,6 +498,7 @@ int main(void) {
                 TEST(an_observation_that_fails_stops_everything),
                 TEST(what_is_new_does_not_wait_for_a_look),
                 TEST(what_is_new_after_a_change_waits_for_a_look),
+                TEST(a_new_cluster_sees_a_change_that_concerned_no_resource),
                 TEST(nobody_waits_for_what_hangs),
                 TEST(nobody_waits_for_many_that_hang),
                 TEST(what_is_new_goes_on_as_soon_as_it_can),

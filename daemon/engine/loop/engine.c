@@ -140,7 +140,7 @@ void engine_platform_changed(void *userdata, const char *ns, const char *name) {
 
         observer_changed(engine->observer);
         /* Data may have been purged, and its cluster is no longer there to ask. Without resources
-         * nobody asks either, and the first one would be planned with the old observation. */
+         * nobody asks either, and commands would answer from the old observation. */
         if (!ns && (mr_tree_size(observer_environment(engine->observer)->aside) > 0 ||
                     cache_resources(engine->cache)->n == 0))
                 observer_want(engine->observer);

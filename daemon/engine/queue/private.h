@@ -37,4 +37,5 @@ struct WorkQueue {
         uint64_t tenant_timer_usec; /* the earliest timer of a tenant; 0: none */
         uint64_t observed_usec;     /* when the last observation ended */
         uint64_t all_usec;          /* when all resources were last queued */
+        uint64_t new_needs;         /* the oldest observation that a new resource may use */
 };

@@ -21,11 +21,13 @@ void workqueue_free(WorkQueue *queue) {
 }
 
 void workqueue_track(WorkQueue *queue, Tracked *tracked) {
+        bool is_tenant = tracked_is_tenant(tracked);
+
         tracked->work = mr_new(WorkItem, 1);
         *tracked->work = (WorkItem){.queue = queue,
                                     .tracked = tracked,
-                                    .priority = tracked_is_tenant(tracked) ? PRIORITY_TENANT
-                                                                           : PRIORITY_NORMAL};
+                                    .needs = is_tenant ? 0 : queue->new_needs,
+                                    .priority = is_tenant ? PRIORITY_TENANT : PRIORITY_NORMAL};
 }
 
 void workqueue_forget(Tracked *tracked) {
@@ -96,6 +98,9 @@ static bool concerns(const Tracked *tracked, const char *ns, const char *name) {
 
 void workqueue_add_all(WorkQueue *queue, const char *ns, const char *name, unsigned flags,
                        const char *why) {
+        /* The change also matters to a resource that arrives later. */
+        if (flags & WORK_OBSERVE)
+                queue->new_needs = observer_begun(queue->observer) + 1;
         TRACKED_EACH (tracked, cache_resources(queue->cache))
                 if (concerns(tracked, ns, name))
                         workqueue_add(tracked, flags, why);

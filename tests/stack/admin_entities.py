@@ -70,8 +70,8 @@ def test_a_different_topic_of_the_same_name_is_reported(kafka):
 
 
 def test_partitions_are_paged_with_a_cursor(kafka):
-    if kafka.zookeeper:
-        return "DescribeTopicPartitions needs KRaft"
+    if kafka.zookeeper or kafka.version < "3.8":
+        return "DescribeTopicPartitions needs KRaft and Kafka 3.8"
     kafka.set("Topic", "paged", {"partitions": 3})
     body, indexes = {"topics": [{"name": "paged"}], "response_partition_limit": 1}, []
     for _ in range(3):

@@ -1,7 +1,8 @@
 /* The crash matrix: the daemon, and the rest of its batch, end after step k of a life that has
  * every kind of step. By default k are the first two steps of each kind and every fifth of the
- * others, about half of all; MILLRACE_SIM_SEEDS makes it each. A kind of step that is not in the
- * life fails, and so does one that sim_steps does not know, in whichever test of the simulation. */
+ * others, about half of all. MILLRACE_SIM_SEEDS takes each step, and MILLRACE_QUICK the first of
+ * each kind. A kind of step that is not in the life fails, and so does one that sim_steps does not
+ * know, in whichever test of the simulation. */
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -120,6 +121,8 @@ static bool is_tried(const Sim *whole, size_t k) {
 
         for (size_t i = 0; i < k - 1; i++)
                 n += whole->sequence[i] == whole->sequence[k - 1];
+        if (getenv("MILLRACE_QUICK"))
+                return n == 0;
         return n < 2 || k % 5 == 0 || getenv("MILLRACE_SIM_SEEDS");
 }
 

@@ -43,6 +43,8 @@ static MrError pop(MrError *list) {
 
         first.next = NULL;
         first.n_omitted = 0;
+        /* The analyzer misses that this copy replaces list->next.
+         * NOLINTNEXTLINE(clang-analyzer-unix.Malloc) */
         *list = next ? *next : MR_ERROR_INIT;
         free(next);
         return first;

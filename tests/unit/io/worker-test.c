@@ -97,8 +97,8 @@ static void tasks_run_in_a_thread_and_end_on_the_loop_in_order(void **state) {
         Fixture *f = *state;
 
         assert_false(worker_is_busy(f->worker));
-        for (char name = 'a'; name < 'k'; name++)
-                run(f, name, name == 'a' ? 20 : 0, f);
+        for (const char *name = "abcdefghij"; *name; name++)
+                run(f, *name, *name == 'a' ? 20 : 0, f);
         assert_true(worker_is_busy(f->worker));
         assert_int_equal(f->n_done, 0);
         settle(f, 10);

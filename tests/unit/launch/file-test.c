@@ -91,7 +91,7 @@ static void a_binary_file_is_refused(void **state _unused_) {
         _cleanup_(failure_done) Failure failure = {};
         char *text = calloc(1, 10);
 
-        memcpy(text, "ja\0va /x", 8);
+        memcpy(text, "ja\0va /x", 9);
         assert_int_equal(launch_parse(text, 8, "/n/launch", &launch, &failure), -1);
         assert_non_null(strstr(failure.text, "binary"));
 }

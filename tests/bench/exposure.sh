@@ -12,8 +12,10 @@ open_lines() { # what is not fully closed, by its identifier
                 jq -r '.[] | select(.set == false and .exposure != null) | .json_field' | sort -u
 }
 
-for unit in millraced.service kafka@bench-kafka-0.service zookeeper@bench-zookeeper-0.service; do
-        figure "(h) exposure of ${unit%.service}" "$(level "$unit")" "" 1.5
+figure "(h) exposure of millraced" "$(level millraced.service)" "" 1.5
+# A node may make a user namespace, in which the launcher isolates it.
+for unit in kafka@bench-kafka-0 zookeeper@bench-zookeeper-0; do
+        figure "(h) exposure of $unit" "$(level "$unit.service")" "" 1.7
 done
 open_lines >"$work/open"
 reasons=$bench/exposure-hostd

@@ -65,7 +65,9 @@ wipe() {
 java_by_hand() { # NODE
         local user
         user=$(cat "$work/$1.user")
-        systemd-run --quiet --no-block --collect --unit="by-hand-$1" --uid="$user" --gid="$user" "$work/$1.sh"
+        # Only root can enter /etc/millrace/nodes, so the node's files are mounted as in its unit.
+        systemd-run --quiet --no-block --collect --unit="by-hand-$1" --uid="$user" --gid="$user" \
+                -p TemporaryFileSystem=/etc/millrace:ro -p BindReadOnlyPaths="/etc/millrace/nodes/$1" "$work/$1.sh"
 }
 # What formats the storage, where something does, with the classes and properties the node has; then the node itself.
 by_hand_script() { # NODE
@@ -92,7 +94,7 @@ start_by_hand() {
         done
         wait
         until_true 240 all_bound $ports && { [ -z "$members" ] || until_true 60 ensemble_serves; } &&
-                until_true 60 in_sync || die "what was started by hand does not become ready"
+                until_true 60 in_sync || die "what was started by hand does not become ready: $(journalctl -q -n 20 -u 'by-hand-*')"
         by_hand+=("$(difference "$begin" "$EPOCHREALTIME")")
         cpu_hand=$(cpu_seconds)
         systemctl kill --signal=KILL 'by-hand-*'

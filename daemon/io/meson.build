@@ -5,6 +5,7 @@ core_sources += files(
   'documents.c',
   'elf-symbol.c',
   'filter.c',
+  'free-later.c',
   'kustomization.c',
   'passed-over.c',
   'plugins.c',

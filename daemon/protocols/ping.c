@@ -1,6 +1,7 @@
 #include "ping.h"
 
 #include "base/clock.h"
+#include "io/free-later.h"
 #include "kafka/client/job.h"
 #include "kafka/trees.h"
 #include "kafka/view/view.h"
@@ -153,7 +154,7 @@ void ping_wake(Ping *ping) {
                 return;
         ping->job = (KafkaJob){clients_find(ping->means->clients, "kafka", NULL), ping, next_round};
         if (!ping->job.client) {
-                ping->result = mr_tree_free(ping->result);
+                ping->result = tree_free_later(ping->means->event, ping->result);
                 return;
         }
         ping->began_usec = now_usec();

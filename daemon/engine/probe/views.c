@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "io/free-later.h"
 #include "protocols/table.h"
 #include "reconcile/entities.h"
 #include "sdk/str.h"
@@ -44,9 +45,13 @@ Views *views_new(const LookMeans *means, void (*changed)(void *userdata), void *
         return views;
 }
 
+static void drop_tree(View *view) {
+        view->tree = tree_free_later(view->views->means.event, view->tree);
+}
+
 static void view_free(View *view) {
         look_free(view->look);
-        mr_tree_free(view->tree);
+        drop_tree(view);
         mr_tree_free(view->accepted);
         free(view->probe);
         free(view);
@@ -182,7 +187,7 @@ void views_look(Views *views, const MrProbes *probes, const MrManifests *wanted,
                         views->n_looking++;
                         continue;
                 }
-                mr_tree_free(view->tree);
+                drop_tree(view);
                 view->tree = mr_tree_new_map();
                 mr_tree_set_string(view->tree, "error", err.message);
         }
@@ -195,7 +200,7 @@ static void drop_written(View *view) {
         for (const char *const *key = view->protocol->written_keys; key && *key; key++)
                 mr_tree_remove(view->tree, *key);
         if (view->protocol->rest_usec > 0)
-                view->tree = mr_tree_free(view->tree);
+                drop_tree(view);
 }
 
 void views_note_write(Views *views, const char *probe, MrTree *take_accepted) {

@@ -1,6 +1,7 @@
 #include "compute.h"
 
 #include "engine/queue/queue.h"
+#include "io/free-later.h"
 
 typedef struct Work {
         MrArena *arena;
@@ -36,11 +37,11 @@ void computing_done(Computing *computing) {
         if (computing->worker && !computing->result)
                 worker_cancel(computing->worker, computing);
         free(computing->key);
-        mr_tree_free(computing->result);
+        tree_free_later(computing->event, computing->result);
         *computing = (Computing){};
 }
 
-void computing_begin(Computing *computing, Tracked *tracked, Worker *worker,
+void computing_begin(Computing *computing, Tracked *tracked, const EngineArgs *args,
                      const MrComputation *asked) {
         if (mr_streq(computing->key, asked->key))
                 return;
@@ -49,8 +50,8 @@ void computing_begin(Computing *computing, Tracked *tracked, Worker *worker,
         work->input = asked->copy(asked->input, work->arena);
         computing_done(computing);
         /* After a failure the next pass asks again. */
-        if (worker_run(worker, (WorkerTask){work_run, work_ended, work_drop, work, computing},
+        if (worker_run(args->worker, (WorkerTask){work_run, work_ended, work_drop, work, computing},
                        NULL) < 0)
                 return work_drop(work);
-        *computing = (Computing){tracked, worker, mr_strdup(asked->key)};
+        *computing = (Computing){tracked, args->event, args->worker, mr_strdup(asked->key)};
 }

@@ -8,12 +8,13 @@
 
 typedef struct Computing {
         Tracked *tracked; /* queued when the result is there */
+        sd_event *event;
         Worker *worker;
         char *key;
         MrTree *result; /* {KEY: result}; NULL while the thread runs */
 } Computing;
 
 /* Does nothing if it has this key already. */
-void computing_begin(Computing *computing, Tracked *tracked, Worker *worker,
+void computing_begin(Computing *computing, Tracked *tracked, const EngineArgs *args,
                      const MrComputation *asked);
 void computing_done(Computing *computing);

@@ -283,8 +283,7 @@ void procedures_guard(Procedures *procedures, Tracked *tracked, const PlanInput 
                 return;
         end_cancel(procedures, tracked, input, desire);
         if (desire->computation.key && !tracked->instead)
-                computing_begin(&state->computing, tracked, procedures->args->worker,
-                                &desire->computation);
+                computing_begin(&state->computing, tracked, procedures->args, &desire->computation);
         const char *unsaved = changes_nodes(state->record) ? save(procedures, tracked) : NULL;
         if (unsaved)
                 plan_hold(plan, wait_for_save(plan, unsaved));

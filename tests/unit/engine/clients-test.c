@@ -176,12 +176,45 @@ static void a_new_access_leaves_the_old_client_to_its_users(void **state) {
         link_free(link);
 }
 
+static void assert_readable_after(Cluster *cluster, void (*drop)(Cluster *cluster)) {
+        _cleanup_(facts_freep) MrFacts *facts = facts_new(0, "test");
+
+        look(cluster);
+        views_add_facts(cluster->views, facts);
+        _cleanup_(mr_tree_freep) MrTree *before = mr_tree_copy(mr_facts_view(facts, "kafka"));
+        drop(cluster);
+        assert_true(mr_tree_equal(mr_facts_view(facts, "kafka"), before));
+}
+
+static void want_no_probe(Cluster *cluster) {
+        views_look(cluster->views, &(MrProbes){}, cluster->wanted, cluster->facts, false);
+}
+
+static void fail_to_probe(Cluster *cluster) {
+        MrProbe probe = cluster->probe;
+
+        probe.protocol = "unknown";
+        views_look(cluster->views, &(MrProbes){&probe, 1}, cluster->wanted, cluster->facts, false);
+}
+
+static void clear(Cluster *cluster) {
+        views_clear(cluster->views);
+}
+
+static void a_pass_can_still_read_a_view_that_it_has_dropped(void **state) {
+        assert_readable_after(*state, want_no_probe);
+        assert_readable_after(*state, fail_to_probe);
+        assert_readable_after(*state, clear);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test_setup_teardown(all_users_share_the_connections, begin, end),
                 cmocka_unit_test_setup_teardown(a_view_does_not_wait_for_a_batch, begin, end),
                 cmocka_unit_test_setup_teardown(each_view_looks_the_controller_up, begin, end),
                 cmocka_unit_test_setup_teardown(a_new_access_leaves_the_old_client_to_its_users,
+                                                begin, end),
+                cmocka_unit_test_setup_teardown(a_pass_can_still_read_a_view_that_it_has_dropped,
                                                 begin, end),
         };
 

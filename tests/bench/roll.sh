@@ -21,9 +21,12 @@ all_are_new() { # PIDS before
         done
 }
 
-is_ready() {
-        api http://localhost/apis/kafka.strimzi.io/v1beta2/namespaces/default/kafkas/bench |
-                jq -e '[.status.conditions[] | select(.status == "True").type] | contains(["Ready"]) and (contains(["Reconciling"]) | not)' >/dev/null
+# Polling would take a processor from the broker that starts, and only in the daemon's turn. So this reads a watch.
+wait_for_roll() {
+        read -r _ < <(api -N --max-time 300 "http://localhost/apis/kafka.strimzi.io/v1beta2/namespaces/default/kafkas?watch=true" |
+                jq --unbuffered -c --argjson partitions "$partitions" '.object |
+                        select(.spec.kafka.config["num.partitions"] == $partitions and .status.observedGeneration == .metadata.generation) |
+                        [.status.conditions[] | select(.status == "True").type] | select(index("Ready") and (index("Reconciling") | not))')
 }
 
 roll_by_daemon() {
@@ -31,7 +34,7 @@ roll_by_daemon() {
         before=$(pids)
         partitions=$((partitions + 1))
         begin=$("$bench/cluster.sh" "$partitions" | place bench.yaml)
-        until_true 300 all_are_new "$before" && until_true 120 is_ready && until_true 60 in_sync || die "the roll does not end"
+        wait_for_roll && all_are_new "$before" && until_true 60 in_sync || die "the roll does not end"
         by_daemon+=("$(difference "$begin" "$EPOCHREALTIME")")
 }
 

@@ -344,8 +344,44 @@ static void schedules_keep_the_safety_rules(void **state _unused_) {
         assert_int_equal(n_failed, 0);
 }
 
+static SimMachine *machine_of(const Sim *sim, const char *instance) {
+        for (size_t i = 0; i < sim->n_nodes; i++)
+                if (mr_streq(sim->nodes[i]->instance, instance))
+                        return sim->nodes[i]->machine;
+        return NULL;
+}
+
+/* The new host loses power between the node's unit and its start. The safety rules forbid a second
+ * stop, because that host is not drained. */
+static void a_moved_node_that_starts_at_boot_keeps_its_new_data(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = sim_new(1);
+        const char *node = "c-zookeeper-1";
+
+        start_hosts(sim, 4, false);
+        apply_spec(sim, &(Spec){ZOOKEEPER, .brokers = 3, .voters = 3});
+        must_settle(sim, 300);
+        SimMachine *from = machine_of(sim, node);
+        const size_t begin = sim->trace.size;
+        sim->has_cause_to_restart = true;
+        sim_machine_drain(sim, from, true);
+        for (int i = 0;
+             i < 60000 && !strstr(mr_buf_text(&sim->trace) + begin, "unit.write c-zookeeper-1");
+             i++)
+                sim_run(sim, SIM_MSEC);
+        SimMachine *to = machine_of(sim, node);
+        assert_true(to && to != from);
+        sim_machine_power(sim, to, false);
+        sim_run(sim, SIM_SEC);
+        sim_machine_power(sim, to, true);
+        must_settle(sim, 600);
+        if (sim->violation)
+                fail_msg("%s", sim->violation);
+        assert_ptr_equal(machine_of(sim, node), to);
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
+                cmocka_unit_test(a_moved_node_that_starts_at_boot_keeps_its_new_data),
                 cmocka_unit_test(schedules_keep_the_safety_rules),
         };
 

@@ -114,9 +114,12 @@ static int prepare_cluster(Engine *engine, Pass *pass, MrError *err) {
                 engine->are_ports_checked = records_free_ports(&engine->records);
         /* The pass goes on, because its status is needed for another hand-over. */
         (void) !hand_over_receive(&engine->secrets, pass->tracked, &pass->unusable);
+        int r = requests_end_discards(engine->requests, pass->tracked->ns, err);
+        if (r < 0)
+                return r;
         pass->facts = planner_facts(&engine->planner, pass->tracked, err);
-        int r = pass->facts ? requests_follow_annotations(engine->requests, pass->tracked, err)
-                            : -EAGAIN;
+        r = pass->facts ? requests_follow_annotations(engine->requests, pass->tracked, err)
+                        : -EAGAIN;
         return r < 0 ? r : requests_end_renewals(engine->requests, pass->tracked->ns, err);
 }
 

@@ -31,15 +31,34 @@ int records_has_data(NodeRecords *records, const char *ns, const char *node, boo
         return r;
 }
 
-/* A voter that will start empty waits for a majority, although its new storage has lost nothing. */
-static int awaits_empty_start(NodeRecords *records, const char *ns, const char *node,
-                              MrError *err) {
+/* Returns an MrHomeState. */
+static int home_state(NodeRecords *records, const char *ns, const char *node, MrError *err) {
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
         _cleanup_free_ char *home = NULL;
 
         int r = store_record_get(records->args->store, MR_RECORD_HOME, ns, node, &home, err);
-        MrHomeState state = mr_home_record_read(arena, home).state;
-        return r < 0 ? r : state == MR_HOME_EMPTIED || state == MR_HOME_REPLACES;
+        return r < 0 ? r : (int) mr_home_record_read(arena, home).state;
+}
+
+/* A voter that will start empty waits for a majority, although its new storage has lost nothing. */
+static int awaits_empty_start(NodeRecords *records, const char *ns, const char *node,
+                              MrError *err) {
+        int r = home_state(records, ns, node, err);
+
+        return r < 0 ? r : r == MR_HOME_EMPTIED || r == MR_HOME_REPLACES;
+}
+
+/* It reads the observation, because a new claim may have no record yet. */
+int records_has_data_again(NodeRecords *records, const char *ns, const char *node, MrError *err) {
+        const MrManifests *all = observer_last(records->observer)->found;
+        const MrManifest *found;
+
+        int r = home_state(records, ns, node, err);
+        for (size_t i = 0; r == MR_HOME_EMPTIED && all && (found = mr_manifests_at(all, i)); i++)
+                if (mr_streq(found->ns, ns) && mr_streq(found->node, node) &&
+                    mr_claim_has_data(observer_claim(records->observer, ns, found->name)))
+                        return 1;
+        return r < 0 ? r : 0;
 }
 
 int records_may_renew(NodeRecords *records, const char *ns, const char *node, MrError *err) {

@@ -23,6 +23,8 @@ typedef struct NodeRecords {
  * now. */
 int records_has_data(NodeRecords *records, const char *ns, const char *node, bool only_lost,
                      MrError *err);
+/* Returns 1 if an earlier pass saw the node emptied, and it has data now. */
+int records_has_data_again(NodeRecords *records, const char *ns, const char *node, MrError *err);
 /* Returns 1 if the node may be asked to start with empty storage. */
 int records_may_renew(NodeRecords *records, const char *ns, const char *node, MrError *err);
 /* Adds the records of a node's storage to `out`, marked for deletion. */

@@ -98,6 +98,22 @@ int requests_end_renewals(Requests *requests, const char *ns, MrError *err) {
         return r < 0 ? r : 0;
 }
 
+/* A discard usually ends when its start is sent. But a boot or an administrator may start the node
+ * first, and its new data must not be discarded too. */
+int requests_end_discards(Requests *requests, const char *ns, MrError *err) {
+        _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
+        MrPairs discards = {};
+
+        int r = load_type(requests, MR_RECORD_DISCARD, ns, arena, &discards, err);
+        for (size_t i = 0; r >= 0 && i < discards.n; i++) {
+                const char *node = discards.items[i].key;
+                r = records_has_data_again(requests->records, ns, node, err);
+                if (r > 0)
+                        r = requests_end(requests, MR_RECORD_DISCARD, ns, node, err);
+        }
+        return r < 0 ? r : 0;
+}
+
 int requests_discard(Requests *requests, const char *ns, const char *node, const char *reason,
                      MrError *err) {
         int r = records_is_gone(requests->records, ns, node, err);

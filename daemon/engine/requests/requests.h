@@ -26,6 +26,8 @@ int requests_load(Requests *requests, const char *ns, MrArena *arena, UserReques
 /* Stores a request, and has everything planned again. */
 int requests_submit(Requests *requests, MrRecordType type, const char *ns, const char *node,
                     const char *reason, MrError *err);
+/* Drops the discards of nodes that were emptied and have data again. */
+int requests_end_discards(Requests *requests, const char *ns, MrError *err);
 /* Drops the renew requests of nodes that no longer have lost storage. */
 int requests_end_renewals(Requests *requests, const char *ns, MrError *err);
 /* See engine_discard(). */

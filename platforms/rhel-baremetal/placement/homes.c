@@ -181,11 +181,15 @@ static void find(const Housing *housing, Home *home) {
         const bool is_up_here = is_up(housing, home) && mr_streq(observed, home->machine);
         if (!is_up_here && (!is_observed || mr_streq(home->machine, last)))
                 home->replaces_lost |= stored_home(housing, home).state == MR_HOME_REPLACES;
-        /* A discard ends when the start is sent, and that start may fail. */
-        home->is_emptied = !is_up(housing, home) &&
-                           (stored_home(housing, home).state == MR_HOME_EMPTIED ||
-                            stored(housing, MR_RECORD_DISCARD, home)) &&
-                           !has_data_now(housing, home);
+        /* A discard ends when the start is sent, which may fail, or when the node has data again.
+         * An offline machine does not show whether the data is gone. */
+        const bool is_down = !is_up(housing, home),
+                   is_discarded = stored(housing, MR_RECORD_DISCARD, home);
+        home->is_emptied = !has_data_now(housing, home) &&
+                           (stored_home(housing, home).state == MR_HOME_EMPTIED
+                                    ? is_discarded || is_down
+                                    : is_discarded && is_down &&
+                                              !homes_machine(housing, home->machine)->offline);
 }
 
 /* The operand's verdict on a claim that does not exist yet holds its node back. */

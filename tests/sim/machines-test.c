@@ -344,13 +344,6 @@ static void schedules_keep_the_safety_rules(void **state _unused_) {
         assert_int_equal(n_failed, 0);
 }
 
-static SimMachine *machine_of(const Sim *sim, const char *instance) {
-        for (size_t i = 0; i < sim->n_nodes; i++)
-                if (mr_streq(sim->nodes[i]->instance, instance))
-                        return sim->nodes[i]->machine;
-        return NULL;
-}
-
 /* The new host loses power between the node's unit and its start. The safety rules forbid a second
  * stop, because that host is not drained. */
 static void a_moved_node_that_starts_at_boot_keeps_its_new_data(void **state _unused_) {
@@ -360,7 +353,7 @@ static void a_moved_node_that_starts_at_boot_keeps_its_new_data(void **state _un
         start_hosts(sim, 4, false);
         apply_spec(sim, &(Spec){ZOOKEEPER, .brokers = 3, .voters = 3});
         must_settle(sim, 300);
-        SimMachine *from = machine_of(sim, node);
+        SimMachine *from = sim_node(sim, node)->machine;
         const size_t begin = sim->trace.size;
         sim->has_cause_to_restart = true;
         sim_machine_drain(sim, from, true);
@@ -368,7 +361,8 @@ static void a_moved_node_that_starts_at_boot_keeps_its_new_data(void **state _un
              i < 60000 && !strstr(mr_buf_text(&sim->trace) + begin, "unit.write c-zookeeper-1");
              i++)
                 sim_run(sim, SIM_MSEC);
-        SimMachine *to = machine_of(sim, node);
+        assert_non_null(sim_node(sim, node));
+        SimMachine *to = sim_node(sim, node)->machine;
         assert_true(to && to != from);
         sim_machine_power(sim, to, false);
         sim_run(sim, SIM_SEC);
@@ -376,7 +370,7 @@ static void a_moved_node_that_starts_at_boot_keeps_its_new_data(void **state _un
         must_settle(sim, 600);
         if (sim->violation)
                 fail_msg("%s", sim->violation);
-        assert_ptr_equal(machine_of(sim, node), to);
+        assert_ptr_equal(sim_node(sim, node)->machine, to);
 }
 
 int main(void) {

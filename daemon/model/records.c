@@ -101,7 +101,7 @@ static const char *const home_suffixes[] = {
 };
 
 MrHomeRecord mr_home_record_read(MrArena *arena, const char *text) {
-        MrHomeRecord record = {.machine = first_word(arena, text)};
+        MrHomeRecord record = {.machine = text && *text != ' ' ? first_word(arena, text) : NULL};
 
         for (MrHomeState state = MR_HOME_RESTS; text && state < MR_ELEMENTS(home_suffixes); state++)
                 if (mr_ends_with(text, home_suffixes[state]))
@@ -110,7 +110,7 @@ MrHomeRecord mr_home_record_read(MrArena *arena, const char *text) {
 }
 
 const char *mr_home_record_text(MrArena *arena, MrHomeRecord record) {
-        return mr_arena_strf(arena, "%s%s", record.machine, home_suffixes[record.state]);
+        return mr_arena_strf(arena, "%s%s", record.machine ?: "", home_suffixes[record.state]);
 }
 
 MrPortRecord mr_port_record_read(const char *text) {

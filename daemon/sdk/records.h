@@ -58,7 +58,7 @@ typedef enum MrHomeState {
 } MrHomeState;
 
 typedef struct MrHomeRecord {
-        const char *machine;
+        const char *machine; /* NULL: the only one, which is no Host */
         MrHomeState state;
 } MrHomeRecord;
 

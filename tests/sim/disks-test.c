@@ -14,49 +14,13 @@
 #include "sdk/str.h"
 #include "sim/world/sim.h"
 
-#define SPEC(delete)                                                                               \
-        "apiVersion: kafka.strimzi.io/v1beta2\nkind: Kafka\nmetadata: {name: c}\nspec:\n  "        \
-        "kafka:\n    version: 3.9.1\n    replicas: 2\n"                                            \
+#define SPEC(deletes)                                                                              \
+        "apiVersion: kafka.strimzi.io/v1beta2\nkind: Kafka\nmetadata: {name: c}\nspec:\n"          \
+        "  zookeeper: {replicas: 1, storage: {type: persistent-claim, size: 1Gi}}\n"               \
+        "  kafka:\n    version: 3.9.1\n    replicas: 2\n"                                          \
         "    listeners: [{name: plain, port: 9092, type: internal, tls: false}]\n"                 \
-        "    storage: {type: persistent-claim, size: 4Gi, class: disks, deleteClaim: " delete "}"  \
-                                                                                              "\n" \
-                                                                                              "  " \
-                                                                                              "zo" \
-                                                                                              "ok" \
-                                                                                              "ee" \
-                                                                                              "pe" \
-                                                                                              "r:" \
-                                                                                              " {" \
-                                                                                              "re" \
-                                                                                              "pl" \
-                                                                                              "ic" \
-                                                                                              "as" \
-                                                                                              ": " \
-                                                                                              "1," \
-                                                                                              " s" \
-                                                                                              "to" \
-                                                                                              "ra" \
-                                                                                              "ge" \
-                                                                                              ": " \
-                                                                                              "{t" \
-                                                                                              "yp" \
-                                                                                              "e:" \
-                                                                                              " p" \
-                                                                                              "er" \
-                                                                                              "si" \
-                                                                                              "st" \
-                                                                                              "en" \
-                                                                                              "t-" \
-                                                                                              "cl" \
-                                                                                              "ai" \
-                                                                                              "m," \
-                                                                                              " s" \
-                                                                                              "iz" \
-                                                                                              "e:" \
-                                                                                              " 1" \
-                                                                                              "Gi" \
-                                                                                              "}}" \
-                                                                                              "\n"
+        "    storage: {type: persistent-claim, size: 4Gi, class: disks,\n"                         \
+        "      deleteClaim: " deletes "}\n"
 
 static Sim *begin(size_t n_blank) {
         Sim *sim = sim_new(7);
@@ -131,6 +95,25 @@ static void a_disk_that_was_taken_out_is_waited_for(void **state _unused_) {
         assert_well(sim);
 }
 
+/* The user gave up a missing disk, not the data that it brings back. */
+static void a_discard_ends_when_the_missing_disk_comes_back(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin(2);
+
+        sim_apply(sim, SPEC("false"));
+        settle(sim);
+        sim_disk_take_out(sim, "data-c-kafka-1");
+        sim_node_down(sim, sim_node(sim, "c-kafka-1"), SIM_FAILED);
+        sim_run(sim, 60 * SIM_SEC);
+        sim->discarded = "c-kafka-1";
+        assert_int_equal(sim_discard(sim, "c-kafka-1"), 0);
+        sim_run(sim, 60 * SIM_SEC);
+        sim_disk_put_in(sim, "data-c-kafka-1");
+        settle(sim);
+        assert_int_equal(sim->n_data_removed, 0);
+        sim_check_settled(sim);
+        assert_well(sim);
+}
+
 /* A node gives its disk up, and what it gave up is not blank. Returns the number of steps. */
 static size_t live(size_t crash_after) {
         _cleanup_(sim_freep) Sim *sim = begin(3);
@@ -164,6 +147,7 @@ int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(a_node_waits_for_a_disk_of_its_own),
                 cmocka_unit_test(a_disk_that_was_taken_out_is_waited_for),
+                cmocka_unit_test(a_discard_ends_when_the_missing_disk_comes_back),
                 cmocka_unit_test(a_disk_is_taken_once_wherever_the_daemon_ends),
         };
 

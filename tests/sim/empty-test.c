@@ -108,6 +108,52 @@ static void a_discard_happens_once_whenever_the_daemon_crashes(void **state _unu
         }
 }
 
+/* The daemon ends before it sends the start, and the host's next boot starts the node. */
+static void a_discarded_node_that_starts_at_boot_keeps_its_new_data(void **state _unused_) {
+        CLUSTER_EACH(name, "hosts-jbod", "hosts-zookeeper", "machines-dual") {
+                _cleanup_slip_ slip = slip_set_up(cluster_named(*name), 1);
+                const char *node = cluster_named(*name)->brokers[1];
+                Sim *sim = slip.sim;
+                const size_t begin = sim->trace.size;
+
+                assert_int_equal(sim_discard(sim, node), 0);
+                for (int i = 0; i < 120000 && !strstr(sim->trace.data + begin, "claim.create"); i++)
+                        sim_run(sim, SIM_MSEC);
+                sim_run(sim, 5 * SIM_MSEC);
+                sim_stop(sim);
+                CHECK(sim, !process_of(sim, node));
+                sim_node_start(sim, sim_node(sim, node));
+                sim_run(sim, 30 * SIM_SEC);
+                const SimProcess *process = process_of(sim, node);
+                sim_start(sim);
+                check_whole(sim);
+                CHECK(sim, process && !process->has_ended);
+                /* The first discard does not cancel the next one. */
+                play(&slip, *name, "discard B");
+                check_whole(sim);
+                CHECK(sim, process->has_ended);
+        }
+}
+
+/* A new daemon has no answer of that host, so it sees no data there. */
+static void a_discard_outlasts_an_outage_of_its_host(void **state _unused_) {
+        _cleanup_slip_ slip = slip_set_up(cluster_named("machines-dual"), 1);
+        Sim *sim = slip.sim;
+        SimMachine *host = sim_home_of(sim, "c-dual-1");
+        const SimDisk *disk = sim_kafka_disk(sim, "c-dual-1", 0);
+
+        sim_hold(sim, "c-dual-1", "a test");
+        assert_int_equal(sim_discard(sim, "c-dual-1"), 0);
+        sim_machine_power(sim, host, false);
+        play(&slip, "machines-dual", "daemon; wait 120");
+        sim_machine_power(sim, host, true);
+        sim_run(sim, 60 * SIM_SEC);
+        CHECK(sim, !disk->is_gone);
+        sim_release(sim, "c-dual-1");
+        check_whole(sim);
+        CHECK(sim, disk->is_gone);
+}
+
 static void an_approved_discard_gives_up_the_only_copy(void **state _unused_) {
         CLUSTER_EACH(name, "hosts-dual", "pods-dual") {
                 _cleanup_slip_ slip = slip_set_up(cluster_named(*name), 1);
@@ -333,6 +379,8 @@ int main(void) {
                 cmocka_unit_test(a_partition_made_just_before_the_stop_brings_the_broker_back),
                 cmocka_unit_test(a_second_check_that_keeps_failing_causes_no_loop_of_stops),
                 cmocka_unit_test(a_discard_happens_once_whenever_the_daemon_crashes),
+                cmocka_unit_test(a_discarded_node_that_starts_at_boot_keeps_its_new_data),
+                cmocka_unit_test(a_discard_outlasts_an_outage_of_its_host),
                 cmocka_unit_test(an_approved_discard_gives_up_the_only_copy),
                 cmocka_unit_test(an_approval_does_not_cover_a_partition_that_is_stranded_later),
                 cmocka_unit_test(an_approval_ends_when_its_request_is_withdrawn),

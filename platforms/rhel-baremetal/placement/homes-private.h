@@ -35,6 +35,12 @@ bool homes_is_maintained(const MrMachine *machine);
 /* Why the nodes of a machine should go elsewhere, as in "is drained". NULL: they may stay. */
 const char *homes_why_left(MrArena *arena, const MrMachine *machine);
 
+/* homes-advice.c */
+
+/* The moves that would spread the nodes better. */
+MrStrings homes_hints(const Housing *housing, const PlaceInput *board);
+void homes_advise(const Housing *housing, PlaceInput *board, MrManifests *out);
+
 /* homes-origin.c: where an adopted node may run. Both return NULL for any other node. */
 
 /* Why it must not move to this machine, or NULL. */

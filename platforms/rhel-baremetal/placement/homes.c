@@ -166,6 +166,19 @@ static bool may_have_left(const Housing *housing, const char *observed, const ch
                (mr_streq(machine->replaced_by, last) && homes_machine(housing, last)->offline);
 }
 
+/* A discard ends when the start is sent, which may fail, or when the node has data again. An
+ * offline machine does not show whether the data is gone. */
+static bool is_emptied(const Housing *housing, const Home *home) {
+        const bool is_down = !is_up(housing, home),
+                   is_discarded = stored(housing, MR_RECORD_DISCARD, home);
+
+        if (has_data_now(housing, home))
+                return false;
+        if (stored_home(housing, home).state == MR_HOME_EMPTIED)
+                return is_discarded || is_down;
+        return is_discarded && is_down && !homes_machine(housing, home->machine)->offline;
+}
+
 static void find(const Housing *housing, Home *home) {
         const char *last = stored_home(housing, home).machine,
                    *observed = observed_machine(housing, home);
@@ -181,15 +194,7 @@ static void find(const Housing *housing, Home *home) {
         const bool is_up_here = is_up(housing, home) && mr_streq(observed, home->machine);
         if (!is_up_here && (!is_observed || mr_streq(home->machine, last)))
                 home->replaces_lost |= stored_home(housing, home).state == MR_HOME_REPLACES;
-        /* A discard ends when the start is sent, which may fail, or when the node has data again.
-         * An offline machine does not show whether the data is gone. */
-        const bool is_down = !is_up(housing, home),
-                   is_discarded = stored(housing, MR_RECORD_DISCARD, home);
-        home->is_emptied = !has_data_now(housing, home) &&
-                           (stored_home(housing, home).state == MR_HOME_EMPTIED
-                                    ? is_discarded || is_down
-                                    : is_discarded && is_down &&
-                                              !homes_machine(housing, home->machine)->offline);
+        home->is_emptied = is_emptied(housing, home);
 }
 
 /* The operand's verdict on a claim that does not exist yet holds its node back. */
@@ -231,11 +236,6 @@ static bool is_any_new(const Homes *homes) {
         return false;
 }
 
-static MrStrings hints_on(const Housing *housing, const PlaceInput *board) {
-        return place_hints(housing->arena, board->machines, board->n_machines, board->nodes,
-                           board->n_nodes);
-}
-
 static bool is_just_offline(const Housing *housing, const MrMachine *machine) {
         int64_t age = mr_facts_now(housing->facts) - mr_number_or(machine->offline_since, 0);
 
@@ -250,7 +250,7 @@ static const char *awaited_machine(const Housing *housing, PlaceInput *board) {
                 if (!is_just_offline(housing, &housing->decoded[i]))
                         continue;
                 const char *why = TAKE(board->machines[i].unavailable);
-                bool is_better = hints_on(housing, board).n > 0;
+                bool is_better = homes_hints(housing, board).n > 0;
                 board->machines[i].unavailable = why;
                 if (is_better)
                         return board->machines[i].name;
@@ -407,34 +407,17 @@ static void remember(const Housing *housing, Home *home, const PlaceNode *node, 
                 mr_record_set(out, MR_RECORD_MOVE, housing->ns, home->workload->node, NULL);
 }
 
-/* Traits can only exclude a move, unless a node of ours has rules. */
-static MrStrings hints_of(const Housing *housing, PlaceInput *board) {
-        bool has_rules = false;
+/* Without Hosts, a node needs its record only for the end of a discard. */
+static void remember_alone(const Housing *housing, const Home *home, MrManifests *out) {
+        MrHomeRecord record = stored_home(housing, home);
+        const bool is_now = stored(housing, MR_RECORD_DISCARD, home) && is_emptied(housing, home);
 
-        for (size_t i = 0; i < housing->homes.n; i++)
-                has_rules = has_rules || place_has_rules(board->nodes[i].pod);
-        if (!has_rules && hints_on(housing, board).n == 0)
-                return (MrStrings){};
-        traits_read(housing, board);
-        return hints_on(housing, board);
-}
-
-static void advise(const Housing *housing, PlaceInput *board, MrManifests *out) {
-        MrArena *arena = housing->arena;
-        const char *risk = place_machine_risk(arena, board->machines, board->n_machines,
-                                              board->nodes, board->n_nodes),
-                   *zone_risk = risk ? NULL
-                                     : place_zone_risk(arena, board->machines, board->n_machines,
-                                                       board->nodes, board->n_nodes);
-        MrStrings hints = hints_of(housing, board);
-
-        if (risk)
-                mr_manifests_warn(out, MR_SHARED_HOST, MR_HOST_RISK "%s", risk);
-        else if (zone_risk)
-                mr_manifests_warn(out, "SharedZone", "the loss of one zone can stop it: %s",
-                                  zone_risk);
-        for (size_t i = 0; i < hints.n; i++)
-                mr_manifests_hint(out, hints.items[i]);
+        if (!is_now && record.state != MR_HOME_EMPTIED)
+                return;
+        record.state = is_now ? MR_HOME_EMPTIED : MR_HOME_NORMAL;
+        mr_record_set(out, MR_RECORD_HOME, housing->ns, home->workload->node,
+                      is_now || record.machine ? mr_home_record_text(housing->arena, record)
+                                               : NULL);
 }
 
 static bool needs_home(const MrParts *parts, size_t i) {
@@ -473,9 +456,11 @@ Homes homes_make(const char *ns, const MrParts *parts, const MrFacts *facts, MrM
 
         *homes = homes_of_workloads(parts, &mr_environment(facts)->host, housing.arena);
         homes_check_rules(&housing, out);
-        for (size_t i = 0; !housing.machines && i < homes->n; i++)
-                homes->items[i].waits =
-                        homes->items[i].waits ?: held_back(&housing, &homes->items[i]);
+        for (size_t i = 0; !housing.machines && i < homes->n; i++) {
+                Home *home = &homes->items[i];
+                home->waits = home->waits ?: held_back(&housing, home);
+                remember_alone(&housing, home, out);
+        }
         if (!housing.machines || homes->n == 0)
                 return *homes;
         housing.decoded = decode_machines(housing.arena, housing.machines);
@@ -486,7 +471,7 @@ Homes homes_make(const char *ns, const MrParts *parts, const MrFacts *facts, MrM
                 find(&housing, &homes->items[i]);
         PlaceInput board = homes_board(&housing);
         place_new(&housing, &board, out);
-        advise(&housing, &board, out);
+        homes_advise(&housing, &board, out);
         for (size_t i = 0; i < homes->n; i++) {
                 describe(&housing, &homes->items[i]);
                 decide_leaving(&housing, &board, i, out);

@@ -11,6 +11,7 @@ host_placement_sources += files(
 )
 
 rhel_baremetal_sources += files(
+  'homes-advice.c',
   'homes-board.c',
   'homes-origin.c',
   'homes-traits.c',

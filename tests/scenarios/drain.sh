@@ -8,8 +8,9 @@ drain() { # MACHINE: the pods of DNS stay
         kubectl drain "$1" --pod-selector strimzi.io/cluster=my-cluster --delete-emptydir-data --timeout "${2:-300s}"
 }
 # The broker misses 8 MB. The throttle lets about 2 MB through in each of its windows of 11 seconds.
+# It stays away for replica.lag.time.max.ms. If it returns sooner, the leader holds the high watermark for it, and writes wait.
 maintain() { # MACHINE
-        drain "$1" && seq -f %01000g 8000 | kcat -P -t counted -p 0 -X acks=1 -X batch.size=50000 && kubectl uncordon "$1"
+        drain "$1" && seq -f %01000g 8000 | kcat -P -t counted -p 0 -X acks=1 -X batch.size=50000 && sleep 30 && kubectl uncordon "$1"
 }
 throttle_broker() { kafka_tool kafka.admin.ConfigCommand --alter --entity-type brokers --entity-name "$1" --add-config leader.replication.throttled.rate=100000; }
 in_sync() { partitions_have counted '.[0].isrs | length' "$1"; }

@@ -3,12 +3,12 @@
 directory=/run/millrace-kube/$MILLRACE_STACK
 declare -A pid=() ways=()
 
-# WHO NAMESPACES [MORE]: what may be said of it, and the way it goes.
+# WHO NAMESPACES [MORE]: writes a daemon's settings, and starts its proxy. With ends_tls=yes, the proxy can read the requests.
 prepare() {
         local at=$scratch/$1
         mkdir -p "$at/resources.d" "$at/way"
         "$kube/kube" certificate "$MILLRACE_STACK" "$1" "/O=${4:-system:masters}/CN=$1"
-        "$MILLRACE_REPOSITORY/tests/stack/kube/way" "${server##*:}" "$at/way" 2>"$at/way.log" &
+        "$MILLRACE_REPOSITORY/tests/stack/kube/way" "${server##*:}" "$at/way" ${ends_tls:+"$directory/pki"} 2>"$at/way.log" &
         ways[$1]=$!
         wait_for 5 "the way of $1" test -e "$at/way/port" || return
         sed "s|$server|https://127.0.0.1:$(cat "$at/way/port")|" "$directory/$1.conf" >"$at/kubeconfig"

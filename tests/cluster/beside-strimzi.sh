@@ -189,13 +189,7 @@ alerts() { wait_for 30 "the metric" eval "curl -sSf --unix-socket '$scratch/api.
 wakes() { kubectl delete "$binding" && strimzi wake v1 "$scratch"; }
 fails_on_binding() { { ! strimzi wake v1 "$scratch" 2>&1; } | contains roleRef; }
 
-# A write that is under way would put our label back after Strimzi's.
-claims_rest() {
-        local before
-        before=$(kubectl get pvc -o 'jsonpath={..resourceVersion}') && sleep 3 && prints "$before" kubectl get pvc -o 'jsonpath={..resourceVersion}'
-}
-
-check "the cluster is taken over again after a hand-back" eval 'takes_again && wait_for 30 "the last write of a claim" claims_rest'
+check "the cluster is taken over again after a hand-back" takes_again
 check "a Strimzi that fails on millrace's binding raises the alert and stops no node" eval 'fails_on_binding && alerts && has_nodes 3'
 check "an old take-over request does not take the claims from a restarted Strimzi" eval 'gets_event my-cluster TakeOverWaits "both operators" && prints_nothing labelled pvc'
 check "with an approval, the claims are taken from Strimzi again" eval 'approve kafka my-cluster && wait_for 30 "the users" is_managed kafkauser ann &&

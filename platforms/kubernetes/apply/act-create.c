@@ -1,15 +1,21 @@
 /* Creating never overwrites. The cache has only objects with our label, and may lag. So the server
  * decides whether a name is free. If it is not, the object is read, and is used only if it belongs
- * to the same resource. */
+ * to the same resource.
+ *
+ * The other operator's label on a claim or a Service may be the only sign that it has woken up. So
+ * an update of those kinds names a version that was seen without that label. Any other version is
+ * read first too. */
 
+#include <inttypes.h>
 #include <string.h>
 
 #include "act.h"
+#include "kubernetes/foreign/others.h"
 #include "kubernetes/foreign/shown.h"
 #include "kubernetes/observe/keep.h"
 
 /* No object has this version. An apply that names it can create an object, but not change one. */
-#define NO_VERSION "1"
+#define NO_VERSION 1
 
 static const char *tag_of(const MrTree *object, const char *map, const char *key) {
         return mr_tree_get_string(mr_tree_get(mr_tree_get(object, "metadata"), map), key);
@@ -45,9 +51,14 @@ int act_add_precondition(Act *act, const Object *known, MrTree *object, MrError 
                 return mr_fail(err, MR_CONFLICT, NULL, "it was deleted meanwhile");
         if (is_update && is_copy(act))
                 mr_tree_set_string(metadata, "uid", known->uid);
-        act->is_creation = !act->is_checked && (!known || (!is_update && is_copy(act)));
-        if (act->is_creation)
-                mr_tree_set_string(metadata, "resourceVersion", NO_VERSION);
+        act->is_creation = act->n_conflicts == 0 && (!known || (!is_update && is_copy(act)));
+        if (act->n_conflicts == 0)
+                act->version = act->is_creation || known->is_foreign ? NO_VERSION : known->version;
+        act->is_guarded = act->is_creation || others_watch(act->kind);
+        if (act->is_guarded) {
+                _cleanup_free_ char *version = mr_strf("%" PRIu64, act->version);
+                mr_tree_set_string(metadata, "resourceVersion", version);
+        }
         return 0;
 }
 
@@ -86,6 +97,17 @@ static bool belongs(const Act *act, const MrTree *found) {
                 has_same_label(found, wanted, "app.kubernetes.io/part-of"));
 }
 
+/* Whether the object makes its cluster foreign, once the watch reports it. */
+static bool is_taken_back(const Act *act, const MrTree *found) {
+        const MrTree *wanted = action_of(act)->manifest->body;
+        _cleanup_free_ char *owner = others_watch(act->kind) ? mr_foreign_owner(found) : NULL;
+        char *ns, *name;
+
+        return owner && mr_streq(owner, tag_of(wanted, "annotations", RESOURCE_ANNOTATION)) &&
+               mr_resource_key_split(owner, &ns, &name) &&
+               follow_find(act->batch->platform->follow, owner, ns, name);
+}
+
 static void refuse(Act *act) {
         const char *owner =
                 tag_of(action_of(act)->manifest->body, "annotations", RESOURCE_ANNOTATION);
@@ -102,6 +124,14 @@ static void refuse(Act *act) {
                         "another name%s",
                         act->kind->kind, act->name, or_else);
         act_done(act, r, &err);
+}
+
+static bool is_unseen(const Act *act, const MrTree *found) {
+        const Object *known =
+                cache_find(&act->batch->platform->cache, act->kind, action_of(act)->ns, act->name);
+
+        return act->is_creation || !known ||
+               !mr_streq(known->uid, mr_tree_get_string(mr_tree_get(found, "metadata"), "uid"));
 }
 
 /* The rest of the batch was planned without the object's content, so the batch ends. */
@@ -143,16 +173,21 @@ static void on_read(void *userdata, int r, const MrError *err, unsigned status _
                     MrTree *take_answer) {
         Act *act = userdata;
         _cleanup_(mr_tree_freep) MrTree *found = take_answer;
+        _cleanup_error_ MrError why = {};
 
         act->request = NULL;
-        act->is_checked = true;
+        act->version = cache_version_of(found);
         if (r < 0)
                 act_done(act, r, err);
+        else if (is_taken_back(act, found))
+                act_done(act, mr_fail(&why, MR_CONFLICT, NULL, MR_FOREIGN_OPERATOR " has taken it"),
+                         &why);
         else if (!belongs(act, found))
                 refuse(act);
         else if (is_copy(act))
                 label_secret(act, found);
-        else if (is_claim(act) || mr_streq(tag_of(found, "labels", MANAGED_BY), MANAGER))
+        else if (is_unseen(act, found) &&
+                 (is_claim(act) || mr_streq(tag_of(found, "labels", MANAGED_BY), MANAGER)))
                 plan_again(act, found);
         else
                 act_write(act, 0, NULL);

@@ -8,8 +8,6 @@
 #include "take-over.h"
 
 #define QUERY "?fieldManager=" MANAGER
-/* A controller may write the object's status between our two requests. */
-#define CONFLICTS_MAX 3
 
 static const MrManifest *manifest_of(const Act *act) {
         return act->batch->actions[act->at].manifest;
@@ -33,7 +31,7 @@ static void on_taken(void *userdata, int r, const MrError *err, unsigned status,
         Act *act = userdata;
 
         act->request = NULL;
-        if (status == 409 && act->n_looks++ < CONFLICTS_MAX)
+        if (status == 409 && act->n_conflicts++ < CONFLICTS_MAX)
                 return read_object(act);
         if (r >= 0 && act->batch->actions[act->at].verb != MR_VERB_REMOVE)
                 cache_put(&act->batch->platform->cache, act->kind, answer);

@@ -76,7 +76,7 @@ static void on_written(void *userdata, int r, const MrError *err, unsigned statu
                 note_written(act, answer);
         else if (known(act) && act_is_no_growth(act, err))
                 cache_refused(cache_of(act), known(act), action->manifest->body);
-        else if (status == 409 && act->is_creation) {
+        else if (status == 409 && act->is_guarded && act->n_conflicts++ < CONFLICTS_MAX) {
                 look_for_kind(act);
                 act_check_existing(act);
                 return;

@@ -5,6 +5,8 @@
 #include "kubernetes/live.h"
 
 #define APPLY_TYPE "application/apply-patch+yaml"
+/* A controller may write an object's status between our read and our write. */
+#define CONFLICTS_MAX 3
 
 typedef struct Act {
         Batch *batch;
@@ -14,7 +16,9 @@ typedef struct Act {
         Request *request; /* NULL: none in flight */
         bool is_replaced; /* the old object was deleted to be recreated */
         bool is_creation; /* the write fails if the object exists */
-        bool is_checked;  /* it exists, and was read to find its owner */
+        bool is_guarded;  /* it fails if the object has another version */
+        unsigned n_conflicts;
+        uint64_t version; /* of the object, as last seen */
         unsigned n_looks; /* polls for the end of that deletion */
         unsigned stage;   /* of a step with several requests */
         char *refusal;    /* what a quota has said of the node's next pod */
@@ -55,7 +59,7 @@ void act_send(Act *act, const char *method, const char *query, const char *type,
 /* act-create.c: keeps the write of `object` from changing an object that the plan has not seen.
  * `known` is the cached one, or NULL. */
 int act_add_precondition(Act *act, const Object *known, MrTree *object, MrError *err) _must_check_;
-/* act-create.c: continues a creation whose name is taken. */
+/* act-create.c: continues a write whose precondition has failed. */
 void act_check_existing(Act *act);
 /* act-fixed.c. `err` is the answer to a write; `former` is the cached object, or NULL. */
 bool act_is_no_growth(const Act *act, const MrError *err);

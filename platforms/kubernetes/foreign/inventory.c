@@ -62,18 +62,13 @@ static void on_changed(void *userdata) {
         wake(((Stock *) userdata)->inventory);
 }
 
-static uint64_t version_of(const MrTree *object) {
-        return strtoull(mr_tree_get_string(mr_tree_get(object, "metadata"), "resourceVersion")
-                                ?: "0",
-                        NULL, 10);
-}
-
 /* A list wins even with a lower version, as after an etcd restore. */
 static void put(const Stock *stock, const MrTree *object) {
         const char *name = foreign_name(object);
 
-        if (!name || ((!stock->listed || mr_tree_get(stock->listed, name)) &&
-                      version_of(object) <= version_of(mr_tree_get(stock->objects, name))))
+        if (!name ||
+            ((!stock->listed || mr_tree_get(stock->listed, name)) &&
+             cache_version_of(object) <= cache_version_of(mr_tree_get(stock->objects, name))))
                 return;
         if (stock->listed)
                 mr_tree_set(stock->listed, name, NULL);
@@ -91,7 +86,7 @@ static void on_remove(void *userdata, const MrTree *object) {
         Stock *stock = userdata;
         const char *name = foreign_name(object);
 
-        if (name && version_of(mr_tree_get(stock->objects, name)) <= version_of(object))
+        if (name && cache_version_of(mr_tree_get(stock->objects, name)) <= cache_version_of(object))
                 mr_tree_remove(stock->objects, name);
         wake(stock->inventory);
 }

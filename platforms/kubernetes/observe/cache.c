@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "foreign.h"
 #include "kubernetes/lower/lower.h"
 #include "owned.h"
 #include "state.h"
@@ -159,8 +160,8 @@ static const char *namespace_of(const ApiKind *kind, const MrTree *object) {
                                   "namespace");
 }
 
-static uint64_t version_of(const MrTree *metadata) {
-        const char *text = mr_tree_get_string(metadata, "resourceVersion");
+uint64_t cache_version_of(const MrTree *object) {
+        const char *text = mr_tree_get_string(mr_tree_get(object, "metadata"), "resourceVersion");
 
         return text ? strtoull(text, NULL, 10) : 0;
 }
@@ -237,12 +238,14 @@ static bool fill(Cache *cache, Object *object, const MrTree *tree) {
         const MrTree *metadata = mr_tree_get(tree, "metadata");
         bool was_deleting = object->is_deleting;
         MrTree *body = body_of(object->kind, tree);
+        _cleanup_free_ char *foreign_owner = mr_foreign_owner(tree);
 
         index_fields(object, body, tree);
         bool is_changed = replace(&object->body, as_kept(object, body));
         is_changed |= replace(&object->state, state_for(cache, object, tree));
-        object->version = version_of(metadata);
+        object->version = cache_version_of(tree);
         object->is_deleting = mr_tree_get_string(metadata, "deletionTimestamp") != NULL;
+        object->is_foreign = foreign_owner;
         object->is_seen = true;
         if (!mr_streq(object->uid, mr_tree_get_string(metadata, "uid"))) {
                 free(object->uid);
@@ -283,7 +286,7 @@ void cache_put(Cache *cache, const ApiKind *kind, const MrTree *object) {
                 return;
         size_t i = place_of(cache, kind, ns, name, &is_there);
         Object *known = is_there ? cache->items[i] : insert(cache, i, kind, ns, name);
-        if (known->is_seen && known->version >= version_of(metadata))
+        if (known->is_seen && known->version >= cache_version_of(object))
                 return;
         notify(cache, known, object);
         bool has_progressed = mr_streq(kind->kind, "StatefulSet") && fill_progress(known, object);
@@ -307,7 +310,7 @@ void cache_remove(Cache *cache, const ApiKind *kind, const MrTree *object) {
         const Object *known = ns && name ? cache_find(cache, kind, ns, name) : NULL;
 
         /* A new object of this name may exist already. */
-        if (known && known->version <= version_of(metadata))
+        if (known && known->version <= cache_version_of(object))
                 cache_drop(cache, kind, ns, name);
 }
 
@@ -349,7 +352,7 @@ void cache_written(Cache *cache, const ApiKind *kind, const MrTree *answer, cons
         Object *object = ns && name ? cache_find(cache, kind, ns, name) : NULL;
         if (!object || !sent)
                 return;
-        if (object->version != version_of(metadata))
+        if (object->version != cache_version_of(answer))
                 became = as_kept(object, body_of(kind, answer));
         if (!became || mr_tree_equal(became, object->body))
                 cache_sent(cache, object, sent);

@@ -15,6 +15,7 @@ typedef struct Object {
         char *ns, *name, *uid;
         uint64_t version;
         bool is_deleting; /* has a deletionTimestamp */
+        bool is_foreign;  /* the other operator's: claims are cached whatever their labels */
         bool is_seen;     /* in the current list */
         MrTree *body;     /* the fields that we own; packed for Secrets, ConfigMaps and sets */
         MrTree *state;    /* map; see state.h */
@@ -74,6 +75,8 @@ CacheRange cache_range(const Cache *cache, const ApiKind *kind, const char *ns, 
 void cache_touch(Cache *cache, const Object *object);
 /* Does so for all objects, and empties the rest of Cache.observed. */
 void cache_touch_all(Cache *cache);
+/* The resourceVersion of an object from the server, or 0. */
+uint64_t cache_version_of(const MrTree *object);
 /* Ignores an older version, unless it is the object's first appearance in the current list:
  * versions go backwards after an etcd restore. */
 void cache_put(Cache *cache, const ApiKind *kind, const MrTree *object);

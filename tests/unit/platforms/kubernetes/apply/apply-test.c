@@ -180,6 +180,41 @@ static void a_claim_that_cannot_grow_is_asked_once(void **state) {
                                 "resize\"}"));
 }
 
+/* Each write conflicts, and each read shows a newer claim with this uid. */
+static void update_with_conflicts(World *w, const char *uid) {
+        _cleanup_free_ char *found =
+                mr_strf("{\"metadata\": {\"namespace\": \"d\", \"name\": \"data\", \"uid\": "
+                        "\"%s\", \"resourceVersion\": \"5\"}}",
+                        uid);
+
+        put(w, "PersistentVolumeClaim", CLAIM);
+        for (size_t i = 0; i < 6; i++) {
+                fake_api_answer(w->api,
+                                (FakeAnswer){.request = "PATCH ", .status = "409 Conflict"});
+                fake_api_answer(w->api, (FakeAnswer){.request = "GET ", .body = found});
+        }
+        update(w, "PersistentVolumeClaim", "data",
+               "{\"metadata\": {\"annotations\": {\"millrace.io/resource\": \"Fish/d/cod\"}}}",
+               NULL);
+        assert_true(w->r < 0);
+}
+
+static void an_update_of_a_claim_is_retried_three_times(void **state) {
+        World *w = *state;
+
+        update_with_conflicts(w, "u");
+        assert_int_equal(fake_api_heard(w->api, "PATCH "), 4);
+        assert_non_null(strstr(fake_api_last(w->api, "PATCH "), "\"resourceVersion\":\"5\""));
+}
+
+static void an_update_skips_a_claim_that_was_replaced_meanwhile(void **state) {
+        World *w = *state;
+
+        update_with_conflicts(w, "another");
+        assert_int_equal(fake_api_heard(w->api, "PATCH "), 1);
+        assert_non_null(strstr(fake_api_last(w->api, "PATCH "), "\"resourceVersion\":\"2\""));
+}
+
 /* --- a server that does not answer */
 
 /* An admission may keep all of them waiting. */
@@ -364,6 +399,8 @@ int main(void) {
                 TEST(one_that_goes_on_is_noted_as_if_it_were_new),
                 TEST(a_pod_that_fails_with_the_image_of_somebody_is_replaced),
                 TEST(a_claim_that_cannot_grow_is_asked_once),
+                TEST(an_update_of_a_claim_is_retried_three_times),
+                TEST(an_update_skips_a_claim_that_was_replaced_meanwhile),
                 TEST(it_is_asked_for_one_thing_first),
                 TEST(a_change_passes_the_objects_of_new_clusters),
                 TEST(no_pod_ends_before_the_controller_knows_the_set),

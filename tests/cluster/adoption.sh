@@ -21,7 +21,9 @@ make_cluster() {
 versions() { kubectl get strimzipodsets,kafkanodepools,kafkausers,pods,pvc,secrets,cm,svc,netpol -o 'jsonpath={.items[*].metadata.resourceVersion}'; }
 confirm_pause() { wait_for 30 "the pause" prints true annotation strimzi.io/pause-reconciliation && strimzi wake v1 "$scratch"; }
 confirmation() { kubectl get kafka my-cluster -o 'jsonpath={.status.conditions[?(@.type=="ReconciliationPaused")].type}'; }
-confirm_again() { wait_for 30 "the end of the old confirmation" prints_nothing confirmation && confirm_pause; }
+confirmation_ends() { wait_for 30 "the end of the old confirmation" prints_nothing confirmation; }
+confirm_again() { confirmation_ends && confirm_pause; }
+secrets_of() { kubectl get secrets -l "strimzi.io/kind=Kafka,app.kubernetes.io/managed-by=$1" -o name; } # MANAGER
 none_is_stopped() { prints_nothing kubectl get sts -o 'jsonpath={..deletionTimestamp}'; }
 wake_up() { strimzi wake v1 "$scratch" && fill_set && kubectl label --overwrite pods --all strimzi.io/controller=strimzipodset; }
 is_narrow() { wait_for 30 "the selector" prints strimzipodset kubectl get "$set" -o 'jsonpath={.spec.selector.matchLabels.strimzi\.io/controller}'; }
@@ -99,6 +101,10 @@ check "millrace gives up the node it took when Strimzi resumes" eval 'set_pause 
 check "the adoption goes on after a new pause, also in a daemon that has lost its keys" eval 'reclaim_secrets && crash_without_state &&
         set_pause =true && confirm_pause && is_narrow && stop_node my-cluster-dual-5'
 check "Strimzi must confirm its pause again after the pause was briefly removed" eval 'set_pause - && set_pause =true && confirm_again'
+check "Secrets that Strimzi took back stay with it until it confirms a new pause" eval 'set_pause - && confirmation_ends && reclaim_secrets &&
+        set_pause =true && reports "label on Strimzi" && prints_nothing secrets_of millrace'
+check "the Secrets are adopted again after Strimzi has confirmed the new pause" eval 'confirm_pause &&
+        wait_for 30 "the Secrets" prints_nothing secrets_of strimzi-cluster-operator'
 steer() { kubectl annotate --overwrite kafka my-cluster "millrace.io/procedure$1"; } # =VALUE|-
 check "the cluster has a user in another namespace" add_remote_user
 check "undo stops no node while Strimzi does not answer" eval 'steer =undo && reports "no node goes back: Strimzi" && none_is_stopped'

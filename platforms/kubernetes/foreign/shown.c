@@ -17,7 +17,7 @@ typedef struct Shown {
         const char *kind;
         char *key, *ns, *name, *uid, *request;
         Inventory *inventory; /* NULL: no adoption is inspected or requested */
-        bool is_quiet, is_outdated, has_companion;
+        bool has_pause, is_quiet, is_outdated, has_companion;
         MrTree *pods;
         MrTree *result; /* of the last survey; NULL: unknown */
         Survey *survey;
@@ -84,6 +84,7 @@ static void on_surveyed(void *userdata, MrTree *take_result) {
 
         shown->survey = survey_free(shown->survey);
         shown->result = take_result;
+        mr_tree_set_bool(shown->result, "unpaused", !shown->has_pause);
         inventory_retry(shown->inventory);
         shown->survey_usec = moment(shown) + (is_down ? DOWN_USEC : SURVEY_USEC);
         if (!mr_tree_equal(before, shown->result))
@@ -91,14 +92,17 @@ static void on_surveyed(void *userdata, MrTree *take_result) {
 }
 
 /* A pod or an operator can create objects until it stops, so a survey from before that is void. */
-static void update(Shown *shown, const char *request, bool is_quiet, MrTree *take_pods) {
+static void update(Shown *shown, const Watched *cluster, MrTree *take_pods) {
+        const char *request = watched_request(cluster);
+        bool has_pause = watched_has_pause(cluster), is_quiet = watched_is_quiet(cluster);
         _cleanup_(mr_tree_freep) MrTree *before = shown->pods;
         bool has_companion = shown->inventory && inventory_companion(shown->inventory);
         bool is_void = !mr_streq(shown->request, request) || shown->is_quiet != is_quiet ||
-                       (shown->has_companion && !has_companion) ||
+                       shown->has_pause != has_pause || (shown->has_companion && !has_companion) ||
                        (mr_tree_size(before) == 0) != (mr_tree_size(take_pods) == 0);
 
         shown->pods = take_pods;
+        shown->has_pause = has_pause;
         shown->is_quiet = is_quiet;
         shown->has_companion = has_companion;
         if (is_void) {
@@ -161,7 +165,6 @@ static void show(Shown *shown, Watched *cluster) {
 
 void shown_keep(MrPlatform *platform, Watched *cluster, MrTree *take_pods, bool leads,
                 bool is_shared) {
-        const char *request = watched_request(cluster);
         Shown *shown = need(platform, cluster);
 
         shown->is_kept = true;
@@ -171,7 +174,7 @@ void shown_keep(MrPlatform *platform, Watched *cluster, MrTree *take_pods, bool 
                 watched_hide(cluster);
                 shown->repeat_usec = moment(shown) + OTHERS_REPEAT_USEC;
         }
-        update(shown, request, watched_is_quiet(cluster), take_pods);
+        update(shown, cluster, take_pods);
         show(shown, cluster);
         if (leads && !shown->survey && moment(shown) >= shown->survey_usec &&
             (shown->inventory || is_asked(cluster, MR_TAKE_OVER_STOPPED)))

@@ -196,10 +196,13 @@ static void warn_of_differences(const Adopting *adopting) {
 
 /* --- the other operator wakes up */
 
-static bool is_awake(const Adopting *adopting) {
+static bool needs_pause(const Adopting *adopting) {
         return adopting->phase > MR_ADOPTION_PREPARING &&
-               adopting->phase != MR_ADOPTION_FINISHING &&
-               adopting->phase != MR_ADOPTION_RELEASING && !adoption_has_pause(adopting);
+               adopting->phase != MR_ADOPTION_FINISHING && adopting->phase != MR_ADOPTION_RELEASING;
+}
+
+static bool is_awake(const Adopting *adopting) {
+        return needs_pause(adopting) && !adoption_has_pause(adopting);
 }
 
 /* millrace does not set the pause again, because what removed it would go on doing so. */
@@ -221,10 +224,13 @@ static const char *why_unknown(const Adopting *adopting) {
 }
 
 static const char *awaited(const Adopting *adopting) {
-        if (why_unknown(adopting) || (adopting->phase == MR_ADOPTION_MOVING && !adopting->survey))
-                return "a list of " MR_FOREIGN_OPERATOR "'s objects";
+        /* A pass may have the new pause and the last observation. */
+        bool is_listed = adopting->survey && !mr_tree_get_bool(adopting->survey, "unpaused", false);
+
         if (is_awake(adopting))
                 return "the pause of " MR_FOREIGN_OPERATOR;
+        if (why_unknown(adopting) || (needs_pause(adopting) && !is_listed))
+                return "a list of " MR_FOREIGN_OPERATOR "'s objects";
         return mr_tree_element(mr_tree_get(adopting->survey, "objects"), "serves", "cluster")
                        ? "millrace's label on " MR_FOREIGN_OPERATOR "'s objects"
                        : NULL;

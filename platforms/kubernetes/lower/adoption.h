@@ -17,7 +17,10 @@
  *   If it had not moved, it has no claims here, and no image once its pod is gone
  * - copies: name of a copy that we saved → its kind
  * - for sets, Deployments and NetworkPolicies: kind → name → {replicas, saved, narrow, answered,
- *   PROBE_LABEL} */
+ *   PROBE_LABEL}
+ *
+ * Its survey has `unpaused` if the other operator could still take objects after they were listed.
+ */
 
 #include "foreign-names.h"
 #include "lower.h"

@@ -78,7 +78,10 @@ const char *watched_request(const Watched *watched) {
                                     watched_adoption_phase(watched));
 }
 
+bool watched_has_pause(const Watched *watched) {
+        return mr_is_word(watched_annotation(watched, MR_PAUSE_ANNOTATION), "true");
+}
+
 bool watched_is_quiet(const Watched *watched) {
-        return watched->adoption.is_confirmed &&
-               mr_is_word(watched_annotation(watched, MR_PAUSE_ANNOTATION), "true");
+        return watched->adoption.is_confirmed && watched_has_pause(watched);
 }

@@ -187,6 +187,8 @@ MrTree *watched_adoption_patch(const Watched *watched);
 MrAdoptionPhase watched_adoption_phase(const Watched *watched);
 /* Whether the other operator has confirmed a pause that still holds. */
 bool watched_is_quiet(const Watched *watched);
+/* Whether the other operator is asked to pause. It may still be at work. */
+bool watched_has_pause(const Watched *watched);
 /* mr_take_over_request() of a foreign cluster; may be NULL. */
 const char *watched_request(const Watched *watched);
 

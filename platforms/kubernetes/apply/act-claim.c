@@ -94,7 +94,7 @@ static void on_removed(void *userdata, int r, const MrError *err, unsigned statu
 }
 
 static void keep(Act *act) {
-        Object *object = cache_find(&act->batch->platform->cache, act->kind, ns_of(act), act->name);
+        Object *object = act_known(act);
         _cleanup_error_ MrError err = {};
 
         /* Record the refusal so that the write is not retried and other steps proceed. */

@@ -1,6 +1,6 @@
-/* Creating never overwrites. The cache has only objects with our label, and may lag. So the server
- * decides whether a name is free. If it is not, the object is read, and is used only if it belongs
- * to the same resource.
+/* Creating never overwrites. The cache may lag, and except for claims it has only objects with our
+ * label. So the server decides whether a name is free. If it is not, the object is read, and is
+ * used only if it belongs to the same resource.
  *
  * The other operator's label on a claim or a Service may be the only sign that it has woken up. So
  * an update of those kinds names a version that was seen without that label. Any other version is
@@ -127,8 +127,7 @@ static void refuse(Act *act) {
 }
 
 static bool is_unseen(const Act *act, const MrTree *found) {
-        const Object *known =
-                cache_find(&act->batch->platform->cache, act->kind, action_of(act)->ns, act->name);
+        const Object *known = act_known(act);
 
         return act->is_creation || !known ||
                !mr_streq(known->uid, mr_tree_get_string(mr_tree_get(found, "metadata"), "uid"));

@@ -20,10 +20,6 @@ static Cache *cache_of(const Act *act) {
 
 /* --- requests */
 
-static Object *known(const Act *act) {
-        return cache_find(cache_of(act), act->kind, action_of(act)->ns, act->name);
-}
-
 static bool is_of_unknown_kind(const Act *act) {
         const MrPlatform *platform = act->batch->platform;
 
@@ -74,8 +70,8 @@ static void on_written(void *userdata, int r, const MrError *err, unsigned statu
         act->request = NULL;
         if (r >= 0)
                 note_written(act, answer);
-        else if (known(act) && act_is_no_growth(act, err))
-                cache_refused(cache_of(act), known(act), action->manifest->body);
+        else if (act_known(act) && act_is_no_growth(act, err))
+                cache_refused(cache_of(act), act_known(act), action->manifest->body);
         else if (status == 409 && act->is_guarded && act->n_conflicts++ < CONFLICTS_MAX) {
                 look_for_kind(act);
                 act_check_existing(act);
@@ -110,7 +106,7 @@ static Watched *resource_of(const Act *act, const MrTree *body) {
 
 /* The cluster-scoped object is gone, so its resource no longer needs our finalizer. */
 static void release_finalizer(const Act *act) {
-        const Object *object = cache_find(cache_of(act), act->kind, action_of(act)->ns, act->name);
+        const Object *object = act_known(act);
         Watched *watched = object ? resource_of(act, object->body) : NULL;
 
         if (watched)
@@ -130,7 +126,8 @@ static void on_removed(void *userdata, int r, const MrError *err, unsigned statu
                 r = 0;
         if (r >= 0)
                 release_finalizer(act);
-        if (r >= 0 && known(act) && mr_streq(mr_tree_get_string(answer, "kind"), act->kind->kind) &&
+        if (r >= 0 && act_known(act) &&
+            mr_streq(mr_tree_get_string(answer, "kind"), act->kind->kind) &&
             mr_tree_get_string(mr_tree_get(answer, "metadata"), "deletionTimestamp"))
                 cache_put(cache_of(act), act->kind, answer);
         else if (r >= 0)
@@ -179,7 +176,7 @@ static bool is_started(const Batch *batch, const MrAction *set) {
 
 /* An existing set stays running or stopped. A new set runs if the batch also starts it. */
 static void set_replicas(const Act *act, MrTree *object) {
-        const Object *set = known(act);
+        const Object *set = act_known(act);
         MrTree *spec = mr_tree_get(object, "spec");
 
         if (!mr_streq(act->kind->kind, "StatefulSet") || !spec)
@@ -243,7 +240,7 @@ static int write_object(Act *act, MrError *err) {
                 act->request = watched_add_finalizer(watched, on_held, act);
                 return 1;
         }
-        const Object *former = known(act);
+        const Object *former = act_known(act);
         if (former && former->is_deleting)
                 return mr_fail(err, MR_TRANSIENT, NULL,
                                "the former one is being deleted and is not gone yet");
@@ -306,7 +303,7 @@ void act_set_grace(const Act *act, MrTree *options) {
 
 /* A set is deleted in the foreground, so it stays visible until its pod is gone. */
 int act_remove(Act *act) {
-        const Object *object = act->kind ? known(act) : NULL;
+        const Object *object = act->kind ? act_known(act) : NULL;
 
         if (!object || object->is_deleting)
                 return 0;
@@ -383,7 +380,7 @@ static int start(Act *act, MrError *err) {
 
 /* Patches only the differing keys, because others may have changed the rest meanwhile. */
 static void add_tags(const Act *act, const char *key, MrTree *metadata) {
-        const Object *pod = known(act);
+        const Object *pod = act_known(act);
         const MrTree *seen = pod ? mr_tree_get(mr_tree_get(pod->state, "object"), key) : NULL,
                      *wanted = mr_tree_get(action_of(act)->manifest->body, key);
 
@@ -408,7 +405,7 @@ static void tag_pod(Act *act) {
 static void on_resized(void *userdata, int r, const MrError *err, unsigned status _unused_,
                        MrTree *take_answer) {
         Act *act = userdata;
-        Object *pod = known(act);
+        Object *pod = act_known(act);
 
         mr_tree_free(take_answer);
         act->request = NULL;
@@ -441,7 +438,7 @@ static int change_pod(Act *act) {
         const MrManifest *manifest = action_of(act)->manifest;
 
         set_target(act, "Pod", manifest->name);
-        const Object *pod = known(act);
+        const Object *pod = act_known(act);
         if (!pod || pod->is_deleting)
                 return 0;
         _cleanup_(mr_tree_freep) MrTree *wanted = sizes_resources(manifest->body),

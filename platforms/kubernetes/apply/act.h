@@ -44,6 +44,11 @@ static inline const MrAction *action_of(const Act *act) {
         return &act->batch->actions[act->at];
 }
 
+/* The target object in the cache, or NULL. */
+static inline Object *act_known(const Act *act) {
+        return cache_find(&act->batch->platform->cache, act->kind, action_of(act)->ns, act->name);
+}
+
 /* Starts the step. Returns 1 if act_done() will be called later, 0 if there is nothing to do, or a
  * negative errno. */
 int act_begin(Act *act, MrError *err) _must_check_;

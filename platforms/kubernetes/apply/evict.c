@@ -11,12 +11,6 @@
  * pod is deleted. Some users set this up to leave drains to the operator. */
 #define REFUSED_USEC (60 * SEC)
 
-static Object *pod_of(const Act *act) {
-        const MrAction *action = &act->batch->actions[act->at];
-
-        return cache_find(&act->batch->platform->cache, act->kind, action->ns, act->name);
-}
-
 /* Our budgets have no other operator than NotIn. */
 static bool selects(const Object *budget, const MrTree *labels) {
         const MrTree *selector = mr_tree_find(budget->body, "spec.selector.matchLabels", false),
@@ -110,7 +104,7 @@ int act_judge_eviction(const Act *act, Refusals *refusals, int r, const MrError 
 static void on_evicted(void *userdata, int r, const MrError *err, unsigned status,
                        MrTree *take_answer) {
         Act *act = userdata;
-        Object *pod = pod_of(act);
+        Object *pod = act_known(act);
         _cleanup_error_ MrError own = {};
 
         mr_tree_free(take_answer);
@@ -137,7 +131,7 @@ static bool follows_restart(const Act *act) {
  * them. */
 int act_evict(Act *act) {
         const Cache *cache = &act->batch->platform->cache;
-        const Object *pod = pod_of(act);
+        const Object *pod = act_known(act);
 
         if (!pod || pod->is_deleting || follows_restart(act) ||
             budget_forbids_all(cache, pod->ns, object_cluster(cache, pod),

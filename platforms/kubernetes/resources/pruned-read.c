@@ -87,9 +87,8 @@ bool pruned_is_lost(const Watched *watched) {
 
 void pruned_see(Watched *watched, const MrTree *map) {
         const MrTree *metadata = mr_tree_get(map, "metadata");
-        const char *uid = mr_tree_get_string(metadata, "uid"),
-                   *version = mr_tree_get_string(metadata, "resourceVersion");
-        uint64_t number = version ? strtoull(version, NULL, 10) : 0;
+        const char *uid = mr_tree_get_string(metadata, "uid");
+        uint64_t number = cache_version_of(map);
         Pruned *pruned = watched->pruned;
         bool is_ours = mr_streq(
                 mr_tree_get_string(mr_tree_get(metadata, "annotations"), PRUNED_OWNER_ANNOTATION),

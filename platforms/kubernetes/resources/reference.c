@@ -20,13 +20,6 @@ static const char *namespace_of(const ReferenceGroup *group) {
         return group->ns ? group->ns : "default";
 }
 
-static uint64_t number_of(const MrTree *object) {
-        const char *version =
-                mr_tree_get_string(mr_tree_get(object, "metadata"), "resourceVersion");
-
-        return version ? strtoull(version, NULL, 10) : 0;
-}
-
 /* --- one object */
 
 static void report_gone(Reference *reference) {
@@ -50,7 +43,7 @@ static void on_put(void *userdata, MrTree *object) {
         Reference *reference = userdata;
         const MrFollowing *core = reference->group->follow->core;
         MrTree *metadata = mr_tree_get(object, "metadata");
-        uint64_t number = number_of(object);
+        uint64_t number = cache_version_of(object);
         bool is_deleting = mr_tree_get_string(metadata, "deletionTimestamp") != NULL;
 
         /* A fresh list wins even with a lower version, as after an etcd restore. */
@@ -159,7 +152,7 @@ static void on_shared_remove(void *userdata, const MrTree *object) {
         bool was_read;
         Reference *reference = take_over(userdata, object, &was_read);
 
-        if (!reference || number_of(object) < reference->number)
+        if (!reference || cache_version_of(object) < reference->number)
                 return;
         report_gone(reference);
         if (!was_read)

@@ -340,10 +340,6 @@ static void set_text(char **text, const char *value) {
         *text = mr_strdup(value);
 }
 
-static uint64_t number_of(const char *version) {
-        return version ? strtoull(version, NULL, 10) : 0;
-}
-
 bool watched_has_finalizer(const Watched *watched, const char *name) {
         return mr_tree_has_string(watched->finalizers, name);
 }
@@ -366,7 +362,9 @@ static void note_owner(Watched *watched, const MrTree *resource) {
         set_text(&watched->owner_ns, owner.ns);
 }
 
-static void fill(Watched *watched, const MrTree *metadata, const MrTree *status) {
+static void fill(Watched *watched, const MrTree *resource) {
+        const MrTree *metadata = mr_tree_get(resource, "metadata"),
+                     *status = mr_tree_get(resource, "status");
         const MrKind *kind = watched->of->kind;
         const MrTree *finalizers = mr_tree_get(metadata, "finalizers");
         const char *label = kind->owner_kind ? kind->owner_label : kind->about_label;
@@ -377,7 +375,7 @@ static void fill(Watched *watched, const MrTree *metadata, const MrTree *status)
                 watched->orphans_objects = false;
         }
         set_text(&watched->uid, uid);
-        watched->number = number_of(mr_tree_get_string(metadata, "resourceVersion"));
+        watched->number = cache_version_of(resource);
         watched->is_seen = true;
         watched->is_deleting = mr_tree_get_string(metadata, "deletionTimestamp") != NULL;
         mr_tree_free(watched->finalizers);
@@ -408,14 +406,14 @@ static void on_put(void *userdata, MrTree *resource) {
         if (!ns || !name)
                 return;
         Watched *watched = need(kind, ns, name);
-        uint64_t number = number_of(mr_tree_get_string(metadata, "resourceVersion"));
+        uint64_t number = cache_version_of(resource);
 
         /* A fresh list wins even with a lower version, as after an etcd restore. */
         if (watched->is_seen && watched->number >= number)
                 return;
         watched_read_adoption(watched, resource);
         note_owner(watched, resource);
-        fill(watched, metadata, mr_tree_get(resource, "status"));
+        fill(watched, resource);
         strip(resource);
         if (pruned_merge(watched, resource))
                 watched_consider(watched, resource);
@@ -436,8 +434,7 @@ static void on_remove(void *userdata, const MrTree *resource) {
         size_t i = ns && name ? place_of(kind, ns, name, &is_there) : 0;
 
         /* A new resource of this name may exist already. */
-        if (is_there &&
-            kind->items[i]->number <= number_of(mr_tree_get_string(metadata, "resourceVersion")))
+        if (is_there && kind->items[i]->number <= cache_version_of(resource))
                 drop_at(kind, i);
 }
 

@@ -56,14 +56,14 @@ if has_plugin; then
         check "the plugin's producer writes under the earlier release" beats before
         beating=$(producer_pid)
 fi
-before=$(all_pids)
+before=$(all_pids) release=$(release_of other)
 mark
 check "this version is installed over the earlier release" install
 calm "the cluster settles after the upgrade of millrace"
 check "the KRaft cluster is ready after the upgrade" settled 600 other
 check "the upgrade has restarted no node" same "$before" "$(all_pids)"
-check "the cluster without a version keeps Kafka 4.3.1" same 4.3.1 "$(release_of other)"
-check "a warning names the release with the security fixes" warning "upgrade to 4.3.2" other
+check "the cluster without a version keeps its release of Kafka" same "$release" "$(release_of other)"
+[ "$release" = 4.3.2 ] || check "a warning names the release with the security fixes" warning "upgrade to 4.3.2" other
 check "a running node has lost its MemoryHigh" same infinity "$(property "$(zookeeper 0)" MemoryHigh)"
 check "the status names this version" same "$(dpkg-deb -f "$package" Version)" "$(last_version)"
 if has_plugin; then

@@ -1,0 +1,3 @@
+#!/bin/bash
+# An upgrade from the fourth release restarts no node. See upgrade.sh.
+MILLRACE_UPGRADE_FROM=1377447d exec "$(dirname "$0")/upgrade.sh"

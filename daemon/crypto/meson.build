@@ -7,6 +7,7 @@ core_sources += files(
   'certificate.c',
   'envelope.c',
   'fips.c',
+  'host-names.c',
   'issue.c',
   'key-store.c',
   'key.c',

@@ -28,6 +28,7 @@ library_sources += files(
   'misplaced.c',
   'owner.c',
   'packed.c',
+  'pairs.c',
   'parts.c',
   'platform.c',
   'procedure.c',

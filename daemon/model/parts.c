@@ -13,6 +13,7 @@
 #include "issuer.h"
 #include "logins.h"
 #include "loss.h"
+#include "name-check.h"
 #include "owner.h"
 #include "retained.h"
 #include "sdk/empty.h"
@@ -56,6 +57,7 @@ struct MrParts {
         size_t n_empty_starts, allocated_empty_starts;
         MrOrigin *origins;
         size_t n_origins, allocated_origins;
+        MrNameCheck *name_checks;
         MrAdoption *adoption;
         MrRelocation *relocation;
         WorkList *work;
@@ -354,6 +356,19 @@ bool mr_parts_is_pinned(const MrParts *parts, const char *endpoint) {
         return mr_pairs_get(&parts->pinned, endpoint);
 }
 
+void mr_parts_check_names(MrParts *parts, MrNameCheck check) {
+        MrNameCheck **last = &parts->name_checks;
+
+        while (*last)
+                last = &(*last)->next;
+        *last = mr_arena_new_array(parts->arena, MrNameCheck, 1);
+        **last = check;
+}
+
+MrNameCheck *mr_parts_name_checks(const MrParts *parts) {
+        return parts->name_checks;
+}
+
 void mr_parts_defer_alias(MrParts *parts, const char *node) {
         mr_pairs_set(parts->arena, &parts->deferred, node, "");
 }
@@ -446,47 +461,6 @@ const char *mr_parts_literal(MrParts *parts, const char *s) {
                 mr_buf_putc(&text, *s);
         }
         return mr_arena_strdup(parts->arena, mr_buf_text(&text));
-}
-
-void mr_strings_add(MrArena *arena, MrStrings *strings, const char *s) {
-        /* The capacity is a power of two, so it follows from the size. */
-        if ((strings->n & (strings->n - 1)) == 0) {
-                size_t capacity = strings->n ? 2 * strings->n : 1;
-                const char **items = mr_arena_new_array(arena, const char *, capacity);
-                if (strings->n > 0)
-                        memcpy(items, strings->items, strings->n * sizeof(*items));
-                strings->items = items;
-        }
-        strings->items[strings->n++] = s;
-}
-
-void mr_pairs_set(MrArena *arena, MrPairs *pairs, const char *key, const char *value) {
-        size_t at =
-                mr_sorted_place(pairs->items, pairs->n, sizeof(MrPair), offsetof(MrPair, key), key);
-
-        if (at < pairs->n && mr_streq(pairs->items[at].key, key)) {
-                pairs->items[at].value = value;
-                return;
-        }
-        if ((pairs->n & (pairs->n - 1)) == 0) {
-                size_t capacity = pairs->n ? 2 * pairs->n : 1;
-                MrPair *items = mr_arena_new_array(arena, MrPair, capacity);
-                if (pairs->n > 0)
-                        memcpy(items, pairs->items, pairs->n * sizeof(*items));
-                pairs->items = items;
-        }
-        memmove(pairs->items + at + 1, pairs->items + at, (pairs->n - at) * sizeof(MrPair));
-        pairs->items[at] = (MrPair){.key = key, .value = value};
-        pairs->n++;
-}
-
-MrPairs mr_pairs_of(MrArena *arena, const MrTree *map) {
-        MrPairs pairs = {};
-
-        for (size_t i = 0; i < mr_tree_size(map); i++)
-                mr_pairs_set(arena, &pairs, mr_tree_key(map, i),
-                             mr_tree_string(mr_tree_at(map, i)));
-        return pairs;
 }
 
 MrStrings mr_workload_compared_options(MrArena *arena, const MrWorkload *workload) {

@@ -9,6 +9,7 @@
 #include "model/facts-unready.h"
 #include "model/logins.h"
 #include "model/manifests.h"
+#include "name-checks.h"
 #include "owner.h"
 #include "reconcile/order/drain.h"
 #include "reconcile/secrets/existing.h"
@@ -232,6 +233,7 @@ int desire_fill(const DesireInput *input, Desire *desire, MrError *err) {
         entities_lower(&loading, desire->wanted, desire->found);
         settle_health(&loading, &desire->health);
         work_limit_pause(&loading);
+        name_checks_run(desire->parts, desire->wanted, facts);
         desire->lacks_handshake = loaded_is_any_unknown(&loading);
         add_unready(facts, desire->arena, &desire->health);
         desire->owner = mr_owner_key(desire->arena, &document->resource);

@@ -6,6 +6,7 @@ core_sources += files(
   'identity.c',
   'ignored.c',
   'loaded.c',
+  'name-checks.c',
   'offline.c',
   'plan.c',
   'readiness.c',

@@ -104,6 +104,13 @@ int reference_text(const char *text, const MrManifests *manifests, const MrFacts
         return expand(text, (Scope){.manifests = manifests, .facts = facts}, arena, ret, err);
 }
 
+const char *reference_host(const char *text, const MrManifests *manifests, MrArena *arena) {
+        Scope scope = {.manifests = manifests, .is_for_display = true};
+        const char *host = NULL;
+
+        return expand(text, scope, arena, &host, NULL) == 0 ? host : NULL;
+}
+
 /* Resolves the known items of a list "A,B", without duplicates. Returns 1 if none is known. */
 static int known_text(const char *text, const MrManifests *manifests, MrArena *arena,
                       const char **ret, MrError *err) {

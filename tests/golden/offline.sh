@@ -87,3 +87,40 @@ from_build() { # FILE|FOLDER...
 both=$(from_build specs other.yaml)
 verdict "millctl in the build tree plans a folder and a file together" "$(diff <(echo "$both") <(from_build specs && from_build other.yaml) &&
         grep -L -e '^create .*my-cluster-kafka-2' <<<"$both")"
+
+lacked() { # PLATFORM NAMES CONFIGURATION: the hosts that the plan misses in a certificate for CN=cn.example.com
+        openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -noenc -subj /CN=cn.example.com -addext "subjectAltName=$2" \
+                -keyout "$scratch/own.key" -out "$scratch/own.crt" 2>/dev/null
+        install -m 644 /dev/stdin "$scratch/own.yaml" <<EOF
+{apiVersion: v1, kind: Secret, metadata: {name: own}, data: {crt: $(base64 -w0 "$scratch/own.crt"), key: $(base64 -w0 "$scratch/own.key")}}
+---
+{apiVersion: kafka.strimzi.io/v1beta2, kind: Kafka, metadata: {name: c}, spec: {zookeeper: {replicas: 1, storage: {type: ephemeral}},
+  kafka: {replicas: 1, storage: {type: ephemeral}, listeners: [{name: own, port: 9093, tls: true, type: ${3%% *},
+    configuration: {brokerCertChainAndKey: {secretName: own, certificate: crt, key: key}, ${3#* }}}]}}}
+EOF
+        as_nobody ./millctl plan --platform "$1" -f own.yaml >"$scratch/own" 2>&1 || tail -n 3 "$scratch/own"
+        grep -oP 'the certificate lacks \K.*(?=, so clients)' "$scratch/own" | sed 's/ ([^)]*)//g; s/, /,/g' | grep . || echo nothing
+}
+
+while read -r platform names expected listener; do
+        verdict "on $platform, a certificate for $names lacks $expected for the listener $listener" \
+                "$(lacked "$platform" "$names" "$listener " | grep -vxF "$expected")"
+done <<'EOF'
+rhel-baremetal DNS:a.example.com nothing internal
+rhel-baremetal DNS:A.Example.com nothing internal advertisedHostTemplate: a.example.COM
+rhel-baremetal DNS:*.example.com nothing internal advertisedHostTemplate: a.example.com
+rhel-baremetal DNS:*.example.com a.b.example.com internal advertisedHostTemplate: a.b.example.com
+rhel-baremetal DNS:*.example.com example.com internal advertisedHostTemplate: example.com
+rhel-baremetal DNS:a.example.com cn.example.com internal advertisedHostTemplate: cn.example.com
+rhel-baremetal IP:192.0.2.1 nothing internal advertisedHostTemplate: cn.example.com
+rhel-baremetal IP:192.0.2.1 nothing internal advertisedHostTemplate: 192.0.2.1
+rhel-baremetal DNS:192.0.2.1 192.0.2.1 internal advertisedHostTemplate: 192.0.2.1
+rhel-baremetal IP:2001:db8:0::1 nothing internal brokers: [{broker: 0, advertisedHost: "[2001:db8::1]"}]
+kubernetes DNS:*.default.svc c-kafka-0-0.c-kafka-brokers.default.svc internal
+kubernetes DNS:*.c-kafka-brokers.default.svc c-kafka-bootstrap.default.svc internal
+kubernetes DNS:*.default.svc nothing cluster-ip
+kubernetes DNS:*.default.svc.cluster.local,DNS:*.c-kafka-brokers.default.svc.cluster.local nothing internal useServiceDnsDomain: true
+kubernetes DNS:a.example.com nothing internal advertisedHostTemplate: a.example.com
+kubernetes DNS:a.example.com nothing loadbalancer
+openshift DNS:a.example.com all.example.com,b0.example.com route bootstrap: {host: all.example.com}, hostTemplate: "b{nodeId}.example.com"
+EOF

@@ -26,6 +26,7 @@ sim_tests += [
   'known-slips',
   'leaders',
   'leftovers',
+  'listeners',
   'machines',
   'lost-logs',
   'majority',

@@ -7,6 +7,7 @@
 #include "ctl/follower.h"
 #include "ctl/table.h"
 #include "sdk/alloc.h"
+#include "sdk/name-check.h"
 #include "sdk/str.h"
 
 #define ACTION "strimzi.io/rebalance"
@@ -169,14 +170,25 @@ static void print_load(const MrTree *load, FILE *out) {
         table_print(&table, out);
 }
 
+static void print_warnings(const Command *command, FILE *out) {
+        const MrTree *conditions = mr_tree_find(command->task.tree, "status.conditions", false);
+
+        for (size_t i = 0; i < mr_tree_size(conditions); i++) {
+                const MrTree *one = mr_tree_at(conditions, i);
+                if (mr_streq(mr_tree_get_string(one, "reason"), MR_CERTIFICATE_NAMES))
+                        fprintf(out, "\nWarning: %s\n", mr_tree_get_string(one, "message") ?: "");
+        }
+        if (text_at(command, "status.proposal.weakness"))
+                fprintf(out, "\nWarning: %s\n", text_at(command, "status.proposal.weakness"));
+}
+
 static void print_proposal(const Command *command) {
         const MrTree *status = mr_tree_get(command->task.tree, "status"),
                      *result = mr_tree_get(status, "optimizationResult");
         FILE *out = command->ctl->out;
 
         print_load(mr_tree_get(status, "brokerLoad"), out);
-        if (text_at(command, "status.proposal.weakness"))
-                fprintf(out, "\nWarning: %s\n", text_at(command, "status.proposal.weakness"));
+        print_warnings(command, out);
         if (mr_tree_size(mr_tree_find(status, "proposal.moves", false)) == 0 &&
             mr_tree_get_int(result, "numLeaderMovements", 0) == 0) {
                 fputs("\nNothing has to move.\n", out);

@@ -14,6 +14,7 @@
 #include "private.h"
 #include "reconcile/ignored.h"
 #include "reconcile/readiness.h"
+#include "sdk/name-check.h"
 
 #define HELD_UP "RestartHeldUp"
 #define APPROVAL_NEEDED "ApprovalNeeded"
@@ -274,7 +275,8 @@ static void report_members(Reporter *reporter, const Tracked *owner, const MrFac
 }
 
 /* The next pass of the owner acts on a new status. */
-static void report_task(Reporter *reporter, Tracked *owner, const MrTaskReport *report) {
+static void report_task(Reporter *reporter, Tracked *owner, const MrTaskReport *report,
+                        const MrParts *parts) {
         const MrResource *resource = report->resource;
         const Tracked *task =
                 cache_get(reporter->cache, resource->kind->name, resource->ns, resource->name);
@@ -286,6 +288,10 @@ static void report_task(Reporter *reporter, Tracked *owner, const MrTaskReport *
                 add_condition(status, old, CONDITION_READY, "False",
                               report->reason ? report->reason : report->state, report->message);
         add_warnings(reporter, task, status, old, NULL);
+        for (const MrNameCheck *check = mr_parts_name_checks(parts); check; check = check->next)
+                if (check->task == resource && check->warning)
+                        add_warning(reporter, task, status, old, MR_CERTIFICATE_NAMES,
+                                    check->warning);
         if (report->warning.value)
                 add_warning(reporter, task, status, old, report->warning.key,
                             report->warning.value);
@@ -399,7 +405,7 @@ void status_report(Reporter *reporter, Tracked *tracked, const Desire *desire, c
         report_status(reporter, tracked, desire, &standing, old);
         report_members(reporter, tracked, facts, &standing);
         for (const MrTaskReport *task = desire->tasks; task; task = task->next)
-                report_task(reporter, tracked, task);
+                report_task(reporter, tracked, task, desire->parts);
 }
 
 /* A failure stands until its steps succeed. A paused tenant records no intent, as it does not act.

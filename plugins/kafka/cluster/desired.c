@@ -34,6 +34,7 @@
 #include "plugins/kafka/listeners/exposure.h"
 #include "plugins/kafka/listeners/listener.h"
 #include "plugins/kafka/listeners/oauth.h"
+#include "plugins/kafka/listeners/own-names.h"
 #include "plugins/kafka/migration/migration.h"
 #include "plugins/kafka/policy.h"
 #include "plugins/kafka/rebalance/moves.h"
@@ -395,6 +396,7 @@ int kafka_desire(const MrResource *resource, const KafkaSpec *spec, const MrFact
         ret->sweep_ms = policy_interval_ms(resource);
         if (resource->is_deleted)
                 return 0;
+        own_names_check(&cluster, ret);
         desired_lacks(ret, NULL, kafka_lacks(resource, spec, facts, arena));
         if (!has_broker(&cluster))
                 desired_lacks(ret, NULL, cluster.lacks);

@@ -4,6 +4,7 @@ kafka_sources += files(
   'exposure.c',
   'listener.c',
   'oauth.c',
+  'own-names.c',
   'rules.c',
   'services.c',
   'spec.c',

@@ -30,6 +30,8 @@ typedef struct Replay {
 int64_t replicas_added(Replicas from, Replicas to);
 /* Sets the targets of the moves that are left. If no batch may begin, it sets job->waits. */
 Replay proposal_replay(Job *job, const MrTree *proposal);
+/* The brokers that get a replica, or become a preferred leader. `proposal` may be NULL. */
+Replicas proposal_receivers(const KafkaCluster *cluster, const MrTree *proposal);
 int64_t proposal_bytes_left(const Job *job, const MrTree *proposal);
 /* Whether the brokers that get a replica are still in the spec. */
 bool proposal_keeps(const Job *job, Move move);

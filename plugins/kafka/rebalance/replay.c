@@ -58,6 +58,28 @@ static int64_t bytes_left(const Job *job, const RebalancePartition *partition, F
         return replica->volume == move.to.ids[0] ? 0 : replica->bytes;
 }
 
+static void add_receivers(FixedMove move, size_t most, Replicas *all) {
+        for (size_t i = 0; move.broker < 0 && i < move.to.n && all->n < most; i++) {
+                int32_t id = move.to.ids[i];
+                bool gains = i == 0 ? id != move.from.ids[0] : !replicas_have(move.from, id);
+                if (gains && !replicas_have(*all, id))
+                        all->ids[all->n++] = id;
+        }
+}
+
+Replicas proposal_receivers(const KafkaCluster *cluster, const MrTree *proposal) {
+        _cleanup_(mr_arena_freep) MrArena *scratch = mr_arena_new();
+        const MrTree *moves = mr_tree_get(proposal, "moves");
+        Replicas all = {.ids = mr_arena_new_array(cluster->arena, int32_t, cluster->n_nodes + 1)};
+        FixedMove move;
+
+        for (size_t i = 0; i < mr_tree_size(moves); i++)
+                for (const char *text = mr_tree_string(mr_tree_at(moves, i)) ?: "";
+                     move_text_read(&text, scratch, &move);)
+                        add_receivers(move, cluster->n_nodes, &all);
+        return all;
+}
+
 int64_t proposal_bytes_left(const Job *job, const MrTree *proposal) {
         int64_t bytes = 0;
 

@@ -28,6 +28,10 @@ becomes_ready "one node" "$specs/kraft-one.yaml" 1
 check "one node: the client pod has the cluster's CA certificate" wait_for 120 "the file" has_file /authority/ca.crt
 check "one node: messages are written and read over the plain listener" passes in_clients $bootstrap:9092 demo ""
 check "one node: messages are written and read over TLS" passes in_clients $bootstrap:9093 demo "$tls"
+for codec in gzip snappy lz4 zstd; do
+        check "one node: the broker takes messages in $codec" passes in_clients $bootstrap:9092 demo "-z $codec -X linger.ms=200"
+done
+check "one node: the broker has loaded the native codecs" has_native_codecs kubectl exec my-cluster-dual-role-0-0 -- sh -c 'cat /proc/[0-9]*/maps'
 # The same pod, and no restart of what is in it.
 pod() { kubectl get pod my-cluster-dual-role-0-0 -o "jsonpath=$1"; }
 asks_for() { same "$1" "$(pod '{.spec.containers[0].resources.requests.cpu}')"; }

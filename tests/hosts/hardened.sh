@@ -10,7 +10,6 @@ export MILLRACE_VERSIONS=4.3.1
 
 h2() { on h2 "$@"; }
 finds() { on "$1" millctl check >"$scratch/findings"; grep -E "$2" "$scratch/findings" || fails cat "$scratch/findings"; } # HOST REGEX
-compressed_pass() { seq 100 | h1 kcat -P -b h1:9092 -t orders -z zstd -X acks=all && holds h1 orders 100; }
 remedy="usermod -s /bin/sh millrace-remote"
 
 package=${MILLRACE_PACKAGE:-$("$MILLRACE_REPOSITORY/packaging/build")} || bail "the package does not build"
@@ -92,7 +91,10 @@ for name in h1 h2; do
 done
 
 check "the node starts without user namespaces" wait_for 60 "the topic" ctl wait kafka/my-cluster kafkatopic/orders --timeout 10s
-check "the broker takes compressed messages, although /tmp is noexec" compressed_pass
+for codec in gzip snappy lz4 zstd; do
+        check "the broker takes messages in $codec, although /tmp is noexec" passes h1:9092 orders -z $codec -X linger.ms=200
+done
+check "the broker has loaded the native codecs" has_native_codecs h1 sh -c 'cat /proc/$(systemctl show -P MainPID "kafka@*")/maps'
 
 check "host unstandby names the command for a standby without a login" host_refuses "'millctl host leave --standby'" h1 millctl host unstandby h2
 before=$(all_pids)

@@ -223,6 +223,11 @@ host_install() { # HOST PACKAGE
                 { on "$1" journalctl -u millraced -n 20 --no-pager; return 1; }
 }
 
+# A client may send without the codec that it was given, and Java may fall back to slow code.
+has_native_codecs() { # CMD...: prints the broker's memory map
+        same "liblz4-java libsnappyjava libzstd-jni" "$("$@" | grep -oE 'liblz4-java|libsnappyjava|libzstd-jni' | sort -u | xargs)"
+}
+
 # As on RHEL, where Java 11 stays /usr/bin/java beside 17. Only its file "release" is Java 11's.
 java_11_outranks() { # HOST
         on "$1" sh -ec 'umask 022; home=/usr/lib/jvm/java-11-openjdk; mkdir -p $home/bin

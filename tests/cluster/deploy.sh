@@ -10,7 +10,7 @@ set_up "a node without our images" nodes_start 1 "$pause" "$dns"
 
 # The nodes allow plain HTTP for this address.
 registry=10.200.0.1:5000
-echo "{version: 0.1, storage: {filesystem: {rootdirectory: $scratch/registry}}, http: {addr: '$registry'}}" >"$scratch/registry.yml"
+echo "{version: 0.1, storage: {delete: {enabled: true}, filesystem: {rootdirectory: $scratch/registry}}, http: {addr: '$registry'}}" >"$scratch/registry.yml"
 "$(command -v docker-registry registry | head -n 1)" serve "$scratch/registry.yml" >"$scratch/registry.log" 2>&1 &
 at_exit "kill $!"
 set_up "the registry" wait_for 10 "the registry" curl -sf "http://$registry/v2/"
@@ -40,5 +40,23 @@ before=$(versions)
 check "a second run of deploy succeeds" deploy_all
 check "a second run of deploy keeps the daemon and its edited settings" same "$before" "$(versions)"
 check "a second run of deploy keeps Kafka's image" contains "which the registry already has" <"$scratch/said"
+check "deploy advises no switch for a sound image" lacks zstd -- cat "$scratch/said"
+
+# The node has the real image under this tag, so the broker keeps running.
+old=$registry/team/millrace-kafka:4.3.2
+digest_of() { skopeo inspect --tls-verify=false --format '{{.Digest}}' "docker://$1"; } # IMAGE
+broker_runs() { same "$1 true" "$(kubectl get pod my-cluster-dual-role-0-0 -o 'jsonpath={.spec.containers[0].image} {.status.containerStatuses[0].ready}')"; } # IMAGE
+set_up "the registry of an earlier release" eval 'skopeo delete --tls-verify=false "docker://$old-r2" &&
+        skopeo copy --dest-tls-verify=false "oci-archive:$pause" "docker://$old"'
+digest=$(digest_of "$old")
+check "deploy without --kafka says how to repair an earlier image" eval 'deploy --insecure "$registry/team" | contains "run this again with --kafka"'
+check "deploy builds a repaired image beside an earlier one" deploy_all
+check "deploy keeps the earlier image" same "$digest" "$(digest_of "$old")"
+check "deploy does not switch to the repaired image by itself" same "$before" "$(versions)"
+check "the printed command for the switch succeeds" sh -ec "$(grep '^  kubectl.* set env' "$scratch/said" || echo false)"
+check "the broker restarts with the repaired image" wait_for 180 "the broker" broker_runs "$old-r2"
+before=$(versions)
+check "deploy keeps the repaired image after the switch" eval 'deploy_all && same "$before" "$(versions)"'
+
 set_up "another installation" in_millrace annotate deployment millrace millrace.io/installed-by-
 check "an installation by other means is left alone" refuses "installed in another way" --insecure "$registry"

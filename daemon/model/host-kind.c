@@ -65,6 +65,10 @@ static const MrField status_fields[] = {
          .doc = "Its copy of the state, if it is a standby: Copying, Current or Stale. The control "
                 "host itself has Control."},
         {.name = "standbyError", .type = MR_TYPE_STRING, .doc = "Why its copy is stale."},
+        {.name = "missingIssuers",
+         .type = MR_TYPE_STRINGS,
+         .doc = "Of the control host or a standby: issuers that clusters use, and that its "
+                "hostd.yaml does not give them."},
         {},
 };
 

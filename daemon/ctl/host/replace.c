@@ -54,6 +54,17 @@ static void behind_note(Loss *loss, const MrTree *described) {
         }
 }
 
+/* A node needs a certificate with the name of its new host. */
+static void issuers_warn(Ctl *ctl, const char *cluster, const MrTree *described) {
+        TREE_EACH_IN (condition, mr_tree_get(described, "status"), "conditions") {
+                const char *reason = mr_tree_get_string(condition, "reason");
+                if (mr_streq(mr_tree_get_string(condition, "type"), "Warning") &&
+                    (mr_streq(reason, "IssuerMissing") || mr_streq(reason, "IssuerWaits")))
+                        fprintf(ctl->out, "Warning: %s: %s\n", cluster,
+                                mr_tree_get_string(condition, "message"));
+        }
+}
+
 static void cluster_ask(Loss *loss, const char *ns, const char *name) {
         _cleanup_free_ char *target = api_own_target(ns, "kafkas", name, "describe"),
                             *cluster = mr_strf("%s/%s", ns, name);
@@ -63,6 +74,7 @@ static void cluster_ask(Loss *loss, const char *ns, const char *name) {
         int r = api_get(loss->ctl, target, &described, &err);
         _cleanup_(mr_tree_freep) MrTree *ids = lost_ids(loss, ns, described);
         brokers_note(loss, ns, described);
+        issuers_warn(loss->ctl, cluster, described);
         if (mr_tree_size(ids) > 0)
                 behind_note(loss, described);
         /* Without its nodes, the cluster cannot be cleared. */

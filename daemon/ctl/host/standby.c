@@ -103,6 +103,14 @@ static int standby_add(Ctl *ctl, const MrTree *host, MrError *err) {
         return r < 0 ? r : backup_notify(ctl, false, err);
 }
 
+static void print_missing_issuers(Ctl *ctl, const char *name, const MrTree *host) {
+        const MrTree *missing = mr_tree_find(host, "status.missingIssuers", false);
+
+        for (size_t i = 0; i < mr_tree_size(missing); i++)
+                fprintf(ctl->out, "%s: lacks the issuer %s; see 'millctl explain IssuerMissing'\n",
+                        name, mr_tree_string(mr_tree_at(missing, i)));
+}
+
 static int copy_wait(Ctl *ctl, const char *name, MrError *err) {
         int64_t limit = ctl->options.timeout_sec < 0 ? WAIT_SEC : ctl->options.timeout_sec;
         _cleanup_free_ char *shown = NULL;
@@ -120,6 +128,7 @@ static int copy_wait(Ctl *ctl, const char *name, MrError *err) {
                         fprintf(ctl->out, "%s: standby %s\n", name,
                                 mr_streq(state, STANDBY_CURRENT) ? "with a current copy"
                                                                  : "once another host takes over");
+                        print_missing_issuers(ctl, name, mr_tree_get(hosts, name));
                         return 0;
                 }
                 if (seconds >= limit) {

@@ -217,6 +217,7 @@ void hosts_reconcile(Hosts *hosts, Tracked *tracked) {
                               : (State){"Unsupported", "this platform chooses its machines itself"};
         report_outage(hosts, tracked, &state);
         standby_report(hosts->standbys, tracked, status);
+        hosts_report_issuers(hosts, host->name, status);
         status_report_state(hosts->reporter, tracked, status, state.reason, state.message);
         if (!machine.is_late)
                 monitor_note_fresh(hosts->monitor, tracked, NULL, NULL);

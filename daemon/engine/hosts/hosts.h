@@ -29,6 +29,9 @@ int hosts_add_taken(Hosts *hosts, MrError *err) _must_check_;
 /* Writes the status of a Host, or ends its deletion, which frees `tracked`. */
 void hosts_reconcile(Hosts *hosts, Tracked *tracked);
 
+/* Warns if the control host or a standby lacks an issuer of the cluster. */
+void hosts_check_issuers(Hosts *hosts, Tracked *tracked, const Desire *desire);
+
 void hosts_forget(Tracked *tracked);
 /* Keeps a resource's result of machine_stops(). It outlasts failed passes. */
 void hosts_note_stops(Hosts *hosts, Tracked *tracked, MrTree *take_stops);

@@ -1,5 +1,6 @@
 core_sources += files(
   'hosts.c',
+  'issuers.c',
   'shutdown.c',
   'standby.c',
 )

@@ -4,11 +4,16 @@
 
 typedef struct HostState {
         MrTree *stops;   /* of a cluster: see machine_stops(); NULL: not known */
+        MrTree *issuers; /* of a cluster: the names of those that it uses, as keys */
         bool is_offline; /* of a Host: its outage was reported */
 } HostState;
 
 /* Blocks or allows the shutdown of a machine. */
 void hosts_inhibit(Hosts *hosts, const char *machine);
 
+/* Adds the issuers that it lacks to the status of the control host or a standby. */
+void hosts_report_issuers(const Hosts *hosts, const char *name, MrTree *status);
+
+bool standby_exists(const Standbys *standbys, const char *name);
 /* Adds the state of its copy to the status of a Host that is a standby. */
 void standby_report(Standbys *standbys, const Tracked *host, MrTree *status);

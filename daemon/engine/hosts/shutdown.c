@@ -6,8 +6,10 @@
 #include "private.h"
 
 void hosts_forget(Tracked *tracked) {
-        if (tracked->hosts)
-                mr_tree_free(tracked->hosts->stops);
+        if (!tracked->hosts)
+                return;
+        mr_tree_free(tracked->hosts->stops);
+        mr_tree_free(tracked->hosts->issuers);
         free(TAKE(tracked->hosts));
 }
 

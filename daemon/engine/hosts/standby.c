@@ -313,6 +313,13 @@ void standbys_free(Standbys *standbys) {
 
 /* --- status */
 
+bool standby_exists(const Standbys *standbys, const char *name) {
+        LIST_EACH (Standby, standby, &standbys->all)
+                if (standby->key && mr_streq(standby->name, name))
+                        return true;
+        return false;
+}
+
 /* It has no time, because each new status causes another copy. */
 void standby_report(Standbys *standbys, const Tracked *host, MrTree *status) {
         const Standby *standby = standby_of(standbys, host);

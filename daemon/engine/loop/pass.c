@@ -140,6 +140,7 @@ static int follow_cluster(Engine *engine, Pass *pass, MrError *err) {
                 return r < 0 ? r : PASS_WAITS;
         system_follow_cluster(engine->tenants, tracked, pass->desire, pass->facts);
         standby_warn(engine->standbys, pass->desire);
+        hosts_check_issuers(&engine->hosts, tracked, pass->desire);
         if (pass->unusable.message)
                 mr_parts_warn(pass->desire->parts, "Relocation", "%s", pass->unusable.message);
         monitor_warn_if_slow(tracked, pass->desire, pass->plan);

@@ -75,6 +75,9 @@ void host_issuers_observe(const HostConfig *config, MrTree *facts) {
                         mr_tree_set_string(entry, MR_ISSUER_HOST,
                                            mr_tree_get_string(facts, "fqdn"));
                 mr_tree_set_string(entry, MR_ISSUER_PROFILE, issuers[i].profile);
+                for (size_t k = 0; k < issuers[i].namespaces.n; k++)
+                        mr_tree_append(mr_tree_need_list(entry, MR_ISSUER_NAMESPACES),
+                                       mr_tree_new_string(issuers[i].namespaces.items[k]));
         }
 }
 

@@ -79,6 +79,7 @@ MrTree *sim_host_describe(MrTree *answer, const char *name, const MrTree *distri
         mr_tree_set_string(mr_tree_need_map(host, "storage_classes"), "disks",
                            "/var/lib/millrace-disks");
         mr_tree_set_string(mr_tree_need_map(host, "labels"), "zone", "west");
+        mr_tree_set(host, "issuers", mr_json_parse("{\"nodes\": {}, \"users\": {}}"));
         mr_tree_set(host, "distributions", mr_tree_copy(distributions));
         return host;
 }

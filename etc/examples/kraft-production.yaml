@@ -22,6 +22,7 @@ spec:
       transaction.state.log.replication.factor: 3
       transaction.state.log.min.isr: 2
       auto.create.topics.enable: false
+      max.decompressed.message.bytes: 16777216         # or one crafted batch stops a broker
 ---
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaNodePool

@@ -10,6 +10,7 @@ static const struct Advisory {
         const char *first;    /* the first affected release; NULL: older than all known ones */
         const char *fixes[5]; /* oldest first. Each holds for its minor line, the last for all */
         const char *harm;
+        const char *option; /* without which the fix has no effect; may be NULL */
 } advisories[] = {
         /* clang-format off */
         {"CVE-2026-110985", EXPOSES_NO_KEYS,   "4.1.0", {"4.2.2", "4.3.1"},
@@ -22,6 +23,8 @@ static const struct Advisory {
          "a crafted request exhausts a broker's memory"},
         {"CVE-2026-111115", EXPOSES_BROKER,    NULL,    {"4.2.2", "4.3.2"},
          "a crafted request exhausts a broker's memory"},
+        {"CVE-2026-114349", EXPOSES_BROKER,    NULL,    {"4.2.2", "4.3.2"},
+         "a crafted batch exhausts a broker's memory", "max.decompressed.message.bytes"},
         {"CVE-2025-27818",  EXPOSES_CONNECT,   NULL,    {"3.9.1"},
          "a connector's login options run code on the worker"},
         {"CVE-2025-27817",  EXPOSES_CONNECT,   NULL,    {"3.9.1"},
@@ -69,9 +72,12 @@ void advisories_warn(const Exposed *exposed, MrParts *parts) {
 
         for (size_t i = 0; i < MR_ELEMENTS(advisories); i++) {
                 const struct Advisory *one = &advisories[i];
-                if (affects(one, exposed->version, exposed->exposures))
-                        list = list ? mr_arena_strf(arena, "%s, %s", list, one->id)
-                                    : mr_arena_strf(arena, "%s (%s)", one->id, one->harm);
+                if (!affects(one, exposed->version, exposed->exposures))
+                        continue;
+                list = list ? mr_arena_strf(arena, "%s, %s", list, one->id)
+                            : mr_arena_strf(arena, "%s (%s)", one->id, one->harm);
+                if (one->option)
+                        list = mr_arena_strf(arena, "%s (whose fix needs %s)", list, one->option);
         }
         if (!list)
                 return;

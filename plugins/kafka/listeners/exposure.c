@@ -10,11 +10,14 @@
 #define HANDLER_OPTION "oauthbearer.sasl.server.callback.handler.class"
 #define VALIDATOR_OPTION "sasl.oauthbearer.jwt.validator.class"
 #define KEYS_OPTION "sasl.oauthbearer.jwks.endpoint.url"
+#define EXPECTED "sasl.oauthbearer.expected."
+#define WAIVER "sasl.oauthbearer.allow.unverified."
 
 typedef struct Port {
         const KafkaCluster *cluster;
         const MrPairs *properties;
         const char *name; /* of the listener in Kafka: "TOKENS-9094" */
+        ClusterExposure *out;
 } Port;
 
 static const char *own_option(const Port *port, const char *key) {
@@ -30,7 +33,7 @@ static const char *bearer_option(const Port *port, const char *key) {
                 own_option(port, mr_arena_strf(port->cluster->arena, "oauthbearer.%s", key))
                         ?: own_option(port, key) ?: mr_pairs_get(port->properties, key);
 
-        return mr_is_empty(value) ? NULL : value;
+        return value && value[strspn(value, " ")] ? value : NULL;
 }
 
 static bool takes_tokens(const Port *port) {
@@ -61,49 +64,98 @@ static const char *field_of(const Port *port) {
         return "spec.inherited";
 }
 
-static void warn(const Port *port, const char *problem, const char *remedy, MrStrings *warnings) {
+static const char *warn(const Port *port, const char *problem, const char *remedy) {
         const char *text = mr_arena_strf(port->cluster->arena, "%s: the listener %s %s; %s",
                                          field_of(port), port->name, problem, remedy);
 
-        if (!mr_strings_has(warnings, text))
-                mr_strings_add(port->cluster->arena, warnings, text);
+        if (!mr_strings_has(&port->out->unchecked, text))
+                mr_strings_add(port->cluster->arena, &port->out->unchecked, text);
+        return text;
 }
 
-/* Other releases refuse to start. */
-static void warn_of_keys(const Port *port, MrStrings *warnings) {
-        const KafkaVersion *version = port->cluster->version;
-        const char *advisory = advisories_find(version, EXPOSES_NO_KEYS);
+/* `harm` is what the release does with this fault. NULL: it does not start. */
+static void warn_of_release(const Port *port, const char *fault, const char *harm,
+                            const char *remedy) {
+        const char *problem = mr_arena_strf(port->cluster->arena, "%s, so Kafka %s %s", fault,
+                                            port->cluster->version->name, harm ?: "does not start"),
+                   *text = warn(port, problem, remedy);
 
-        warn(port,
-             mr_arena_strf(port->cluster->arena,
-                           "has Kafka's OAuth validator and no source of keys, so Kafka %s %s%s%s",
-                           version->name, advisory ? "checks no signature (" : "does not start",
-                           advisory ?: "", advisory ? ")" : ""),
-             "set " KEYS_OPTION " in its options", warnings);
+        if (!harm && !port->out->refusal)
+                port->out->refusal = text;
 }
 
-static unsigned exposure_of_tokens(const Port *port, MrStrings *warnings) {
-        const char *handler = own_option(port, HANDLER_OPTION),
+static void warn_of_keys(const Port *port, bool is_default) {
+        const char *id =
+                is_default ? advisories_find(port->cluster->version, EXPOSES_NO_KEYS) : NULL;
+
+        warn_of_release(port, "has Kafka's OAuth validator and no source of keys",
+                        id ? mr_arena_strf(port->cluster->arena, "checks no signature (%s)", id)
+                           : NULL,
+                        "set " KEYS_OPTION " in its options");
+}
+
+/* Kafka 4.4 lets a user waive the check. A provider's reference may stand for "true". */
+static bool lacks_claim(const Port *port, const char *claim) {
+        MrArena *arena = port->cluster->arena;
+        const char *expected = bearer_option(port, mr_arena_strf(arena, EXPECTED "%s", claim)),
+                   *waiver = bearer_option(port, mr_arena_strf(arena, WAIVER "%s", claim));
+
+        return !expected && !mr_matches(waiver ?: "", " *[Tt][Rr][Uu][Ee] *|.*[$@][{].*");
+}
+
+static void warn_of_claims(const Port *port) {
+        bool issuer = lacks_claim(port, "issuer"), audience = lacks_claim(port, "audience");
+        const char *one = issuer ? "issuer" : "audience";
+        MrArena *arena = port->cluster->arena;
+
+        if (!issuer && !audience)
+                return;
+        warn_of_release(port,
+                        mr_arena_strf(arena, "expects no %s%s", one,
+                                      issuer && audience ? " and no audience" : ""),
+                        kafka_version_is_at_least(port->cluster->version, 4, 4)
+                                ? NULL
+                                : "accepts tokens that are not meant for it (CVE-2026-110952), and "
+                                  "4.4 does not start",
+                        mr_arena_strf(arena, "set " EXPECTED "%s%s in its options", one,
+                                      issuer && audience ? " and " EXPECTED "audience" : ""));
+}
+
+static unsigned exposure_of_validator(const Port *port) {
+        const char *keys = bearer_option(port, KEYS_OPTION),
                    *validator = kafka_version_is_at_least(port->cluster->version, 4, 1)
                                         ? bearer_option(port, VALIDATOR_OPTION)
                                         : NULL;
+        bool is_default = !validator || is_class(validator, "DefaultJwtValidator");
+
+        if (!is_default && is_class(validator, "ClientJwtValidator"))
+                warn(port, "has ClientJwtValidator, which checks no signature",
+                     "remove " VALIDATOR_OPTION ", and set " KEYS_OPTION);
+        if (!is_default && !is_class(validator, "BrokerJwtValidator"))
+                return 0;
+        if (keys) {
+                port->out->reads_keys = true;
+                warn_of_claims(port);
+        } else {
+                warn_of_keys(port, is_default);
+        }
+        return is_default ? EXPOSES_VALIDATOR | (keys ? 0 : EXPOSES_NO_KEYS) : 0;
+}
+
+static unsigned exposure_of_tokens(const Port *port) {
+        const char *handler = own_option(port, HANDLER_OPTION);
 
         if (!handler || is_class(handler, "OAuthBearerUnsecuredValidatorCallbackHandler")) {
                 warn(port, "accepts unsigned OAuth tokens, so anyone logs in under any name",
-                     "set " HANDLER_OPTION " in its options to a class that checks them", warnings);
+                     "set " HANDLER_OPTION " in its options to a class that checks them");
                 return 0;
         }
         if (!is_class(handler, "OAuthBearerValidatorCallbackHandler"))
                 return 0;
-        if (validator && is_class(validator, "ClientJwtValidator"))
-                warn(port, "has ClientJwtValidator, which checks no signature",
-                     "remove " VALIDATOR_OPTION ", and set " KEYS_OPTION, warnings);
-        if (validator && !is_class(validator, "DefaultJwtValidator"))
-                return 0;
-        if (bearer_option(port, KEYS_OPTION))
-                return EXPOSES_VALIDATOR;
-        warn_of_keys(port, warnings);
-        return EXPOSES_VALIDATOR | EXPOSES_NO_KEYS;
+        if (strstr(handler, ".secured.") && port->cluster->version->major >= 4)
+                warn_of_release(port, "names a class of Kafka 3", NULL,
+                                "remove \"secured.\" from the names of its handlers");
+        return exposure_of_validator(port);
 }
 
 void exposure_add_node(const KafkaCluster *cluster, const MrPairs *properties,
@@ -116,9 +168,10 @@ void exposure_add_node(const KafkaCluster *cluster, const MrPairs *properties,
         for (size_t i = 0; i < bound.n; i++) {
                 Port port = {cluster, properties,
                              mr_arena_strndup(cluster->arena, bound.items[i],
-                                              strcspn(bound.items[i], ":"))};
+                                              strcspn(bound.items[i], ":")),
+                             exposure};
                 if (takes_tokens(&port))
-                        exposure->bits |= exposure_of_tokens(&port, &exposure->unchecked);
+                        exposure->bits |= exposure_of_tokens(&port);
         }
 }
 

@@ -7,7 +7,9 @@
 
 typedef struct ClusterExposure {
         unsigned bits;       /* see Exposure in advisories.h */
-        MrStrings unchecked; /* a warning for each listener that checks no token's signature */
+        MrStrings unchecked; /* a warning for each listener that does not check tokens in full */
+        const char *refusal; /* the first of them with which the release does not start */
+        bool reads_keys;     /* Kafka's validator does, from a URL */
 } ClusterExposure;
 
 void exposure_add_node(const KafkaCluster *cluster, const MrPairs *properties,

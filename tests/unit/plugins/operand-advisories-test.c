@@ -18,7 +18,11 @@
 #define BEARER "org.apache.kafka.common.security.oauthbearer."
 #define HANDLER(class) ", oauthbearer.sasl.server.callback.handler.class: " class
 #define OF_KAFKA HANDLER(BEARER "OAuthBearerValidatorCallbackHandler")
-#define KEYS "sasl.oauthbearer.jwks.endpoint.url: 'https://login.example.com/keys'"
+#define URL "sasl.oauthbearer.jwks.endpoint.url: 'https://login.example.com/keys'"
+#define ISSUER ", sasl.oauthbearer.expected.issuer: i"
+#define AUDIENCE ", sasl.oauthbearer.expected.audience: a"
+#define WAIVED(claim, value) ", sasl.oauthbearer.allow.unverified." claim ": " value
+#define KEYS URL ISSUER AUDIENCE
 #define VALIDATOR(class) ", sasl.oauthbearer.jwt.validator.class: " class
 
 /* VERSION stands for the release. */
@@ -98,6 +102,8 @@ static void each_advisory_is_named_for_exactly_its_releases(void **state _unused
                 {"CVE-2026-112375", open_cluster, "none"},
                 {"CVE-2026-111108", open_cluster, until_october},
                 {"CVE-2026-111115", open_cluster, until_october},
+                {"CVE-2026-114349 (whose fix needs max.decompressed.message.bytes)", open_cluster,
+                 until_october},
                 {"CVE-2026-110985", TOKENS(OF_KAFKA), "4.1.*|4.2.[01]|4.3.0"},
                 {"CVE-2026-110985", TOKENS(OF_KAFKA ", " KEYS), "none"},
                 {"CVE-2026-33557", TOKENS(OF_KAFKA ", " KEYS), "4.1.[01]"},
@@ -192,6 +198,23 @@ static void an_adopted_listener_without_keys_gets_the_warning(void **state _unus
         assert_warning(ADOPTED(", " KEYS), "4.2.0", "UncheckedTokens", "");
 }
 
+/* The validators of Kafka 4.3.2 and 4.4.0 were given such options. */
+static void a_validator_without_issuer_or_audience_gets_a_warning(void **state _unused_) {
+        const char *reason = "UncheckedTokens";
+
+        assert_warning(TOKENS(OF_KAFKA ", " URL), "4.3.2", reason,
+                       ".*CVE-2026-110952.*; set .*expected.issuer and .*expected.audience .*");
+        assert_warning(ADOPTED(", " URL AUDIENCE), "4.2.0", reason, ".*APPS expects no issuer, .*");
+        assert_warning(TOKENS(OF_KAFKA ", " URL ISSUER WAIVED("audience", "false")), "4.4.0",
+                       reason,
+                       ".*4.4.0 does not start; set sasl.oauthbearer.expected.audience in .*");
+        assert_warning(TOKENS(OF_KAFKA ", " URL VALIDATOR(BEARER "BrokerJwtValidator")), "4.4.0",
+                       reason, ".*4.4.0 does not start; .*");
+        assert_warning(TOKENS(OF_KAFKA ", " URL ISSUER WAIVED("audience", "' TRUE'")), "4.4.0",
+                       reason, "");
+        assert_warning(TOKENS(OF_KAFKA ", " KEYS), "4.4.0", reason, "");
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(each_advisory_is_named_for_exactly_its_releases),
@@ -200,6 +223,7 @@ int main(void) {
                 cmocka_unit_test(a_validator_of_tokens_without_keys_gets_a_warning),
                 cmocka_unit_test(a_listener_that_takes_unsigned_tokens_gets_a_warning),
                 cmocka_unit_test(an_adopted_listener_without_keys_gets_the_warning),
+                cmocka_unit_test(a_validator_without_issuer_or_audience_gets_a_warning),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

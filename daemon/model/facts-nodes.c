@@ -15,8 +15,9 @@
 #include "strays.h"
 #include "unready.h"
 
-/* MrObservedNode cannot grow, so this key has no row. */
+/* MrObservedNode cannot grow, so these keys have no rows. */
 #define APPLIED_VERSION "applied_version"
+#define APPLIED_IMAGE "applied_image"
 
 static const char *const state_names[_MR_NODE_STATE_MAX] = {
         [MR_NODE_ABSENT] = "absent",     [MR_NODE_STOPPED] = "stopped",
@@ -160,6 +161,17 @@ const char *mr_node_applied_version(const MrFacts *facts, const char *node) {
                        ? mr_tree_get_string(facts->nodes[place_of(facts, node)].observed,
                                             APPLIED_VERSION)
                        : NULL;
+}
+
+const char *mr_node_applied_image(const MrFacts *facts, const char *node) {
+        return mr_facts_node(facts, node)
+                       ? mr_tree_get_string(facts->nodes[place_of(facts, node)].observed,
+                                            APPLIED_IMAGE)
+                       : NULL;
+}
+
+void mr_node_set_applied_image(MrTree *map, const char *image) {
+        mr_tree_set_string(map, APPLIED_IMAGE, image);
 }
 
 MrTree *mr_node_set_applied_version(MrTree *map, const char *version) {

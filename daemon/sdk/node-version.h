@@ -10,3 +10,7 @@ const char *mr_node_applied_version(const MrFacts *facts, const char *node);
 
 /* For platforms. `map` is from mr_node_write(), and `version` may be NULL. Returns the map. */
 MrTree *mr_node_set_applied_version(MrTree *map, const char *version);
+
+/* The same for the image of a container. NULL also stands for the platform's built-in default. */
+const char *mr_node_applied_image(const MrFacts *facts, const char *node);
+void mr_node_set_applied_image(MrTree *map, const char *image);

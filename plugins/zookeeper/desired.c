@@ -262,6 +262,14 @@ static void add_workload(const Ensemble *ensemble, int64_t i, const KafkaVersion
         mr_parts_add(parts, (MrPart){.kind = MR_PART_WORKLOAD, .workload = workload});
 }
 
+/* The ensemble stays with the brokers while their upgrade waits. */
+static const char *version_of_brokers(const MrParts *parts) {
+        PART_EACH (part, parts, MR_PART_WORKLOAD)
+                if (mr_streq(part->workload.role, "kafka"))
+                        return part->workload.version;
+        return NULL;
+}
+
 int zookeeper_desire(const MrResource *resource, const void *spec, const MrFacts *facts,
                      MrDesired *ret, MrError *err) {
         MrParts *parts = ret->parts;
@@ -273,8 +281,8 @@ int zookeeper_desire(const MrResource *resource, const void *spec, const MrFacts
 
         if (!migration_wants_zookeeper(&migration))
                 return 0;
-        const KafkaVersion *version =
-                kafka_version_wanted(migration.version, true, resource, facts);
+        const KafkaVersion *version = kafka_version_wanted(
+                version_of_brokers(parts) ?: migration.version, true, resource, facts);
         if (!version)
                 return mr_fail(err, MR_INVALID, "spec.kafka.version", "Kafka %s is not known",
                                migration.version);

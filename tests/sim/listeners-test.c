@@ -1,4 +1,4 @@
-/* Listeners that clients or a new release would refuse. */
+/* The names in a listener's own certificate. */
 
 #include "tenant-cluster.h"
 

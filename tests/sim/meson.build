@@ -45,6 +45,7 @@ sim_tests += [
   'preview-losses',
   'rebalance',
   'reboots',
+  'refused-upgrades',
   'relocation',
   'relocation-slips',
   'renewals',

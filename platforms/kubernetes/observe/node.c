@@ -91,6 +91,19 @@ static MrNodeFact fact_of_pod(const Seen *seen, const Object *set, const Object 
         };
 }
 
+/* The image as it was named, before an ImageStream resolved it. NULL for the default of
+ * lower_image(), which a fingerprint has in another form. */
+static const char *named_image(MrArena *arena, const Object *set) {
+        const char *image = mr_tree_get_string(set->state, "resolved")
+                                    ?: mr_tree_get_string(set->state, "image"),
+                   *tag = image ? strrchr(image, ':') : NULL;
+
+        if (!image || (tag && mr_starts_with(image, "docker.io/apache/") &&
+                       mr_streq(tag + 1, mr_tree_get_string(set->state, "version"))))
+                return NULL;
+        return mr_arena_strndup(arena, image, strcspn(image, "="));
+}
+
 /* Either `set` or `pod` may be NULL. */
 static void add_node(Seen *seen, const char *ns, const char *name, const Object *set,
                      const Object *pod) {
@@ -109,6 +122,7 @@ static void add_node(Seen *seen, const char *ns, const char *name, const Object 
                                   .run = pod ? pod->uid : NULL,
                                   .aliases = mr_tree_get_string(any->state, "aliases")});
         mr_node_set_applied_version(node, set ? mr_tree_get_string(set->state, "version") : NULL);
+        mr_node_set_applied_image(node, set ? named_image(seen->arena, set) : NULL);
         mr_tree_set_string(node, MR_UNREADY_KEY,
                            pod ? state_unready(seen->arena, pod->state, fact.state) : NULL);
         mr_tree_set(seen->out->nodes, seen_key(seen, ns, name), node);

@@ -55,6 +55,16 @@ const char *class_provider_alias(MrArena *arena, const MrPair *option) {
         return mr_arena_strndup(arena, alias, strlen(alias) - strlen(".class"));
 }
 
+MrStrings classes_jars(MrArena *arena, const MrPairs *options) {
+        MrStrings jars = {};
+
+        for (size_t i = 0; i < MR_ELEMENTS(classes); i++)
+                for (size_t k = 0; k < options->n; k++)
+                        if (strstr(options->items[k].value ?: "", classes[i].start))
+                                mr_strings_add(arena, &jars, classes[i].jar);
+        return jars;
+}
+
 /* Where `part` begins in the first text that has it. The name of a logger loads no class. */
 static const char *find_text(const MrTree *tree, const char *part) {
         const char *text = mr_tree_string(tree), *found = text ? strstr(text, part) : NULL;

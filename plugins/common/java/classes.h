@@ -14,6 +14,8 @@
 const char *class_current(const char *text);
 /* "secrets" of "config.providers.secrets.class", if the class is in PROVIDER_JAR. Else NULL. */
 const char *class_provider_alias(MrArena *arena, const MrPair *option);
+/* The jars whose classes the options name. */
+MrStrings classes_jars(MrArena *arena, const MrPairs *options);
 /* Gives a container PROVIDER_JAR if `options` name it, and its account's token if `spec` uses it.
  */
 void classes_supply(MrParts *parts, const MrFacts *facts, const MrPairs *options,

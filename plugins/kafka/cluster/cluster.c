@@ -229,19 +229,22 @@ static int check_roles(const KafkaCluster *cluster, MrError *err) {
         return 0;
 }
 
-int kafka_cluster_make(const MrResource *resource, const KafkaSpec *spec, const MrFacts *facts,
-                       MrParts *parts, KafkaCluster *ret, MrError *err) {
-        MrArena *arena = mr_parts_arena(parts);
+int kafka_cluster_make(KafkaCluster *given, MrError *err) {
+        const MrResource *resource = given->resource;
+        const MrFacts *facts = given->facts;
+        MrArena *arena = mr_parts_arena(given->parts);
         Migration migration = migration_of(resource, facts, arena);
+        const char *version = given->stays_on ? given->stays_on->name : migration.version;
         KafkaCluster cluster = {
                 .resource = resource,
-                .spec = spec,
+                .spec = given->spec,
                 .facts = facts,
-                .parts = parts,
+                .parts = given->parts,
                 .arena = arena,
-                .version = kafka_version_wanted(migration.version,
-                                                migration.is_active || migration.has_zookeeper,
-                                                resource, facts),
+                .stays_on = given->stays_on,
+                .image = mr_tree_string(mr_tree_find(resource->tree, "spec.kafka.image", false)),
+                .version = kafka_version_wanted(
+                        version, migration.is_active || migration.has_zookeeper, resource, facts),
                 .migration = migration,
                 .is_adopting = mr_adoption_phase(facts) != MR_ADOPTION_NONE,
                 .traffic = TRAFFIC_OWN,
@@ -283,7 +286,7 @@ int kafka_cluster_make(const MrResource *resource, const KafkaSpec *spec, const 
         ids_settle(&cluster);
         kafka_roles_settle(&cluster);
         kafka_leftovers_find(&cluster);
-        *ret = cluster;
+        *given = cluster;
         return 0;
 }
 

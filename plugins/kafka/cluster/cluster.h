@@ -89,6 +89,8 @@ typedef struct KafkaCluster {
         MrParts *parts; /* for approvals */
         MrArena *arena;
         const KafkaVersion *version;
+        const KafkaVersion *stays_on; /* in place of the spec's release, or NULL; see refusals.h */
+        const char *image;            /* NULL: the platform's choice */
         /* None of these is NULL. `view` has only an error if the probe's result is missing or
          * unreliable. The options and the cluster id in `raw_view` hold even then. */
         const ClusterView *view, *raw_view;
@@ -217,8 +219,8 @@ bool kafka_majority_after(const KafkaCluster *cluster, const KafkaNode *node);
 
 /* Refuses spec.zookeeper with a Kafka release that no longer supports ZooKeeper. */
 int kafka_check_mode(const MrResource *resource, const KafkaSpec *spec, MrError *err);
-int kafka_cluster_make(const MrResource *resource, const KafkaSpec *spec, const MrFacts *facts,
-                       MrParts *parts, KafkaCluster *ret, MrError *err);
+/* Derives the rest from `resource`, `spec`, `facts`, `parts` and `stays_on`. */
+int kafka_cluster_make(KafkaCluster *given, MrError *err);
 /* "my-cluster-kafka": name of the group, common name of the certificates. */
 const char *kafka_group(const KafkaCluster *cluster);
 size_t kafka_brokers(const KafkaCluster *cluster);

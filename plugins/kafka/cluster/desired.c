@@ -39,6 +39,7 @@
 #include "plugins/kafka/policy.h"
 #include "plugins/kafka/rebalance/moves.h"
 #include "plugins/kafka/relocation/relocation.h"
+#include "refusals.h"
 #include "sdk/drain.h"
 #include "sdk/spelling.h"
 #include "serving.h"
@@ -361,11 +362,11 @@ static bool has_broker(const KafkaCluster *cluster) {
 int kafka_desire(const MrResource *resource, const KafkaSpec *spec, const MrFacts *facts,
                  MrDesired *ret, MrError *err) {
         MrArena *arena = mr_parts_arena(ret->parts);
-        KafkaCluster cluster;
+        KafkaCluster cluster = {resource, spec, facts, ret->parts};
 
         int r = check_name(resource, err);
         if (r >= 0)
-                r = kafka_cluster_make(resource, spec, facts, ret->parts, &cluster, err);
+                r = refusals_make_cluster(&cluster, err);
         if (r >= 0)
                 r = add_parts(&cluster, ret->parts, err);
         if (r < 0)

@@ -19,6 +19,7 @@ kafka_sources += kafka_view_sources + files(
   'objects.c',
   'pitfalls.c',
   'quorum.c',
+  'refusals.c',
   'registrations.c',
   'release.c',
   'serving.c',

@@ -97,7 +97,7 @@ static void tag_workload(const KafkaCluster *cluster, const KafkaNode *node, MrP
         const MrTree *of_pool = pool ? mr_tree_find(pool->tree, "spec.resources", false) : NULL;
 
         workload->resources = of_pool ? of_pool : mr_tree_get(server, "resources");
-        workload->image = mr_tree_get_string(server, "image");
+        workload->image = cluster->image;
         workload->service = mr_arena_strf(arena, "%s-kafka-brokers", cluster->resource->name);
         workload->account = kafka_group(cluster);
         workload->selector = kafka_node_selector(cluster, node);

@@ -70,8 +70,7 @@ static const char *release_of_image(MrArena *arena, const char *image) {
 }
 
 static void warn_of_image(const KafkaCluster *cluster, MrParts *parts) {
-        const char *image =
-                mr_tree_string(mr_tree_find(cluster->resource->tree, "spec.kafka.image", false));
+        const char *image = cluster->image;
         const char *release = image ? release_of_image(cluster->arena, image) : NULL;
 
         if (release && java_is_in_container(cluster->facts) &&

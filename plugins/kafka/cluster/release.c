@@ -41,6 +41,11 @@ static int compare(const char *a, const char *b) {
         return x[0] != y[0] ? x[0] - y[0] : x[1] - y[1];
 }
 
+/* A format that only the awaited release has waits with it. */
+static const char *unless_awaited(const KafkaCluster *cluster, const char *asked) {
+        return cluster->stays_on && compare(asked, cluster->stays_on->name) > 0 ? NULL : asked;
+}
+
 /* The first existing node that runs a different release than the spec's. */
 static const MrNodeFact *first_of_another(const KafkaCluster *cluster) {
         for (size_t i = 0; i < cluster->n_nodes; i++) {
@@ -102,7 +107,8 @@ static bool holds_protocol(KafkaCluster *cluster) {
  * until all run the new release, even if the spec sets the new one. A second roll then raises it
  * (https://kafka.apache.org/39/documentation.html#upgrade_3_9_0). */
 static int check_protocol(KafkaCluster *cluster, MrError *err) {
-        const char *asked = mr_pairs_get(&cluster->spec->kafka->config, PROTOCOL);
+        const char *asked =
+                unless_awaited(cluster, mr_pairs_get(&cluster->spec->kafka->config, PROTOCOL));
         const char *own = cluster->version->protocol, *wanted = asked ?: mr_pairs_get(&cluster->inherited, PROTOCOL) ?: own;
         const char *highest, *lowest;
 
@@ -137,7 +143,7 @@ static int64_t level_seen(const KafkaCluster *cluster) {
 }
 
 static int check_metadata(KafkaCluster *cluster, MrError *err) {
-        const char *asked = cluster->spec->kafka->metadata_version;
+        const char *asked = unless_awaited(cluster, cluster->spec->kafka->metadata_version);
         const KafkaMetadata *own = kafka_metadata(cluster->version->metadata_version);
         const KafkaMetadata *wanted = asked ? kafka_metadata(asked) : own;
         const KafkaMetadata *oldest =

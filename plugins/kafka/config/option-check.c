@@ -193,13 +193,15 @@ static const char *without_listener(const char *key) {
         return rest ? rest + 1 : key;
 }
 
-static int check(const KafkaServer *server, const KafkaVersion *version, MrError *err) {
-        const MrPairs *config = &server->config;
-
+/* Without `server`, the options are those of a file, and may hold references. */
+static int check(const KafkaServer *server, const MrPairs *config, const KafkaVersion *version,
+                 MrError *err) {
         for (size_t i = 0; i < config->n; i++) {
                 const char *key = config->items[i].key;
                 const Option *option = option_find(without_listener(key), version);
-                if (!option || option_is_forbidden(server, key) ||
+                if (!option ||
+                    (server ? option_is_forbidden(server, key)
+                            : strstr(config->items[i].value, "@{") != NULL) ||
                     providers_are_used(config->items[i].value))
                         continue;
                 int r = option_check_value(option, config->items[i].value, err);
@@ -210,6 +212,10 @@ static int check(const KafkaServer *server, const KafkaVersion *version, MrError
                 }
         }
         return option_pairs_check(config, err);
+}
+
+int options_check_file(const MrPairs *options, const KafkaVersion *version, MrError *err) {
+        return check(NULL, options, version, err);
 }
 
 /* KRaft ignores this option, but Kafka 3 still exits if it names a version older than KRaft. */
@@ -233,7 +239,7 @@ int kafka_admit(const MrResource *resource, const KafkaSpec *spec, MrError *err)
         int r = kafka_check_mode(resource, spec, err);
         if (r < 0)
                 return r;
-        r = check(spec->kafka, version, err);
+        r = check(spec->kafka, &spec->kafka->config, version, err);
         if (r >= 0)
                 r = check_protocol(resource, spec->kafka, version, err);
         if (r < 0)
@@ -245,7 +251,7 @@ int kafka_admit(const MrResource *resource, const KafkaSpec *spec, MrError *err)
 void options_warn(const KafkaCluster *cluster, MrParts *parts) {
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 
-        if (check(cluster->spec->kafka, cluster->version, &err) < 0)
+        if (check(cluster->spec->kafka, &cluster->spec->kafka->config, cluster->version, &err) < 0)
                 mr_parts_warn(parts, "InvalidOption",
                               "spec.kafka.config%s: %s; no broker starts with it", err.path,
                               err.message);

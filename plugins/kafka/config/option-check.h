@@ -8,6 +8,8 @@
 
 /* Checks one value against the row of its option. The error has no path. */
 int option_check_value(const Option *option, const char *text, MrError *err);
+/* Checks all options of a node, also inherited ones. The error's path names one. */
+int options_check_file(const MrPairs *options, const KafkaVersion *version, MrError *err);
 /* Refuses such values in a new spec, and a version that does not support ZooKeeper. */
 int kafka_admit(const MrResource *resource, const KafkaSpec *spec, MrError *err);
 /* Warns about such a value that an earlier millrace accepted. */

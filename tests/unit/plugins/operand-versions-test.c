@@ -211,6 +211,41 @@ static void a_stopped_broker_does_not_hide_an_upgrade(void **state _unused_) {
         assert_string_equal(mr_work_declared(parts)->work->kind.name, "Upgrade");
 }
 
+static void brokers_and_zookeeper_stay_while_the_new_release_lacks_a_jar(void **state _unused_) {
+        _cleanup_(world_freep) World *world = world_of(
+                "apiVersion: kafka.strimzi.io/v1beta2\nkind: Kafka\nmetadata: {name: c}\n"
+                "spec: {kafka: {version: 3.9.1, replicas: 1, storage: {type: ephemeral}, " LISTENERS
+                ", config: {inter.broker.protocol.version: '3.9'}, authorization: {type: opa, url: "
+                "'http://opa'}}, zookeeper: {replicas: 1, storage: {type: ephemeral}}}");
+
+        world_see_nodes(world, "{\"c-kafka-0\": " TOLD("3.8.1", "") "}");
+        world_see_host(
+                world,
+                "{\"distributions\": [{\"software\": \"kafka\", \"version\": \"3.8.1\", \"libs\": "
+                "[\"opa-authorizer.jar\"]}, "
+                "{\"software\": \"kafka\", \"version\": \"3.9.1\", \"libs\": [\"a.jar\"]}]}");
+        _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
+        assert_true(is_warned(parts, "UpgradeWaits", "has no jar opa-authorizer"));
+        assert_string_equal(setting_of(parts, "c-kafka-0", "inter.broker.protocol.version"), "3.8");
+        assert_string_equal(mr_parts_find_workload(parts, "c-kafka-0")->workload.version, "3.8.1");
+        assert_string_equal(mr_parts_find_workload(parts, "c-zookeeper-0")->workload.version,
+                            "3.8.1");
+}
+
+static void an_upgrade_whose_spec_suits_neither_release_is_refused(void **state _unused_) {
+        _cleanup_(world_freep) World *world = world_of(
+                "apiVersion: kafka.strimzi.io/v1\nkind: Kafka\nmetadata: {name: c}\n"
+                "spec: {kafka: {version: 4.4.0, listeners: [{name: t, port: 9094, type: internal, "
+                "tls: true, authentication: {type: custom, sasl: true, listenerConfig: "
+                "{sasl.enabled.mechanisms: OAUTHBEARER, "
+                "oauthbearer.sasl.server.callback.handler.class: "
+                "org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler}}"
+                "}]}}\n" POOL("a", "1", "broker, controller", ""));
+
+        world_see_nodes(world, "{\"c-a-0\": " TOLD("4.3.2", BOTH) "}");
+        assert_refused(world, "spec.kafka.version", "set sasl.oauthbearer.jwks.endpoint.url");
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(the_protocol_is_that_of_the_release),
@@ -226,6 +261,8 @@ int main(void) {
                 cmocka_unit_test(a_release_may_stand_for_its_metadata_version),
                 cmocka_unit_test(a_pause_keeps_the_protocol_of_the_old_release),
                 cmocka_unit_test(a_stopped_broker_does_not_hide_an_upgrade),
+                cmocka_unit_test(brokers_and_zookeeper_stay_while_the_new_release_lacks_a_jar),
+                cmocka_unit_test(an_upgrade_whose_spec_suits_neither_release_is_refused),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

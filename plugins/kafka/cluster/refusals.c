@@ -1,0 +1,171 @@
+#include "refusals.h"
+
+#include <string.h>
+
+#include "environment.h"
+#include "node-version.h"
+#include "objects.h"
+#include "owner.h"
+#include "plugins/common/java/classes.h"
+#include "plugins/common/java/software.h"
+#include "plugins/common/version-choice.h"
+#include "plugins/kafka/config/option-check.h"
+#include "plugins/kafka/config/properties.h"
+#include "plugins/kafka/listeners/exposure.h"
+#include "sdk/foreign-names.h"
+#include "strays.h"
+
+#define ALLOWED_URLS "org.apache.kafka.sasl.oauthbearer.allowed.urls"
+
+/* --- what a release refuses */
+
+static const char *refused_option(const KafkaCluster *cluster, const MrPairs *options) {
+        _cleanup_error_ MrError err = MR_ERROR_INIT;
+
+        if (options_check_file(options, cluster->version, &err) >= 0)
+                return NULL;
+        return mr_arena_strf(cluster->arena, "config%s: %s", err.path, err.message);
+}
+
+/* A class may be in a jar of any name, so only a jar that the present release has counts. */
+static const char *lost_jar(const KafkaCluster *cluster, const MrPairs *options,
+                            const KafkaVersion *from) {
+        const char *to = cluster->version->name;
+        MrStrings jars = classes_jars(cluster->arena, options);
+
+        for (size_t i = 0; i < jars.n; i++)
+                if (software_has_jar(cluster->facts, CLUSTER_SOFTWARE, from->name, jars.items[i]) &&
+                    !software_has_jar(cluster->facts, CLUSTER_SOFTWARE, to, jars.items[i]))
+                        return mr_arena_strf(cluster->arena,
+                                             "its distribution has no jar %s; put it and those it "
+                                             "needs into its extras",
+                                             jars.items[i]);
+        return NULL;
+}
+
+/* A property can be set in jvmOptions, or in a variable such as KAFKA_OPTS. */
+static bool allows_urls(const MrResource *resource) {
+        _cleanup_buf_ MrBuf text = {};
+
+        if (resource)
+                mr_json_write(mr_tree_get(resource->tree, "spec"), 0, &text);
+        return strstr(mr_buf_text(&text), ALLOWED_URLS);
+}
+
+static const char *refused_listener(const KafkaCluster *cluster, const KafkaNode *node,
+                                    const MrPairs *options, const KafkaVersion *from) {
+        ClusterExposure exposure = {};
+
+        exposure_add_node(cluster, options, &exposure);
+        /* A node that runs Kafka 4 has the property from somewhere. */
+        if (!exposure.refusal && exposure.reads_keys && from->major < 4 &&
+            cluster->version->major >= 4 && !allows_urls(cluster->resource) &&
+            !allows_urls(kafka_node_pool(cluster, node)))
+                return "Kafka 4 reads OAuth keys only from allowed URLs; list them as " ALLOWED_URLS
+                       " in jvmOptions.javaSystemProperties";
+        return exposure.refusal;
+}
+
+/* Why a node that comes from another release does not start, and what to set; or NULL. */
+static const char *refusal_of(const KafkaCluster *cluster, const KafkaVersion *from) {
+        _cleanup_(mr_parts_freep) MrParts *scratch = mr_parts_new();
+        const char *why = NULL;
+
+        for (size_t i = 0; !why && i < cluster->n_nodes; i++) {
+                const KafkaNode *node = &cluster->nodes[i];
+                MrPairs options = kafka_properties(cluster, node, scratch).all;
+                why = refused_listener(cluster, node, &options, from) ?: refused_option(cluster, &options) ?: lost_jar(cluster, &options, from);
+        }
+        return why;
+}
+
+/* --- the present release */
+
+/* What the node runs, or else would start with. NULL if that is unknown. */
+static const KafkaVersion *release_of(const MrFacts *facts, const MrNodeFact *node) {
+        const char *name =
+                node ? node->version ?: mr_node_applied_version(facts, node->node) : NULL;
+
+        return name ? kafka_version(name, false) : NULL;
+}
+
+/* Spares most passes the trial. */
+static bool may_change(const KafkaCluster *given) {
+        const KafkaVersion *wanted = kafka_version_wanted(given->spec->kafka->version,
+                                                          cluster_has_zookeeper(given->resource),
+                                                          given->resource, given->facts);
+        const MrNodeFact *node;
+
+        for (size_t i = 0; (node = mr_facts_next_node_of(given->facts, given->resource, &i));)
+                if ((release_of(given->facts, node) ?: wanted) != wanted)
+                        return !given->resource->is_deleted;
+        return false;
+}
+
+/* The newest release of a node, other than the wanted one. NULL if there is none. */
+static const KafkaVersion *release_left(const KafkaCluster *cluster) {
+        const KafkaVersion *newest = NULL;
+
+        for (size_t i = 0; i < cluster->n_nodes; i++) {
+                const KafkaVersion *one = release_of(
+                        cluster->facts, mr_facts_node(cluster->facts, cluster->nodes[i].name));
+                if (one && one != cluster->version && (!newest || one > newest))
+                        newest = one;
+        }
+        return newest;
+}
+
+/* Whether the platform chooses this image by itself. Naming it could restart the pods. */
+static bool is_implied(const KafkaCluster *cluster, const char *image) {
+        const MrTree *listed =
+                mr_tree_get(mr_environment(cluster->facts)->images, CLUSTER_SOFTWARE);
+        const char *adopted =
+                mr_pairs_get(&cluster->resource->annotations, MR_ADOPTED_IMAGES_ANNOTATION);
+
+        return !image || mr_streq(image, mr_tree_get_string(listed, cluster->version->name)) ||
+               (!cluster->image && adopted && strstr(adopted, image));
+}
+
+/* The spec's image may hold the new release. Returns false if the former one is not known. */
+static bool keep_image(KafkaCluster *cluster) {
+        for (size_t i = 0; i < cluster->n_nodes; i++) {
+                const char *node = cluster->nodes[i].name,
+                           *image = mr_node_applied_image(cluster->facts, node);
+                if (!mr_streq(mr_node_applied_version(cluster->facts, node),
+                              cluster->version->name))
+                        continue;
+                cluster->image =
+                        is_implied(cluster, image) ? NULL : mr_arena_strdup(cluster->arena, image);
+                return true;
+        }
+        return !cluster->image || !java_is_in_container(cluster->facts);
+}
+
+static int stay(KafkaCluster *cluster, const KafkaVersion *present, const char *why, MrError *err) {
+        cluster->stays_on = present;
+        if (kafka_cluster_make(cluster, NULL) < 0 || refusal_of(cluster, present) ||
+            !keep_image(cluster))
+                return mr_fail(err, MR_INVALID, "spec.kafka.version", "%s", why);
+        kafka_block(cluster, "UpgradeWaits", "the nodes stay on Kafka %s, and %s", present->name,
+                    why);
+        return 0;
+}
+
+int refusals_make_cluster(KafkaCluster *cluster, MrError *err) {
+        if (!may_change(cluster))
+                return kafka_cluster_make(cluster, err);
+        _cleanup_(mr_parts_freep) MrParts *scratch = mr_parts_new();
+        KafkaCluster trial = *cluster;
+
+        trial.parts = scratch;
+        const KafkaVersion *present = kafka_cluster_make(&trial, NULL) < 0 || trial.is_adopting
+                                              ? NULL
+                                              : release_left(&trial);
+        const char *why = present ? refusal_of(&trial, present) : NULL;
+        if (!why)
+                return kafka_cluster_make(cluster, err);
+        return stay(cluster, present,
+                    mr_arena_strf(trial.arena, "the change to Kafka %s waits: %s",
+                                  trial.version->name, why),
+                    err);
+}

@@ -19,6 +19,15 @@
 
 /* --- what a release refuses */
 
+static const char *refused_metadata(const KafkaCluster *cluster) {
+        const KafkaMetadata *now = kafka_metadata(kafka_metadata_now(cluster));
+
+        return cluster->version->major >= 4 && now && now->level < kafka_metadata("3.3-IV3")->level
+                       ? "it needs metadata of version 3.3-IV3 or newer, so that version rises "
+                         "first"
+                       : NULL;
+}
+
 static const char *refused_option(const KafkaCluster *cluster, const MrPairs *options) {
         _cleanup_error_ MrError err = MR_ERROR_INIT;
 
@@ -69,7 +78,7 @@ static const char *refused_listener(const KafkaCluster *cluster, const KafkaNode
 /* Why a node that comes from another release does not start, and what to set; or NULL. */
 static const char *refusal_of(const KafkaCluster *cluster, const KafkaVersion *from) {
         _cleanup_(mr_parts_freep) MrParts *scratch = mr_parts_new();
-        const char *why = NULL;
+        const char *why = refused_metadata(cluster);
 
         for (size_t i = 0; !why && i < cluster->n_nodes; i++) {
                 const KafkaNode *node = &cluster->nodes[i];

@@ -246,6 +246,18 @@ static void an_upgrade_whose_spec_suits_neither_release_is_refused(void **state 
         assert_refused(world, "spec.kafka.version", "set sasl.oauthbearer.jwks.endpoint.url");
 }
 
+static void metadata_that_kafka_4_cannot_read_rises_first(void **state _unused_) {
+        _cleanup_(world_freep) World *world = world_of(
+                KRAFT_CLUSTER("version: 4.3.2, ") POOL("a", "1", "broker, controller", ""));
+
+        world_see_nodes(world, "{\"c-a-0\": " TOLD("3.9.1", BOTH) "}");
+        world_see_view(world, "kafka", "{\"features\": {\"\": {\"metadata.version\": \"4\"}}}");
+        _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
+        assert_true(is_warned(parts, "UpgradeWaits", "3.3-IV3"));
+        assert_string_equal(wanted_value(parts_setting(parts, "feature/", "metadata.version")),
+                            "21");
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(the_protocol_is_that_of_the_release),
@@ -263,6 +275,7 @@ int main(void) {
                 cmocka_unit_test(a_stopped_broker_does_not_hide_an_upgrade),
                 cmocka_unit_test(brokers_and_zookeeper_stay_while_the_new_release_lacks_a_jar),
                 cmocka_unit_test(an_upgrade_whose_spec_suits_neither_release_is_refused),
+                cmocka_unit_test(metadata_that_kafka_4_cannot_read_rises_first),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

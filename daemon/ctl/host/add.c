@@ -1,4 +1,5 @@
-/* millctl host add. It checks all machines before it changes the first. */
+/* millctl host add. It checks all machines before it changes the first. Several hosts carry
+ * MR_ADDING_LABEL until the last is connected, so that placement sees all of them or waits. */
 
 #include <string.h>
 
@@ -6,6 +7,7 @@
 #include "ctl/host/hosts.h"
 #include "sdk/alloc.h"
 #include "sdk/facts.h"
+#include "sdk/host-labels.h"
 #include "sdk/str.h"
 
 typedef struct Adding {
@@ -75,6 +77,10 @@ static void replacement_fill(const Adding *adding, MrTree *host) {
                 mr_tree_set(mr_tree_get(host, "spec"), "taints", mr_tree_copy(taints));
 }
 
+static MrTree *labels_of(MrTree *host) {
+        return mr_tree_need_map(mr_tree_need_map(host, "metadata"), "labels");
+}
+
 static MrTree *newcomer_document(const Adding *adding, size_t i) {
         const Newcomer *one = &adding->all[i];
         MrTree *host = host_document(one->name, one->address, one->port, one->facts);
@@ -83,8 +89,9 @@ static MrTree *newcomer_document(const Adding *adding, size_t i) {
         if (adding->replaces)
                 replacement_fill(adding, host);
         if (zone)
-                mr_tree_set_string(mr_tree_need_map(mr_tree_get(host, "metadata"), "labels"),
-                                   MR_ZONE_LABEL, zone);
+                mr_tree_set_string(labels_of(host), MR_ZONE_LABEL, zone);
+        if (adding->n > 1)
+                mr_tree_set_string(labels_of(host), MR_ADDING_LABEL, "true");
         return host;
 }
 
@@ -169,6 +176,37 @@ static int newcomer_enrol(Adding *adding, Newcomer *one, MrError *err) {
         return r < 0 ? r : newcomer_send(adding, one, false, err);
 }
 
+static bool is_newcomer(const Adding *adding, const char *name) {
+        for (size_t i = 0; i < adding->n; i++)
+                if (mr_streq(adding->all[i].name, name))
+                        return true;
+        return false;
+}
+
+/* Takes the label off this command's hosts if it has succeeded, and names the hosts that keep it.
+ * Those of others may belong to a command that still runs. */
+static int adding_finish(const Adding *adding, bool has_succeeded, MrError *err) {
+        _cleanup_(mr_tree_freep) MrTree *hosts = NULL, *patch = mr_tree_new_map();
+
+        mr_tree_set(labels_of(patch), MR_ADDING_LABEL, mr_tree_new_null());
+        int r = hosts_list(adding->ctl, &hosts, err);
+        for (size_t i = 0; r >= 0 && i < mr_tree_size(hosts); i++) {
+                const char *name = mr_tree_key(hosts, i);
+                if (!mr_tree_get(mr_tree_find(mr_tree_at(hosts, i), "metadata.labels", false),
+                                 MR_ADDING_LABEL) ||
+                    mr_streq(name, adding->replaces))
+                        continue;
+                if (has_succeeded && is_newcomer(adding, name))
+                        r = host_send(adding->ctl, "PATCH", name, patch, false, err);
+                else
+                        fprintf(adding->ctl->errors,
+                                "warning: no new node is placed until a 'millctl host add' with %s "
+                                "succeeds, or that host is removed\n",
+                                name);
+        }
+        return r;
+}
+
 int hosts_add(Ctl *ctl, char **logins, size_t n, const char *replaces, MrError *err) {
         _cleanup_(adding_done) Adding adding = {
                 .ctl = ctl,
@@ -188,11 +226,13 @@ int hosts_add(Ctl *ctl, char **logins, size_t n, const char *replaces, MrError *
                 r = brain_need(&adding.key, err);
         for (size_t i = 0; r >= 0 && i < n; i++)
                 r = newcomer_check(&adding, i, err);
-        if (ctl->options.dry_run)
+        if (r < 0 || ctl->options.dry_run)
                 return r;
         for (size_t i = 0; r >= 0 && i < n; i++)
                 r = newcomer_enrol(&adding, &adding.all[i], err);
         for (size_t i = 0; r >= 0 && i < n; i++)
                 r = host_wait(ctl, adding.all[i].name, NULL, err);
-        return r;
+        if (r < 0)
+                (void) adding_finish(&adding, false, NULL);
+        return r < 0 ? r : adding_finish(&adding, true, err);
 }

@@ -5,6 +5,7 @@
 
 #include "adoption.h"
 #include "homes-private.h"
+#include "host-labels.h"
 #include "rhel-baremetal/names.h"
 #include "str.h"
 
@@ -18,6 +19,24 @@ const char *homes_why_left(MrArena *arena, const MrMachine *machine) {
         if (successor)
                 return mr_arena_strf(arena, "is replaced by %s", successor);
         return machine->is_drained && !homes_is_maintained(machine) ? "is drained" : NULL;
+}
+
+const char *homes_why_incomplete(const Housing *housing) {
+        _cleanup_buf_ MrBuf names = {};
+
+        for (size_t i = 0; i < mr_tree_size(housing->machines); i++) {
+                const MrMachine *machine = &housing->decoded[i];
+                if (mr_tree_get(machine->labels, MR_ADDING_LABEL) && !machine->is_deleted &&
+                    !machine->replaced_by)
+                        mr_buf_printf(&names, "%s%s", names.size > 0 ? ", " : "",
+                                      mr_tree_key(housing->machines, i));
+        }
+        if (names.size == 0)
+                return NULL;
+        return mr_arena_strf(housing->arena,
+                             "'millctl host add' has not finished for %s; if it has stopped, run "
+                             "it again, and 'millctl host remove' a host that you give up",
+                             names.data);
 }
 
 static const char *why_unavailable(const Housing *housing, const MrMachine *machine) {

@@ -34,6 +34,9 @@ void homes_check_rules(const Housing *housing, MrManifests *out);
 bool homes_is_maintained(const MrMachine *machine);
 /* Why the nodes of a machine should go elsewhere, as in "is drained". NULL: they may stay. */
 const char *homes_why_left(MrArena *arena, const MrMachine *machine);
+/* Why no machine may be chosen now, or NULL. A node stays where it is placed, so the first host of
+ * a 'millctl host add' must not take the nodes of all. */
+const char *homes_why_incomplete(const Housing *housing);
 
 /* homes-advice.c */
 

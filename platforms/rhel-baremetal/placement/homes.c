@@ -264,13 +264,16 @@ static void place_new(const Housing *housing, PlaceInput *board, MrManifests *ou
         traits_read(housing, board);
         place_nodes(housing->arena, board->machines, board->n_machines, board->nodes,
                     board->n_nodes);
-        const char *awaited = awaited_machine(housing, board);
+        const char *awaited = awaited_machine(housing, board),
+                   *incomplete = homes_why_incomplete(housing);
+        if (incomplete)
+                mr_manifests_block(out, "NoHostFits", "new nodes get no host yet: %s", incomplete);
         for (size_t i = 0; i < housing->homes.n; i++) {
                 Home *home = &housing->homes.items[i];
                 PlaceNode *node = &board->nodes[i];
                 if (home->machine)
                         continue;
-                home->waits = awaited_data(housing, home);
+                home->waits = awaited_data(housing, home) ?: incomplete;
                 if (home->waits) {
                         node->machine = NULL;
                         continue;
@@ -348,6 +351,8 @@ static void decide_leaving(const Housing *housing, PlaceInput *board, size_t at,
         why = why ? mr_arena_strf(housing->arena, "host %s %s", home->machine, why) : NULL;
         bool fits = moved.machine && (target || is_worth_it(housing, board, &moved));
         const char *forbids = fits ? homes_origin_forbids(housing, home, moved.machine) : NULL;
+        if (fits && !forbids && !target)
+                forbids = homes_why_incomplete(housing);
         if (fits && !forbids) {
                 home->leaves =
                         mr_arena_strf(housing->arena, "it moves from %s to %s%s%s", home->machine,

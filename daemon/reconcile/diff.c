@@ -11,6 +11,7 @@
 #include "unreadable.h"
 
 struct Diff {
+        const MrParts *parts; /* may be NULL */
         Change *changes;
         size_t n, allocated;
 };
@@ -163,6 +164,7 @@ int diff_make(MrArena *arena, const PlanInput *input, Diff **ret, MrError *err) 
         const MrManifests *wanted = input->wanted, *found = input->found;
 
         (void) err;
+        diff->parts = input->parts;
         for (size_t i = 0, k = 0; i < mr_manifests_size(wanted) || k < mr_manifests_size(found);) {
                 const MrManifest *a = mr_manifests_at(wanted, i), *b = mr_manifests_at(found, k);
                 int order = compare_keys(a, b);
@@ -185,6 +187,19 @@ static MrTree *without_notes(const MrTree *settings) {
         return copy;
 }
 
+/* A node's version is not among its settings, and matters more than they do. */
+static const char *with_version(MrArena *arena, const Diff *diff, const MrNodeFact *fact,
+                                const char *reason) {
+        if (!diff->parts || !fact->version)
+                return reason;
+        PART_EACH (part, diff->parts, MR_PART_WORKLOAD)
+                if (mr_streq(part->workload.node, fact->node) && part->workload.version &&
+                    !mr_streq(part->workload.version, fact->version))
+                        return mr_arena_strf(arena, "version %s → %s, %s", fact->version,
+                                             part->workload.version, reason);
+        return reason;
+}
+
 const char *diff_restart_reason(MrArena *arena, const Diff *diff, const MrNodeWanted *wanted,
                                 const MrNodeFact *fact) {
         _cleanup_(mr_tree_freep) MrTree *before = without_notes(fact->settings),
@@ -192,7 +207,7 @@ const char *diff_restart_reason(MrArena *arena, const Diff *diff, const MrNodeWa
         const char *reason = before && after ? words_of_change(arena, before, after, NULL) : NULL;
 
         if (reason)
-                return reason;
+                return with_version(arena, diff, fact, reason);
         for (size_t i = 0; i < diff->n; i++) {
                 const Change *change = &diff->changes[i];
                 if (mr_streq(change->node, wanted->node) && change->wanted &&

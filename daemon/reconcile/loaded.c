@@ -174,6 +174,42 @@ const char *loaded_waits_for(const Loading *loading, const char *secret, const c
         return NULL;
 }
 
+bool loaded_is_replaced(const Loading *loading, const MrTrust *trust) {
+        PART_EACH (part, loading->parts, MR_PART_FILE)
+                if (refers_to(&part->file, trust->name, trust->key) &&
+                    find_file(loading->observed, &part->file) && !is_written(loading, &part->file))
+                        return true;
+        return false;
+}
+
+static bool shows_more(const Loading *loading, const MrFile *file) {
+        const MrTree *node = mr_tree_get(mr_facts_view(loading->facts, "tls"), file->node);
+        const char *content;
+
+        if (!node || mr_node_is_foreign(loading->facts, file->node) ||
+            reference_text(file->content, loading->wanted, loading->facts, loading->arena, &content,
+                           NULL) != 0)
+                return false;
+        MrStrings wanted = expected(loading, content, true);
+        for (size_t i = 0; i < file->shown_at.n; i++) {
+                const MrTree *names =
+                        mr_tree_get(mr_tree_get(node, file->shown_at.items[i]), "authorities");
+                for (size_t k = 0; k < mr_tree_size(names); k++)
+                        if (count_of(&wanted, mr_tree_string(mr_tree_at(names, k))) == 0)
+                                return true;
+        }
+        return false;
+}
+
+bool loaded_trusts_more(const Loading *loading, const MrTrust *trust) {
+        PART_EACH (part, loading->parts, MR_PART_FILE)
+                if (part->file.shows == MR_SHOWS_TRUST &&
+                    refers_to(&part->file, trust->name, trust->key) &&
+                    shows_more(loading, &part->file))
+                        return true;
+        return false;
+}
+
 /* A foreign process has files of its own, so a reload would not help. */
 bool loaded_shows_other(const Loading *loading, const MrFile *file) {
         const MrNodeFact *fact = mr_facts_node(loading->facts, file->node);

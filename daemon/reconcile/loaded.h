@@ -27,6 +27,10 @@ const char *loaded_waits_for(const Loading *loading, const char *secret, const c
 bool loaded_is_late(const Loading *loading, const char *name);
 /* The same for a file at hand. */
 bool loaded_shows_other(const Loading *loading, const MrFile *file);
+/* Whether a node has a file of this bundle with other content. */
+bool loaded_is_replaced(const Loading *loading, const MrTrust *trust);
+/* Whether a node is seen to accept a CA that its wanted file of this bundle lacks. */
+bool loaded_trusts_more(const Loading *loading, const MrTrust *trust);
 /* Whether the probe cannot tell if a running node has read a file that it should reload. */
 bool loaded_is_any_unknown(const Loading *loading);
 /* Whether the node presents an expired certificate that a restart would replace with a valid

@@ -65,3 +65,20 @@ check "the current review code is accepted" same "KafkaUser/default/ann accepted
 check "the accepted plan grants the ACL of the backup" wait_for 30 "the ACL" eval 'ctl kafka acls | grep "ann.*Write"'
 check "the review shows that nothing waits for consent" same "Nothing waits for consent." "$(ctl review)"
 check "no node was restarted" kept_running "$pids"
+
+# --- a CA's key was replaced after the backup
+
+check "clients get no time for a new CA" ctl annotate kafka my-cluster millrace.io/ca-grace-period=0
+check "a new key of the cluster CA is requested" ctl apply -f - <<-YAML
+	apiVersion: v1
+	kind: Secret
+	metadata: {name: my-cluster-cluster-ca, annotations: {strimzi.io/force-replace: "true"}}
+YAML
+check "the wait for the new key warns of another CA" eval 'ctl wait kafka/my-cluster --timeout 8m 2>&1 | contains "another CA: my-cluster-cluster-ca gets a new key"'
+h1 systemctl stop millraced
+check "the backup is restored again" ctl restore /root/millrace.backup --passphrase-file /root/passphrase
+h1 systemctl start millraced
+for verb in "review --timeout 1s" "plan kafka my-cluster" "wait kafka/my-cluster --timeout 1s"; do
+        check "millctl ${verb%% *} names the old CA" wait_for 60 "the plan" \
+                eval "{ ctl $verb 2>&1 || :; } | contains 'another CA: the nodes go back to my-cluster-cluster-ca'"
+done

@@ -21,6 +21,7 @@ sim_tests += [
   'fleet',
   'full-disks',
   'going-on',
+  'host-add',
   'ids',
   'issuers',
   'known-slips',

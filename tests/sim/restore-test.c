@@ -107,6 +107,7 @@ static void an_old_retention_waits_for_consent(void **state) {
 
         restore(sim, back_up_short_retention(sim));
         assert_has(reviewed(sim, "items"), "retention.ms: -1 → 60000");
+        assert_has(reviewed(sim, "items[0].losses"), "older than 1 minute are deleted");
         assert_unready(sim, TOPIC, "t", "millctl review");
         assert_true(consent(sim, "[KafkaTopic/default/t, KafkaTopic/default/other]") < 0);
         sweep(sim);
@@ -124,6 +125,7 @@ static void a_review_has_a_token_that_only_a_new_spec_changes(void **state) {
         sim_patch(sim, "Kafka", "c", "spec: {kafka: {jvmOptions: {'-Xmx': 640m}}}");
         settle(sim);
         restore(sim, backup);
+        assert_string_equal(reviewed(sim, "items[0].losses"), "");
         _cleanup_free_ char *first =
                 mr_strdup(sim_approval(sim, "Kafka", "c", "RestoreDiffers", "token"));
         sim_patch(sim, "Kafka", "c", "spec: {kafka: {jvmOptions: {'-Xmx': 576m}}}");
@@ -253,8 +255,73 @@ static void a_cluster_on_one_host_needs_no_standby(void **state) {
         assert_false(warns_after_backup(sim, 8));
 }
 
+#define NEW_KEY(secret)                                                                            \
+        "apiVersion: v1\nkind: Secret\nmetadata: {name: " secret                                   \
+        ", annotations: {strimzi.io/force-replace: 'true'}}\n"
+
+static void assert_review_begins_with_the_worst(Sim *sim, const char *newer, const char *words) {
+        _cleanup_free_ char *patch =
+                mr_strf("spec: {kafka: {version: %s, config: {a: 1, b: 1, c: 1, d: 1}}}", newer);
+
+        sim_patch(sim, "Kafka", "c", ANNOTATION("millrace.io/ca-grace-period", "0"));
+        settle(sim);
+        Store *backup = back_up(sim);
+        sim_patch(sim, "Kafka", "c", patch);
+        settle(sim);
+        _cleanup_(mr_tree_freep) MrTree *preview = sim_preview(sim, NEW_KEY("c-cluster-ca"));
+        sim_apply(sim, NEW_KEY("c-cluster-ca"));
+        sweep(sim);
+        settle(sim);
+        restore(sim, backup);
+        assert_has(reviewed(sim, "items[0].losses[0].message"), words);
+        assert_has(reviewed(sim, "items[0].losses[1].message"),
+                   "go back to c-cluster-ca of the backup (cluster-ca v0)");
+        assert_string_equal(reviewed(sim, "items[0].losses[2]"), "");
+        assert_true(mr_starts_with(sim_approval(sim, "Kafka", "c", "RestoreDiffers", "loss"),
+                                   "a downgrade"));
+        _cleanup_(mr_tree_freep) MrTree *plan = sim_plan(sim, "Kafka", "c");
+        assert_has(text_at(plan, "losses[0].message"), words);
+        assert_has(text_at(mr_tree_at(preview, 0), "losses"), "c-cluster-ca gets a new key");
+}
+
+static void a_review_names_the_downgrade_and_the_old_ca_with_zookeeper(void **state) {
+        Sim *sim = *state;
+
+        assert_review_begins_with_the_worst(sim, "3.9.2", "from version 3.9.2 to 3.9.1");
+        sim_patch(sim, "Kafka", "c", ANNOTATION("strimzi.io/pause-reconciliation", "true"));
+        assert_int_equal(consent(sim, "[Kafka/default/c]"), 0);
+        sweep(sim);
+        _cleanup_(mr_tree_freep) MrTree *plan = sim_plan(sim, "Kafka", "c");
+        assert_has(text_at(plan, "losses[1].message"), "stop trusting another CA");
+}
+
+static void a_review_names_the_downgrade_and_the_old_ca_with_kraft(void **state) {
+        apply_spec(*state, &(Spec){.shape = COMBINED, .voters = 3});
+        sim_patch(*state, "Kafka", "c", "spec: {kafka: {metadataVersion: 4.3-IV0}}");
+        assert_review_begins_with_the_worst(*state, "4.4.0", "from version 4.4.0 to 4.3.1");
+        _cleanup_(mr_tree_freep) MrTree *plan = sim_plan(*state, "Kafka", "c");
+        assert_has(
+                text_at(mr_tree_element(mr_tree_get(plan, "steps"), "verb", "restart"), "reason"),
+                "version 4.4.0 → 4.3.1, a 1 → not set");
+}
+
+static void many_added_rules_hide_no_removed_one(void **state) {
+        Sim *sim = *state;
+
+        put(sim, USER, "ann", MAY("Alter, Create, Delete, Write"));
+        settle(sim);
+        Store *backup = back_up(sim);
+        put(sim, USER, "ann", MAY("Read"));
+        settle(sim);
+        restore(sim, backup);
+        assert_has(reviewed(sim, "items[0].steps[0].reason"), "allow Read on topic \"t\" removed");
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
+                TEST(a_review_names_the_downgrade_and_the_old_ca_with_zookeeper),
+                TEST_EMPTY(a_review_names_the_downgrade_and_the_old_ca_with_kraft),
+                TENANT_TEST(many_added_rules_hide_no_removed_one),
                 TENANT_TEST(a_backup_that_matches_needs_no_consent),
                 TENANT_TEST(an_old_retention_waits_for_consent),
                 TENANT_TEST(a_review_has_a_token_that_only_a_new_spec_changes),

@@ -10,6 +10,7 @@
 #include "environment.h"
 #include "reconcile/offline.h"
 #include "reconcile/report/summary.h"
+#include "reconcile/report/worst.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 
@@ -96,10 +97,14 @@ static void print_wide(Ctl *ctl, const MrTree *steps) {
         }
 }
 
-static void print_messages(Ctl *ctl, const char *label, const MrTree *list) {
-        for (size_t i = 0; i < mr_tree_size(list); i++)
-                fprintf(ctl->out, "%-8s %s\n", label,
-                        mr_tree_get_string(mr_tree_at(list, i), "message"));
+/* Leaves out what stands above the steps already. */
+static void print_rest(Ctl *ctl, const char *label, const MrTree *list, const MrTree *answer) {
+        for (size_t i = 0; i < mr_tree_size(list); i++) {
+                const MrTree *one = mr_tree_at(list, i);
+                const char *message = mr_tree_string(one) ?: mr_tree_get_string(one, "message");
+                if (message && !worst_has(answer, message))
+                        fprintf(ctl->out, "%-8s %s\n", label, message);
+        }
 }
 
 static void print_steps(Ctl *ctl, const MrTree *answer) {
@@ -108,17 +113,17 @@ static void print_steps(Ctl *ctl, const MrTree *answer) {
                      *losses = mr_tree_get(answer, "losses"), *waits = mr_tree_get(answer, "waits");
         const char *error = mr_tree_get_string(answer, "error"),
                    *procedure = mr_tree_get_string(answer, "procedure");
-        _cleanup_buf_ MrBuf text = {};
+        _cleanup_buf_ MrBuf worst = {}, text = {};
 
+        worst_print(answer, &worst);
+        ctl_print(ctl, &worst);
         if (mr_streq(ctl->options.output, "wide"))
                 print_wide(ctl, steps);
         else
                 summary_print(steps, "", &text);
         ctl_print(ctl, &text);
-        print_messages(ctl, "warning", warnings);
-        print_messages(ctl, "loss", losses);
-        for (size_t i = 0; i < mr_tree_size(waits); i++)
-                fprintf(ctl->out, "waits    %s\n", mr_tree_string(mr_tree_at(waits, i)));
+        print_rest(ctl, "warning", warnings, answer);
+        print_rest(ctl, "waits", waits, answer);
         if (error)
                 fprintf(ctl->out, "error    %s\n", error);
         else if (procedure)

@@ -8,6 +8,7 @@
 #include "ctl/ctl-api.h"
 #include "ctl/names.h"
 #include "reconcile/report/summary.h"
+#include "reconcile/report/worst.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 
@@ -67,6 +68,7 @@ static void print_item(Ctl *ctl, const MrTree *item) {
         _cleanup_buf_ MrBuf text = {};
 
         mr_buf_printf(&text, "# %s\n", mr_tree_get_string(item, "resource"));
+        worst_print(item, &text);
         summary_print(mr_tree_get(item, "steps"), "", &text);
         if (mr_tree_get(item, "procedure"))
                 mr_buf_printf(&text, "continue the procedure %s; see status.procedure\n",
@@ -109,8 +111,10 @@ int review_show(Ctl *ctl, MrError *err) {
                 return 0;
         }
         restore_print_age(ctl, "The restored state", mr_tree_get_int(review, "created", 0));
-        for (size_t i = 0; i < mr_tree_size(items); i++)
-                print_item(ctl, mr_tree_at(items, i));
+        for (size_t rank = 0; rank <= worst_rank(NULL); rank++)
+                for (size_t i = 0; i < mr_tree_size(items); i++)
+                        if (worst_rank(mr_tree_at(items, i)) == rank)
+                                print_item(ctl, mr_tree_at(items, i));
         print_advice(ctl, review);
         return 0;
 }

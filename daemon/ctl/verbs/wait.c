@@ -13,6 +13,7 @@
 #include "ctl/table.h"
 #include "ctl/verbs/approvals.h"
 #include "model/conditions.h"
+#include "reconcile/report/worst.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
 #include "sdk/verdict.h"
@@ -36,7 +37,7 @@ typedef struct Wait {
         const Name *name;
         char *title;
         uint64_t started, deadline;
-        MrTree *shown; /* node → what was printed last; also see approvals_report() */
+        MrTree *shown; /* node → what was printed last; also the warnings and approvals */
         char *missing; /* why it is not there yet, for the last line */
         Fresh fresh;
 } Wait;
@@ -110,17 +111,47 @@ static MrTree *get_route(const Wait *wait, const MrKind *kind, const char *name,
         return api_get(wait->ctl, target, &answer, NULL) < 0 ? NULL : TAKE(answer);
 }
 
-/* A cluster is ready while a change is held back, such as a scale-down without room. */
-static void warn_of_waits(const Wait *wait, const MrTree *object) {
-        if (!mr_tree_find(object, "status.conditions[Warning]", false))
+/* A pool has neither a verdict nor a plan, so those of its cluster count. */
+static bool is_pool(const MrKind *kind) {
+        return kind->owner_kind && kind->owner_label && !kind->is_task;
+}
+
+static MrTree *get_planned_route(const Wait *wait, const MrTree *object, const char *route) {
+        const MrKind *kind = wait->name->kind;
+        const char *name = wait->name->name;
+
+        if (is_pool(kind)) {
+                name = mr_tree_get_string(mr_tree_find(object, "metadata.labels", false),
+                                          kind->owner_label);
+                kind = registry_find(wait->ctl->registry, kind->owner_kind);
+        }
+        return kind && name ? get_route(wait, kind, name, route) : NULL;
+}
+
+static bool is_processed(const MrTree *object) {
+        return mr_tree_get_int(mr_tree_get(object, "status"), "observedGeneration", 0) >=
+               mr_tree_get_int(mr_tree_get(object, "metadata"), "generation", 0);
+}
+
+static void warn_once(Wait *wait, const char *text) {
+        if (mr_tree_get(wait->shown, text))
                 return;
-        _cleanup_(mr_tree_freep) MrTree *plan =
-                get_route(wait, wait->name->kind, wait->name->name, "plan");
+        mr_tree_set_bool(wait->shown, text, true);
+        fprintf(wait->ctl->errors, "warning: %s: %s\n", wait->name->name, text);
+}
+
+/* A cluster is ready while a change is held back, such as a scale-down without room. So the end of
+ * a wait also names what its plan waits for. */
+static void warn_of_plan(Wait *wait, const MrTree *object, bool is_end) {
+        _cleanup_(mr_tree_freep) MrTree *plan = get_planned_route(wait, object, "plan");
         const MrTree *waits = mr_tree_get(plan, "waits");
 
+        for (size_t i = 0; worst_message(plan, i); i++)
+                warn_once(wait, worst_message(plan, i));
+        if (!is_end || !mr_tree_find(object, "status.conditions[Warning]", false))
+                return;
         for (size_t i = 0; i < mr_tree_size(waits); i++)
-                fprintf(wait->ctl->errors, "warning: %s: %s\n", wait->name->name,
-                        mr_tree_string(mr_tree_at(waits, i)) ?: "?");
+                warn_once(wait, mr_tree_string(mr_tree_at(waits, i)) ?: "?");
 }
 
 static void show_nodes(Wait *wait) {
@@ -156,9 +187,8 @@ static bool is_changing(Wait *wait, const MrTree *conditions) {
 static bool is_met(Wait *wait, const MrTree *object) {
         const MrTree *status = mr_tree_get(object, "status"),
                      *conditions = mr_tree_get(status, "conditions");
-        int64_t observed = mr_tree_get_int(status, "observedGeneration", 0);
 
-        if (observed < mr_tree_get_int(mr_tree_get(object, "metadata"), "generation", 0)) {
+        if (!is_processed(object)) {
                 set_missing(wait, "the daemon has not processed the newest spec yet");
                 return false;
         }
@@ -223,27 +253,22 @@ static char *what_is_left(const MrTree *plan) {
                        mr_tree_get_string(step, "waits") ?: "it is under way");
 }
 
-/* All nodes can be ready although a removed broker has taken partitions with it. A pool has
- * neither a verdict nor a plan, so those of its cluster count. */
+/* All nodes can be ready although a removed broker has taken partitions with it. */
 static char *why_unfinished(const Wait *wait, const MrTree *object) {
         const MrKind *kind = wait->name->kind;
-        const char *name = wait->name->name;
         _cleanup_(mr_tree_freep) MrTree *cluster = NULL, *plan = NULL;
 
-        if (kind->owner_kind && kind->owner_label && !kind->is_task) {
-                name = mr_tree_get_string(mr_tree_find(object, "metadata.labels", false),
-                                          kind->owner_label);
-                kind = registry_find(wait->ctl->registry, kind->owner_kind);
-                object = cluster = kind && name ? get_route(wait, kind, name, "describe") : NULL;
+        if (is_pool(kind)) {
+                cluster = get_planned_route(wait, object, "describe");
                 if (!cluster)
                         return mr_strdup("its cluster cannot be read");
         }
-        const MrTree *verdict = mr_tree_find(object, "status." MR_VERDICT_KEY, false);
+        const MrTree *verdict = mr_tree_find(cluster ?: object, "status." MR_VERDICT_KEY, false);
         if (mr_streq(mr_tree_get_string(verdict, "state"), mr_verdict_name(MR_VERDICT_OFFLINE)))
                 return mr_strdup(mr_tree_get_string(verdict, "message") ?: "it is offline");
-        if (!wait->wanted->is_complete || !mr_kind_is_planned(kind))
+        if (!wait->wanted->is_complete || !(cluster || mr_kind_is_planned(kind)))
                 return NULL;
-        plan = get_route(wait, kind, name, "plan");
+        plan = get_planned_route(wait, object, "plan");
         return what_is_left(plan);
 }
 
@@ -275,10 +300,12 @@ static int look(Wait *wait) {
         }
         if (r < 0)
                 return ctl_fail(wait->ctl, &err);
+        if (!wait->wanted->is_delete && is_processed(object))
+                warn_of_plan(wait, object, false);
         if (wait->wanted->is_delete)
                 set_missing(wait, "it is still there");
         else if (is_met_now(wait, object) && is_finished(wait, object)) {
-                warn_of_waits(wait, object);
+                warn_of_plan(wait, object, true);
                 return CTL_OK;
         }
         approvals_report(wait->ctl, wait->title, object, wait->shown);

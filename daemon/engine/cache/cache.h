@@ -39,6 +39,7 @@ typedef struct Tracked {
 
         /* The result of its last pass. */
         MrTree *steps;
+        MrTree *worst;     /* of those steps, as in reconcile/report/worst.h; NULL: nothing */
         MrTree *snapshot;  /* its nodes */
         MrTree *findings;  /* of its operands; see sdk/verdict.h */
         char *error;       /* NULL: it did not fail */

@@ -8,6 +8,7 @@
 #include "private.h"
 #include "reconcile/report/record.h"
 #include "reconcile/report/summary.h"
+#include "reconcile/report/worst.h"
 
 #define AWAITING_MAX 10U
 
@@ -47,6 +48,7 @@ int engine_plan(Engine *engine, const char *kind, const char *ns, const char *na
                 return r;
         *ret = mr_tree_new_map();
         mr_tree_set(*ret, "steps", tracked_steps(tracked));
+        worst_copy(tracked->worst, *ret);
         mr_tree_set_string(*ret, "error", why_no_plan(engine, tracked));
         mr_tree_set_string(*ret, "unready", first_unready(tracked));
         status_add_waits(&engine->reporter, tracked, *ret);

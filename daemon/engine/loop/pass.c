@@ -10,6 +10,7 @@
 #include "engine/secrets/hand-over.h"
 #include "private.h"
 #include "reconcile/readiness.h"
+#include "reconcile/report/worst.h"
 
 /* How long the documents of one `kubectl apply` or `kubectl delete` may take to arrive. */
 #define ARRIVAL_USEC SEC
@@ -323,6 +324,19 @@ static void recheck_approved(const Tracked *tracked, const Desire *desire) {
                         return workqueue_add_after(tracked, APPROVED_USEC);
 }
 
+static void keep_plan(const Engine *engine, const Pass *pass) {
+        _cleanup_(mr_tree_freep) MrTree *worst = mr_tree_new_map();
+        Tracked *tracked = pass->tracked;
+
+        worst_find(&(WorstInput){pass->desire, pass->plan, pass->facts,
+                                 review_is_open(engine->review, tracked)},
+                   worst);
+        mr_tree_free(tracked->worst);
+        tracked->worst = mr_tree_size(worst) > 0 ? TAKE(worst) : NULL;
+        mr_tree_free(tracked->steps);
+        tracked->steps = plan_to_tree(pass->plan);
+}
+
 static int run_pass(Engine *engine, Tracked *tracked, MrError *err) {
         const PassHooks *hooks = tracked->tenant ? &tenant_hooks : &cluster_hooks;
         _cleanup_(pass_done) Pass pass = {.tracked = tracked};
@@ -356,8 +370,7 @@ static int run_pass(Engine *engine, Tracked *tracked, MrError *err) {
         limiter_guard(engine->emitter, tracked, pass.plan);
         r = hooks->report(engine, &pass, err);
         recheck_approved(tracked, pass.desire);
-        mr_tree_free(tracked->steps);
-        tracked->steps = plan_to_tree(pass.plan);
+        keep_plan(engine, &pass);
         log_first_wait(tracked, pass.plan);
         if (r != PASS_GOES_ON)
                 return r;

@@ -3,10 +3,10 @@
 #include <errno.h>
 
 #include "base/clock.h"
-#include "claim-fact.h"
 #include "private.h"
 #include "reconcile/ignored.h"
 #include "reconcile/readiness.h"
+#include "reconcile/report/worst.h"
 #include "sdk/loss.h"
 #include "sdk/relocation.h"
 
@@ -86,29 +86,6 @@ static void state_members(const Engine *engine, const Tracked *trial, MrParts *p
         }
 }
 
-static void state_claims(const Plan *plan, const MrFacts *facts, MrParts *parts) {
-        for (size_t i = 0; i < plan_size(plan); i++) {
-                const Step *step = plan_at(plan, i);
-                if (step->verb != MR_VERB_REMOVE || !step->manifest)
-                        continue;
-                MrClaimFact claim = mr_claim_fact(facts, step->manifest->name);
-                int64_t used = mr_number_or(claim.used, -1);
-                if (claim.is_seen)
-                        mr_parts_loss(parts, MR_LOSS_COPIES, "storage %s is deleted%s%s%s",
-                                      step->manifest->name,
-                                      step->waits ? " once its step no longer waits" : "",
-                                      used < 0 ? "" : "; it holds ",
-                                      used < 0 ? "" : mr_size_text(mr_parts_arena(parts), used));
-        }
-}
-
-static void add_losses(const MrParts *parts, MrTree *preview) {
-        const MrTree *losses = mr_parts_losses(parts);
-
-        for (size_t i = 0; i < mr_tree_size(losses); i++)
-                mr_tree_append(mr_tree_get(preview, "losses"), mr_tree_copy(mr_tree_at(losses, i)));
-}
-
 /* Whether any node runs and could answer. A failed view is not retried; the plan reports it as
  * unknown. */
 static bool is_worth_a_look(const Desire *desire, const MrFacts *facts) {
@@ -156,8 +133,8 @@ static int plan_trial(Engine *engine, Tracked *trial, MrTree *preview, MrError *
         planner_unfollow(&engine->planner, trial);
         if (r < 0)
                 return r;
-        if (desire->procedure.lacks_view &&
-            !look_again(engine, find_known(engine, &trial->document->resource), &desire->probes))
+        Tracked *known = find_known(engine, &trial->document->resource);
+        if (desire->procedure.lacks_view && !look_again(engine, known, &desire->probes))
                 return 0;
         mr_tree_set(preview, "steps", plan_to_tree(plan));
         mr_tree_set(preview, "warnings", warnings_of(engine, trial->document, desire));
@@ -166,8 +143,10 @@ static int plan_trial(Engine *engine, Tracked *trial, MrTree *preview, MrError *
         if (mr_tree_get(desire->status, MR_RELOCATION_KEY))
                 mr_tree_set(preview, MR_RELOCATION_KEY,
                             mr_tree_copy(mr_tree_get(desire->status, MR_RELOCATION_KEY)));
-        state_claims(plan, facts, desire->parts);
-        add_losses(desire->parts, preview);
+        worst_add_losses(desire->parts, preview);
+        worst_find(
+                &(WorstInput){desire, plan, facts, known && review_is_open(engine->review, known)},
+                preview);
         /* A procedure has steps only once its record is saved. */
         if (desire->procedure.kind && !desire->procedure.is_blocked)
                 mr_tree_set_string(preview, "procedure", desire->procedure.kind->name);
@@ -198,7 +177,7 @@ static int preview_one(Engine *engine, Document *document, const Documents *inst
         _cleanup_(mr_parts_freep) MrParts *own = mr_parts_new();
         if (!resource->kind->about_kind)
                 state_members(engine, &trial, own);
-        add_losses(own, preview);
+        worst_add_losses(own, preview);
         int r = plan_trial(engine, &trial, preview, &why);
         mr_tree_free(trial.secrets);
         mr_tree_free(trial.followed);

@@ -4,6 +4,7 @@
 #include "engine/monitor/monitor.h"
 #include "model/file-grace.h"
 #include "reconcile/readiness.h"
+#include "reconcile/report/worst.h"
 #include "review.h"
 #include "store/recovery.h"
 
@@ -194,9 +195,14 @@ static MrTree *note_comparison(Review *review, const Tracked *tracked, const Des
 }
 
 /* What the restored state would change, in words. */
-static const char *loss_of(const Desire *desire, Plan *plan, const char *unknown) {
+static const char *loss_of(const Desire *desire, const MrFacts *facts, Plan *plan,
+                           const char *unknown) {
+        _cleanup_(mr_tree_freep) MrTree *worst = mr_tree_new_map();
         _cleanup_buf_ MrBuf text = {};
 
+        worst_find(&(WorstInput){desire, plan, facts, .is_restored = true}, worst);
+        for (size_t i = 0; worst_message(worst, i); i++)
+                mr_buf_printf(&text, "%s; ", worst_message(worst, i));
         mr_buf_puts(&text,
                     "a restored state needs your consent, because it would replace what runs");
         for (size_t i = 0; i < plan_size(plan) && i < STEPS_NAMED; i++)
@@ -251,12 +257,12 @@ void review_guard(Review *review, Tracked *tracked, const Desire *desire, const 
                 return;
         }
         const char *identity = identity_of(review, tracked, plan_arena(plan)),
-                   *waits =
-                           differs ? plan_approval_wait(
-                                             plan, facts,
-                                             (MrApproval){REASON, tracked->document->resource.name,
-                                                          identity, loss_of(desire, plan, unknown)})
-                                   : NULL;
+                   *waits = differs ? plan_approval_wait(
+                                              plan, facts,
+                                              (MrApproval){REASON, tracked->document->resource.name,
+                                                           identity,
+                                                           loss_of(desire, facts, plan, unknown)})
+                                    : NULL;
         if (differs && !waits) {
                 if (!tracked->instead)
                         end_review(review, tracked);
@@ -288,6 +294,7 @@ static void add_item(const Tracked *tracked, const MrTree *mark, MrTree *items) 
         mr_tree_set_string(item, "unknown", unknown || differs ? unknown : "it is being compared");
         mr_tree_set_string(item, "identity", mr_tree_get_string(mark, "identity"));
         mr_tree_set_string(item, "procedure", mr_tree_get_string(mark, "procedure"));
+        worst_copy(differs ? tracked->worst : NULL, item);
         MrTree *steps = differs ? mr_tree_set(item, "steps", tracked_steps(tracked)) : NULL;
         for (size_t i = 0; i < mr_tree_size(steps); i++) {
                 mr_tree_remove(mr_tree_at(steps, i), "waits");

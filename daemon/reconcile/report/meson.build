@@ -7,4 +7,5 @@ core_sources += files(
   'record.c',
   'summary.c',
   'words.c',
+  'worst.c',
 )

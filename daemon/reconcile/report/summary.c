@@ -21,6 +21,7 @@ typedef struct Line {
         const MrTree *first;              /* the first step that it names */
         size_t n;                         /* how many steps it names */
         MrTree *subjects, *nodes, *waits; /* lists of distinct strings, in plan order */
+        MrTree *approvals;                /* like waits, but each names a loss */
         MrTree *kinds;                    /* map: kind of object → count */
         bool has_shared;                  /* an object belongs to no single node */
 } Line;
@@ -104,6 +105,7 @@ static Line *line_of(Summary *summary, const MrTree *step) {
                                             .subjects = mr_tree_new_list(),
                                             .nodes = mr_tree_new_list(),
                                             .waits = mr_tree_new_list(),
+                                            .approvals = mr_tree_new_list(),
                                             .kinds = mr_tree_new_map()};
         return &summary->lines[summary->n++];
 }
@@ -123,7 +125,10 @@ static void add_waits(const Summary *summary, const MrTree *step, Line *line) {
                 add_once(line->waits, field(step, "waits"));
         for (size_t i = 0; i < mr_tree_size(waits); i++)
                 if (!is_order_only(summary, mr_tree_at(waits, i)))
-                        add_once(line->waits, field(mr_tree_at(waits, i), "message"));
+                        add_once(mr_streq(field(mr_tree_at(waits, i), "kind"), "approval")
+                                         ? line->approvals
+                                         : line->waits,
+                                 field(mr_tree_at(waits, i), "message"));
 }
 
 static void add_step(Summary *summary, const MrTree *step) {
@@ -201,15 +206,16 @@ static void print_text(const Line *line, MrBuf *out) {
 
 static void print_line(const MrTree *line, const char *indent, MrBuf *out) {
         const MrTree *waits = mr_tree_get(line, "waits");
-        size_t n_waits = mr_tree_size(waits);
+        size_t n_waits = mr_tree_size(waits),
+               most = WAITS_MAX + (size_t) mr_tree_get_int(line, "approvals", 0);
 
         mr_buf_printf(out, "%s%-8s %s\n", indent, field(line, "verb"), field(line, "text"));
-        for (size_t i = 0; i < n_waits && i < WAITS_MAX; i++)
+        for (size_t i = 0; i < n_waits && i < most; i++)
                 mr_buf_printf(out, "%s         waits: %s\n", indent,
                               mr_tree_string(mr_tree_at(waits, i)));
-        if (n_waits > WAITS_MAX)
+        if (n_waits > most)
                 mr_buf_printf(out, "%s         and %zu more; see millctl plan -o wide\n", indent,
-                              n_waits - WAITS_MAX);
+                              n_waits - most);
 }
 
 MrTree *summary_lines(const MrTree *steps) {
@@ -229,7 +235,11 @@ MrTree *summary_lines(const MrTree *steps) {
                 print_text(line, &text);
                 mr_tree_set_string(entry, "verb", verb_of(line->first));
                 mr_tree_set_string(entry, "text", mr_buf_text(&text));
-                mr_tree_set(entry, "waits", line->waits);
+                mr_tree_set_int(entry, "approvals", (int64_t) mr_tree_size(line->approvals));
+                MrTree *waits = mr_tree_set(entry, "waits", line->approvals);
+                for (size_t k = 0; k < mr_tree_size(line->waits); k++)
+                        mr_tree_append(waits, mr_tree_copy(mr_tree_at(line->waits, k)));
+                mr_tree_free(line->waits);
                 mr_tree_free(line->subjects);
                 mr_tree_free(line->nodes);
                 mr_tree_free(line->kinds);

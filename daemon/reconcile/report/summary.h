@@ -4,8 +4,8 @@
 
 #include "tree.h"
 
-/* `steps` is the list that plan_to_tree() makes. Returns a list of {verb, text, waits}, which the
- * caller frees. */
+/* `steps` is the list that plan_to_tree() makes. Returns a list of {verb, text, waits, approvals},
+ * which the caller frees. `approvals` counts the waits for an approval, which come first. */
 MrTree *summary_lines(const MrTree *steps);
 /* Prints those lines. Each begins with `indent`. */
 void summary_print(const MrTree *steps, const char *indent, MrBuf *out);

@@ -8,15 +8,26 @@
 #include "quantity.h"
 #include "str.h"
 
-/* More differences than this are counted, not listed. */
+/* More ordinary differences than this are counted, not listed. */
 #define LISTED_MAX 3
 #define VALUE_MAX 60
 /* Each item of a list is compared with all others, so longer lists have only "changed". */
 #define ITEMS_MAX 512U
 
+/* A difference whose label has one of these texts can cost data or access. Such differences come
+ * first, in this order, and are all listed. So is a change of the product's version. */
+static const char *const grave[] = {
+        "version",        "clusterCa",      "clientsCa",   "deleteClaim",    "retention",
+        "cleanup.policy", "unclean",        "replicas",    "roles",          "log.dirs",
+        "authoriz",       "allow.everyone", "super.users", "authentication", "client.auth",
+        " tls",           "advertised",
+};
+#define ORDINARY MR_ELEMENTS(grave)
+
 typedef struct Words {
-        MrBuf text;
-        size_t n;
+        MrBuf texts[ORDINARY + 1]; /* by rank */
+        MrBuf *text;               /* that of the current difference; NULL before the first */
+        size_t n_ordinary;
         bool with_derived; /* include values derived from other values */
         bool is_secret;    /* the value belongs to a setting with a secret name */
         bool is_spec;      /* the user wrote the names and values, so they are not reformatted */
@@ -122,15 +133,32 @@ static void add_value(MrBuf *text, const char *label, const MrTree *value, bool 
 
 /* --- what differs */
 
-/* Starts the next difference. Returns false if it is only counted. A colon follows dotted option
- * names. */
-static bool begin(Words *words, const char *label) {
-        if (words->n++ >= LISTED_MAX)
+static size_t rank_of(const Words *words, const char *label) {
+        size_t rank = 0;
+
+        if (words->operand && mr_streq(label, words->operand->product))
+                return 0;
+        while (rank < ORDINARY && !strstr(label, grave[rank]))
+                rank++;
+        return rank;
+}
+
+/* Starts the next difference. Returns false if it is only counted. */
+static bool begin_at(Words *words, size_t rank) {
+        if (rank == ORDINARY && words->n_ordinary++ >= LISTED_MAX)
                 return false;
-        mr_buf_puts(&words->text, words->n > 1 ? ", " : "");
+        words->text = &words->texts[rank];
+        mr_buf_puts(words->text, words->text->size > 0 ? ", " : "");
+        return true;
+}
+
+/* The same with its label. A colon follows dotted option names. */
+static bool begin(Words *words, const char *label) {
+        if (!begin_at(words, rank_of(words, label)))
+                return false;
         for (const char *c = label; *c; c++)
-                mr_buf_putc(&words->text, *c == '_' && !words->is_spec ? ' ' : *c);
-        mr_buf_puts(&words->text, !*label ? "" : strchr(label, '.') ? ": " : " ");
+                mr_buf_putc(words->text, *c == '_' && !words->is_spec ? ' ' : *c);
+        mr_buf_puts(words->text, !*label ? "" : strchr(label, '.') ? ": " : " ");
         return true;
 }
 
@@ -143,14 +171,14 @@ static void add_change(Words *words, const char *label, const MrTree *a, const M
         add_value(&text, words->is_spec ? "" : label, a, is_hidden);
         mr_buf_puts(&text, " → ");
         add_value(&text, words->is_spec ? "" : label, b, is_hidden);
-        mr_buf_puts(&words->text, mr_streq(text.data, "… → …") ? "changed" : text.data);
+        mr_buf_puts(words->text, mr_streq(text.data, "… → …") ? "changed" : text.data);
 }
 
 static void add_item(Words *words, const char *label, const MrTree *item, const char *what) {
         if (!begin(words, label))
                 return;
-        add_value(&words->text, label, item, words->is_secret || inline_hides(label, item));
-        mr_buf_printf(&words->text, " %s", what);
+        add_value(words->text, label, item, words->is_secret || inline_hides(label, item));
+        mr_buf_printf(words->text, " %s", what);
 }
 
 static bool has(const MrTree *list, const MrTree *item) {
@@ -294,12 +322,16 @@ static void compare(Words *words, const char *label, const MrTree *a, const MrTr
 }
 
 static const char *finish(Words *words, MrArena *arena) {
-        if (words->n > LISTED_MAX)
-                mr_buf_printf(&words->text, " and %zu more", words->n - LISTED_MAX);
-        const char *text =
-                words->text.size > 0 ? mr_arena_strdup(arena, mr_buf_text(&words->text)) : NULL;
-        mr_buf_done(&words->text);
-        return text;
+        _cleanup_buf_ MrBuf all = {};
+
+        for (MrBuf *text = words->texts; text <= words->texts + ORDINARY; text++) {
+                if (text->size > 0)
+                        mr_buf_printf(&all, "%s%s", all.size > 0 ? ", " : "", text->data);
+                mr_buf_done(text);
+        }
+        if (words->n_ordinary > LISTED_MAX)
+                mr_buf_printf(&all, " and %zu more", words->n_ordinary - LISTED_MAX);
+        return all.size > 0 ? mr_arena_strdup(arena, all.data) : NULL;
 }
 
 const char *words_of_change(MrArena *arena, const MrTree *from, const MrTree *to,
@@ -307,7 +339,7 @@ const char *words_of_change(MrArena *arena, const MrTree *from, const MrTree *to
         Words words = {.is_secret = mr_is_secret_name(name)};
 
         compare(&words, "", from, to);
-        if (words.n == 0) {
+        if (!words.text) {
                 words.with_derived = true;
                 compare(&words, "", from, to);
         }
@@ -343,9 +375,12 @@ static const char *spec_term(const MrOperandOps *operand, const char *label, con
         return mr_is_among(key, groups, MR_ELEMENTS(groups)) ? "" : NULL;
 }
 
+/* A removed section, such as a listener, is never ordinary. */
 static void add_phrase(Words *words, const char *first, const char *second) {
-        if (begin(words, ""))
-                mr_buf_printf(&words->text, "%s %s", first, second);
+        size_t rank = rank_of(words, first);
+
+        if (begin_at(words, rank == ORDINARY && mr_streq(second, "removed") ? rank - 1 : rank))
+                mr_buf_printf(words->text, "%s %s", first, second);
 }
 
 static void compare_specs(Words *words, const char *label, const MrTree *a, const MrTree *b);

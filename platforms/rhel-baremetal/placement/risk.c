@@ -102,7 +102,11 @@ static const char *risk_text(MrArena *arena, const Board *board, const Topology 
                 twice |= once & losses[i].duties;
                 once |= losses[i].duties;
         }
-        for (size_t i = 0; i < n; i++) {
+        /* The first round names the domains that would take a quorum with them. */
+        for (size_t k = 0; k < 2 * n; k++) {
+                const size_t i = k < n ? k : k - n;
+                if ((losses[i].voters > 0) != (k < n))
+                        continue;
                 mr_buf_clear(&why);
                 loss_explain(board, &losses[i], twice | losses[n].duties, &why);
                 if (why.size > 0)

@@ -245,26 +245,27 @@ const char *user_why_not_adopted(const User *user, const char *principal) {
         return NULL;
 }
 
-static void name_difference(const MrTree *set, const MrTree *other, const char *verb, size_t *n,
-                            MrBuf *out) {
+/* Added and removed rules are counted apart, so that neither hides the other. */
+static void name_difference(const MrTree *set, const MrTree *other, const char *verb, MrBuf *out) {
+        size_t n = 0;
+
         for (size_t i = 0; i < mr_tree_size(set); i++)
-                if (!mr_tree_get(other, mr_tree_key(set, i)) && (*n)++ < NAMED_MAX)
-                        mr_buf_printf(out, "%s%s %s", *n > 1 ? ", " : "", mr_tree_key(set, i),
-                                      verb);
+                if (!mr_tree_get(other, mr_tree_key(set, i)) && n++ < NAMED_MAX)
+                        mr_buf_printf(out, "%s%s %s", out->size > 0 ? ", " : "",
+                                      mr_tree_key(set, i), verb);
+        if (n > NAMED_MAX)
+                mr_buf_printf(out, ", and %zu more %s", n - NAMED_MAX, verb);
 }
 
 void user_want_acls(const User *user, MrEntity *entity) {
         _cleanup_(mr_tree_freep) MrTree *wanted = set_of_spec(user->spec->authorization),
                                         *found = set_of_body(entity->found);
         _cleanup_buf_ MrBuf words = {};
-        size_t n = 0;
 
-        name_difference(wanted, found, "added", &n, &words);
-        name_difference(found, wanted, "removed", &n, &words);
-        if (n > NAMED_MAX)
-                mr_buf_printf(&words, ", and %zu more", n - NAMED_MAX);
+        name_difference(wanted, found, "added", &words);
+        name_difference(found, wanted, "removed", &words);
         entity->reason = mr_arena_strdup(user->arena, mr_buf_text(&words));
-        if (n == 0) {
+        if (words.size == 0) {
                 entity->wanted = entity->found;
         } else if (mr_tree_size(wanted) > 0) {
                 MrTree *body = mr_parts_own(user->out->parts, mr_tree_new_map());

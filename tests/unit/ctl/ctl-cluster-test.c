@@ -242,10 +242,65 @@ static void approve_says_that_a_proposal_is_pending(void **state) {
         assert_says(fixture->errors, "the proposal is not ready yet");
 }
 
+#define WORST                                                                                      \
+        "losses: [{reason: Downgrade, message: back}], risks: [{reason: SharedHost, message: "     \
+        "voters}], steps: [{verb: restart, subject: a, reason: heap}]"
+#define WORST_LINES "loss     back\nwarning  voters\nrestart  a: heap\n"
+
+static void plan_begins_with_the_worst(void **state) {
+        CtlFixture *fixture = *state;
+
+        put(fixture, "k.yaml", KAFKA("c"));
+        assert_int_equal(type(fixture, "apply -f @/k.yaml"), CTL_OK);
+        put(fixture, "plan", "{" WORST ", waits: [voters]}");
+        assert_int_equal(type(fixture, "plan kafka c"), CTL_OK);
+        assert_string_equal(fixture->out, "# Kafka/default/c\n" WORST_LINES);
+        assert_int_equal(type(fixture, "plan kafka c -o wide"), CTL_OK);
+        assert_string_equal(fixture->out, "# Kafka/default/c\n" WORST_LINES);
+}
+
+static void other_waits_hide_no_approval(void **state) {
+        CtlFixture *fixture = *state;
+
+        put(fixture, "k.yaml", KAFKA("c"));
+        assert_int_equal(type(fixture, "apply -f @/k.yaml"), CTL_OK);
+        put(fixture, "plan",
+            "steps: [{verb: stop, subject: a, reason: gone, waitsFor: [{message: b}, {message: c}, "
+            "{message: d}, {message: e}, {kind: approval, message: loses data}]}]");
+        assert_int_equal(type(fixture, "plan kafka c"), CTL_OK);
+        assert_says(fixture->out, "a: gone\n         waits: loses data\n");
+        assert_says(fixture->out, "waits: d\n         and 1 more");
+}
+
+static void review_begins_with_the_worst(void **state) {
+        CtlFixture *fixture = *state;
+
+        put(fixture, "review", "items: [{resource: mild}, {resource: grave, " WORST "}]");
+        assert_int_equal(type(fixture, "review"), CTL_OK);
+        assert_says(fixture->out, "# grave\n" WORST_LINES "# mild\n");
+}
+
+static void wait_warns_of_the_worst_once_also_if_it_times_out(void **state) {
+        CtlFixture *fixture = *state;
+
+        put(fixture, "plan", "{" WORST "}");
+        put(fixture, "u.yaml", USER("soon"));
+        assert_int_equal(type(fixture, "apply -f @/u.yaml"), CTL_OK);
+        assert_int_equal(type(fixture, "wait ku/soon"), CTL_OK);
+        assert_string_equal(fixture->errors, "warning: soon: back\nwarning: soon: voters\n");
+        assert_int_equal(type(fixture, "wait ku/soon --for condition=Other --timeout 0"),
+                         CTL_TIMEOUT);
+        assert_says(fixture->errors, "warning: soon: voters\nmillctl: timed out");
+}
+
 #define TEST(function) cmocka_unit_test_setup_teardown(function, ctl_fixture_begin, ctl_fixture_end)
 
 int main(void) {
         const struct CMUnitTest tests[] = {
+                TEST(plan_begins_with_the_worst),
+                TEST(other_waits_hide_no_approval),
+                TEST(review_begins_with_the_worst),
+                TEST(wait_warns_of_the_worst_once_also_if_it_times_out),
                 TEST(describe_draws_a_tree),
                 TEST(get_and_describe_show_the_verdict),
                 TEST(top_waits_for_rates_and_prints_tables),

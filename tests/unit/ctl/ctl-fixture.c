@@ -158,8 +158,27 @@ static int verdicts(Engine *engine _unused_, const char *kind _unused_, const ch
         return 0;
 }
 
-static int plan(Engine *engine _unused_, const char *kind _unused_, const char *ns _unused_,
+static int answer_from_file(const Server *server, const char *name, MrTree **ret, MrError *err) {
+        _cleanup_free_ char *path = mr_strf("%s/%s", server->fixture->folder, name);
+        _cleanup_(mr_tree_freep) MrTree *list = NULL;
+        _cleanup_buf_ MrBuf text = {};
+
+        int r = read_file_capped(path, MR_DOCUMENT_MAX, &text, err);
+        if (r >= 0)
+                r = mr_yaml_read(text.data, text.size, NULL, &list, NULL, err);
+        if (r >= 0)
+                *ret = mr_tree_copy(mr_tree_at(list, 0));
+        return r;
+}
+
+static int review(Engine *engine, const MrTree *accepted _unused_, MrTree **ret, MrError *err) {
+        return answer_from_file((void *) engine, "review", ret, err);
+}
+
+static int plan(Engine *engine, const char *kind _unused_, const char *ns _unused_,
                 const char *name _unused_, MrTree **ret, MrError *err) {
+        if (answer_from_file((void *) engine, "plan", ret, NULL) >= 0)
+                return 0;
         return describe((Engine *) &(Server){}, NULL, NULL, NULL, ret, err);
 }
 
@@ -282,6 +301,7 @@ static int inspect(void *userdata, const char *host _unused_, MrAnswered done, v
 static void serve(CtlFixture *fixture, int ready_fd) {
         static const ApiOps ops = {.admit = admit,
                                    .plan = plan,
+                                   .review = review,
                                    .approve = approve,
                                    .inspect = inspect,
                                    .traffic = traffic,

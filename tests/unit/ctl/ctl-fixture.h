@@ -7,7 +7,8 @@
  * into the Kafka c. Describing "c-rebalance" makes its proposal pending. `state` is cmocka's.
  *
  * The test's file "on-VALUE" has the descriptions of a Kafka whose millrace.io/procedure has that
- * value, or "none". Each is given once and its status stored, but the last one stays. */
+ * value, or "none". Each is given once and its status stored, but the last one stays. The files
+ * "plan" and "review" replace those answers. */
 
 #include <sys/types.h>
 

@@ -49,8 +49,19 @@ static void passwords_are_not_shown(void **state _unused_) {
         assert_words("", "env: [{name: API_TOKEN, value: z}]", "new env API_TOKEN");
 }
 
+static void grave_changes_come_first_and_are_all_listed(void **state _unused_) {
+        assert_words("config: {a: 1, b: 1, c: 1, d: 1, log.retention.ms: 9}, version: 4.3.1, "
+                     "listeners: [{name: x}, {name: z, tls: true}], storage: {deleteClaim: false}",
+                     "config: {a: 2, b: 2, c: 2, d: 2, log.retention.ms: 1}, version: 4.2.0, "
+                     "listeners: [{name: z, tls: false}], storage: {deleteClaim: true}",
+                     "Kafka 4.3.1 → 4.2.0, deleteClaim false → true, log.retention.ms: 9 → 1, "
+                     "listener z tls true → false, listener x removed, a 1 → 2, b 1 → 2, c 1 → 2 "
+                     "and 1 more");
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
+                cmocka_unit_test(grave_changes_come_first_and_are_all_listed),
                 cmocka_unit_test(values_appear_as_written),
                 cmocka_unit_test(elements_are_matched_by_name),
                 cmocka_unit_test(passwords_are_not_shown),

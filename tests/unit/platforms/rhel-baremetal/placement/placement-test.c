@@ -321,8 +321,18 @@ static void test_check(void **state _unused_) {
                                     cases[i][1]);
 }
 
+static void test_a_risk_to_the_quorum_comes_first(void **state _unused_) {
+        SITE("--");
+
+        add(s, "work", 1, NULL)->machine = "h1";
+        add(s, "vote", 1, NULL)->machine = "h2";
+        assert_string_equal(place_machine_risk(ALL_OF(s)),
+                            "h2 has the only voter; h1 has every work node");
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
+                cmocka_unit_test(test_a_risk_to_the_quorum_comes_first),
                 cmocka_unit_test(test_one_of_a_role_per_host_and_zones_even),
                 cmocka_unit_test(test_defaults_yield),
                 cmocka_unit_test(test_quorum_shares_a_host_to_survive_a_zone),

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "annotation-table.h"
+#include "ca-key-rule.h"
 #include "file-grace.h"
 #include "kind-names.h"
 #include "misplaced.h"
@@ -455,6 +456,8 @@ int document_admit(const Registry *registry, const Document *document, MrError *
         int r = check_unmasked(mr_tree_get(document->tree, "spec"), "spec", &local);
         if (r >= 0)
                 r = check_unmasked(mr_tree_get(document->tree, "data"), "data", &local);
+        if (r >= 0)
+                r = document_check_ca_keys(mr_tree_get(document->tree, "spec"), "spec", &local);
         if (r >= 0 && ops && ops->admit)
                 r = ops->admit(resource, resource->spec, &local);
         if (r >= 0)

@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "ca-key-rule.h"
 #include "chain.h"
 #include "core-kinds.h"
 #include "facts-bound.h"
@@ -341,6 +342,8 @@ static const char *converted(const MrFacts *facts, const char *name, const char 
 }
 
 const char *mr_facts_secret(const MrFacts *facts, const char *name, const char *key) {
+        if (mr_streq(key, WITHHELD_KEY))
+                return "";
         if (mr_ends_with(key, MR_AS_PKCS8) || mr_ends_with(key, MR_WITHOUT_ISSUERS))
                 return converted(facts, name, key);
         const char *declared = declared_secret(facts, name, key);

@@ -3,6 +3,7 @@ library_sources += files(
   'annotation-table.c',
   'approvals.c',
   'artifacts.c',
+  'ca-key-rule.c',
   'claim.c',
   'core-annotations.c',
   'core-kinds.c',

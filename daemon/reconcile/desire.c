@@ -14,6 +14,7 @@
 #include "reconcile/order/drain.h"
 #include "reconcile/secrets/existing.h"
 #include "reconcile/secrets/secrets.h"
+#include "reconcile/secrets/withhold.h"
 #include "reconcile/transfer/adoption/adoption.h"
 #include "reconcile/transfer/relocation.h"
 #include "reconcile/transfer/transfer.h"
@@ -204,6 +205,7 @@ int desire_fill(const DesireInput *input, Desire *desire, MrError *err) {
 
         int r = ask_operands(input, desire, err);
         if (r >= 0) {
+                withhold_ca_keys(desire->parts, facts);
                 drain_judge(desire->parts, facts, &desire->health);
                 r = platform->lower(platform, ns, desire->parts, facts, desire->wanted, err);
         }

@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "ca-keys.h"
 #include "str.h"
 
 typedef struct Scope {
@@ -68,7 +69,7 @@ static int resolve_secret(const Scope *scope, const char *argument, MrBuf *out) 
         const char *value =
                 scope->facts && slash ? mr_facts_secret(scope->facts, name, slash + 1) : NULL;
 
-        if (!value)
+        if (!value || mr_is_ca_key(scope->facts, name, slash + 1))
                 return 1;
         mr_buf_puts(out, value);
         return 0;

@@ -9,6 +9,11 @@
 #define MR_OWNER_NOTE "millrace.io/resource"
 /* The last completed request: the uid of the annotated Secret, and the annotation's value. */
 #define MR_DONE_NOTE "millrace.io/done"
+/* The next two are annotations in the tags of a secret part, and are stored with its values.
+ * "SECRET/KEY" that a value was copied from: */
+#define MR_SOURCE_NOTE "millrace.io/copied-from"
+/* Identifies the key of a CA that the secret once held. */
+#define MR_COPIED_KEY_NOTE "millrace.io/copied-key"
 /* An annotation of a resource. With "true", lost secrets are made again instead of awaited. */
 #define MR_NEW_SECRETS "millrace.io/new-secrets"
 

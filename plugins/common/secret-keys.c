@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "ca-keys.h"
 #include "pkcs8.h"
 #include "str.h"
 
@@ -62,6 +63,11 @@ MrPairVerdict key_pair_check(MrArena *arena, const MrFacts *facts, const KeyPair
         MrKeyPair texts = {mr_facts_secret(facts, pair->secret, pair->certificate),
                            mr_facts_secret(facts, pair->secret, pair->key), role};
 
+        /* A node cannot start with the empty value that the core would give it. */
+        if (mr_is_ca_key(facts, pair->secret, pair->key) ||
+            mr_is_ca_key(facts, pair->secret, pair->certificate))
+                return (MrPairVerdict){.faults = "they hold the key of a CA, which needs a new key "
+                                                 "if a node ever had this one"};
         return texts.chain && texts.key ? mr_key_pair_check(arena, texts, mr_facts_now(facts))
                                         : (MrPairVerdict){};
 }

@@ -1,5 +1,6 @@
 golden_tests += [
   'adopt-inspect',
+  'ca-keys',
   'fields',
   'growth',
   'mutations',

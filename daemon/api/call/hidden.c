@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "api/call/call.h"
+#include "sdk/ca-keys.h"
 #include "sdk/str.h"
 
 bool api_is_authority(const char *name) {
@@ -10,7 +11,8 @@ bool api_is_authority(const char *name) {
 }
 
 bool api_is_hidden(const char *name, const char *key) {
-        return mr_streq(key, "ca.key") || (api_is_authority(name) && mr_ends_with(key, ".key"));
+        return mr_streq(key, "ca.key") || mr_is_ca_key(NULL, name, key) ||
+               (api_is_authority(name) && mr_ends_with(key, ".key"));
 }
 
 /* In a user's Secret, a base64 value may span several lines. */

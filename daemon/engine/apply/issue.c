@@ -186,6 +186,10 @@ static int put_literal(Batch *batch, const MrManifest *manifest, MrError *err) {
         _cleanup_(secret_text_freep) char *random = NULL;
 
         mr_pairs_set(arena, &notes, MR_OWNER_NOTE, batch->key);
+        mr_pairs_set(arena, &notes, MR_SOURCE_NOTE,
+                     mr_tree_get_string(manifest->body, MR_SOURCE_NOTE));
+        mr_pairs_set(arena, &notes, MR_COPIED_KEY_NOTE,
+                     mr_tree_get_string(manifest->body, MR_COPIED_KEY_NOTE));
         if (done)
                 mr_pairs_set(arena, &notes, DONE_ANNOTATION, done);
         if (signers)

@@ -12,4 +12,5 @@ core_sources += files(
   'subjects.c',
   'trust-change.c',
   'trust.c',
+  'withhold.c',
 )

@@ -116,6 +116,17 @@ static void add_surplus(const Lowering *lowering, const MrSecretPart *part, MrTr
                         lower_digest(mr_tree_need_map(found, "digests"), keys.items[i], "");
 }
 
+static void add_notes(const Lowering *lowering, const MrSecretPart *part, MrTree *wanted,
+                      MrTree *found) {
+        static const char *const keys[] = {MR_SOURCE_NOTE, MR_COPIED_KEY_NOTE};
+
+        for (size_t i = 0; i < MR_ELEMENTS(keys); i++) {
+                mr_tree_set_string(wanted, keys[i], mr_pairs_get(&part->tags.annotations, keys[i]));
+                mr_tree_set_string(found, keys[i],
+                                   facts_annotation(lowering->facts, part->name, keys[i]));
+        }
+}
+
 static int lower_secret(Lowering *lowering, const MrSecretPart *part, MrError *err) {
         if (facts_is_written(lowering->facts, part->name))
                 return check_own(lowering, part, err);
@@ -141,6 +152,7 @@ static int lower_secret(Lowering *lowering, const MrSecretPart *part, MrError *e
                 is_found = is_found || stored;
         }
         add_surplus(lowering, part, found);
+        add_notes(lowering, part, wanted, found);
         const char *request =
                 mr_secret_request(lowering->facts, part->name, RENEW_ANNOTATION, lowering->arena);
         if (request) {

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "ca-keys.h"
 #include "connector.h"
 #include "inline-secrets.h"
 
@@ -46,7 +47,7 @@ static void add_placeholders(const Connector *connector, MrTree *values) {
                 }
 }
 
-/* All values of the Secrets that a part of a spec names. */
+/* All values of the Secrets that a part of a spec names, except those that no worker gets. */
 static void add_named(const Connector *connector, const MrTree *tree, MrTree *values) {
         const char *name = mr_tree_get_string(tree, "secretName");
 
@@ -54,7 +55,8 @@ static void add_named(const Connector *connector, const MrTree *tree, MrTree *va
         MrStrings keys = name ? mr_facts_secret_keys(connector->facts, name, connector->arena)
                               : (MrStrings){};
         for (size_t i = 0; i < keys.n; i++)
-                add_value(values, mr_facts_secret(connector->facts, name, keys.items[i]));
+                if (!mr_is_ca_key(connector->facts, name, keys.items[i]))
+                        add_value(values, mr_facts_secret(connector->facts, name, keys.items[i]));
         for (size_t i = 0; i < mr_tree_size(tree); i++)
                 add_named(connector, mr_tree_at(tree, i), values);
 }

@@ -116,17 +116,6 @@ static int check_node(const KafkaCluster *cluster, size_t i, const KafkaNode *no
 
 /* --- secrets */
 
-/* A CA key must never be copied, least of all into a node's files. */
-static int check_secret_name(const KafkaCluster *cluster, const char *secret, MrError *err) {
-        const char *name = cluster->resource->name;
-
-        if (!mr_streq(secret, mr_arena_strf(cluster->arena, "%s-cluster-ca", name)) &&
-            !mr_streq(secret, mr_arena_strf(cluster->arena, "%s-clients-ca", name)))
-                return 0;
-        return mr_fail(err, MR_INVALID, "secretName",
-                       "%s holds the key of a CA; use a Secret of your own", secret);
-}
-
 static int fail_pem(const KeyPairSecret *pair, const char *field, const char *found, MrError *err) {
         const char *name = mr_streq(field, "key") ? pair->key : pair->certificate;
 
@@ -148,9 +137,8 @@ static int check_key_pair(const KafkaCluster *cluster, const KeyPairSecret *pair
         const char *certificate = mr_facts_secret(cluster->facts, pair->secret, pair->certificate);
         const char *key = mr_facts_secret(cluster->facts, pair->secret, pair->key);
 
-        int r = check_secret_name(cluster, pair->secret, err);
-        if (r < 0 || (!certificate && !key))
-                return r;
+        if (!certificate && !key)
+                return 0;
         if (!certificate || !key)
                 return mr_fail(err, MR_INVALID, certificate ? "key" : "certificate",
                                "the secret %s has no key %s; add it, or name another", pair->secret,
@@ -162,44 +150,12 @@ static int check_key_pair(const KafkaCluster *cluster, const KeyPairSecret *pair
         return 0;
 }
 
-/* Values from these Secrets reach the brokers and their outgoing requests. */
-static int check_oauth_secrets(const KafkaCluster *cluster, const OAuth *oauth, MrError *err) {
-        int r = oauth->client_secret ? check_secret_name(cluster, oauth->client_secret->secret, err)
-                                     : 0;
-
-        if (r < 0)
-                return mr_error_within(err, r, "authentication.clientSecret");
-        for (size_t i = 0; i < oauth->trusted.n; i++) {
-                r = check_secret_name(cluster,
-                                      ((const TrustedCertificate *) oauth->trusted.items)[i].secret,
-                                      err);
-                if (r < 0)
-                        return mr_error_within(err, r, "authentication.tlsTrustedCertificates[%zu]",
-                                               i);
-        }
-        return 0;
-}
-
 static int check_secrets(const KafkaCluster *cluster, const Listener *listener, MrError *err) {
-        const ListenerConfiguration *configuration = listener->configuration;
-        const MrList *secrets = listener_has(listener, AUTHENTICATION_CUSTOM)
-                                        ? &listener->authentication->secrets
-                                        : NULL;
+        const KeyPairSecret *pair =
+                listener->configuration ? listener->configuration->key_pair : NULL;
 
-        if (configuration && configuration->key_pair) {
-                int r = check_key_pair(cluster, configuration->key_pair, err);
-                if (r < 0)
-                        return mr_error_within(err, r, "configuration.brokerCertChainAndKey");
-        }
-        for (size_t i = 0; secrets && i < secrets->n; i++) {
-                int r = check_secret_name(cluster, ((const SecretKey *) secrets->items)[i].secret,
-                                          err);
-                if (r < 0)
-                        return mr_error_within(err, r, "authentication.secrets[%zu]", i);
-        }
-        if (listener_has(listener, AUTHENTICATION_OAUTH))
-                return check_oauth_secrets(cluster, &listener->authentication->oauth, err);
-        return 0;
+        int r = pair ? check_key_pair(cluster, pair, err) : 0;
+        return r < 0 ? mr_error_within(err, r, "configuration.brokerCertChainAndKey") : 0;
 }
 
 int listeners_check_nodes(const KafkaCluster *cluster, MrError *err) {

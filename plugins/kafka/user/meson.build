@@ -1,5 +1,6 @@
 kafka_sources += files(
   'acl.c',
+  'ca-key.c',
   'secret.c',
   'spec.c',
   'user.c',

@@ -5,12 +5,11 @@
 
 #include <string.h>
 
+#include "ca-keys.h"
 #include "plugins/common/nodes/cluster.h"
 #include "plugins/common/nodes/pools.h"
 #include "secret-notes.h"
 
-#define PASSWORD_KEY "password"
-#define JAAS_KEY "sasl.jaas.config"
 #define RENEW_ANNOTATION "strimzi.io/force-renew"
 
 /* What a secret of a node is called: "kafka-0", "POOL-3". */
@@ -117,8 +116,7 @@ static void add_certificate(const User *user) {
 
 /* --- passwords */
 
-/* For a string in double quotes in a JAAS configuration. */
-static const char *jaas_text(const User *user, const char *text) {
+const char *user_jaas_text(MrArena *arena, const char *text) {
         _cleanup_(mr_buf_wipe) MrBuf out = {};
 
         for (const char *c = text; *c; c++)
@@ -128,23 +126,28 @@ static const char *jaas_text(const User *user, const char *text) {
                         mr_buf_puts(&out, *c == '\n' ? "\\n" : "\\r");
                 else
                         mr_buf_putc(&out, *c);
-        return mr_parts_literal(user->out->parts, mr_arena_strdup(user->arena, mr_buf_text(&out)));
+        return mr_arena_strdup(arena, mr_buf_text(&out));
 }
 
-static void add_password(const User *user) {
+static const char *jaas_text(const User *user, const char *text) {
+        return mr_parts_literal(user->out->parts, user_jaas_text(user->arena, text));
+}
+
+static void add_password(const User *user, const char *password) {
         MrTags tags = tags_of(user);
         MrSecretPart secret = {.name = user->secret, .labels = tags.labels, .tags = tags};
-        const char *password = user->password;
 
+        if (password && user->source)
+                mr_pairs_set(user->arena, &secret.tags.annotations, MR_SOURCE_NOTE, user->source);
+        if (user->copied_key)
+                mr_pairs_set(user->arena, &secret.tags.annotations, MR_COPIED_KEY_NOTE,
+                             user->copied_key);
         mr_pairs_set(user->arena, &secret.values, PASSWORD_KEY,
                      password ? mr_parts_literal(user->out->parts, password)
                               : mr_arena_strf(user->arena, "@{random:%d}",
                                               (int) user->policy.password_length));
         mr_pairs_set(user->arena, &secret.values, JAAS_KEY,
-                     mr_arena_strf(user->arena,
-                                   "org.apache.kafka.common.security.scram.ScramLoginModule "
-                                   "required username=\"%s\" password=\"%s\";",
-                                   jaas_text(user, user->name),
+                     mr_arena_strf(user->arena, JAAS_LINE, jaas_text(user, user->name),
                                    password ? jaas_text(user, password) : MR_SAME_RANDOM));
         mr_parts_add(user->out->parts, (MrPart){.kind = MR_PART_SECRET, .secret = secret});
 }
@@ -177,18 +180,38 @@ static const char *why_not_generated(const User *user) {
                           : fact.unknown;
 }
 
-static bool is_written(const User *user) {
-        const MrResource *secret = mr_facts_resource(user->facts, "Secret", user->secret);
-
+bool user_secret_is_written(const MrResource *secret) {
         return secret && mr_tree_size(mr_tree_get(secret->tree, "data")) +
                                          mr_tree_size(mr_tree_get(secret->tree, "stringData")) >
                                  0;
 }
 
+static bool is_written(const User *user) {
+        return user_secret_is_written(mr_facts_resource(user->facts, "Secret", user->secret));
+}
+
+static const char *withhold(User *user, const char *authority) {
+        user->names_ca_key = true;
+        mr_parts_warn_of_ca_key(user->out->parts, authority);
+        return "the key of a CA cannot be a password; name another Secret in "
+               "spec.authentication.password";
+}
+
+/* A password keeps its source after the reference is removed. That Secret is looked up, so that a
+ * KafkaAccess still sees its consent. */
+static void keep_source(User *user) {
+        MrPairs notes = mr_facts_secret_notes(user->facts, user->secret, user->arena);
+
+        user->source = mr_pairs_get(&notes, MR_SOURCE_NOTE);
+        if (user->source)
+                (void) mr_facts_resource(
+                        user->facts, "Secret",
+                        mr_arena_strndup(user->arena, user->source, strcspn(user->source, "/")));
+}
+
 /* Returns why there can be no password now, or NULL. */
 static const char *find_password(User *user) {
-        const MrTree *given = mr_tree_find(
-                user->resource->tree, "spec.authentication.password.valueFrom.secretKeyRef", false);
+        const MrTree *given = mr_tree_find(user->resource->tree, PASSWORD_REFERENCE, false);
         const char *name = mr_tree_get_string(given, "name"),
                    *key = mr_tree_get_string(given, "key");
 
@@ -196,7 +219,11 @@ static const char *find_password(User *user) {
         if (user->policy.missing)
                 return user->policy.missing;
         if (given) {
+                const char *authority = user_authority_in(user, name, key);
+                if (authority)
+                        return withhold(user, authority);
                 read_password(user, name, key);
+                user->source = mr_arena_strf(user->arena, "%s/%s", name, key);
                 if (user->password)
                         return NULL;
                 if (!mr_tree_get_bool(given, "optional", false))
@@ -208,17 +235,34 @@ static const char *find_password(User *user) {
         if (mr_secret_request(user->facts, user->secret, RENEW_ANNOTATION, user->arena) &&
             !is_written(user))
                 return NULL;
+        if (user_authority_in(user, user->secret, PASSWORD_KEY) && !is_written(user))
+                return NULL;
+        keep_source(user);
         read_password(user, user->secret, PASSWORD_KEY);
         return user->password ? NULL : why_not_generated(user);
+}
+
+/* A random password replaces a copied key, and so reaches all who copy this Secret in turn. The
+ * Secret stays wanted afterwards, because a platform updates its own copy in a later pass. */
+static void overwrite_key(User *user) {
+        const char *stored = mr_facts_secret(user->facts, user->secret, PASSWORD_KEY);
+
+        if (!stored || is_written(user))
+                return;
+        keep_source(user);
+        add_password(user, strstr(stored, MR_PRIVATE_KEY_MARK) ? NULL : stored);
 }
 
 static void desire_password(User *user) {
         const char *lacks = user->resource->is_deleted ? NULL : find_password(user);
 
         desired_lacks(user->out, NULL, lacks);
+        user_warn_of_copied_key(user);
         /* A Secret that the administrator wrote serves as it is. */
         if (!lacks && !(is_written(user) && (user->password || user->resource->is_deleted)))
-                add_password(user);
+                add_password(user, user->password);
+        else if (user->names_ca_key || user->copied_key)
+                overwrite_key(user);
 }
 
 /* The status names the old Secret until it is gone. Applications may still mount the Secret of an

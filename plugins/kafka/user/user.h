@@ -7,6 +7,12 @@
 #define ACL_ENTITY "ACL"
 #define PASSWORD_ENTITY "Password"
 #define QUOTA_ENTITY "Quota"
+#define PASSWORD_KEY "password"
+#define PASSWORD_REFERENCE "spec.authentication.password.valueFrom.secretKeyRef"
+#define JAAS_KEY "sasl.jaas.config"
+#define JAAS_LINE                                                                                  \
+        "org.apache.kafka.common.security.scram.ScramLoginModule required "                        \
+        "username=\"%s\" password=\"%s\";"
 #define USERNAME_ANNOTATION "millrace.io/username"
 
 typedef enum UserAuthenticationType {
@@ -64,6 +70,8 @@ typedef struct User {
         const char *secret;   /* name of its Secret */
         const char *password; /* NULL: none, or not made yet */
         const char *salt;     /* known only to readers of the password; see password_revision() */
+        const char *source, *copied_key; /* notes of its Secret; see sdk/secret-notes.h */
+        bool names_ca_key;
 } User;
 
 /* spec.c */
@@ -85,6 +93,15 @@ bool user_is_inherited(const User *user);
 bool user_has_published_password(const User *user);
 /* secret.c: adds the Secret, and sets user->password. */
 int user_add_secret(User *user, MrError *err);
+/* secret.c: escapes a text for JAAS_LINE. */
+const char *user_jaas_text(MrArena *arena, const char *text);
+/* secret.c: whether a Secret, which may be NULL, has values that a person wrote. */
+bool user_secret_is_written(const MrResource *secret);
+
+/* ca-key.c: the secret of the CA whose key this value is, or NULL. */
+const char *user_authority_in(const User *user, const char *secret, const char *key);
+/* Warns while a CA has the key that the user's Secret holds or held. Sets user->copied_key. */
+void user_warn_of_copied_key(User *user);
 
 /* acl.c */
 extern const MrField user_authorization_fields[];

@@ -24,6 +24,7 @@ static void secrets_are_shown_but_never_the_key_of_an_authority(void **state) {
         static const char *const hidden[][2] = {{"c-cluster-ca", "ca.key"},
                                                 {"c-clients-ca", "ca.key"},
                                                 {"other", "ca.key"},
+                                                {"c-connect-rest-ca", "ca-1.key"},
                                                 {"c-cluster-ca", "ca-2.key"}};
 
         put_secret(fixture, "my-user", "user.key");
@@ -41,7 +42,7 @@ static void secrets_are_shown_but_never_the_key_of_an_authority(void **state) {
                 assert_non_null(mr_tree_get(mr_tree_get(fixture->answer, "data"), "ca.crt"));
         }
         assert_int_equal(ask(fixture, "GET", "/api/v1/secrets", NULL), 200);
-        assert_int_equal(mr_tree_size(mr_tree_get(fixture->answer, "items")), 4);
+        assert_int_equal(mr_tree_size(mr_tree_get(fixture->answer, "items")), 5);
         assert_null(strstr(mr_buf_text(&fixture->response.body), "ca.key"));
         assert_int_equal(ask(fixture, "GET", "/api/v1/namespaces/default/secrets/none", NULL), 404);
         assert_int_equal(ask(fixture, "PUT", "/api/v1/namespaces/default/secrets/my-user", "{}"),

@@ -1,0 +1,16 @@
+#pragma once
+
+/* No reference in a spec yields the key of a CA that millrace signs with. The core enforces that
+ * for all parts. An operand asks here only before it copies a value itself. */
+
+#include "facts.h"
+#include "part.h"
+
+/* Every private key in PEM has this text. */
+#define MR_PRIVATE_KEY_MARK "PRIVATE KEY-----"
+
+/* Whether this entry of a secret is a current or former key of such a CA, or would be once the CA
+ * exists. Without `facts`, only the names decide. */
+bool mr_is_ca_key(const MrFacts *facts, const char *secret, const char *key);
+/* Warns once that the spec names the key in this secret, and advises a new key. */
+void mr_parts_warn_of_ca_key(MrParts *parts, const char *secret);

@@ -157,3 +157,12 @@ const char *mr_chain_path(MrArena *arena, const char *pem) {
                 mr_buf_puts(&text, text_of(arena, all.items[i]));
         return mr_arena_strdup(arena, mr_buf_text(&text));
 }
+
+bool mr_chain_has_root(const char *pem) {
+        _cleanup_(certificates_done) Certificates all = certificates_read(pem);
+
+        for (int i = 0; i < all.n; i++)
+                if (X509_verify(all.items[i], X509_get0_pubkey(all.items[i])) == 1)
+                        return true;
+        return false;
+}

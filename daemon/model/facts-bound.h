@@ -15,6 +15,7 @@ typedef struct Bound {
         MrBoundName name;
         bool is_filled;
         MrBoundFact fact;
+        MrPairs notes;      /* of a generated secret */
         Document *document; /* of `fact.resource`; the facts free it */
         MrArena *arena;     /* of the facts, for the texts of `fact` */
 } Bound;

@@ -28,6 +28,8 @@ MrChain mr_chain_read(MrArena *arena, const char *pem);
 const char *mr_chain_without_issuers(MrArena *arena, const char *pem);
 /* The first certificate, then its issuer, and so on. Returns `pem` itself if it is just that. */
 const char *mr_chain_path(MrArena *arena, const char *pem);
+/* Whether one of the certificates is self-signed. */
+bool mr_chain_has_root(const char *pem);
 
 typedef enum MrTlsRole {
         MR_TLS_SERVER = 1 << 0,

@@ -96,7 +96,7 @@ const MrAnnotation kafka_annotations[] = {
          .doc = "accepts topics and users from [other namespaces](topics.md#other-namespaces)"},
         {"millrace.io/username", .kinds = "KafkaUser",
          .doc = "sets the [name in Kafka](users.md#credentials)"},
-        {"millrace.io/access-namespaces", .kinds = "KafkaUser",
+        {"millrace.io/access-namespaces", .kinds = "KafkaUser Secret",
          .doc = "the namespaces in which a `KafkaAccess` may [copy its "
                 "credentials](users.md#one-secret-for-an-application)"},
         {"millrace.io/stray-users", .kinds = "Kafka",

@@ -47,6 +47,7 @@ sim_tests += [
   'rebalance',
   'reboots',
   'refused-upgrades',
+  'references',
   'relocation',
   'relocation-slips',
   'renewals',

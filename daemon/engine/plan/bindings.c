@@ -39,11 +39,16 @@ static int fill_secret(Planner *planner, Bound *bound, MrError *err) {
         int r = store_secret_each(planner->args->store, ns, name, add_value, bound, err);
         if (r >= 0)
                 r = store_secret_annotations(planner->args->store, ns, name, &notes, err);
-        bound->fact.owner = mr_arena_strdup(
-                bound->arena, mr_tree_get_string(mr_tree_get(notes, name), MR_OWNER_NOTE));
+        const MrTree *own = mr_tree_get(notes, name);
+        for (size_t i = 0; i < mr_tree_size(own); i++)
+                mr_pairs_set(bound->arena, &bound->notes,
+                             mr_arena_strdup(bound->arena, mr_tree_key(own, i)),
+                             mr_arena_strdup(bound->arena, mr_tree_string(mr_tree_at(own, i))));
+        bound->fact.owner = mr_pairs_get(&bound->notes, MR_OWNER_NOTE);
         bound->fact.is_known = true;
         if (written && written->document && !written->document->resource.is_deleted) {
                 const MrResource *secret = &written->document->resource;
+                bound->fact.resource = secret;
                 add_written(secret, &((const SecretData *) secret->spec)->data, bound);
                 add_written(secret, &((const SecretData *) secret->spec)->string_data, bound);
         }

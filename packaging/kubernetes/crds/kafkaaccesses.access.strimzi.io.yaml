@@ -190,6 +190,9 @@ spec:
                 description: The generation of the resource that this status is about.
                 format: int64
                 type: integer
+              sourceWithoutConsent:
+                description: NAMESPACE/SECRET/KEY that a copy from before millrace 0.5 follows without the consent of that Secret, or none.
+                type: string
             type: object
             x-kubernetes-preserve-unknown-fields: true
         required:

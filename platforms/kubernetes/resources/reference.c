@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "binding.h"
 #include "kubernetes/observe/keep.h"
 #include "kubernetes/observe/owned.h"
 #include "str.h"
@@ -39,6 +40,17 @@ static bool is_of_task(const Reference *reference, const MrTree *metadata) {
         return owner && owner->kind->is_task;
 }
 
+/* Other annotations may hold a copy of the whole object. */
+static void keep_only_consent(MrTree *metadata) {
+        _cleanup_free_ char *consent = mr_strdup(
+                mr_tree_get_string(mr_tree_get(metadata, "annotations"), MR_CONSENT_ANNOTATION));
+
+        mr_tree_remove(metadata, "annotations");
+        if (consent)
+                mr_tree_set_string(mr_tree_need_map(metadata, "annotations"), MR_CONSENT_ANNOTATION,
+                                   consent);
+}
+
 static void on_put(void *userdata, MrTree *object) {
         Reference *reference = userdata;
         const MrFollowing *core = reference->group->follow->core;
@@ -61,7 +73,7 @@ static void on_put(void *userdata, MrTree *object) {
                 return;
         }
         mr_tree_remove(metadata, "managedFields");
-        mr_tree_remove(metadata, "annotations");
+        keep_only_consent(metadata);
         if (!is_of_task(reference, metadata))
                 mr_tree_remove(metadata, "ownerReferences");
         reference->is_reported = true;

@@ -6,7 +6,8 @@
 #include "plugins/kafka/user/user.h"
 #include "sdk/binding.h"
 
-#define ACCESS_ANNOTATION "millrace.io/access-namespaces"
+#define ACCESS_ANNOTATION MR_CONSENT_ANNOTATION
+#define EXEMPTION_KEY "sourceWithoutConsent"
 #define SERVERS_KEY "bootstrap.servers"
 #define REASON_MISSING "MissingKubernetesResource"
 
@@ -29,15 +30,33 @@ typedef struct KafkaAccess {
         const MrFacts *facts;
         MrDesired *out;
         MrArena *arena;
-        MrPairs values;  /* of its Secret */
-        bool knows_user; /* they have the credentials of the spec's user, if there are any */
+        const char *published; /* name of the Secret that it may have already */
+        MrPairs values;        /* of its Secret */
+        bool knows_user;       /* they have the credentials of the spec's user, if there are any */
 } KafkaAccess;
 
 typedef enum AccessState {
         ACCESS_COMPLETE,
         ACCESS_WAITS,   /* a Secret that exists stays */
-        ACCESS_REVOKED, /* its user or that user's consent is gone, so its Secret goes too */
+        ACCESS_REVOKED, /* its user or a consent is gone, so its Secret goes too */
 } AccessState;
+
+/* A NULL value is left out. */
+static inline void kafka_access_set(KafkaAccess *access, const char *key, const char *value) {
+        if (value)
+                mr_pairs_set(access->arena, &access->values, key, value);
+}
+
+static inline AccessState kafka_access_lacks(KafkaAccess *access, AccessState state,
+                                             const char *reason, const char *text) {
+        desired_lacks(access->out, reason, text);
+        return state;
+}
+
+/* credentials.c */
+AccessState kafka_access_add_credentials(KafkaAccess *access, const MrResource *user);
+/* From now on, a value of a user's own Secret needs the consent of that Secret. */
+void kafka_access_end_exemption(KafkaAccess *access);
 
 /* spec.c */
 extern const MrKind kafka_access_kind;

@@ -1,4 +1,5 @@
 kafka_sources += files(
+  'credentials.c',
   'secret.c',
   'spec.c',
   'values.c',

@@ -71,12 +71,14 @@ int kafka_access_desire(const MrResource *resource, const MrFacts *facts, MrDesi
                    *last = mr_tree_string(
                            mr_tree_find(resource->tree, "status.binding.name", false)),
                    *former = mr_streq(last, name) ? NULL : last;
-        AccessState state = resource->is_deleted ? ACCESS_REVOKED : kafka_access_collect(&access);
 
+        access.published = last ?: name;
+        AccessState state = resource->is_deleted ? ACCESS_REVOKED : kafka_access_collect(&access);
         desired_keep_status(ret, resource);
         if (state == ACCESS_COMPLETE)
                 return publish(&access, name, former, err);
         if (state == ACCESS_REVOKED) {
+                kafka_access_end_exemption(&access);
                 retire(&access, name);
                 retire(&access, former);
         } else

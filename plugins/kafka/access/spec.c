@@ -72,6 +72,9 @@ static const MrField binding_fields[] = {
 static const MrField status_fields[] = {
         MR_OBJECT("binding", MrUnread, object, MrUnread, binding_fields,
                   .doc = "The Secret, as the Service Binding specification names it."),
+        MR_STRING(EXEMPTION_KEY, MrUnread, text,
+                  .doc = "NAMESPACE/SECRET/KEY that a copy from before millrace 0.5 follows "
+                         "without the consent of that Secret, or none."),
         {},
 };
 

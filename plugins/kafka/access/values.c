@@ -5,22 +5,12 @@
 
 #include <string.h>
 
+#include "chain.h"
 #include "plugins/kafka/listeners/listener.h"
 
 #define UNKNOWN_RECHECK_SEC 15
 #define TRUST_KEY "ssl.truststore.crt"
 #define PEM_BEGIN "-----BEGIN CERTIFICATE-----"
-
-static void set(KafkaAccess *access, const char *key, const char *value) {
-        if (value)
-                mr_pairs_set(access->arena, &access->values, key, value);
-}
-
-static AccessState lacks(KafkaAccess *access, AccessState state, const char *reason,
-                         const char *text) {
-        desired_lacks(access->out, reason, text);
-        return state;
-}
 
 static MrBoundName name_at(const KafkaAccess *access, const char *path) {
         return mr_bound_name(mr_tree_find(access->resource->tree, path, false),
@@ -33,45 +23,14 @@ static AccessState lacks_resource(KafkaAccess *access, const char *kind, MrBound
         bool is_known = mr_facts_bound(access->facts, kind, name).is_known;
 
         access->out->recheck_sec = is_known ? 0 : UNKNOWN_RECHECK_SEC;
-        return lacks(access, is_known ? if_missing : ACCESS_WAITS, REASON_MISSING,
-                     mr_arena_strf(access->arena, "the %s %s/%s %s", kind, name.ns, name.name,
-                                   is_known ? "is missing; create it, or correct the spec"
-                                            : "has not been read; it may be missing or refused"));
+        return kafka_access_lacks(
+                access, is_known ? if_missing : ACCESS_WAITS, REASON_MISSING,
+                mr_arena_strf(access->arena, "the %s %s/%s %s", kind, name.ns, name.name,
+                              is_known ? "is missing; create it, or correct the spec"
+                                       : "has not been read; it may be missing or refused"));
 }
 
 /* --- the user */
-
-static void add_password(KafkaAccess *access, const char *name, const MrPairs *secret) {
-        set(access, "username", name);
-        set(access, "user", name);
-        set(access, "sasl.mechanism", "SCRAM-SHA-512");
-        set(access, "saslMechanism", "SCRAM-SHA-512");
-        set(access, "password", mr_pairs_get(secret, "password"));
-        set(access, "sasl.jaas.config", mr_pairs_get(secret, "sasl.jaas.config"));
-}
-
-static AccessState add_credentials(KafkaAccess *access, const MrResource *user) {
-        const MrTree *status = mr_tree_get(user->tree, "status");
-        const char *name = mr_tree_get_string(status, "secret");
-        bool is_tls = user_has_type(user->spec, USER_TLS);
-
-        if (!is_tls && !user_has_type(user->spec, USER_SCRAM_SHA_512))
-                return ACCESS_COMPLETE;
-        MrPairs secret =
-                name ? mr_facts_bound(access->facts, "Secret", (MrBoundName){user->ns, name}).values
-                     : (MrPairs){};
-        if (!mr_pairs_get(&secret, is_tls ? "user.key" : "password"))
-                return lacks(access, ACCESS_WAITS, REASON_MISSING,
-                             mr_arena_strf(access->arena,
-                                           "the KafkaUser %s/%s has no credentials yet", user->ns,
-                                           user->name));
-        if (is_tls) {
-                set(access, "ssl.keystore.crt", mr_pairs_get(&secret, "user.crt"));
-                set(access, "ssl.keystore.key", mr_pairs_get(&secret, "user.key"));
-        } else
-                add_password(access, mr_tree_get_string(status, "username"), &secret);
-        return ACCESS_COMPLETE;
-}
 
 static AccessState add_user(KafkaAccess *access, const UserSpec **ret) {
         MrBoundName name = name_at(access, "spec.user");
@@ -82,14 +41,16 @@ static AccessState add_user(KafkaAccess *access, const UserSpec **ret) {
                 return lacks_resource(access, user_kind.name, name, ACCESS_REVOKED);
         if (!mr_streq(user->ns, ns) &&
             !policy_list_has(mr_pairs_get(&user->annotations, ACCESS_ANNOTATION), ns))
-                return lacks(access, ACCESS_REVOKED, "NotShared",
-                             mr_arena_strf(access->arena,
-                                           "the KafkaUser %s/%s does not share its credentials "
-                                           "with the namespace %s; add %s to its "
-                                           "annotation " ACCESS_ANNOTATION,
-                                           user->ns, user->name, ns, ns));
+                return kafka_access_lacks(
+                        access, ACCESS_REVOKED, "NotShared",
+                        mr_arena_strf(access->arena,
+                                      "the KafkaUser %s/%s does not share its credentials "
+                                      "with the namespace %s; add %s to its "
+                                      "annotation " ACCESS_ANNOTATION,
+                                      user->ns, user->name, ns, ns));
         *ret = user->spec;
-        return add_credentials(access, user);
+        access->knows_user = true;
+        return kafka_access_add_credentials(access, user);
 }
 
 /* --- the listener */
@@ -153,6 +114,22 @@ static const char *with_bundle(KafkaAccess *access, const MrResource *kafka, con
         return text;
 }
 
+/* The status has the listener's chain, and then its CA if that is known. Certificates are public,
+ * so they need no consent. */
+static const char *own_trust(KafkaAccess *access, const Listener *listener,
+                             const MrTree *certificates) {
+        const char *chain = mr_tree_string(mr_tree_at(certificates, 0)),
+                   *authority = mr_tree_string(mr_tree_at(certificates, 1));
+
+        if (!authority && !mr_chain_has_root(chain))
+                mr_parts_warn(access->out->parts, "UnknownAuthority",
+                              TRUST_KEY
+                              " lacks the root CA of the listener %s, so some clients cannot "
+                              "verify the brokers; add that CA as ca.crt to the Secret %s",
+                              listener->name, listener->configuration->key_pair->secret);
+        return authority ?: chain;
+}
+
 static AccessState add_listener(KafkaAccess *access, const MrResource *kafka,
                                 const Listener *listener) {
         const MrTree *status = mr_tree_element(mr_tree_find(kafka->tree, "status.listeners", false),
@@ -163,17 +140,22 @@ static AccessState add_listener(KafkaAccess *access, const MrResource *kafka,
              is_inherited = mr_tree_find(kafka->tree, "spec.inherited", false);
 
         if (!servers || (listener->tls > 0 && !trusted && !is_inherited))
-                return lacks(access, ACCESS_WAITS, NULL,
-                             mr_arena_strf(access->arena,
-                                           "the listener %s of the Kafka %s/%s has no %s yet",
-                                           listener->name, kafka->ns, kafka->name,
-                                           servers ? "certificate" : "address"));
-        set(access, SERVERS_KEY, servers);
-        set(access, "bootstrapServers", servers);
-        set(access, "bootstrap-servers", servers);
-        set(access, "security.protocol", listener_protocol(listener));
-        set(access, "securityProtocol", listener_protocol(listener));
-        set(access, TRUST_KEY, trusted && !has_own ? with_bundle(access, kafka, trusted) : trusted);
+                return kafka_access_lacks(
+                        access, ACCESS_WAITS, NULL,
+                        mr_arena_strf(access->arena,
+                                      "the listener %s of the Kafka %s/%s has no %s yet",
+                                      listener->name, kafka->ns, kafka->name,
+                                      servers ? "certificate" : "address"));
+        kafka_access_set(access, SERVERS_KEY, servers);
+        kafka_access_set(access, "bootstrapServers", servers);
+        kafka_access_set(access, "bootstrap-servers", servers);
+        kafka_access_set(access, "security.protocol", listener_protocol(listener));
+        kafka_access_set(access, "securityProtocol", listener_protocol(listener));
+        if (trusted)
+                kafka_access_set(
+                        access, TRUST_KEY,
+                        has_own ? own_trust(access, listener, mr_tree_get(status, "certificates"))
+                                : with_bundle(access, kafka, trusted));
         return ACCESS_COMPLETE;
 }
 
@@ -187,12 +169,13 @@ static AccessState add_cluster(KafkaAccess *access, const UserSpec *user) {
         const Listener *listener = choose_listener(named, kafka->spec, user);
         if (listener)
                 return add_listener(access, kafka, listener);
-        return lacks(access, ACCESS_WAITS, "NoListener",
-                     mr_arena_strf(access->arena,
-                                   "the Kafka %s/%s has no listener%s%s%s; name a suitable one in "
-                                   "spec.kafka.listener",
-                                   name.ns, name.name, named ? " " : "", named ?: "",
-                                   user ? " with the user's type of authentication" : ""));
+        return kafka_access_lacks(
+                access, ACCESS_WAITS, "NoListener",
+                mr_arena_strf(access->arena,
+                              "the Kafka %s/%s has no listener%s%s%s; name a suitable one in "
+                              "spec.kafka.listener",
+                              name.ns, name.name, named ? " " : "", named ?: "",
+                              user ? " with the user's type of authentication" : ""));
 }
 
 /* The user comes first, so that no fault of the cluster delays a revocation. */
@@ -200,9 +183,9 @@ AccessState kafka_access_collect(KafkaAccess *access) {
         const UserSpec *user = NULL;
         AccessState state = access->spec->user ? add_user(access, &user) : ACCESS_COMPLETE;
 
-        access->knows_user = !access->spec->user || user;
-        set(access, "type", "kafka");
-        set(access, "provider", "strimzi");
+        access->knows_user |= !access->spec->user;
+        kafka_access_set(access, "type", "kafka");
+        kafka_access_set(access, "provider", "strimzi");
         return state == ACCESS_COMPLETE ? add_cluster(access, user) : state;
 }
 
@@ -226,9 +209,10 @@ MrPairs kafka_access_keep(KafkaAccess *access, MrPairs stored) {
         for (size_t i = 0; i < stored.n; i++) {
                 const MrPair *pair = &stored.items[i];
                 if (mr_streq(pair->key, TRUST_KEY))
-                        set(access, pair->key, with_new_authority(access, pair->value));
+                        kafka_access_set(access, pair->key,
+                                         with_new_authority(access, pair->value));
                 else if (!access->knows_user || !is_credential(pair->key))
-                        set(access, pair->key, pair->value);
+                        kafka_access_set(access, pair->key, pair->value);
         }
         return access->values;
 }

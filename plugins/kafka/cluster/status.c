@@ -4,7 +4,10 @@
 #include "plugins/kafka/listeners/listener.h"
 
 #include <inttypes.h>
+#include <string.h>
 
+#include "ca-keys.h"
+#include "chain.h"
 #include "environment.h"
 #include "plugins/common/nodes/pools.h"
 #include "plugins/kafka/migration/migration.h"
@@ -77,19 +80,57 @@ static void add_addresses(const KafkaCluster *cluster, const Listener *listener,
                                    : add_brokers(cluster, listener, port, addresses));
 }
 
-/* What clients need to trust: the certificate of the listener, or the authority of the cluster. */
-static const char *certificate_of(const KafkaCluster *cluster, const Listener *listener) {
-        const ListenerConfiguration *configuration = listener->configuration;
+/* A PEM file may also hold a private key, and a status is public. */
+static const char *public_part(const KafkaCluster *cluster, const char *secret, const char *key) {
+        const char *pem = mr_facts_secret(cluster->facts, secret, key), *text = NULL;
 
-        if (configuration && configuration->key_pair)
-                return mr_facts_secret(cluster->facts, configuration->key_pair->secret,
-                                       configuration->key_pair->certificate);
-        if (listener->inherited)
+        if (!pem || !strstr(pem, MR_PRIVATE_KEY_MARK))
+                return pem;
+        MrChain chain = mr_chain_read(cluster->arena, pem);
+        for (size_t i = 0; i < chain.n; i++)
+                text = mr_arena_strf(cluster->arena, "%s%s", text ?: "", chain.items[i].text);
+        return text;
+}
+
+/* The CAs of a chain and of the ca.crt beside it, as cert-manager writes them. Unlike the first
+ * certificate, they outlast a renewal. NULL if ca.crt did not issue the chain. */
+static const char *authorities_of(const KafkaCluster *cluster, const char *secret,
+                                  const char *chain) {
+        MrArena *arena = cluster->arena;
+        const char *declared = mr_facts_secret(cluster->facts, secret, "ca.crt"), *text = "";
+        bool has_issuer = false;
+
+        if (!chain || !declared)
                 return NULL;
-        return mr_facts_secret(
-                cluster->facts,
-                mr_arena_strf(cluster->arena, "%s-cluster-ca-cert", cluster->resource->name),
-                "ca.crt");
+        size_t n_served = mr_chain_read(arena, chain).n;
+        MrChain all = mr_chain_read(arena, mr_arena_strf(arena, "%s\n%s", chain, declared));
+        for (size_t i = 1; i < all.n; i++) {
+                has_issuer = has_issuer || (i >= n_served && all.items[i].is_issuer);
+                if (!strstr(text, all.items[i].text))
+                        text = mr_arena_strf(arena, "%s%s", text, all.items[i].text);
+        }
+        return has_issuer ? text : NULL;
+}
+
+static void add_certificate(MrTree *entry, const char *pem) {
+        if (pem)
+                mr_tree_append(mr_tree_need_list(entry, "certificates"), mr_tree_new_string(pem));
+}
+
+/* What clients need to trust: the listener's own certificate and its CA, or the cluster's CA. */
+static void add_certificates(const KafkaCluster *cluster, const Listener *listener, MrTree *entry) {
+        const KeyPairSecret *pair =
+                listener->configuration ? listener->configuration->key_pair : NULL;
+
+        if (pair) {
+                const char *chain = public_part(cluster, pair->secret, pair->certificate);
+                add_certificate(entry, chain);
+                add_certificate(entry, authorities_of(cluster, pair->secret, chain));
+        } else if (!listener->inherited) {
+                const char *secret = mr_arena_strf(cluster->arena, "%s-cluster-ca-cert",
+                                                   cluster->resource->name);
+                add_certificate(entry, public_part(cluster, secret, "ca.crt"));
+        }
 }
 
 static void add_listeners(const KafkaCluster *cluster, MrTree *status) {
@@ -99,13 +140,10 @@ static void add_listeners(const KafkaCluster *cluster, MrTree *status) {
         for (size_t i = 0; i < listeners->n; i++) {
                 const Listener *listener = (const Listener *) listeners->items + i;
                 MrTree *entry = mr_tree_append(list, mr_tree_new_map());
-                const char *certificate =
-                        listener->tls > 0 ? certificate_of(cluster, listener) : NULL;
                 mr_tree_set_string(entry, "name", listener->name);
                 add_addresses(cluster, listener, entry);
-                if (certificate)
-                        mr_tree_append(mr_tree_need_list(entry, "certificates"),
-                                       mr_tree_new_string(certificate));
+                if (listener->tls > 0)
+                        add_certificates(cluster, listener, entry);
         }
 }
 

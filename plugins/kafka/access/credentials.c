@@ -1,0 +1,194 @@
+/* A user's credentials, and whether they may leave their namespace. The writer of a KafkaUser can
+ * name any Secret there, so the user's consent covers only what millrace generated for it. */
+
+#include "kafka-access.h"
+
+#include <string.h>
+
+#include "ca-keys.h"
+#include "secret-notes.h"
+
+#define NO_EXEMPTION "none"
+
+typedef struct Credential {
+        const MrResource *user;
+        const char *copy_key; /* in the Secret of the KafkaAccess */
+        const char *value;
+        const char *source; /* "SECRET/KEY"; NULL: it was generated for the user */
+        bool is_guess;      /* the value may have another source */
+} Credential;
+
+static MrBoundFact secret_of(const KafkaAccess *access, const MrResource *user, const char *name) {
+        return name ? mr_facts_bound(access->facts, "Secret", (MrBoundName){user->ns, name})
+                    : (MrBoundFact){};
+}
+
+static const char *copied(const KafkaAccess *access, const char *key) {
+        MrBoundName name = {access->resource->ns, access->published};
+        MrPairs values = mr_facts_bound(access->facts, "Secret", name).values;
+
+        return mr_pairs_get(&values, key);
+}
+
+/* Secrets of early versions have no owner. */
+static bool is_generated(const MrResource *user, MrBoundFact secret) {
+        return !user_secret_is_written(secret.resource) &&
+               (!secret.owner || (mr_below(secret.owner, user_kind.name) &&
+                                  mr_streq(strrchr(secret.owner, '/') + 1, user->name)));
+}
+
+/* The user's Secret lags behind its spec, and keeps a password whose reference was removed. So the
+ * reference counts only if it has the same value. */
+static void follow_reference(const KafkaAccess *access, bool is_written, Credential *credential) {
+        const MrTree *given = mr_tree_find(credential->user->tree, PASSWORD_REFERENCE, false);
+        const char *name = mr_tree_get_string(given, "name"),
+                   *key = mr_tree_get_string(given, "key");
+
+        if (!name || !key)
+                return;
+        MrPairs values = secret_of(access, credential->user, name).values;
+        const char *value = mr_pairs_get(&values, key),
+                   *source = mr_arena_strf(access->arena, "%s/%s", name, key);
+        if (!mr_is_empty(value) && (is_written || mr_streq(value, credential->value))) {
+                credential->value = value;
+                credential->source = source;
+        } else if (!credential->source) {
+                credential->source = mr_tree_get_bool(given, "optional", false) ? NULL : source;
+                credential->is_guess = true;
+        }
+}
+
+static Credential find_credential(const KafkaAccess *access, const MrResource *user,
+                                  const char *name) {
+        bool is_tls = user_has_type(user->spec, USER_TLS);
+        const char *key = is_tls ? "user.key" : PASSWORD_KEY;
+        MrBoundFact secret = secret_of(access, user, name);
+        Credential credential = {user, is_tls ? "ssl.keystore.key" : key,
+                                 .value = mr_pairs_get(&secret.values, key)};
+
+        if (!is_generated(user, secret))
+                credential.source = mr_arena_strf(access->arena, "%s/%s", name, key);
+        else if (!is_tls)
+                credential.source = mr_facts_bound_note(
+                        access->facts, (MrBoundName){user->ns, name}, MR_SOURCE_NOTE);
+        if (!is_tls)
+                follow_reference(access, user_secret_is_written(secret.resource), &credential);
+        return credential;
+}
+
+/* --- consent */
+
+void kafka_access_end_exemption(KafkaAccess *access) {
+        mr_tree_set_string(access->out->status, EXEMPTION_KEY, NO_EXEMPTION);
+}
+
+/* A copy from before 0.5 has no record yet. The record is in the status, because the application's
+ * team can write anything into its Secret. */
+static bool keep_exemption(KafkaAccess *access, const Credential *credential, bool is_copied) {
+        const char *source = mr_arena_strf(access->arena, "%s/%s", credential->user->ns,
+                                           credential->source),
+                   *exempt = mr_tree_get_string(mr_tree_get(access->resource->tree, "status"),
+                                                EXEMPTION_KEY);
+
+        if (exempt ? !mr_streq(exempt, source) : !is_copied)
+                return false;
+        mr_tree_set_string(access->out->status, EXEMPTION_KEY, source);
+        return true;
+}
+
+static AccessState ask_source(KafkaAccess *access, const Credential *credential, bool is_copied) {
+        const char *ns = access->resource->ns,
+                   *name = mr_arena_strndup(access->arena, credential->source,
+                                            strcspn(credential->source, "/"));
+        MrBoundFact secret = secret_of(access, credential->user, name);
+        const char *consent = secret.resource ? mr_pairs_get(&secret.resource->annotations,
+                                                             ACCESS_ANNOTATION)
+                                              : NULL,
+                   *text = mr_arena_strf(access->arena,
+                                         "the credentials come from the Secret %s/%s, which is not "
+                                         "shared with the namespace %s; add %s to its "
+                                         "annotation " ACCESS_ANNOTATION,
+                                         credential->user->ns, name, ns, ns);
+
+        /* After a start, the Secret may not have been read yet. */
+        if (secret.values.n == 0 || credential->is_guess)
+                return is_copied ? ACCESS_COMPLETE
+                                 : kafka_access_lacks(
+                                           access, ACCESS_WAITS, REASON_MISSING,
+                                           mr_arena_strf(access->arena,
+                                                         "the Secret %s/%s must share the user's "
+                                                         "password, but does not have it; put it "
+                                                         "there, or renew the password",
+                                                         credential->user->ns, name));
+        if (policy_list_has(consent, ns))
+                kafka_access_end_exemption(access);
+        else if (!consent && keep_exemption(access, credential, is_copied))
+                mr_parts_warn(access->out->parts, "NotShared",
+                              "%s. This copy is older than that rule, and is still kept current",
+                              text);
+        else
+                return kafka_access_lacks(access, ACCESS_REVOKED, "NotShared", text);
+        return ACCESS_COMPLETE;
+}
+
+static AccessState check_consent(KafkaAccess *access, const Credential *credential) {
+        bool is_copied = mr_streq(copied(access, credential->copy_key), credential->value);
+
+        if (credential->source && !mr_streq(credential->user->ns, access->resource->ns))
+                return ask_source(access, credential, is_copied);
+        if (!credential->is_guess || !is_copied)
+                kafka_access_end_exemption(access);
+        return ACCESS_COMPLETE;
+}
+
+/* --- values */
+
+/* millrace adds no JAAS line to a Secret that a user wrote. */
+static void add_password(KafkaAccess *access, const char *name, const char *password) {
+        kafka_access_set(access, "username", name);
+        kafka_access_set(access, "user", name);
+        kafka_access_set(access, "sasl.mechanism", "SCRAM-SHA-512");
+        kafka_access_set(access, "saslMechanism", "SCRAM-SHA-512");
+        kafka_access_set(access, PASSWORD_KEY, password);
+        kafka_access_set(access, JAAS_KEY,
+                         mr_arena_strf(access->arena, JAAS_LINE,
+                                       user_jaas_text(access->arena, name),
+                                       user_jaas_text(access->arena, password)));
+}
+
+static AccessState lacks(KafkaAccess *access, const MrResource *user, AccessState state,
+                         const char *reason, const char *what) {
+        return kafka_access_lacks(access, state, reason,
+                                  mr_arena_strf(access->arena, "the KafkaUser %s/%s has %s",
+                                                user->ns, user->name, what));
+}
+
+AccessState kafka_access_add_credentials(KafkaAccess *access, const MrResource *user) {
+        const MrTree *status = mr_tree_get(user->tree, "status");
+        const char *secret = mr_tree_get_string(status, "secret"),
+                   *name = mr_tree_get_string(status, "username");
+        bool is_tls = user_has_type(user->spec, USER_TLS);
+
+        if (!is_tls && !user_has_type(user->spec, USER_SCRAM_SHA_512))
+                return ACCESS_COMPLETE;
+        Credential credential =
+                secret && name ? find_credential(access, user, secret) : (Credential){};
+        /* A paused user still has the key that an earlier version copied. */
+        if (!is_tls &&
+            strstr(credential.value ?: copied(access, PASSWORD_KEY) ?: "", MR_PRIVATE_KEY_MARK))
+                return lacks(access, user, ACCESS_REVOKED, "AuthorityKey",
+                             "a private key as its password; give it another password");
+        if (!credential.value) {
+                /* After a start, a Secret that a user wrote may not have been read yet. */
+                access->knows_user = !name || !mr_streq(copied(access, "username"), name);
+                return lacks(access, user, ACCESS_WAITS, REASON_MISSING, "no credentials yet");
+        }
+        AccessState state = check_consent(access, &credential);
+        if (state == ACCESS_COMPLETE && is_tls) {
+                MrPairs values = secret_of(access, user, secret).values;
+                kafka_access_set(access, "ssl.keystore.crt", mr_pairs_get(&values, "user.crt"));
+                kafka_access_set(access, credential.copy_key, credential.value);
+        } else if (state == ACCESS_COMPLETE)
+                add_password(access, name, credential.value);
+        return state;
+}

@@ -7,6 +7,7 @@
 
 #include "passed.h"
 #include "scalar.h"
+#include "sdk/restricts.h"
 #include "str.h"
 #include "warn.h"
 
@@ -287,6 +288,11 @@ static int decode_field(Decoder *decoder, const MrField *fields, const MrField *
                 decoder->is_passed = is_passed;
         } else if (field->flags & MR_REQUIRED)
                 r = fail_missing(decoder, fields, field, map);
+        else if (value && field->flags & MR_RESTRICTS)
+                r = fail_here(decoder,
+                              mr_fail(&decoder->err, MR_INVALID, NULL,
+                                      "has no value; give it one, or remove it to allow all"),
+                              value);
         shorten(&decoder->path, before);
         return r;
 }

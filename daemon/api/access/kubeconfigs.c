@@ -4,6 +4,7 @@
 
 #include "api/access/private.h"
 #include "base/clock.h"
+#include "sdk/restricts.h"
 #include "sdk/str.h"
 
 typedef struct Request {
@@ -18,7 +19,7 @@ static const MrField request_fields[] = {
                   .form = "up to 58 lower-case letters, digits and @._-"),
         MR_STRING("role", Request, role, .flags = MR_REQUIRED, .pattern = "^(view|edit)$",
                   .form = "view or edit"),
-        MR_STRINGS("namespaces", Request, namespaces, .min = 1, .max = 50,
+        MR_STRINGS("namespaces", Request, namespaces, .min = 1, .max = 50, .flags = MR_RESTRICTS,
                    .pattern = "^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$",
                    .form = "up to 63 lower-case letters, digits and dashes"),
         MR_INT("seconds", Request, seconds, .flags = MR_REQUIRED, .min = 1,

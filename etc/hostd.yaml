@@ -58,6 +58,7 @@
 #  principal: kafka/$CN
 #  common_name: host
 #  namespaces: [default]      # without it, every namespace may use the issuer
+#  names: ["*.kafka.example.com"]    # without it, every name may be requested
 #- name: ad
 #  command: [/usr/libexec/certmonger/cepces-submit, --server=ca.example.com]
 #  profile: KafkaNode

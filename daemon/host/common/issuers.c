@@ -5,6 +5,7 @@
 #include "batch.h"
 #include "sdk/issuer-profile.h"
 #include "sdk/issuer.h"
+#include "sdk/restricts.h"
 #include "sdk/str.h"
 
 #define NAMESPACE_PATTERN "^[a-z0-9][a-z0-9-]{0,62}$"
@@ -25,7 +26,12 @@ const MrField host_issuer_fields[] = {
         MR_STRING("common_name", HostIssuer, common_name, .pattern = "^host$", .form = "'host'",
                   .doc = "With 'host', nodes and the daemon ask for the name of their host."),
         MR_STRINGS("namespaces", HostIssuer, namespaces, .pattern = NAMESPACE_PATTERN,
-                   .form = NAMESPACE_FORM, .doc = "Those that may use it. Without them, all."),
+                   .form = NAMESPACE_FORM, .flags = MR_RESTRICTS,
+                   .doc = "Those that may use it. Without them, all."),
+        MR_STRINGS("names", HostIssuer, names, .pattern = "^[A-Za-z0-9*._:-]{1,253}$",
+                   .form = "a name or an address, in which '*' stands for any text without a dot",
+                   .min = 1, .flags = MR_RESTRICTS,
+                   .doc = "The names and addresses that may be requested. Without them, all."),
         /* RuntimeMaxSec= of millrace-sign@.service is above the maximum. */
         MR_INT("timeout_sec", HostIssuer, timeout_sec, .fallback = "60", .min = 1, .max = 300,
                .unit = "s", .doc = "How long the command may run."),

@@ -13,7 +13,7 @@ typedef struct HostIssuer {
         MrStrings command;
         const char *profile, *principal; /* may be NULL */
         const char *common_name;         /* "host" or NULL */
-        MrStrings namespaces;            /* none: all */
+        MrStrings namespaces, names;     /* none: all */
         int64_t timeout_sec;
 } HostIssuer;
 

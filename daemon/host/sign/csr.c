@@ -1,7 +1,9 @@
 /* Some CAs copy whatever a request asks for. So the daemon must not ask for a CA, for another
- * template than root's, or for other names than those of hosts. Which hosts, the CA must decide. */
+ * template than root's, or for other names than those of hosts. The issuer's `names` or
+ * the CA decide which hosts. */
 
 #include <arpa/inet.h>
+#include <fnmatch.h>
 #include <openssl/pem.h>
 #include <openssl/x509v3.h>
 #include <string.h>
@@ -11,7 +13,12 @@
 #include "sdk/str.h"
 #include "sign.h"
 
+#define HOSTS_VARIABLE "CERTMONGER_REQ_HOSTNAME"
+#define ADDRESSES_VARIABLE "CERTMONGER_REQ_IP_ADDRESS"
 #define NAME_PATTERN "^[A-Za-z0-9*_][A-Za-z0-9._-]{0,252}$"
+#define ADDRESS_PATTERN "^([0-9]+[.][0-9.*]*|.*:.*)$"
+/* The common names that the daemon makes up for nodes and for itself. */
+#define GENERATED_PATTERN "^[a-z0-9-]+-[0-9a-f]{8}$"
 
 static void extensions_free(X509_EXTENSIONS *extensions) {
         sk_X509_EXTENSION_pop_free(extensions, X509_EXTENSION_free);
@@ -47,6 +54,9 @@ static bool names_add(X509_EXTENSION *extension, MrTree *variables) {
         _cleanup_(GENERAL_NAMES_freep) GENERAL_NAMES *names = X509V3_EXT_d2i(extension);
         _cleanup_buf_ MrBuf hosts = {}, addresses = {};
 
+        /* A second list would hide the first from names_check(). */
+        if (mr_tree_get(variables, HOSTS_VARIABLE) || mr_tree_get(variables, ADDRESSES_VARIABLE))
+                return false;
         for (int i = 0; i < sk_GENERAL_NAME_num(names); i++) {
                 const GENERAL_NAME *name = sk_GENERAL_NAME_value(names, i);
                 MrBuf *list = name->type == GEN_DNS ? &hosts : &addresses;
@@ -57,8 +67,8 @@ static bool names_add(X509_EXTENSION *extension, MrTree *variables) {
                         return false;
                 mr_buf_printf(list, "%s%s", list->size > 0 ? "\n" : "", text);
         }
-        mr_tree_set_string(variables, "CERTMONGER_REQ_HOSTNAME", hosts.data);
-        mr_tree_set_string(variables, "CERTMONGER_REQ_IP_ADDRESS", addresses.data);
+        mr_tree_set_string(variables, HOSTS_VARIABLE, hosts.data);
+        mr_tree_set_string(variables, ADDRESSES_VARIABLE, addresses.data);
         return names != NULL;
 }
 
@@ -144,6 +154,52 @@ static int extensions_read(X509_REQ *csr, const HostIssuer *issuer, MrTree *vari
         return r;
 }
 
+static size_t count_dots(const char *text) {
+        size_t n = 0;
+
+        for (; *text; text++)
+                n += *text == '.';
+        return n;
+}
+
+/* With equally many dots, no '*' covers one. "10.0.0.*" must not allow the host 10.0.0.com. */
+static int name_check(const HostIssuer *issuer, const char *name, MrError *err) {
+        for (size_t i = 0; name && i < issuer->names.n; i++) {
+                const char *pattern = issuer->names.items[i];
+                if (count_dots(pattern) == count_dots(name) &&
+                    mr_matches(pattern, ADDRESS_PATTERN) == mr_matches(name, ADDRESS_PATTERN) &&
+                    fnmatch(pattern, name, FNM_CASEFOLD) == 0)
+                        return 0;
+        }
+        return mr_fail(err, MR_INVALID, NULL,
+                       "the issuer %s may not be asked for %s; change the resource, or add that to "
+                       "the issuer's 'names' in " HOST_CONFIG_PATH " on the daemon's host",
+                       issuer->name, name ?: "this common name");
+}
+
+/* Many CAs take a common name for a host or an account. A user's request has no organization, so it
+ * cannot pass for a node's. */
+static int names_check(const X509_NAME *subject, const HostIssuer *issuer, const MrTree *variables,
+                       MrError *err) {
+        _cleanup_free_ char *all =
+                mr_strf("%s\n%s", mr_tree_get_string(variables, HOSTS_VARIABLE) ?: "",
+                        mr_tree_get_string(variables, ADDRESSES_VARIABLE) ?: "");
+        bool is_of_node = X509_NAME_get_index_by_NID(subject, NID_organizationName, -1) >= 0;
+        int r = 0, at = -1;
+
+        for (char *rest = all; r >= 0 && rest;) {
+                const char *name = strsep(&rest, "\n");
+                r = *name ? name_check(issuer, name, err) : 0;
+        }
+        while (r >= 0 && (at = X509_NAME_get_index_by_NID(subject, NID_commonName, at)) >= 0) {
+                _cleanup_free_ char *name =
+                        name_text(X509_NAME_ENTRY_get_data(X509_NAME_get_entry(subject, at)));
+                if (!name || !is_of_node || !mr_matches(name, GENERATED_PATTERN))
+                        r = name_check(issuer, name, err);
+        }
+        return r;
+}
+
 static int principal_add(const X509_NAME *subject, const char *pattern, MrTree *variables,
                          MrError *err) {
         int at = X509_NAME_get_index_by_NID(subject, NID_commonName, -1);
@@ -205,6 +261,8 @@ int sign_csr_read(const HostSignRequest *request, MrTree *variables, EVP_PKEY **
         if (!key || X509_REQ_verify(csr, key) <= 0)
                 return mr_fail(err, MR_INVALID, NULL, "the request is not signed PKCS#10 in PEM");
         int r = extensions_read(csr, issuer, variables, err);
+        if (r >= 0 && issuer->names.n > 0)
+                r = names_check(X509_REQ_get_subject_name(csr), issuer, variables, err);
         if (r >= 0 && issuer->principal)
                 r = principal_add(X509_REQ_get_subject_name(csr), issuer->principal, variables,
                                   err);

@@ -218,6 +218,32 @@ static void only_a_request_for_tls_reaches_the_command(void **state) {
         expect(run(f, "", "", NULL), "denied", "not signed PKCS#10");
 }
 
+static void only_listed_names_reach_the_command(void **state) {
+        static const char *const cases[][3] = {
+                {"/O=io.strimzi/CN=c-kafka-1a2b3c4d", "DNS:H1.kafka.corp,IP:10.0.0.1,IP:fd00::1",
+                 "ran"},
+                {"/CN=app-shop", NULL, "ran"},
+                {"/CN=app-shop", "DNS:h1.kafka.corp,DNS:dc.corp", "asked for dc.corp;"},
+                {"/CN=app-shop", "DNS:app-x.other.corp", "asked for app-x.other.corp;"},
+                {"/CN=app-shop", "DNS:*.corp", "asked for *.corp;"},
+                {"/CN=app-shop", "DNS:10.0.0.com", "asked for 10.0.0.com;"},
+                {"/CN=app-shop", "IP:10.0.1.1", "asked for 10.0.1.1;"},
+                {"/O=io.strimzi/CN=dc.corp", "DNS:h1.kafka.corp", "asked for dc.corp;"},
+                {"/CN=app-shop/CN=admin", NULL, "asked for admin;"},
+                {"/CN=c-kafka-1a2b3c4d", NULL, "asked for c-kafka-1a2b3c4d;"},
+                {"/CN=app-a b", NULL, "asked for this common name;"},
+        };
+
+        for (size_t i = 0; i < MR_ELEMENTS(cases); i++) {
+                _cleanup_free_ char *names =
+                        cases[i][1] ? mr_strf("-addext 'subjectAltName=%s'", cases[i][1]) : NULL;
+                make_request(*state, cases[i][0], names ?: "");
+                expect(run(*state, "names: ['*.kafka.corp', 'app-*', '10.0.0.*', 'fd00::*']",
+                           "echo ran; exit 2", NULL),
+                       "denied", cases[i][2]);
+        }
+}
+
 static void a_request_of_the_daemon_names_the_profile_and_passes(void **state) {
         const HostFixture *f = *state;
         const CertificateRequest request = {.common_name = "a",
@@ -240,6 +266,10 @@ static void a_request_for_a_wrong_issuer_says_what_to_edit(void **state) {
                 {"issuers: [{name: a, command: [/a]}, {name: b, command: [/b]}]", "which has a, b"},
                 {"issuers: [{name: corp, command: [/a], namespaces: [b]}]", "shop may not use"},
                 {"issuers: [{name: corp, command: [/a], namespaces: []}]", "the list is empty"},
+                {"issuers: [{name: corp, command: [/a], namespaces: }]",
+                 "namespaces: has no value"},
+                {"issuers: [{name: corp, command: [/a], names: }]", "names: has no value"},
+                {"issuers: [{name: corp, command: [/a], names: []}]", "names: has 0 elements"},
                 {"issuers: [{name: corp, command: [a]}]", "issuers[0].command: it must begin"},
                 {"issuers: [{name: corp, command: []}]", "command"},
                 {"issuers: [{name: corp, command: [/a], namespace: [b]}]", "namespace"},
@@ -274,6 +304,7 @@ int main(void) {
                 TEST(each_failure_of_a_command_says_what_happened),
                 TEST(a_poll_gets_only_a_cookie_that_its_command_has_printed),
                 TEST(only_a_request_for_tls_reaches_the_command),
+                TEST(only_listed_names_reach_the_command),
                 TEST(a_request_of_the_daemon_names_the_profile_and_passes),
                 TEST(a_request_for_a_wrong_issuer_says_what_to_edit),
                 cmocka_unit_test(the_facts_name_the_host_only_for_an_issuer_that_wants_it),

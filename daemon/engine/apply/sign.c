@@ -12,8 +12,10 @@
 
 #define DELAY_MAX_SEC 300
 #define POLL_MAX_SEC 60
-/* Each retry after an unusable answer has a certificate issued, and users may be thousands. */
-#define TENANT_REISSUE_MAX_SEC 3600
+/* Each retry after an unusable answer has a certificate issued, which a CA records and may
+ * charge for. The answer is kept, so a corrected caCertRef needs no retry. */
+#define REISSUE_MIN_SEC 120
+#define REISSUE_MAX_SEC (INT64_C(6) * 3600)
 #define MESSAGE_MAX 400
 #define COOKIE_MAX 4096
 
@@ -80,10 +82,8 @@ static void note_answer(const SignCall *call, const MrSignAnswer *answer) {
                             err.message);
 }
 
-static int64_t next_delay(const Tracked *tracked, const MrSignAnswer *answer, int64_t last) {
-        int64_t most = answer->state == MR_SIGN_PENDING                     ? POLL_MAX_SEC
-                       : answer->state == MR_SIGN_ISSUED && tracked->tenant ? TENANT_REISSUE_MAX_SEC
-                                                                            : DELAY_MAX_SEC,
+static int64_t next_delay(const MrSignAnswer *answer, int64_t last) {
+        int64_t most = answer->state == MR_SIGN_PENDING ? POLL_MAX_SEC : DELAY_MAX_SEC,
                 delay = last > 0 ? 2 * last : 1;
 
         if (answer->retry_sec > delay)
@@ -103,12 +103,13 @@ static void on_signed(void *userdata, const MrSignAnswer *answer) {
                 note_answer(call, answer);
         if (!entry)
                 return;
-        int64_t delay = mr_streq(csr, call->csr)
-                                ? next_delay(tracked, answer, mr_tree_get_int(entry, "delay", 0))
-                                : 0;
+        bool is_current = mr_streq(csr, call->csr);
+        int64_t n_issued = mr_tree_get_int(entry, "issued", 0) + (answer->state == MR_SIGN_ISSUED);
         mr_tree_remove(entry, "busy");
-        mr_tree_set_int(entry, "delay", delay);
-        mr_tree_set_int(entry, "due", (int64_t) (now_usec() + (uint64_t) delay * SEC));
+        mr_tree_set_int(entry, "delay",
+                        is_current ? next_delay(answer, mr_tree_get_int(entry, "delay", 0)) : 0);
+        mr_tree_set_int(entry, "issued", is_current ? n_issued : 0);
+        mr_tree_set_int(entry, "answered", (int64_t) now_usec());
         workqueue_add(tracked, 0, "an issuer has answered");
 }
 
@@ -179,6 +180,21 @@ static void drop_ended(MrTree *requests, const Tracked *tracked, const Desire *d
                         mr_tree_remove_at(requests, i);
 }
 
+/* The seconds between an answer and the next call. Issued certificates are counted separately,
+ * because some issuers answer "pending" before each. Retries come sooner around the expiry of the
+ * present certificate. */
+static int64_t delay_of(const MrTree *entry, const MrManifest *manifest, int64_t now) {
+        const MrTree *trouble = mr_tree_get(manifest->body, "trouble");
+        int64_t n = mr_tree_get_int(entry, "issued", 0), delay = REISSUE_MIN_SEC,
+                most = llabs(mr_tree_get_int(trouble, "expires", 0) - now) / 2;
+
+        if (n == 0 || !mr_streq(mr_tree_get_string(trouble, "state"), "unusable"))
+                return mr_tree_get_int(entry, "delay", 0);
+        while (--n > 0 && delay < REISSUE_MAX_SEC && 2 * delay <= most)
+                delay *= 2;
+        return delay < REISSUE_MAX_SEC ? delay : REISSUE_MAX_SEC;
+}
+
 void applier_ask_issuers(Applier *applier, Tracked *tracked, const Desire *desire,
                          const MrFacts *facts) {
         const MrResource *resource = &tracked->document->resource;
@@ -194,7 +210,9 @@ void applier_ask_issuers(Applier *applier, Tracked *tracked, const Desire *desir
                 ApplyState *state = TRACKED_STATE(tracked->applying);
                 state->requests = state->requests ?: mr_tree_new_map();
                 MrTree *entry = mr_tree_need_map(state->requests, manifest->name);
-                int64_t left = mr_tree_get_int(entry, "due", 0) - (int64_t) now_usec();
+                int64_t left = mr_tree_get_int(entry, "answered", 0) +
+                               delay_of(entry, manifest, mr_facts_now(facts)) * (int64_t) SEC -
+                               (int64_t) now_usec();
                 if (mr_tree_get(entry, "busy"))
                         continue;
                 if (left > 0) {

@@ -169,6 +169,13 @@ const char *mr_approval_wait(MrParts *parts, const MrFacts *facts, MrApproval ap
                 ->message;
 }
 
+bool approvals_are_required(MrParts *parts) {
+        for (const Asked *asked = *approvals_of_parts(parts); asked; asked = asked->next)
+                if (!mr_streq(asked->reason, APPROVAL_DROP_CA))
+                        return true;
+        return false;
+}
+
 /* --- the status */
 
 void approvals_list(const Asked *asked, MrTree *list) {
@@ -239,6 +246,11 @@ void approvals_record(const MrFacts *facts, MrTree *take_list, ApprovalIsUndecid
 
 bool approval_is_open(const MrTree *entry) {
         return !mr_tree_get(entry, APPROVED_BY);
+}
+
+bool approval_is_awaited(const MrTree *entry) {
+        return approval_is_open(entry) &&
+               !mr_streq(mr_tree_get_string(entry, "reason"), APPROVAL_DROP_CA);
 }
 
 char *approval_message(const MrTree *entry) {

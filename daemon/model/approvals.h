@@ -9,6 +9,8 @@
 
 /* A field of the status: {round, annotation}. */
 #define APPROVAL_RECORD_KEY "approvalRecord"
+/* The reason of the only optional approval: the status offers it, and nothing waits for it. */
+#define APPROVAL_DROP_CA "DropFormerCA"
 
 typedef struct Asked {
         struct Asked *next;
@@ -28,6 +30,8 @@ void approvals_add_hold(MrFacts *facts, const char *node);
 /* Adds it to the list unless it is there. The result lives in the arena. */
 const Asked *approvals_ask(MrArena *arena, Asked **list, const MrFacts *facts, MrApproval approval);
 Asked **approvals_of_parts(MrParts *parts);
+/* Whether the parts ask for an approval that is not optional. */
+bool approvals_are_required(MrParts *parts);
 /* Adds entries for status.approvals to the list, unless it has them. */
 void approvals_list(const Asked *asked, MrTree *list);
 
@@ -38,6 +42,7 @@ void approvals_record(const MrFacts *facts, MrTree *take_list, ApprovalIsUndecid
                       void *userdata, MrTree *status);
 /* These take an entry of status.approvals. The caller frees the message. */
 bool approval_is_open(const MrTree *entry);
+bool approval_is_awaited(const MrTree *entry); /* open, and not optional */
 char *approval_message(const MrTree *entry);
 /* Both edit a status, and return false if it does not list the token. */
 bool approvals_grant(MrTree *status, const char *token);

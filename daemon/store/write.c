@@ -81,7 +81,7 @@ static int fail_exists(const StoreResource *stored, MrError *err) {
         const MrTree *approval =
                 mr_tree_find(stored->tree, "status." MR_APPROVALS_KEY "[0]", false);
 
-        if (stored->is_deleting && approval && approval_is_open(approval)) {
+        if (stored->is_deleting && approval && approval_is_awaited(approval)) {
                 _cleanup_free_ char *message = approval_message(approval);
                 return store_fail(err, EEXIST, MR_CONFLICT,
                                   "%s %s/%s is being deleted, and that waits for an approval: %s",

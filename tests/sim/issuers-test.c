@@ -1,6 +1,7 @@
 /* Certificates from an issuer. At every moment, all who talk to each other trust each other, and
  * take each other for super users. MILLRACE_SIM_TEST=NAME runs one of the tests. */
 
+#include "approvals.h"
 #include "sim/world/issuer.h"
 #include "tls-cluster.h"
 
@@ -262,7 +263,8 @@ static void no_node_gets_an_unusable_answer(void **state _unused_) {
         sim_apply(sim, ASK("c-p-0", "force-renew", "true"));
         for (size_t i = 0; i < MR_ELEMENTS(rows); i++) {
                 sim_issuer(sim, "nodes")->answer = rows[i].answer;
-                sim_run(sim, 305 * SIM_SEC);
+                sim_crash(sim); /* a new daemon asks at once */
+                sim_run(sim, 65 * SIM_SEC);
                 assert_says(sim, rows[i].says);
         }
         _cleanup_free_ char *after = certificate_of(sim, "c-p-0");
@@ -270,6 +272,34 @@ static void no_node_gets_an_unusable_answer(void **state _unused_) {
         assert_int_equal(most_starts(sim), 1);
         assert_int_equal(bundled(sim, "cluster-ca.crt"), 1);
         assert_well(sim);
+}
+
+static void a_wrong_ca_has_few_certificates_issued(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin_with(KRAFT(BOTH));
+        SimIssuer *issuer = sim_issuer(sim, "nodes");
+
+        sim_issuer_replace_ca(sim, "nodes");
+        issuer->n_issued = issuer->n_calls = 0;
+        sim_apply(sim, ASK("c-p-0", "force-renew", "true"));
+        sim_run(sim, 100 * SIM_SEC);
+        assert_int_equal(issuer->n_issued, 1);
+        /* cert-manager may answer "pending" before each certificate. */
+        for (int i = 0; i < 180; i++) {
+                size_t n_calls = issuer->n_calls;
+                sim_run(sim, 20 * SIM_SEC);
+                if (issuer->n_calls > n_calls)
+                        issuer->answer =
+                                issuer->answer == SIM_ISSUES ? SIM_DECIDES_LATER : SIM_ISSUES;
+        }
+        assert_in_range(issuer->n_issued, 3, 6);
+        issuer->answer = SIM_ISSUES;
+        sim_apply(sim, ASK("c-p-0", "force-renew", "again"));
+        issuer->n_issued = 0;
+        sim_run(sim, 10 * SIM_SEC);
+        assert_int_equal(issuer->n_issued, 1);
+        declare(sim, "nodes");
+        settle(sim);
+        assert_true(is_signed_by(sim, "c-p-0", sim_issuer_ca(sim, "nodes")));
 }
 
 static void a_user_is_refused_another_subject(void **state _unused_) {
@@ -566,6 +596,56 @@ static void a_deleted_cluster_leaves_no_request(void **state _unused_) {
 
 /* --- shared CAs */
 
+/* Declares the CAs that follow the certificate in this secret. */
+static void declare_chain_of(Sim *sim, const char *name, const char *secret) {
+        _cleanup_free_ char *chain = certificate_of(sim, secret);
+
+        sim_issuer_declare(sim, name, strstr(chain + 1, "-----BEGIN"));
+}
+
+static void a_declared_root_gets_a_warning_and_can_be_dropped(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = prepare();
+
+        sim_issuer(sim, "nodes")->has_intermediate = sim_issuer(sim, "users")->has_intermediate =
+                true;
+        sim_apply(sim, KRAFT(BOTH));
+        settle(sim);
+        assert_says(sim, "spec.clusterCa.certManager.caCertRef: the issuer signs with");
+        assert_says(sim, "spec.clientsCa.certManager.caCertRef: the issuer signs with");
+        declare_chain_of(sim, "nodes", "c-p-0");
+        declare_chain_of(sim, "users", "u");
+        settle(sim);
+        _cleanup_free_ char *text = status_text(sim, "Kafka", "c");
+        assert_null(strstr(text, "WideTrust"));
+        assert_has(sim_approval(sim, "Kafka", "c", "DropFormerCA", "loss"),
+                   "no user's Secret depends on it");
+        assert_true(sim_approve(sim, "Kafka", "c", "DropFormerCA"));
+        settle(sim);
+        for (size_t i = 0; i < sim->n_nodes; i++) {
+                const MrTree *loaded = sim->nodes[i]->loaded;
+                assert_null(strstr(mr_tree_get_string(loaded, "clients-ca.crt"),
+                                   sim_issuer_ca(sim, "users")));
+                assert_null(strstr(mr_tree_get_string(loaded, "cluster-ca.crt"),
+                                   sim_issuer_ca(sim, "nodes")));
+        }
+        sim_check_settled(sim);
+}
+
+static void a_dropped_ca_is_no_way_back_from_an_issuer(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin_with(WITHOUT_ZOOKEEPER(""));
+        _cleanup_free_ char *stolen = value_of(sim, "c-clients-ca-cert", "ca.crt");
+
+        sim_apply(sim, WITHOUT_ZOOKEEPER_AND(GRACE("0") EC, ISSUER("clientsCa", "users")));
+        settle(sim);
+        free(TAKE(sim->lazy_user));
+        assert_true(sim_approve(sim, "Kafka", "c", "DropFormerCA"));
+        settle(sim);
+        sim_apply(sim, WITHOUT_ZOOKEEPER(""));
+        settle(sim);
+        assert_false(is_signed_by(sim, "u", stolen));
+        assert_null(strstr(mr_tree_get_string(sim->nodes[0]->loaded, "clients-ca.crt"), stolen));
+}
+
 static void a_cluster_that_would_admit_strangers_is_refused(void **state _unused_) {
         static const struct {
                 const char *yaml, *says;
@@ -661,6 +741,9 @@ int main(void) {
                 cmocka_unit_test(restarts_and_repairs_go_on_while_the_issuer_is_down),
                 cmocka_unit_test(an_ensemble_keeps_its_leader_while_new_members_wait),
                 cmocka_unit_test(no_node_gets_an_unusable_answer),
+                cmocka_unit_test(a_wrong_ca_has_few_certificates_issued),
+                cmocka_unit_test(a_declared_root_gets_a_warning_and_can_be_dropped),
+                cmocka_unit_test(a_dropped_ca_is_no_way_back_from_an_issuer),
                 cmocka_unit_test(a_user_is_refused_another_subject),
                 cmocka_unit_test(a_pending_request_outlasts_the_daemon),
                 cmocka_unit_test(a_certificate_that_ends_no_later_restarts_no_node),

@@ -270,6 +270,91 @@ static void a_clients_ca_needs_no_key_to_be_trusted(void **state) {
         assert_string_equal(loaded(c, "clients-ca.crt"), "issuing");
 }
 
+/* --- former clients CAs */
+
+static const char *offer(Company *c, const char *field) {
+        sim_run(c->sim, 10 * SIM_SEC);
+        return sim_approval(c->sim, "Kafka", "c", "DropFormerCA", field);
+}
+
+/* The simulated client that keeps its first certificate takes the present one now. */
+static void drop(Company *c) {
+        const char *token = offer(c, "token");
+
+        free(TAKE(c->sim->lazy_user));
+        assert_int_equal(sim_give_approval(c->sim, "Kafka", "c", token), 0);
+}
+
+static void replace_generated_ca(Company *c, const char *user_patch) {
+        sim_apply(c->sim, WITHOUT_ZOOKEEPER(""));
+        assert_true(sim_settle(c->sim, 900));
+        c->sim->checks_trust = true;
+        sim_patch(c->sim, "KafkaUser", "u", user_patch);
+        sim_apply(c->sim, ASK("c-clients-ca", "force-replace", "true"));
+        sim_run(c->sim, 30 * SIM_SEC);
+}
+
+static void a_former_ca_is_named_and_holds_nothing_up(void **state) {
+        Company *c = *state;
+
+        replace_generated_ca(c, "{}");
+        assert_has(offer(c, "loss"), "CN=clients-ca v0");
+        assert_string_equal(warning(c, "ApprovalNeeded"), "");
+        _cleanup_(mr_tree_freep) MrTree *status = sim_status(c->sim, "Kafka", "c"),
+                                        *plan = sim_plan(c->sim, "Kafka", "c");
+        assert_string_equal(mr_tree_string(mr_tree_find(status, "verdict.state", false)),
+                            "Healthy");
+        assert_int_equal(mr_tree_size(mr_tree_get(plan, "waits")), 0);
+        sim_check_settled(c->sim);
+}
+
+static void a_former_ca_names_its_users_and_is_dropped_without_a_restart(void **state) {
+        Company *c = *state;
+
+        replace_generated_ca(c,
+                             "metadata: {annotations: {strimzi.io/pause-reconciliation: 'true'}}");
+        const char *before = running(c);
+        assert_has(offer(c, "loss"), "these users still depend on it: u;");
+        sim_patch(c->sim, "KafkaUser", "u",
+                  "metadata: {annotations: {strimzi.io/pause-reconciliation: 'false'}}");
+        assert_has(offer(c, "loss"), "no user's Secret depends on it");
+        sim_apply(c->sim, ASK("c-clients-ca", "force-replace", "again"));
+        assert_trust(c, "cluster-ca v0", "clients-ca v2 clients-ca v0 clients-ca v1");
+        drop(c);
+        assert_trust(c, "cluster-ca v0", "clients-ca v2 clients-ca v1");
+        assert_has(offer(c, "loss"), "CN=clients-ca v1");
+        assert_string_equal(running(c), before);
+        sim_check_settled(c->sim);
+}
+
+static void a_ca_that_still_signs_cannot_be_dropped(void **state) {
+        Company *c = *state;
+
+        c->sim->handshakes_fail = true;
+        replace_generated_ca(c, "{}");
+        assert_has(warning(c, "CertificateRotation"), "signs when every node trusts it");
+        assert_string_equal(offer(c, "loss"), "");
+}
+
+static void a_dropped_ca_returns_only_if_it_is_declared_again(void **state) {
+        Company *c = *state;
+
+        supply(c, c->partner.key, "ca.crt", c->partner.crt, "ca-2026-01-02T03-04-05Z.crt",
+               c->chain);
+        start(c);
+        assert_true(sim_approve(c->sim, "Kafka", "c", "DropFormerCA"));
+        assert_trust(c, "partner", "partner");
+        assert_string_equal(offer(c, "loss"), "");
+        sim_crash(c->sim);
+        assert_trust(c, "partner", "partner");
+        supply(c, c->issuing.key, "ca.crt", c->chain);
+        assert_trust(c, "issuing", "issuing partner");
+        /* The used token is still in the annotation. */
+        supply(c, c->partner.key, "ca.crt", c->partner.crt, "root.crt", c->root.crt);
+        assert_trust(c, "partner root", "partner root issuing");
+        assert_has(offer(c, "loss"), "not while its issuer CN=root is trusted");
+}
+
 static void begin_with_listener_pair(Company *c, Pem pair) {
         sim_apply(c->sim, pki_secret(&c->pki, "own", "crt", pair.crt, "key", pair.key));
         sim_apply(c->sim, WITHOUT_ZOOKEEPER(""));
@@ -328,6 +413,10 @@ int main(void) {
                 TEST(a_cluster_without_a_bundle_trusts_the_first_of_each_key),
                 TEST(an_unusable_ca_reaches_no_node),
                 TEST(a_clients_ca_needs_no_key_to_be_trusted),
+                TEST(a_former_ca_is_named_and_holds_nothing_up),
+                TEST(a_former_ca_names_its_users_and_is_dropped_without_a_restart),
+                TEST(a_ca_that_still_signs_cannot_be_dropped),
+                TEST(a_dropped_ca_returns_only_if_it_is_declared_again),
                 TEST(a_listener_pair_is_reloaded_soon_after_a_failed_handshake),
                 TEST(brokers_keep_a_listener_pair_that_works),
         };

@@ -14,7 +14,9 @@ void approvals_print(Ctl *ctl, const MrTree *status, const char *indent) {
                 fprintf(ctl->out, "%s%s %s: %s\n", indent, field(entry, "reason"),
                         field(entry, "subject"), field(entry, "loss"));
                 if (approval_is_open(entry))
-                        fprintf(ctl->out, "%s  to approve: %s\n", indent, field(entry, "command"));
+                        fprintf(ctl->out, "%s  %sto approve: %s\n", indent,
+                                approval_is_awaited(entry) ? "" : "nothing waits for this; ",
+                                field(entry, "command"));
                 else
                         fprintf(ctl->out, "%s  approved, and not used yet: %s\n", indent,
                                 field(entry, "token"));
@@ -26,7 +28,7 @@ void approvals_report(Ctl *ctl, const char *title, const MrTree *resource, MrTre
 
         for (size_t i = 0; i < mr_tree_size(list); i++) {
                 const MrTree *entry = mr_tree_at(list, i);
-                if (!approval_is_open(entry) || mr_tree_get(shown, field(entry, "token")))
+                if (!approval_is_awaited(entry) || mr_tree_get(shown, field(entry, "token")))
                         continue;
                 mr_tree_set_bool(shown, field(entry, "token"), true);
                 _cleanup_free_ char *message = approval_message(entry);

@@ -179,8 +179,7 @@ static int set_value(Secret *secret, const char *key, const MrTree *value, char 
 static int put_literal(Batch *batch, const MrManifest *manifest, MrError *err) {
         _cleanup_(mr_arena_freep) MrArena *arena = mr_arena_new();
         MrPairs labels = mr_pairs_of(arena, mr_tree_get(manifest->body, "labels")), notes = {};
-        const char *done = mr_tree_get_string(manifest->body, DONE_ANNOTATION),
-                   *signers = mr_tree_get_string(manifest->body, SIGNERS_NOTE);
+        static const char *const noted[] = {DONE_ANNOTATION, SIGNERS_NOTE, DROPPED_NOTE};
         _cleanup_(mr_tree_freep) MrTree *values = NULL;
         _cleanup_(secret_freep) Secret *secret = secret_new(manifest->name);
         _cleanup_(secret_text_freep) char *random = NULL;
@@ -190,10 +189,11 @@ static int put_literal(Batch *batch, const MrManifest *manifest, MrError *err) {
                      mr_tree_get_string(manifest->body, MR_SOURCE_NOTE));
         mr_pairs_set(arena, &notes, MR_COPIED_KEY_NOTE,
                      mr_tree_get_string(manifest->body, MR_COPIED_KEY_NOTE));
-        if (done)
-                mr_pairs_set(arena, &notes, DONE_ANNOTATION, done);
-        if (signers)
-                mr_pairs_set(arena, &notes, SIGNERS_NOTE, signers);
+        for (size_t i = 0; i < MR_ELEMENTS(noted); i++) {
+                const char *value = mr_tree_get_string(manifest->body, noted[i]);
+                if (value)
+                        mr_pairs_set(arena, &notes, noted[i], *value ? value : NULL);
+        }
         int r = mr_json_read(manifest->payload, strlen(manifest->payload), NULL, &values, err);
         for (size_t i = 0; r >= 0 && i < mr_tree_size(values); i++)
                 r = set_value(secret, mr_tree_key(values, i), mr_tree_at(values, i), &random, err);

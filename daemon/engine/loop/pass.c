@@ -351,7 +351,7 @@ static int run_pass(Engine *engine, Tracked *tracked, MrError *err) {
         attempts_reset(&engine->args, tracked);
         if (r < 0 || pass.plan)
                 planner_binding_planned(&engine->planner, tracked, pass.plan);
-        if (r < 0 && pass.desire && *approvals_of_parts(pass.desire->parts))
+        if (r < 0 && pass.desire && approvals_are_required(pass.desire->parts))
                 engine_list_approvals(engine, tracked, pass.desire, pass.facts);
         if (r < 0)
                 return r;

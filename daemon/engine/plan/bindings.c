@@ -133,6 +133,8 @@ void planner_binding_stored(Planner *planner, Tracked *tracked) {
 void planner_store_changed(Planner *planner, const StoreEvent *event) {
         _cleanup_free_ char *key = mr_resource_key(event->kind, event->ns, event->name);
 
+        if (mr_streq(event->kind, "Secret") && !event->json)
+                planner_users_changed(planner, event->ns);
         TRACKED_EACH (tracked, cache_bindings(planner->cache)) {
                 if (!mr_tree_get(tracked->planning->read, key))
                         continue;

@@ -187,7 +187,9 @@ int planner_complete_facts(Planner *planner, Tracked *tracked, const Desire *des
                         r = need_secret(planner, tracked, desire->probes.items[i].authority, facts,
                                         err);
         }
-        return r < 0 ? r : any;
+        if (r >= 0)
+                r = planner_fill_users(planner, tracked, desire, facts, err);
+        return r < 0 ? r : any || r > 0;
 }
 
 static bool is_visible(const Tracked *whose, const MrResource *resource) {
@@ -290,6 +292,7 @@ MrFacts *planner_facts(Planner *planner, Tracked *tracked, MrError *err) {
         if (behind)
                 facts_remember(facts, BINDING_BEHIND_FACT, behind);
         planner_add_approvals(planner, tracked, facts);
+        planner_add_users(tracked, facts);
         system_add_facts(planner->tenants, &tracked->document->resource, facts);
         if (monitor_views(tracked))
                 views_add_facts(monitor_views(tracked), facts);

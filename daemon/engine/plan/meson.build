@@ -5,4 +5,5 @@ core_sources += files(
   'facts.c',
   'follow.c',
   'plan.c',
+  'users.c',
 )

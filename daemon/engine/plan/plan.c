@@ -128,5 +128,6 @@ void planner_forget(Tracked *tracked) {
         free(tracked->planning->planned_spec);
         free(tracked->planning->cluster);
         mr_tree_free(tracked->planning->read);
+        mr_tree_free(tracked->planning->users);
         free(TAKE(tracked->planning));
 }

@@ -4,6 +4,7 @@
 
 typedef struct PlanState {
         char *planned_spec; /* JSON; see change.c */
+        MrTree *users;      /* USERS_FACT, until a secret changes; may be NULL */
         /* Of a binding; see bindings.c. */
         char *cluster; /* its key */
         MrTree *read;  /* set of the keys that passes over this spec have looked up */
@@ -36,3 +37,11 @@ const char *planner_binding_behind(const Planner *planner, const char *cluster);
 
 /* approvals.c */
 void planner_add_approvals(Planner *planner, const Tracked *tracked, MrFacts *facts);
+
+/* users.c */
+/* Adds what an earlier pass has read. */
+void planner_add_users(const Tracked *tracked, MrFacts *facts);
+/* Reads them if `desire`, which may be NULL, needs them. Returns 1 if it must be made again. */
+int planner_fill_users(Planner *planner, Tracked *tracked, const Desire *desire, MrFacts *facts,
+                       MrError *err) _must_check_;
+void planner_users_changed(Planner *planner, const char *ns);

@@ -126,7 +126,7 @@ void status_note_tenant(const Tracked *tracked, const MrTree *status) {
         unsigned needs = reason && mr_ends_with(reason, "Failed") ? TENANT_FAILED : 0;
 
         for (size_t i = 0; i < mr_tree_size(approvals); i++)
-                needs |= approval_is_open(mr_tree_at(approvals, i)) ? TENANT_AWAITS_APPROVAL : 0;
+                needs |= approval_is_awaited(mr_tree_at(approvals, i)) ? TENANT_AWAITS_APPROVAL : 0;
         if (tracked->tenant)
                 tenant_set_needs(tracked->tenant, needs);
 }
@@ -163,7 +163,7 @@ static const char *open_approval(const Judge *judge, const MrTree *status) {
         const MrTree *list = mr_tree_get(status, MR_APPROVALS_KEY);
 
         for (size_t i = 0; i < mr_tree_size(list); i++)
-                if (approval_is_open(mr_tree_at(list, i)))
+                if (approval_is_awaited(mr_tree_at(list, i)))
                         return mr_arena_strf(judge->arena, "this needs your approval: %s",
                                              mr_tree_get_string(mr_tree_at(list, i), "loss") ?: "");
         return NULL;

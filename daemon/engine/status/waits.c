@@ -88,7 +88,7 @@ char *status_approvals_text(const MrTree *status) {
 
         for (size_t i = 0; i < mr_tree_size(list); i++) {
                 const MrTree *entry = mr_tree_at(list, i);
-                if (!approval_is_open(entry) ||
+                if (!approval_is_awaited(entry) ||
                     shows_token(mr_tree_get(status, "conditions"), "message", entry) ||
                     n++ >= APPROVALS_NAMED)
                         continue;
@@ -105,7 +105,7 @@ void status_add_approvals(const MrTree *list, MrTree *answer) {
                 mr_tree_set(answer, MR_APPROVALS_KEY, mr_tree_copy(list));
         for (size_t i = 0; i < mr_tree_size(list); i++) {
                 const MrTree *entry = mr_tree_at(list, i);
-                if (approval_is_open(entry) &&
+                if (approval_is_awaited(entry) &&
                     !shows_token(mr_tree_get(answer, "steps"), "waits", entry) &&
                     !shows_token(mr_tree_get(answer, "warnings"), "message", entry) &&
                     !shows_token(mr_tree_get(answer, "waits"), NULL, entry) &&

@@ -14,6 +14,7 @@ typedef struct Bundle {
         const BundleTerms *terms;
         int drops_formers; /* -1: not computed yet, because that is slow */
         CertificateList stored, result;
+        size_t n_declared;
 } Bundle;
 
 bool certificate_list_has(const CertificateList *list, const char *digest) {
@@ -48,6 +49,7 @@ static void add_former(Bundle *bundle, const ListedCertificate *one) {
 
         if (!brief->is_authority || authority_has_ended(bundle->loading, brief) ||
             is_renewal(bundle->authority, brief) ||
+            former_is_dropped(bundle->loading, bundle->authority, brief) ||
             certificate_list_has(&bundle->result, brief->digest))
                 return;
         if (bundle->drops_formers < 0)
@@ -107,6 +109,7 @@ static void fill(Bundle *bundle) {
         for (size_t i = 0; i < authority->further.n; i++)
                 add_declared(bundle, authority_former(loading, authority->name,
                                                       authority->further.items[i]));
+        bundle->n_declared = bundle->result.n;
         for (size_t i = 0; i < authority->formers.n; i++)
                 add_dated(bundle,
                           authority_former(loading, authority->name, authority->formers.items[i]));
@@ -141,6 +144,9 @@ static const char *bundle_reason(const Bundle *bundle) {
 
         if (stored->n == 0)
                 return "it does not exist yet";
+        if (dropped && former_is_dropped(bundle->loading, bundle->authority, dropped->brief))
+                return mr_arena_strf(arena, "a user has dropped the former CA %s",
+                                     common_name(dropped));
         if (dropped && (!added || result->n < stored->n))
                 return mr_arena_strf(arena, "nothing needs to trust %s any more",
                                      common_name(dropped));
@@ -169,5 +175,6 @@ BundleText authority_bundle(const Loading *loading, const Authority *authority,
                                : terms->stored,
                 .reason = reason,
                 .certificates = bundle.result,
+                .n_declared = bundle.n_declared,
         };
 }

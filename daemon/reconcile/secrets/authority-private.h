@@ -40,6 +40,7 @@ typedef struct BundleText {
         const char *text;
         const char *reason; /* how it differs from what is stored; NULL: it does not */
         CertificateList certificates;
+        size_t n_declared; /* these come first; the others are former CAs */
 } BundleText;
 
 /* What nodes should trust. The authority must have a certificate. */
@@ -50,6 +51,14 @@ bool certificate_list_has(const CertificateList *list, const char *digest);
 const ListedCertificate *certificate_list_next_lacking(const CertificateList *list,
                                                        const CertificateList *other,
                                                        size_t *cursor);
+
+/* former.c */
+
+bool former_is_dropped(const Loading *loading, const Authority *authority,
+                       const CertificateBrief *brief);
+/* Offers to drop each former CA of clients, and updates `dropped` of the authority. Returns whether
+ * the user has approved any; the bundle must then be built again. */
+bool former_offer_all(const Loading *loading, const BundleText *bundle, Authority *authority);
 
 /* trust-change.c */
 

@@ -191,6 +191,7 @@ static void choose_signer(const Loading *loading, const char *former, const char
                           Authority *authority) {
         const char *signer = former_signer(loading, authority, key);
 
+        authority->outgoing = key;
         authority->signer = signer || authority->waits ? signer : "ca";
         if (signer || authority->grace_ends || authority->is_paused || authority->behind)
                 authority->issuers =
@@ -298,6 +299,9 @@ Authority authority_read(const Loading *loading, const char *name) {
         authority.key = brief->key_digest;
         authority.name_digest = brief->name_digest;
         authority.not_after = brief->not_after;
+        if (authority.trust)
+                authority.dropped =
+                        facts_annotation(loading->facts, authority.trust->name, DROPPED_NOTE);
         read_other_keys(loading, &authority);
         read_signer(loading, &authority);
         return authority;
@@ -372,7 +376,8 @@ bool authority_keeps(const Loading *loading, const Authority *authority, const c
         const CertificateBrief *brief =
                 authority_brief(loading, authority_former(loading, authority->name, former));
 
-        if (!brief || authority_has_ended(loading, brief))
+        if (!brief || authority_has_ended(loading, brief) ||
+            former_is_dropped(loading, authority, brief))
                 return false;
         /* Without a part that says which nodes trust it, it is not known whether they still need
          * it. */

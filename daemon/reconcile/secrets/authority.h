@@ -32,6 +32,8 @@ typedef struct Authority {
         const char *signer;    /* "ca", one of the formers, or NULL: nothing can be signed now */
         const char *issuers;   /* PEM: the accepted issuers */
         const char *waits;     /* why the present key does not sign yet; NULL: it does */
+        const char *outgoing;  /* digest of the key that it replaces, for as long as it waits */
+        const char *dropped;   /* DROPPED_NOTE of its bundle; may be NULL */
         bool is_trusted;       /* every node works with a bundle that has the present key */
         bool is_paused;        /* the user keeps the former key signing */
         const char *behind;    /* why a secret for applications may lack the present key */

@@ -7,7 +7,9 @@
 
 #include "authority-private.h"
 #include "model/facts.h"
+#include "stored.h"
 #include "str.h"
+#include "users.h"
 
 static const char *issuer_note(Lowering *lowering, const MrCertificate *certificate,
                                const MrIssuer *issuer) {
@@ -108,4 +110,42 @@ const char *declared_choose(Lowering *lowering, const MrCertificate *certificate
         terms->declared = declared;
         terms->issuer = issuer_note(lowering, certificate, issuer);
         return fault;
+}
+
+/* A stored chain is a path: the leaf, the CA that has signed it, and the issuers of that CA. */
+static bool warn_of_chain(Lowering *lowering, const Authority *authority, const char *text) {
+        const MrIssuer *issuer = mr_parts_issuer(lowering->loading.parts, authority->name);
+        CertificateMemo *memo = facts_certificate_memo(lowering->facts);
+        CertificateBriefs chain = certificate_memo_briefs(memo, text, lowering->arena),
+                          declared = certificate_memo_briefs(memo, authority->certificate,
+                                                             lowering->arena);
+
+        for (size_t i = 2; issuer && i < chain.n; i++)
+                for (size_t k = 0; k < declared.n; k++) {
+                        if (declared.items[k].is_issuer ||
+                            !mr_streq(declared.items[k].key_digest, chain.items[i].key_digest))
+                                continue;
+                        mr_manifests_warn(
+                                lowering->wanted, "WideTrust",
+                                "%s.caCertRef: the issuer signs with %s, but nodes trust "
+                                "%s above it, and so every other CA below that one; put the "
+                                "signing CA first in %s of the Secret %s",
+                                issuer->field, chain.items[1].principal, chain.items[i].principal,
+                                issuer->key, issuer->secret);
+                        return true;
+                }
+        return false;
+}
+
+void declared_warn_if_wide(Lowering *lowering, const Authority *authority) {
+        PART_EACH (part, lowering->loading.parts, MR_PART_CERTIFICATE)
+                if (mr_streq(part->certificate.authority, authority->name) &&
+                    warn_of_chain(lowering, authority,
+                                  authority_leaf(&lowering->loading, &part->certificate)))
+                        return;
+        const MrTree *groups = mr_facts_stored(lowering->facts, USERS_FACT);
+        for (size_t i = 0; authority->trust->is_public && i < mr_tree_size(groups); i++)
+                if (warn_of_chain(lowering, authority,
+                                  mr_tree_get_string(mr_tree_at(groups, i), "certificate")))
+                        return;
 }

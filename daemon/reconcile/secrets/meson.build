@@ -6,6 +6,7 @@ core_sources += files(
   'certificates.c',
   'declared.c',
   'existing.c',
+  'former.c',
   'leaf.c',
   'request.c',
   'secrets.c',

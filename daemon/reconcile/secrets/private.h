@@ -63,6 +63,8 @@ const char *declared_choose(Lowering *lowering, const MrCertificate *certificate
 /* Why it is copied again, or NULL. The caller frees it. */
 char *declared_reason(Lowering *lowering, const Authority *authority, CertificateTerms *terms);
 void declared_warn_of_written(Lowering *lowering, const MrIssuer *issuer);
+/* Warns if nodes trust a CA above the one that signs. The authority must have a trust. */
+void declared_warn_if_wide(Lowering *lowering, const Authority *authority);
 /* leaf.c: the first certificate, with the earliest end of its chain. NULL if it is unreadable. */
 const CertificateBrief *leaf_brief(const Lowering *lowering, const char *chain);
 int lower_leaf(Lowering *lowering, const MrCertificate *asked, MrManifest manifest,

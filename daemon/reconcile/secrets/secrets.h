@@ -21,6 +21,8 @@
 #define DONE_ANNOTATION MR_DONE_NOTE
 /* A note of a trust bundle, and a key in the body of its manifest; see trust-change.c. */
 #define SIGNERS_NOTE "millrace.io/signers"
+/* Likewise; see former.c. */
+#define DROPPED_NOTE "millrace.io/dropped"
 
 /* In the body of an authority's manifest: ca.crt gets its former certificates, too. */
 #define FORMERS_FOR_CLIENTS "formers_for_clients"

@@ -109,7 +109,24 @@ static TrustKey read_key(Lowering *lowering, const MrTrust *trust) {
         else
                 follow_rotation(lowering, trust, &key.authority);
         warn_of_authority(lowering, trust, &key.authority);
+        if (key.authority.issuer)
+                declared_warn_if_wide(lowering, &key.authority);
         return key;
+}
+
+/* The bundle without the former CAs that the user drops. All keys of the secret share the note. */
+static BundleText choose_bundle(const Loading *loading, const TrustKey *key, Bundles *bundles) {
+        Authority authority = key->authority;
+        BundleText bundle = authority_bundle(loading, &authority, &key->terms);
+
+        authority.dropped =
+                mr_arena_strdup(loading->arena, mr_tree_get_string(bundles->wanted, DROPPED_NOTE)
+                                                        ?: authority.dropped);
+        if (former_offer_all(loading, &bundle, &authority))
+                bundle = authority_bundle(loading, &authority, &key->terms);
+        if (!mr_streq(authority.dropped, key->authority.dropped))
+                mr_tree_set_string(bundles->wanted, DROPPED_NOTE, authority.dropped);
+        return bundle;
 }
 
 static BundleText add_bundle(Lowering *lowering, const TrustKey *key, Bundles *bundles) {
@@ -121,7 +138,7 @@ static BundleText add_bundle(Lowering *lowering, const TrustKey *key, Bundles *b
                 bundle = (BundleText){stored,
                                       .certificates = authority_list(&lowering->loading, stored)};
         else if (key->authority.key)
-                bundle = authority_bundle(&lowering->loading, &key->authority, &key->terms);
+                bundle = choose_bundle(&lowering->loading, key, bundles);
         if (!bundle.text)
                 bundles->pending = lower_authority_awaited(lowering, &key->authority)
                                            ?: mr_arena_strf(lowering->arena, "secret %s-cert",

@@ -52,7 +52,7 @@ int transfer_desire(DesireInput input, Desire **ret, MrError *err) {
                 r = 0;
         if (r < 0)
                 mr_error_move(err, &why);
-        if (r >= 0 || *approvals_of_parts(desire->parts))
+        if (r >= 0 || approvals_are_required(desire->parts))
                 *ret = TAKE(desire);
         return r;
 }

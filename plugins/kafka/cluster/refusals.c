@@ -124,6 +124,17 @@ static const KafkaVersion *release_left(const KafkaCluster *cluster) {
         return newest;
 }
 
+/* Whether a node runs the wanted release. One that fails with it does not count. */
+static bool has_begun(const KafkaCluster *cluster) {
+        for (size_t i = 0; i < cluster->n_nodes; i++) {
+                const MrNodeFact *node = mr_facts_node(cluster->facts, cluster->nodes[i].name);
+                if (node && node->state == MR_NODE_RUNNING &&
+                    mr_streq(node->version, cluster->version->name))
+                        return true;
+        }
+        return false;
+}
+
 /* Whether the platform chooses this image by itself. Naming it could restart the pods. */
 static bool is_implied(const KafkaCluster *cluster, const char *image) {
         const MrTree *listed =
@@ -170,11 +181,16 @@ int refusals_make_cluster(KafkaCluster *cluster, MrError *err) {
         const KafkaVersion *present = kafka_cluster_make(&trial, NULL) < 0 || trial.is_adopting
                                               ? NULL
                                               : release_left(&trial);
-        const char *why = present ? refusal_of(&trial, present) : NULL;
+        bool goes_back = present && present > trial.version,
+             is_mixed = present && has_begun(&trial);
+        /* A rollback is the way out of a bad upgrade, so nothing holds it. */
+        const char *why = present && !(goes_back && is_mixed) ? refusal_of(&trial, present) : NULL;
         if (!why)
                 return kafka_cluster_make(cluster, err);
-        return stay(cluster, present,
-                    mr_arena_strf(trial.arena, "the change to Kafka %s waits: %s",
-                                  trial.version->name, why),
-                    err);
+        why = mr_arena_strf(trial.arena, "the change to Kafka %s waits: %s", trial.version->name,
+                            why);
+        /* To stay would downgrade nodes, or raise the metadata beyond the wanted release. */
+        if (is_mixed || goes_back)
+                return mr_fail(err, MR_INVALID, "spec.kafka.version", "%s", why);
+        return stay(cluster, present, why, err);
 }

@@ -258,6 +258,41 @@ static void metadata_that_kafka_4_cannot_read_rises_first(void **state _unused_)
                             "21");
 }
 
+/* Two nodes with OPA. The spec asks for Kafka 4.2.1, which alone lacks the jar. */
+static World *world_without_a_jar(const char *nodes) {
+        World *world = world_of(
+                KRAFT_CLUSTER("version: 4.2.1, authorization: {type: custom, authorizerClass: "
+                              "org.openpolicyagent.kafka.OpaAuthorizer}, ")
+                        POOL("a", "2", "broker, controller", ""));
+
+        world_see_nodes(world, nodes);
+        world_see_host(world, "{\"distributions\": [{\"software\": \"kafka\", \"version\": "
+                              "\"4.2.1\", \"libs\": [\"a.jar\"]}]}");
+        return world;
+}
+
+#define RUNNING(a, b) "{\"c-a-0\": " TOLD(a, BOTH) ", \"c-a-1\": " TOLD(b, BOTH) "}"
+
+static void a_fault_during_an_upgrade_takes_no_node_back(void **state _unused_) {
+        _cleanup_(world_freep) World *world = world_without_a_jar(RUNNING("4.2.1", "4.1.2"));
+
+        assert_refused(world, "spec.kafka.version", "has no jar opa-authorizer");
+}
+
+static void a_downgrade_that_would_not_start_is_refused(void **state _unused_) {
+        _cleanup_(world_freep) World *world = world_without_a_jar(RUNNING("4.3.1", "4.3.1"));
+
+        assert_refused(world, "spec.kafka.version", "has no jar opa-authorizer");
+}
+
+static void a_rollback_never_turns_into_an_upgrade(void **state _unused_) {
+        _cleanup_(world_freep) World *world = world_without_a_jar(RUNNING("4.3.1", "4.2.1"));
+        _cleanup_(mr_parts_freep) MrParts *parts = parts_of(world);
+
+        assert_string_equal(mr_parts_find_workload(parts, "c-a-0")->workload.version, "4.2.1");
+        assert_string_equal(mr_parts_find_workload(parts, "c-a-1")->workload.version, "4.2.1");
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(the_protocol_is_that_of_the_release),
@@ -276,6 +311,9 @@ int main(void) {
                 cmocka_unit_test(brokers_and_zookeeper_stay_while_the_new_release_lacks_a_jar),
                 cmocka_unit_test(an_upgrade_whose_spec_suits_neither_release_is_refused),
                 cmocka_unit_test(metadata_that_kafka_4_cannot_read_rises_first),
+                cmocka_unit_test(a_fault_during_an_upgrade_takes_no_node_back),
+                cmocka_unit_test(a_downgrade_that_would_not_start_is_refused),
+                cmocka_unit_test(a_rollback_never_turns_into_an_upgrade),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

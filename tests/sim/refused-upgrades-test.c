@@ -84,11 +84,23 @@ static void an_upgrade_waits_for_an_inherited_option(void **state _unused_) {
         CHECK(slip.sim, count_on(slip.sim, "4.3.1") == 3);
 }
 
+static void pods_that_name_the_default_image_keep_running(void **state _unused_) {
+        const char *name = "pods-dual";
+        _cleanup_slip_ slip = slip_set_up(cluster_named(name), 1);
+
+        play_out(&slip, name,
+                 TOKENS HANDLER("") " spec.kafka.image=\"docker.io/apache/kafka:4.3.1\"");
+        check_waits(&slip, name,
+                    SET "version=\"4.4.0\" spec.kafka.image=\"docker.io/apache/kafka:4.4.0\"",
+                    "set sasl.oauthbearer.expected.issuer and");
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(nodes_are_repaired_on_the_old_release_while_an_upgrade_waits),
                 cmocka_unit_test(pods_keep_their_own_image_until_oauth_suits_kafka_4),
                 cmocka_unit_test(an_upgrade_waits_for_an_inherited_option),
+                cmocka_unit_test(pods_that_name_the_default_image_keep_running),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

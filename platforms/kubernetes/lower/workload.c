@@ -92,6 +92,24 @@ static const char *fingerprint_with(const Lowering *lowering, const MrWorkload *
         return fingerprint_of(lowering, workload, pod, files);
 }
 
+static bool runs_with(const MrNodeFact *fact, const char *fingerprint) {
+        return strncmp(fact->fingerprint, fingerprint, strcspn(fingerprint, " ")) == 0;
+}
+
+/* The default image has a shorter form in a fingerprint than a named one. A pod does not restart
+ * only because that image is no longer named. */
+static const char *fingerprint_by_name(const Lowering *lowering, const MrWorkload *workload,
+                                       MrTree *pod, const NodeFiles *files) {
+        const MrNodeFact *fact = mr_facts_node(lowering->facts, workload->node);
+        const char *usual = fingerprint_of(lowering, workload, pod, files);
+
+        if (!fact || !fact->fingerprint || runs_with(fact, usual))
+                return usual;
+        const char *named = fingerprint_with(lowering, workload,
+                                             container_image(lowering, workload), pod, files);
+        return runs_with(fact, named) ? named : usual;
+}
+
 static void annotate_pod(const MrWorkload *workload, const NodeFiles *files,
                          const char *fingerprint, MrTree *pod) {
         MrTree *annotations = mr_tree_need_map(mr_tree_need_map(pod, "metadata"), "annotations");
@@ -209,7 +227,7 @@ int lower_workload(Lowering *lowering, const MrWorkload *workload, MrError *err)
         warn_of_missing_alias(lowering, workload);
         MrTree *pod = lower_pod(lowering, workload, &files);
         const char *image = stream_image(lowering, workload),
-                   *fingerprint = fingerprint_of(lowering, workload, pod, &files),
+                   *fingerprint = fingerprint_by_name(lowering, workload, pod, &files),
                    *kept = stream_kept_image(lowering, workload, image, fingerprint);
         if (image && !kept)
                 fingerprint = fingerprint_with(lowering, workload, image, pod, &files);

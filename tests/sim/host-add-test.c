@@ -3,6 +3,7 @@
 #include "tenant-cluster.h"
 
 #include "several-hosts.h"
+#include "sim/world/issuer.h"
 
 static void set_adding(Sim *sim, size_t i, bool is_adding) {
         sim_patch(sim, "Host", sim->machines[i]->name,
@@ -76,11 +77,24 @@ static void voters_on_one_host_are_a_risk_only_with_several_hosts(void **state _
         assert_has(planned(sim, "risks[0].message"), "h1 has 3 of 3 voters");
 }
 
+static void an_issuer_that_the_control_host_lacks_is_a_risk(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = cluster_on(3);
+
+        sim_issuer_declare(sim, "other", sim_issuer_ca(sim, "other"));
+        sim_patch(sim, "Kafka", "c",
+                  "spec: {clientsCa: {generateCertificateAuthority: false, type: cert-manager, "
+                  "certManager: {issuerRef: {name: other}, caCertRef: {secretName: other-ca, "
+                  "certificate: ca.crt}}}}");
+        sweep(sim);
+        assert_has(planned(sim, "risks"), "the control host h1 lacks the issuer other");
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test(new_nodes_wait_for_the_last_host),
                 cmocka_unit_test(a_drained_node_waits_until_a_failed_host_is_removed),
                 cmocka_unit_test(voters_on_one_host_are_a_risk_only_with_several_hosts),
+                cmocka_unit_test(an_issuer_that_the_control_host_lacks_is_a_risk),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -2,6 +2,7 @@
  * paper, what that would be on a platform where nothing is. */
 
 #include <errno.h>
+#include <string.h>
 
 #include "config/config.h"
 #include "ctl/ctl-api.h"
@@ -142,12 +143,30 @@ static void print_json(Ctl *ctl, const MrTree *json) {
         ctl_print(ctl, &text);
 }
 
+static void print_plan(Ctl *ctl, const MrTree *plan, const char *suffix) {
+        const char *resource = mr_tree_get_string(plan, "resource"),
+                   *unready = mr_tree_get_string(plan, "unready");
+
+        fprintf(ctl->out, "# %s%s\n", resource, suffix);
+        print_steps(ctl, plan);
+        if (!unready || mr_tree_size(mr_tree_get(plan, "steps")) > 0)
+                return;
+        /* A script may show only the errors. */
+        _cleanup_free_ char *kind = mr_strndup(resource, strcspn(resource, "/"));
+        (void) fflush(ctl->out);
+        fprintf(ctl->errors, "warning: %s is not ready; see 'millctl describe %s %s'\n", unready,
+                registry_find(ctl->registry, kind)->plural, strrchr(resource, '/') + 1);
+}
+
+static void print_worst_first(Ctl *ctl, const MrTree *plans, const char *suffix) {
+        for (size_t rank = 0; rank <= worst_rank(NULL); rank++)
+                for (size_t i = 0; i < mr_tree_size(plans); i++)
+                        if (worst_rank(mr_tree_at(plans, i)) == rank)
+                                print_plan(ctl, mr_tree_at(plans, i), suffix);
+}
+
 static void print_preview(Ctl *ctl, const MrTree *items) {
-        for (size_t i = 0; i < mr_tree_size(items); i++) {
-                fprintf(ctl->out, "# %s, if that were applied\n",
-                        mr_tree_get_string(mr_tree_at(items, i), "resource"));
-                print_steps(ctl, mr_tree_at(items, i));
-        }
+        print_worst_first(ctl, items, ", if that were applied");
         if (mr_tree_size(items) == 0)
                 fputs("Nothing to do: no cluster is affected.\n", ctl->out);
 }
@@ -196,32 +215,20 @@ static int plan_read(Ctl *ctl, const MrKind *kind, const char *ns, const char *n
         return r;
 }
 
-static int plan_one(Ctl *ctl, const MrKind *kind, const char *ns, const char *name, MrTree *json,
+static int plan_one(Ctl *ctl, const MrKind *kind, const char *ns, const char *name, MrTree *plans,
                     MrError *err) {
         _cleanup_(mr_tree_freep) MrTree *answer = NULL;
 
         int r = plan_read(ctl, kind, ns, name, &answer, err);
         if (r < 0)
                 return r;
-        if (json) {
-                _cleanup_free_ char *key = mr_strf("%s/%s/%s", kind->name, ns, name);
-                mr_tree_set_string(answer, "resource", key);
-                mr_tree_append(json, TAKE(answer));
-                return 0;
-        }
-        fprintf(ctl->out, "# %s/%s/%s\n", kind->name, ns, name);
-        print_steps(ctl, answer);
-        /* A script may show only the errors. */
-        const char *unready = mr_tree_get_string(answer, "unready");
-        if (unready && mr_tree_size(mr_tree_get(answer, "steps")) == 0) {
-                (void) fflush(ctl->out);
-                fprintf(ctl->errors, "warning: %s is not ready; see 'millctl describe %s %s'\n",
-                        unready, kind->plural, name);
-        }
+        _cleanup_free_ char *key = mr_strf("%s/%s/%s", kind->name, ns, name);
+        mr_tree_set_string(answer, "resource", key);
+        mr_tree_append(plans, TAKE(answer));
         return 0;
 }
 
-static int plan_kind(Ctl *ctl, const MrKind *kind, MrTree *json, MrError *err) {
+static int plan_kind(Ctl *ctl, const MrKind *kind, MrTree *plans, MrError *err) {
         _cleanup_free_ char *target = api_target(kind, api_namespace(ctl), NULL);
         _cleanup_(mr_tree_freep) MrTree *list = NULL;
 
@@ -233,11 +240,12 @@ static int plan_kind(Ctl *ctl, const MrKind *kind, MrTree *json, MrError *err) {
                 r = plan_one(
                         ctl, kind, api_namespace(ctl),
                         mr_tree_get_string(mr_tree_get(mr_tree_at(items, i), "metadata"), "name"),
-                        json, err);
+                        plans, err);
         return r;
 }
 
-static int plan_online(Ctl *ctl, MrTree *json) {
+static int plan_online(Ctl *ctl, OfflineFormat format) {
+        _cleanup_(mr_tree_freep) MrTree *plans = mr_tree_new_list();
         _cleanup_names_ Names names = {};
         _cleanup_error_ MrError err = MR_ERROR_INIT;
         const Registry *registry;
@@ -245,19 +253,19 @@ static int plan_online(Ctl *ctl, MrTree *json) {
         int r = ctl_registry(ctl, &registry, &err);
         if (ctl->options.n_arguments == 0) {
                 for (size_t i = 0; r >= 0 && registry_kinds(registry)[i]; i++)
-                        r = plan_kind(ctl, registry_kinds(registry)[i], json, &err);
+                        r = plan_kind(ctl, registry_kinds(registry)[i], plans, &err);
         } else {
                 if (r >= 0)
                         r = names_read(ctl, 0, &names, &err);
                 for (size_t i = 0; r >= 0 && i < names.n; i++)
                         r = plan_one(ctl, names.items[i].kind, api_namespace(ctl),
-                                     names.items[i].name, json, &err);
+                                     names.items[i].name, plans, &err);
         }
-        if (r < 0)
-                return ctl_fail(ctl, &err);
-        if (json)
-                print_json(ctl, json);
-        return CTL_OK;
+        if (format != OFFLINE_JSON)
+                print_worst_first(ctl, plans, "");
+        else if (r >= 0)
+                print_json(ctl, plans);
+        return r < 0 ? ctl_fail(ctl, &err) : CTL_OK;
 }
 
 int verb_plan(Ctl *ctl) {
@@ -278,8 +286,5 @@ int verb_plan(Ctl *ctl) {
         if (format == OFFLINE_MANIFESTS)
                 return ctl_misused(ctl, "only an offline plan shows manifests: millctl plan "
                                         "--platform NAME -f FILE -o manifests");
-        if (is_preview)
-                return preview(ctl, format);
-        _cleanup_(mr_tree_freep) MrTree *json = format == OFFLINE_JSON ? mr_tree_new_list() : NULL;
-        return plan_online(ctl, json);
+        return is_preview ? preview(ctl, format) : plan_online(ctl, format);
 }

@@ -33,9 +33,11 @@ static const char *const ranking[] = {
         "CertificateGracePeriod",
         "AuthorizationBegins",
         "RestApiOpen",
+        "WideTrust",
         MR_SHARED_HOST,
         "SharedZone",
         MR_CERTIFICATE_NAMES,
+        "IssuerMissing",
 };
 
 static size_t rank_of(const char *name) {

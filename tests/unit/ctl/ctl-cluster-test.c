@@ -293,6 +293,31 @@ static void wait_warns_of_the_worst_once_also_if_it_times_out(void **state) {
         assert_says(fixture->errors, "warning: soon: voters\nmillctl: timed out");
 }
 
+static void plan_begins_with_the_worst_resource(void **state) {
+        CtlFixture *fixture = *state;
+
+        put(fixture, "k.yaml", KAFKA("mild") "\n---\n" USER("u"));
+        assert_int_equal(type(fixture, "apply -f @/k.yaml"), CTL_OK);
+        put(fixture, "plan", "{" WORST "}");
+        assert_int_equal(type(fixture, "plan"), CTL_OK);
+        assert_says(fixture->out, "# KafkaUser/default/u\n" WORST_LINES "# Kafka/default/mild\n");
+        put(fixture, "preview", "[{resource: mild}, {resource: grave, " WORST "}]");
+        assert_int_equal(type(fixture, "plan -f @/k.yaml"), CTL_OK);
+        assert_says(fixture->out, WORST_LINES "# mild, if that were applied\n");
+}
+
+static void a_proposal_warns_of_a_certificate_that_lacks_a_name(void **state) {
+        CtlFixture *fixture = *state;
+
+        put(fixture, "k.yaml", KAFKA("c"));
+        assert_int_equal(type(fixture, "apply -f @/k.yaml"), CTL_OK);
+        put(fixture, "proposal",
+            "{state: ProposalReady, conditions: [{type: Warning, reason: ListenerCertificateNames, "
+            "message: it lacks h4}]}");
+        assert_int_equal(type(fixture, "rebalance c --timeout 30s"), CTL_OK);
+        assert_says(fixture->out, "\nWarning: it lacks h4\n");
+}
+
 #define TEST(function) cmocka_unit_test_setup_teardown(function, ctl_fixture_begin, ctl_fixture_end)
 
 int main(void) {
@@ -312,6 +337,8 @@ int main(void) {
                 TEST(resources_are_paused_and_resumed),
                 TEST(approve_says_that_a_proposal_is_pending),
                 TEST(discard_without_a_node_lists_what_is_kept),
+                TEST(plan_begins_with_the_worst_resource),
+                TEST(a_proposal_warns_of_a_certificate_that_lacks_a_name),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

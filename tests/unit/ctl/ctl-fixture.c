@@ -176,16 +176,17 @@ static int review(Engine *engine, const MrTree *accepted _unused_, MrTree **ret,
 }
 
 static int plan(Engine *engine, const char *kind _unused_, const char *ns _unused_,
-                const char *name _unused_, MrTree **ret, MrError *err) {
-        if (answer_from_file((void *) engine, "plan", ret, NULL) >= 0)
+                const char *name, MrTree **ret, MrError *err) {
+        if (!mr_streq(name, "mild") && answer_from_file((void *) engine, "plan", ret, NULL) >= 0)
                 return 0;
         return describe((Engine *) &(Server){}, NULL, NULL, NULL, ret, err);
 }
 
-static int preview(Engine *engine _unused_, const MrTree *resources _unused_, MrTree **ret,
-                   MrError *err) {
+static int preview(Engine *engine, const MrTree *resources _unused_, MrTree **ret, MrError *err) {
         MrTree *cluster = NULL;
 
+        if (answer_from_file((void *) engine, "preview", ret, NULL) >= 0)
+                return 0;
         int r = describe((Engine *) &(Server){}, NULL, NULL, NULL, &cluster, err);
         if (r < 0)
                 return r;
@@ -216,6 +217,16 @@ static void end_deletion(void *userdata, const StoreEvent *event) {
         if (event->change == STORE_MODIFIED && event->json &&
             strstr(event->json, "deletionTimestamp") && !mr_streq(event->name, "stuck"))
                 (void) store_remove(server->store, event->kind, event->ns, event->name, NULL);
+}
+
+static void propose(void *userdata, const StoreEvent *event) {
+        _cleanup_(mr_tree_freep) MrTree *status = NULL;
+        Server *server = userdata;
+
+        if (event->change == STORE_ADDED && mr_streq(event->kind, "KafkaRebalance") &&
+            answer_from_file(server, "proposal", &status, NULL) >= 0)
+                (void) store_update_status(server->store, event->kind, event->ns, event->name,
+                                           status, 0, NULL);
 }
 
 /* Only the namespace default has kept storage. */
@@ -329,6 +340,7 @@ static void serve(CtlFixture *fixture, int ready_fd) {
             store_secret_put(server.store, "default", "my-user", values, 2, NULL, NULL) < 0)
                 _exit(1);
         (void) store_subscribe(server.store, end_deletion, &server);
+        (void) store_subscribe(server.store, propose, &server);
         close(ready_fd);
         (void) sd_event_loop(event);
         _exit(0);

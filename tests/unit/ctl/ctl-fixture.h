@@ -8,7 +8,8 @@
  *
  * The test's file "on-VALUE" has the descriptions of a Kafka whose millrace.io/procedure has that
  * value, or "none". Each is given once and its status stored, but the last one stays. The files
- * "plan" and "review" replace those answers. */
+ * "plan", "preview" and "review" replace those answers, but not the plan of "mild". The file
+ * "proposal" is the status of each new KafkaRebalance. */
 
 #include <sys/types.h>
 

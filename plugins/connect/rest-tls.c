@@ -246,6 +246,12 @@ void rest_tls_look(const RestTls *tls, MrProbe *probe) {
                 mr_parts_warn(workers->parts, "RestApiOpen",
                               "the REST API takes requests without a certificate until all workers "
                               "have restarted with TLS");
+        if (!tls->is_asked && tls->n_serving > 0 && !workers->resource->is_deleted)
+                mr_parts_warn(
+                        workers->parts, "RestApiOpen",
+                        "the REST API will take requests without a certificate, so any client that "
+                        "reaches it can read and change connectors; to keep it closed, set "
+                        "the annotation " REST_TLS_ANNOTATION "=true");
         if (plain.n == probe->nodes.n)
                 return;
         probe->secret = secret_of(workers, ADMIN);

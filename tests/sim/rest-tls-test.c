@@ -101,6 +101,13 @@ static void new_workers_start_with_tls(void **state) {
         sim_check_settled(*state);
 }
 
+static bool plan_warns(Sim *sim, const char *yaml) {
+        _cleanup_(mr_tree_freep) MrTree *previews = sim_preview(sim, yaml);
+
+        return mr_tree_element(mr_tree_get(mr_tree_at(previews, 0), "warnings"), "reason",
+                               "RestApiOpen");
+}
+
 static void running_workers_switch_tls_on_and_off(void **state) {
         Sim *sim = *state;
 
@@ -109,7 +116,11 @@ static void running_workers_switch_tls_on_and_off(void **state) {
         assert_int_equal(apply(sim, CONNECT(ON, "3")), 5);
         assert_locked(sim);
         _cleanup_files_ first = files_of(sim);
+        assert_false(plan_warns(sim, CONNECT(ON, "4")));
+        assert_true(plan_warns(sim, CONNECT("", "3")));
+        assert_true(plan_warns(sim, CONNECT(OFF, "3")));
         assert_int_equal(apply(sim, CONNECT("", "3")), 5);
+        assert_false(status_has(sim, "RestApiOpen"));
         assert_open(sim);
         sim_check_settled(sim);
         apply(sim, CONNECT(ON, "3"));

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #define ENTRIES_MAX 1000000U
+#define METADATA_LOG "__cluster_metadata-0"
 
 enum {
         IN_VOLUME,
@@ -22,7 +23,7 @@ enum {
  * id and "-delete". The folder of a live partition ends with its number, so it never matches. */
 static const char *const harmless[_DEPTH_MAX][8] = {
         [IN_VOLUME] = {"lost+found"},
-        [IN_LOG_DIRECTORY] = {"__cluster_metadata-0", "*-[0-9]*.*-delete", "remote-log-index-cache",
+        [IN_LOG_DIRECTORY] = {METADATA_LOG, "*-[0-9]*.*-delete", "remote-log-index-cache",
                               "meta.properties", "*[-.]checkpoint", "*[-.]checkpoint.tmp",
                               ".kafka_cleanshutdown"},
         [IN_PARTITION] = {"partition.metadata", "leader-epoch-checkpoint", "*.index", "*.timeindex",
@@ -99,4 +100,25 @@ bool volume_is_empty(int dirfd, const char *name, char ret_found[CONTENT_PATH_MA
                 if (*p < ' ' || *p > '~' || *p == '"' || *p == '\\')
                         *p = '?';
         return false;
+}
+
+bool directory_lacks_metadata_log(int dirfd, const char *name) {
+        char path[PATH_MAX];
+        const struct dirent *entry;
+
+        (void) snprintf(path, sizeof(path), "%s/" METADATA_LOG, name);
+        int fd = openat(dirfd, path, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
+        if (fd < 0)
+                return errno == ENOENT;
+        DIR *stream = fdopendir(fd);
+        if (!stream) {
+                (void) close(fd);
+                return false;
+        }
+        for (unsigned n = 0; (errno = 0, entry = readdir(stream)) && n < ENTRIES_MAX; n++)
+                if (fnmatch("*.log", entry->d_name, 0) == 0)
+                        break;
+        bool lacks = !entry && errno == 0;
+        (void) closedir(stream);
+        return lacks;
 }

@@ -14,3 +14,6 @@
 /* `name` is the volume's directory, beneath `dirfd`. If it is not empty, `ret_found` gets the first
  * path in it that shows this, in printable characters without quotes. */
 bool volume_is_empty(int dirfd, const char *name, char ret_found[CONTENT_PATH_MAX]);
+/* Whether this log directory is known to have no segment of the metadata log. Kafka creates one
+ * before it binds a port, and does not notice when it is deleted. */
+bool directory_lacks_metadata_log(int dirfd, const char *name);

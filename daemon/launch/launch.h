@@ -212,8 +212,11 @@ int retry_pause_sec(unsigned ends);
 /* Copies this program to `path`, so that an image with only java can run it. */
 int self_copy(const char *path, Failure *failure) _must_check_;
 int file_copy(const char *from, const char *path, Failure *failure) _must_check_;
-/* The readiness check: whether process 1 has bound all `ready` ports. */
-int self_check_ready(const char *node_directory, pid_t pid, Failure *failure) _must_check_;
+/* The readiness check: whether process 1 has bound all `ready` ports, and still has the metadata
+ * log that an earlier check saw. */
+int self_check_ready(const char *node_directory, const char *run_directory, pid_t pid,
+                     Failure *failure) _must_check_;
+void self_forget_metadata_log(const char *run_directory);
 /* The liveness check of process 1. `settings` are for liveness_parse(). */
 int self_check_alive(const char *settings, pid_t pid, Failure *failure) _must_check_;
 /* Where the containers of a pod share their processes, the node is not process 1. So the launcher

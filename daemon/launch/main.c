@@ -92,6 +92,7 @@ static void prepare_container(const char *run_directory, const Launch *launch) {
 
         if (full)
                 tell_container(full);
+        self_forget_metadata_log(run_directory);
         if (getenv("MILLRACE_ALIASES"))
                 volumes_mark_aliases(launch);
         if (getpid() != 1)
@@ -133,7 +134,8 @@ static int copy(char *path, Failure *failure) {
 }
 
 static int check_ready(const char *node_directory, const char *run_directory, Failure *failure) {
-        if (self_check_ready(node_directory, self_main_process(run_directory), failure) < 0)
+        if (self_check_ready(node_directory, run_directory, self_main_process(run_directory),
+                             failure) < 0)
                 return report(failure);
         archive_confirm(run_directory);
         return 0;

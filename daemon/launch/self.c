@@ -9,9 +9,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "content.h"
 #include "launch.h"
 
 #define SELF "/proc/self/exe"
+#define METADATA_LINK "metadata-directory"
 
 static int send_all(int to, int from) {
         for (;;) {
@@ -70,13 +72,39 @@ pid_t self_main_process(const char *run_directory) {
         return pid > 0 ? (pid_t) pid : 1;
 }
 
-int self_check_ready(const char *node_directory, pid_t pid, Failure *failure) {
+/* A link remembers where the log was, because the description may be meant for the next pod. */
+static int check_metadata_log(const Launch *launch, const char *run_directory, Failure *failure) {
+        _cleanup_(text_free) char *note = text_format("%s/" METADATA_LINK, run_directory);
+        struct stat st;
+
+        for (size_t i = 0; i < launch->directories.n; i++)
+                if (!directory_lacks_metadata_log(AT_FDCWD, launch->directories.items[i])) {
+                        (void) !symlink(launch->directories.items[i], note);
+                        return 0;
+                }
+        if (lstat(note, &st) < 0 || !directory_lacks_metadata_log(AT_FDCWD, note))
+                return 0;
+        return failure_set(failure, LAUNCH_NOT_READY,
+                           "the node has lost its metadata log, and runs only on its open files; "
+                           "if most controllers are ready, the annotation "
+                           "strimzi.io/manual-rolling-update=true on its pod makes it copy theirs");
+}
+
+void self_forget_metadata_log(const char *run_directory) {
+        _cleanup_(text_free) char *note = text_format("%s/" METADATA_LINK, run_directory);
+
+        (void) unlink(note);
+}
+
+int self_check_ready(const char *node_directory, const char *run_directory, pid_t pid,
+                     Failure *failure) {
         _cleanup_(launch_done) Launch launch = {};
 
         if (launch_read(node_directory, &launch, failure) < 0)
                 return -1;
         const char *port = ports_waiting(&launch, pid);
-        return port ? failure_set(failure, LAUNCH_NOT_READY, "waiting for port %s", port) : 0;
+        return port ? failure_set(failure, LAUNCH_NOT_READY, "waiting for port %s", port)
+                    : check_metadata_log(&launch, run_directory, failure);
 }
 
 int self_check_alive(const char *settings, pid_t pid, Failure *failure) {

@@ -5,6 +5,7 @@
 
 #include "claim.h"
 #include "facts-private.h"
+#include "lost-log.h"
 #include "relocation.h"
 #include "str.h"
 
@@ -190,6 +191,10 @@ size_t mr_claim_cursor(const MrFacts *facts, const char *name) {
         return mr_tree_place(facts->claims, key) - facts->first_claim;
 }
 
+bool mr_claim_lacks_log(const MrFacts *facts, const char *claim) {
+        return mr_tree_get_bool(mr_facts_claim(facts, claim), MR_NO_LOG_KEY, false);
+}
+
 const char *mr_claim_handed_over(const MrFacts *facts, const char *claim) {
         return mr_tree_get_string(mr_facts_claim(facts, claim), MR_HANDED_OVER_KEY);
 }
@@ -197,5 +202,7 @@ const char *mr_claim_handed_over(const MrFacts *facts, const char *claim) {
 MrTree *mr_claim_carry_mark(MrTree *claim, const MrTree *record) {
         mr_tree_set_string(claim, MR_HANDED_OVER_KEY,
                            mr_tree_get_string(record, MR_HANDED_OVER_KEY));
+        if (mr_tree_get_bool(record, MR_NO_LOG_KEY, false))
+                mr_tree_set_bool(claim, MR_NO_LOG_KEY, true);
         return claim;
 }

@@ -8,6 +8,7 @@
 #include "alias.h"
 #include "facts-private.h"
 #include "facts-unready.h"
+#include "lost-log.h"
 #include "node-fact.h"
 #include "node-version.h"
 #include "owner.h"
@@ -193,6 +194,12 @@ const char *facts_node_unready(const MrFacts *facts, const char *node) {
                        ? mr_tree_get_string(facts->nodes[place_of(facts, node)].observed,
                                             MR_UNREADY_KEY)
                        : NULL;
+}
+
+bool mr_node_fails_check(const MrFacts *facts, const char *node) {
+        return mr_facts_node(facts, node) &&
+               mr_tree_get_bool(facts->nodes[place_of(facts, node)].observed, MR_FAILS_CHECK_KEY,
+                                false);
 }
 
 void facts_set_all_nodes(MrFacts *facts, const MrTree *nodes) {

@@ -29,10 +29,15 @@ test_lost_log() {
         local first second lost before
         read -r first second < <(printf '%s\n' "${machines[@]}" | grep -vx "$(host_of my-cluster-brokers-0)" | xargs)
         lost=$(voter_on "$first")
-        before=$(processes_of "${lost#my-cluster-}")
         must "a voter's host is ok to stop" ctl host ok-to-stop "$second" --wait
+        must "a running voter loses only its metadata log" in_claim "data-$lost" 'rm -r "$(find . -name __cluster_metadata-0)"'
+        check "no voter's host is ok to stop while another voter lacks its metadata log" stop_waits "$second" "'millctl restart $lost' copies it"
+        must "the voter without its metadata log is told to restart" ctl restart "$lost"
+        must "a voter's host is ok to stop when the restarted voter has the log again" ctl host ok-to-stop "$second" --wait --timeout 3m
+        before=$(processes_of "${lost#my-cluster-}")
         in_claim "data-$lost" "rm -r ./*"
         check "no voter's host is ok to stop while another voter has lost its files" stop_waits "$second" "$lost is not ready: has lost its metadata log"
+        check "the voter without its files gets no vote back" lacks "not set → CONTROLPLANE" -- ctl describe kafka my-cluster
         check "the voter without its files still runs" still_run "$before"
         must "the voter without its files is told to start empty" ctl start-empty "$lost" --yes
         must "a voter's host is ok to stop when the emptied voter is back" ctl host ok-to-stop "$second" --wait --timeout 3m

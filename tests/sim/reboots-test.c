@@ -249,6 +249,19 @@ static void a_host_with_a_majority_is_never_ok_but_does_not_inhibit(void **state
         }
 }
 
+static void a_voter_without_its_metadata_log_keeps_the_other_hosts_up(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = cluster_on(3, &three);
+        size_t n_ok = 0;
+
+        mr_tree_set_bool(mr_tree_at(sim->claims, 0), "no_log", true);
+        for (size_t i = 0; i < 3; i++)
+                if (sim_user_may_stop(sim, sim->machines[i]))
+                        n_ok++;
+                else
+                        assert_has(sim_user_ok_to_stop(sim, sim->machines[i]), "'millctl restart ");
+        assert_int_equal(n_ok, 1);
+}
+
 static void no_host_is_ok_to_stop_while_others_have_yet_to_restart(void **state _unused_) {
         _cleanup_(sim_freep) Sim *sim = cluster_on(3, &three);
 
@@ -334,6 +347,7 @@ int main(void) {
                 cmocka_unit_test(new_nodes_are_placed_without_a_host_that_stays_offline),
                 cmocka_unit_test(zookeeper_does_not_count_for_the_majority_of_controllers),
                 cmocka_unit_test(a_host_with_a_majority_is_never_ok_but_does_not_inhibit),
+                cmocka_unit_test(a_voter_without_its_metadata_log_keeps_the_other_hosts_up),
                 cmocka_unit_test(no_host_is_ok_to_stop_while_others_have_yet_to_restart),
                 cmocka_unit_test(hosts_may_reboot_during_a_paused_upgrade),
                 cmocka_unit_test(hosts_may_reboot_during_a_paused_change_of_voters),

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "lost-log.h"
 #include "node-fact.h"
 #include "node-version.h"
 #include "observe.h"
@@ -125,6 +126,8 @@ static void add_node(Seen *seen, const char *ns, const char *name, const Object 
         mr_node_set_applied_image(node, set ? named_image(seen->arena, set) : NULL);
         mr_tree_set_string(node, MR_UNREADY_KEY,
                            pod ? state_unready(seen->arena, pod->state, fact.state) : NULL);
+        if (pod && mr_tree_get(pod->state, "fails_check"))
+                mr_tree_set_bool(node, MR_FAILS_CHECK_KEY, true);
         mr_tree_set(seen->out->nodes, seen_key(seen, ns, name), node);
         if (pod)
                 add_pod(seen, name, pod);

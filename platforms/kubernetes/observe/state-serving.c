@@ -65,6 +65,8 @@ void state_of_serving(MrTree *state, const MrTree *pod, const MrTree *container)
         int64_t since =
                 seconds_of(mr_tree_string(mr_tree_find(own, "state.running.startedAt", false)));
         mr_tree_set_string(state, "unready", cause);
+        if (!mr_tree_get_bool(own, "ready", false))
+                mr_tree_set_bool(state, "fails_check", true);
         if (since > 0)
                 mr_tree_set_int(state, "since", since);
 }
@@ -82,9 +84,12 @@ const char *state_unready(MrArena *arena, const MrTree *of_pod, MrNodeState stat
         if (state != MR_NODE_RUNNING || !cause)
                 return NULL;
         return machine ? mr_arena_strf(arena, "its machine %s does not report", machine)
-                       : mr_arena_strf(arena,
-                                       "it runs, but Services send no clients to its pod: %s",
-                                       cause);
+                       : mr_arena_strf(
+                                 arena, "it runs, but Services send no clients to its pod: %s%s",
+                                 cause,
+                                 mr_tree_get(of_pod, "fails_check")
+                                         ? "; 'kubectl describe pod' shows why, and what to do"
+                                         : "");
 }
 
 void state_of_full_volume(MrTree *state, const char *message) {

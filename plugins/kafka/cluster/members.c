@@ -56,7 +56,7 @@ static bool add_vote(const KafkaCluster *cluster, MrParts *parts) {
                 int64_t lag = mr_number_or(seen.lag, -1);
                 waits = true;
                 if (!directory || !listener || lag < 0 || lag > CAUGHT_UP ||
-                    !is_of_this_process(cluster, node, seen))
+                    !is_of_this_process(cluster, node, seen) || look_has_lost_log(cluster, node))
                         continue;
                 add_setting(cluster, "voter/",
                             mr_arena_strf(cluster->arena, "%" PRId64 "/%s", node->id, directory),

@@ -80,6 +80,18 @@ static const char *waits_without_view(const KafkaCluster *cluster, const KafkaNo
         return "waits for the first broker";
 }
 
+/* For a whole disk, the platform names the way out. */
+static const char *way_to_log(const KafkaCluster *cluster, const KafkaNode *node) {
+        if (!look_has_lost_only_log(cluster, node))
+                return "";
+        if (kafka_controllers(cluster) == 1)
+                return "; it has the only copy, so copy the topics to another cluster before it "
+                       "stops";
+        return mr_arena_strf(cluster->arena,
+                             "; 'millctl restart %s' copies it from the other controllers",
+                             node->name);
+}
+
 static void judge_readiness(const KafkaCluster *cluster, const KafkaNode *node,
                             MrNodeHealth *health) {
         const MrNodeFact *fact = mr_facts_node(cluster->facts, node->name);
@@ -89,7 +101,10 @@ static void judge_readiness(const KafkaCluster *cluster, const KafkaNode *node,
                         mr_arena_strf(cluster->arena, "is %s",
                                       mr_node_state_name(fact ? fact->state : MR_NODE_ABSENT));
         else if (look_has_lost_log(cluster, node))
-                health->waits = "has lost its metadata log, and runs only on its open files";
+                health->waits = mr_arena_strf(
+                        cluster->arena,
+                        "has lost its metadata log, and runs only on its open files%s",
+                        way_to_log(cluster, node));
         else if (cluster->view->error)
                 health->waits = waits_without_view(cluster, node);
         else if (node->is_broker)

@@ -7,6 +7,7 @@
 
 #include "claim.h"
 #include "former.h"
+#include "lost-log.h"
 
 #define DEFAULT_FETCH_TIMEOUT_MS 2000
 #define STARTED_SEC 30
@@ -73,7 +74,25 @@ bool look_lags(const KafkaCluster *cluster, const KafkaNode *node) {
         return voter && view_leader(cluster->quorum) >= 0 && !is_caught_up(cluster, voter);
 }
 
+/* The spec may already name another volume for the log, so the process's own setting decides. */
+bool look_has_lost_only_log(const KafkaCluster *cluster, const KafkaNode *node) {
+        if (!node->is_controller || !node->storage || !look_node_runs(cluster, node))
+                return false;
+        const char *path = mr_tree_get_string(mr_facts_node(cluster->facts, node->name)->settings,
+                                              "metadata.log.dir");
+        for (size_t i = 0; path && i < storage_volumes(node->storage); i++) {
+                const char *claim = kafka_claim(cluster, node, i),
+                           *directory = mr_claim_fact(cluster->facts, claim).directory;
+                if (directory && (mr_streq(path, directory) || mr_below(path, directory)) &&
+                    mr_claim_lacks_log(cluster->facts, claim))
+                        return true;
+        }
+        return false;
+}
+
 bool look_has_lost_log(const KafkaCluster *cluster, const KafkaNode *node) {
+        if (look_has_lost_only_log(cluster, node))
+                return true;
         if (!node->is_controller || !node->storage ||
             storage_volume_at(node->storage, node->metadata)->type == STORAGE_EPHEMERAL)
                 return false;
@@ -82,14 +101,22 @@ bool look_has_lost_log(const KafkaCluster *cluster, const KafkaNode *node) {
         return mr_claim_is_lost(cluster->facts, cluster->resource->ns, &volume);
 }
 
+/* If both fail the check, they may share a wrong probe, which only their restarts replace. */
+bool look_may_lack_log(const KafkaCluster *cluster, const KafkaNode *voter, const KafkaNode *node) {
+        return look_has_lost_log(cluster, voter) ||
+               (mr_node_fails_check(cluster->facts, voter->name) &&
+                !(node->name && mr_node_fails_check(cluster->facts, node->name)));
+}
+
 /* The platform sees a dead voter at once; the leader notices only after a timeout. A voter without
  * its log follows on the files that it has open, and dies at the next election. */
-static bool is_seen_down(const KafkaCluster *cluster, const char *voter) {
+static bool is_seen_down(const KafkaCluster *cluster, const char *voter, const KafkaNode *judged) {
         KafkaNode node;
 
         for (size_t i = 0; kafka_member_at(cluster, i, &node); i++)
                 if (mr_streq(kafka_id_text(cluster, node.id), voter))
-                        return !look_node_runs(cluster, &node) || look_has_lost_log(cluster, &node);
+                        return !look_node_runs(cluster, &node) ||
+                               look_may_lack_log(cluster, &node, judged);
         return false;
 }
 
@@ -98,7 +125,8 @@ int64_t look_others_caught_up(const KafkaCluster *cluster, const KafkaNode *node
         int64_t n = 0;
 
         MR_EACH (voter, voters)
-                if (!mr_streq(voter->key, ID_KEY(node->id)) && !is_seen_down(cluster, voter->key))
+                if (!mr_streq(voter->key, ID_KEY(node->id)) &&
+                    !is_seen_down(cluster, voter->key, node))
                         n += is_caught_up(cluster, voter);
         return n;
 }

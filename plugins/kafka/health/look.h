@@ -10,6 +10,11 @@ bool look_node_runs(const KafkaCluster *cluster, const KafkaNode *node);
 const char *look_former_address(const KafkaCluster *cluster, const KafkaNode *node);
 /* Whether the disk of a controller has lost the metadata log. */
 bool look_has_lost_log(const KafkaCluster *cluster, const KafkaNode *node);
+/* Whether it runs without that log, but with the rest of its disk. A restart then copies the log.
+ */
+bool look_has_lost_only_log(const KafkaCluster *cluster, const KafkaNode *node);
+/* Whether the stop of `node` must not rely on the log of `voter`. */
+bool look_may_lack_log(const KafkaCluster *cluster, const KafkaNode *voter, const KafkaNode *node);
 /* Whether the leader lists the node as a voter that has not caught up. */
 bool look_lags(const KafkaCluster *cluster, const KafkaNode *node);
 /* Voters other than this one that have caught up. */

@@ -195,7 +195,8 @@ static const char *stop_of_ended_controller(const KafkaCluster *cluster, const K
 
         for (size_t i = 0; kafka_member_at(cluster, i, &other); i++) {
                 total += other.is_controller;
-                n += other.is_controller && other.id != node->id && is_up(cluster, &other);
+                n += other.is_controller && other.id != node->id && is_up(cluster, &other) &&
+                     !look_may_lack_log(cluster, &other, node);
         }
         if (n >= total / 2 + 1 || (total == 2 && n == 1))
                 return NULL;
@@ -209,7 +210,8 @@ static bool other_controllers_run(const KafkaCluster *cluster, const KafkaNode *
         KafkaNode other;
 
         for (size_t i = 0; kafka_member_at(cluster, i, &other); i++)
-                if (other.id != node->id && other.is_controller && !look_node_runs(cluster, &other))
+                if (other.id != node->id && other.is_controller &&
+                    (!look_node_runs(cluster, &other) || look_may_lack_log(cluster, &other, node)))
                         return false;
         return true;
 }
@@ -220,7 +222,9 @@ static const char *stop_of_controller(const KafkaCluster *cluster, const KafkaNo
         int64_t total = (int64_t) voters.n;
 
         if (is_alone(cluster, true, voters.n))
-                return NULL;
+                return look_has_lost_only_log(cluster, node)
+                               ? "its open files are the only copy of the metadata"
+                               : NULL;
         if (certificates_have_ended(cluster, node))
                 return stop_of_ended_controller(cluster, node);
         if (cluster->view->error || total == 0)

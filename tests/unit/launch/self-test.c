@@ -86,7 +86,7 @@ static void a_node_is_not_ready_before_its_port_is_bound(void **state) {
         assert_int_equal(bind(fd, (struct sockaddr *) &address, size), 0);
         assert_int_equal(getsockname(fd, (struct sockaddr *) &address, &size), 0);
         describe(p, ntohs(address.sin_port));
-        assert_int_equal(self_check_ready(p->directory, 1, &failure), -1);
+        assert_int_equal(self_check_ready(p->directory, p->directory, 1, &failure), -1);
         assert_int_equal(failure.code, LAUNCH_NOT_READY);
         assert_non_null(strstr(failure.text, "waiting for port"));
 }
@@ -95,7 +95,7 @@ static void without_a_description_nothing_is_ready(void **state) {
         const Place *p = *state;
         _cleanup_(failure_done) Failure failure = {};
 
-        assert_int_equal(self_check_ready(p->directory, 1, &failure), -1);
+        assert_int_equal(self_check_ready(p->directory, p->directory, 1, &failure), -1);
         assert_int_equal(failure.code, LAUNCH_BAD_FILE);
 }
 
@@ -116,11 +116,36 @@ static void a_node_need_not_be_the_first_process_of_its_container(void **state) 
         pid_t pid = self_main_process(p->directory);
         assert_int_equal(unlink(note), 0);
         assert_int_equal(pid, getpid());
-        assert_int_equal(self_check_ready(p->directory, pid, &failure), 0);
+        assert_int_equal(self_check_ready(p->directory, p->directory, pid, &failure), 0);
+}
+
+static void a_node_that_loses_its_metadata_log_is_not_ready(void **state) {
+        const Place *p = *state;
+        _cleanup_(failure_done) Failure failure = {};
+        _cleanup_(text_free) char *log = text_format("%s/__cluster_metadata-0", p->directory),
+                                  *segment = text_format("%s/00.log", log);
+        FILE *file = fopen(p->launch, "we");
+
+        assert_non_null(file);
+        assert_true(fprintf(file, "java /j\nlibs /l\nclass a.Main\ndirectory %s\n", p->directory) >
+                    0);
+        assert_int_equal(fclose(file), 0);
+        assert_int_equal(self_check_ready(p->directory, p->directory, 1, &failure), 0);
+        assert_int_equal(mkdir(log, 0700), 0);
+        assert_int_equal(link(p->launch, segment), 0);
+        assert_int_equal(self_check_ready(p->directory, p->directory, 1, &failure), 0);
+        assert_int_equal(unlink(segment), 0);
+        assert_int_equal(rmdir(log), 0);
+        assert_int_equal(self_check_ready(p->directory, p->directory, 1, &failure), -1);
+        assert_non_null(strstr(failure.text, "has lost its metadata log"));
+        self_forget_metadata_log(p->directory);
+        assert_int_equal(self_check_ready(p->directory, p->directory, 1, &failure), 0);
 }
 
 int main(void) {
         const struct CMUnitTest tests[] = {
+                cmocka_unit_test_setup_teardown(a_node_that_loses_its_metadata_log_is_not_ready,
+                                                setup, teardown),
                 cmocka_unit_test_setup_teardown(
                         a_node_need_not_be_the_first_process_of_its_container, setup, teardown),
                 cmocka_unit_test_setup_teardown(the_copy_is_this_program_and_can_be_run, setup,

@@ -1,6 +1,7 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <libgen.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/statvfs.h>
@@ -11,6 +12,7 @@
 #include "host/common/claims.h"
 #include "host/common/disk.h"
 #include "host/common/markers.h"
+#include "launch/content.h"
 #include "sdk/str.h"
 
 /* Observes claims. The walk through data/ runs on the event loop, so it is bounded. A claim with
@@ -140,6 +142,15 @@ static bool marker_exists(int data, const char *marker) {
                (mr_ends_with(marker, "/") ? S_ISDIR(st.st_mode) : S_ISREG(st.st_mode));
 }
 
+static bool lacks_metadata_log(int data, const char *marker) {
+        _cleanup_free_ char *copy = mr_strdup(marker);
+
+        if (!strchr(marker, '/'))
+                return directory_lacks_metadata_log(data, ".");
+        _cleanup_fd_ int fd = host_open_beneath(data, dirname(copy), O_PATH);
+        return fd >= 0 && directory_lacks_metadata_log(fd, ".");
+}
+
 /* Detects lost data: a claim that once had its marker must still have it. This is recorded in
  * claim.json and in the node's marker list, from which `known` comes. A claim without a marker
  * cannot be checked. */
@@ -156,6 +167,8 @@ static void data_observe(const HostDir *claim, int data, const MrTree *asked, co
                 log_warning(NULL, NULL, "%s", err.message);
         mr_tree_set_bool(out, "prepared", is_there || is_noted || known);
         mr_tree_set_bool(out, "lost", (is_noted || known) && !is_there);
+        if (is_there && lacks_metadata_log(data, marker))
+                mr_tree_set_bool(out, "no_log", true);
 }
 
 /* For a claim on its own disk: reports the capacity, and whether the disk has grown beyond the file

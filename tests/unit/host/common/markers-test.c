@@ -165,6 +165,26 @@ static void markers_are_found_by_their_claim(void **state _unused_) {
         assert_null(host_markers_find(markers, "/d/a-3"));
 }
 
+static void a_missing_metadata_log_is_reported(void **state) {
+        static const char *const steps[] = {"mkdir $log && touch $log/00.log $log/quorum-state",
+                                            "rm $log/00.log", "rm -r $log"};
+        const HostFixture *f = *state;
+        HostIdentity identity;
+
+        (void) begin(f, &identity);
+        for (size_t i = 0; i < MR_ELEMENTS(steps); i++) {
+                _cleanup_(host_usage_freep) HostUsage *usage = host_usage_new();
+                _cleanup_(mr_tree_freep) MrTree *claims = mr_tree_new_map();
+                _cleanup_free_ char *command =
+                        mr_strf("log=" CLAIM "/data/log/__cluster_metadata-0; %s", steps[i]);
+                shell(f, command);
+                assert_int_equal(host_claims_observe(f->root, f->config, usage, claims, NULL), 0);
+                assert_int_equal(mr_tree_get_bool(mr_tree_get(claims, "data-a-0"), "no_log", false),
+                                 i > 0);
+                assert_string_equal(observe(f), "holds data");
+        }
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, host_fixture_begin, host_fixture_end)
 
 int main(void) {
@@ -173,6 +193,7 @@ int main(void) {
                 TEST(data_that_was_given_up_is_not_waited_for),
                 TEST(a_node_that_is_made_again_is_known_at_once),
                 cmocka_unit_test(markers_are_found_by_their_claim),
+                TEST(a_missing_metadata_log_is_reported),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

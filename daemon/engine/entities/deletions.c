@@ -3,6 +3,7 @@
  * Deletions arrive one by one. Those with short gaps between them form a burst. Each waits until
  * its burst pauses, and all wait for a confirmation once the burst is large. */
 
+#include "base/message-ids.h"
 #include "model/annotation-table.h"
 #include "model/annotations.h"
 #include "model/file-grace.h"
@@ -121,11 +122,24 @@ static MrApproval approval_of(const Tenant *tenant, Plan *plan) {
                         why_protected(tenant, arena) ?: "many resources were deleted at once")};
 }
 
+/* Without a finalizer the resource is gone from the API server, and nobody sees its status. */
+static void log_held(const Tracked *tracked, const char *loss) {
+        LogScope scope = tracked_scope(tracked, "report", NULL);
+
+        if (!mr_streq(resource_last_reason(&tracked->document->resource), REASON_UNCONFIRMED))
+                log_warning(&scope, MSG_RESOURCE_WARNING,
+                            "%s: the deletion waits: %s; to go on, run 'millctl annotate -n %s %s "
+                            "%s " ANNOTATION_CONFIRM "=true'",
+                            tracked->key, loss, tracked->ns, tracked->kind->plural, tracked->name);
+}
+
 static const char *hold_for_approval(const Tenant *tenant, const MrFacts *facts, Plan *plan) {
-        const char *waits = plan_approval_wait(plan, facts, approval_of(tenant, plan));
+        MrApproval approval = approval_of(tenant, plan);
+        const char *waits = plan_approval_wait(plan, facts, approval);
 
         if (!waits)
                 return NULL;
+        log_held(tenant->tracked, approval.loss);
         plan_hold(plan, waits);
         return REASON_UNCONFIRMED;
 }

@@ -7,6 +7,7 @@
 #include "api/http/server.h"
 #include "base/log.h"
 #include "engine/engine.h"
+#include "model/protections.h"
 #include "reconcile/ignored.h"
 #include "sdk/str.h"
 #include "source/resources.h"
@@ -22,14 +23,24 @@ struct Site {
         HttpServer *server;
         HttpServer *tcp_server;
         const MrPlugin *platform;
+        bool is_in_memory;
 };
+
+/* A stored spec may break a rule of a later release. Its owner must still be able to protect it. */
+static bool only_protects(const Site *site, const MrResource *resource) {
+        _cleanup_resource_ StoreResource stored = {};
+
+        return store_get(site->store, resource->kind->name, resource->ns, resource->name, &stored,
+                         NULL) >= 0 &&
+               protections_are_only_change(site->args.registry, stored.tree, resource->tree);
+}
 
 static int admit(void *userdata, const MrTree *resource, MrTree *warnings, MrError *err) {
         const Site *site = userdata;
         _cleanup_(document_freep) Document *document = NULL;
 
         int r = document_read(site->args.registry, mr_tree_copy(resource), NULL, &document, err);
-        if (r >= 0)
+        if (r >= 0 && !only_protects(site, &document->resource))
                 r = document_admit(site->args.registry, document, err);
         if (r >= 0 && warnings)
                 ignored_warnings(document, site->platform->platform, warnings);
@@ -160,6 +171,9 @@ static void on_ended(void *userdata) {
 static bool lacks_member(void *userdata, const char *key) {
         const Site *site = userdata;
 
+        /* With a state file, a member that is not stored has never run. */
+        if (site->source && site->is_in_memory && source_lacks_member(site->source, key))
+                return true;
         return site->resources && resources_lack_member(site->resources, key);
 }
 
@@ -265,6 +279,7 @@ static int open_source(Site *site, MrError *err) {
 
         if (!args->site->resources)
                 return 0;
+        site->is_in_memory = mr_streq(args->site->state, STORE_IN_MEMORY);
         int r = source_new(args->event, args->site->resources, args->registry, site->store,
                            &site->source, err);
         if (r >= 0)

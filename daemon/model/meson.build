@@ -33,6 +33,7 @@ library_sources += files(
   'parts.c',
   'platform.c',
   'procedure.c',
+  'protections.c',
   'records.c',
   'registry.c',
   'resource.c',

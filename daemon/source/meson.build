@@ -2,6 +2,7 @@ daemon_sources += files(
   'grace.c',
   'index.c',
   'log.c',
+  'protect.c',
   'refusal.c',
   'resources.c',
   'source.c',

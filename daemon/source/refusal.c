@@ -1,8 +1,13 @@
 #include "refusal.h"
 
+#include <string.h>
+
 #include "base/clock.h"
+#include "model/protections.h"
 #include "sdk/alloc.h"
 #include "sdk/str.h"
+
+#define STAYS " stays in force until the spec is valid"
 
 /* When this message was first reported, or NULL. */
 static const char *earlier_time(const MrTree *before, const MrTree *status, const char *message) {
@@ -16,11 +21,35 @@ static const char *earlier_time(const MrTree *before, const MrTree *status, cons
                        : NULL;
 }
 
-MrTree *refusal_new(const MrTree *resource, const MrError *err, const MrTree *before,
-                    int64_t now_sec) {
+static bool is_recorded(const MrTree *resource, const MrPair *protection) {
+        const MrTree *ready = mr_tree_find(resource, "status.conditions[Ready]", false);
+        _cleanup_free_ char *text = mr_strf("; %s=%s" STAYS, protection->key, protection->value);
+
+        return strstr(mr_tree_get_string(ready, "message") ?: "", text);
+}
+
+void refusal_recall_protections(MrTree *resource) {
+        for (const MrPair *row = protecting_annotations; row->key; row++)
+                if (is_recorded(resource, row))
+                        protection_set(resource, row);
+}
+
+static char *message_of(const MrTree *resource, const MrTree *stored, const MrError *err) {
+        _cleanup_free_ char *cause = err->message ? mr_error_text(err) : mr_strdup("is not valid");
+        _cleanup_buf_ MrBuf text = {};
+
+        mr_buf_puts(&text, cause);
+        for (const MrPair *row = protecting_annotations; row->key; row++)
+                if (!protection_is_set(resource, row) &&
+                    (stored ? protection_is_set(stored, row) : is_recorded(resource, row)))
+                        mr_buf_printf(&text, "; %s=%s" STAYS, row->key, row->value);
+        return mr_buf_take(&text);
+}
+
+MrTree *refusal_new(const MrTree *resource, const MrTree *stored, const MrError *err,
+                    const MrTree *before, int64_t now_sec) {
         MrTree *refusal = mr_tree_new_map();
-        _cleanup_free_ char *message =
-                err->message ? mr_error_text(err) : mr_strdup("is not valid");
+        _cleanup_free_ char *message = message_of(resource, stored, err);
         const char *since = earlier_time(before, mr_tree_get(resource, "status"), message);
         char now[TIME_TEXT_MAX];
 

@@ -9,9 +9,12 @@
 #define REFUSAL_REASON "InvalidResource"
 
 /* Why a resource is refused: a map {message, generation, since, is_new}. The time is kept if the
- * message equals that of `before` (the previous refusal, may be NULL) or of the status. */
-MrTree *refusal_new(const MrTree *resource, const MrError *err, const MrTree *before,
-                    int64_t now_sec);
+ * message equals that of `before` (the previous refusal, may be NULL) or of the status. The
+ * message names each protecting annotation that only `stored` (may be NULL) still has. */
+MrTree *refusal_new(const MrTree *resource, const MrTree *stored, const MrError *err,
+                    const MrTree *before, int64_t now_sec);
+/* Sets the annotations that the message in its status names. A new daemon has no other record. */
+void refusal_recall_protections(MrTree *resource);
 /* The status as it was (NULL: there was none) with the refusal in it. */
 MrTree *refusal_status(const MrTree *refusal, const MrTree *status);
 /* Whether the status says that the spec is in force. Rules for new writes do not hold for it: a

@@ -10,6 +10,8 @@
 #include "base/message-ids.h"
 #include "engine/engine.h"
 #include "model/annotations.h"
+#include "model/protections.h"
+#include "protect.h"
 #include "refusal.h"
 #include "sdk/binding.h"
 #include "sdk/str.h"
@@ -125,8 +127,11 @@ static void note_owner(const Resources *resources, const MrKind *kind, const MrT
 static void refuse(Resources *resources, const MrKind *kind, const char *key,
                    const MrTree *resource, const MrError *err) {
         const MrTree *before = mr_tree_get(resources->refusals, key);
+        _cleanup_resource_ StoreResource stored = {};
+
+        (void) store_get_key(resources->store, key, &stored, NULL);
         _cleanup_(mr_tree_freep) MrTree *refusal =
-                refusal_new(resource, err, before, now_realtime_sec());
+                refusal_new(resource, stored.tree, err, before, now_realtime_sec());
         const char *message = mr_tree_get_string(refusal, "message");
 
         if (!mr_streq(mr_tree_get_string(before, "message"), message))
@@ -146,14 +151,16 @@ static void refuse(Resources *resources, const MrKind *kind, const char *key,
 
 /* Annotations can confirm or decline a deletion that is under way. */
 static void annotate_deleted(Resources *resources, const MrKind *kind, const char *ns,
-                             const char *name, const MrTree *annotations) {
+                             const char *name, const MrTree *annotations, bool is_refused) {
         _cleanup_resource_ StoreResource stored = {};
 
         if (!kind->finalizer || mr_tree_size(annotations) == 0 ||
             store_get(resources->store, kind->name, ns, name, &stored, NULL) < 0 ||
             !stored.is_deleting || !mr_streq(stored.source, STORE_SOURCE_PLATFORM))
                 return;
+        _cleanup_(mr_tree_freep) MrTree *before = is_refused ? mr_tree_copy(stored.tree) : NULL;
         mr_tree_set(mr_tree_get(stored.tree, "metadata"), "annotations", mr_tree_copy(annotations));
+        (void) protections_add(resources->registry, stored.tree, before);
         (void) store_update(resources->store, stored.tree, NULL, NULL);
 }
 
@@ -164,7 +171,7 @@ static void decline_deletion(Resources *resources, const MrKind *kind, const cha
         _cleanup_(mr_tree_freep) MrTree *annotations = mr_tree_new_map();
 
         mr_tree_set_string(annotations, ANNOTATION_CONFIRM, "false");
-        annotate_deleted(resources, kind, ns, name, annotations);
+        annotate_deleted(resources, kind, ns, name, annotations, false);
 }
 
 static int delete_stored(Resources *resources, const MrKind *kind, const char *ns, const char *name,
@@ -215,32 +222,16 @@ static void accepted(Resources *resources, const MrKind *kind, const char *key,
                      mr_tree_get_string(metadata_of(resource), "name"));
 }
 
-static int decode(const Resources *resources, const MrTree *resource, Document **ret,
-                  MrError *err) {
-        return document_read(resources->registry, mr_tree_copy(resource), NULL, ret, err);
-}
-
+/* A deletion does not make a spec valid. */
 static int check(const Resources *resources, const MrTree *resource, MrError *err) {
         _cleanup_(document_freep) Document *document = NULL;
+        MrTree *copy = mr_tree_copy(resource);
 
-        int r = decode(resources, resource, &document, err);
+        mr_tree_remove(mr_tree_get(copy, "metadata"), "deletionTimestamp");
+        int r = document_read(resources->registry, copy, NULL, &document, err);
         return r < 0 || refusal_is_in_force(resource)
                        ? r
                        : document_admit(resources->registry, document, err);
-}
-
-/* A store in memory has lost the accepted spec after a start. Without a spec, the nodes of a pool
- * would be removed. So the refused one stands in, with a mark that keeps the engine from acting. */
-static void put_stand_in(Resources *resources, const MrKind *kind, const MrTree *resource) {
-        _cleanup_(document_freep) Document *document = NULL;
-
-        if (kind->is_task || !refusal_has_run(resource) || !is_absent(resources, kind, resource) ||
-            decode(resources, resource, &document, NULL) < 0)
-                return;
-        _cleanup_(mr_tree_freep) MrTree *copy = mr_tree_copy(resource);
-        mr_tree_set_string(mr_tree_need_map(mr_tree_get(copy, "metadata"), "annotations"),
-                           ANNOTATION_REFUSED, "true");
-        (void) store_put_platform_resource(resources->store, copy, NULL, NULL);
 }
 
 static void put(Resources *resources, const MrKind *kind, const char *key, const MrTree *resource) {
@@ -248,7 +239,10 @@ static void put(Resources *resources, const MrKind *kind, const char *key, const
         int r = check(resources, resource, &err);
 
         if (r < 0) {
-                put_stand_in(resources, kind, resource);
+                if (!is_absent(resources, kind, resource))
+                        protect_copy(resources->registry, resources->store, resource);
+                else if (!kind->is_task && refusal_has_run(resource))
+                        (void) protect_stand_in(resources->registry, resources->store, resource);
                 refuse(resources, kind, key, resource, &err);
                 return;
         }
@@ -268,17 +262,21 @@ static void put(Resources *resources, const MrKind *kind, const char *key, const
 static void take_down(Resources *resources, const MrKind *kind, const MrTree *resource) {
         const char *ns = namespace_of(resource),
                    *name = mr_tree_get_string(metadata_of(resource), "name");
+        bool is_refused = check(resources, resource, NULL) < 0;
 
+        /* After a gap in the watch, a protection arrives together with the deletion. */
+        protect_copy(resources->registry, resources->store, resource);
         if (delete_stored(resources, kind, ns, name, "is being deleted") != -ENOENT) {
                 annotate_deleted(resources, kind, ns, name,
-                                 mr_tree_get(metadata_of(resource), "annotations"));
+                                 mr_tree_get(metadata_of(resource), "annotations"), is_refused);
                 return;
         }
         if (kind->finalizer &&
             !mr_tree_has_string(mr_tree_get(metadata_of(resource), "finalizers"), kind->finalizer))
                 return;
-        if (check(resources, resource, NULL) >= 0 &&
-            store_put_platform_resource(resources->store, resource, NULL, NULL) >= 0)
+        int r = is_refused ? protect_stand_in(resources->registry, resources->store, resource)
+                           : store_put_platform_resource(resources->store, resource, NULL, NULL);
+        if (r >= 0)
                 (void) delete_stored(resources, kind, ns, name, "is being deleted");
         else if (resources->is_active)
                 resources->ops->release(resources->platform, kind->name, ns, name);

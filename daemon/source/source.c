@@ -13,6 +13,7 @@
 #include "io/directory-watch.h"
 #include "io/documents.h"
 #include "log.h"
+#include "protect.h"
 #include "sdk/str.h"
 #include "sdk/timer.h"
 #include "takeover.h"
@@ -27,6 +28,8 @@ struct Source {
         MrTree *changed; /* map path → null: files that may have lost resources */
         MrTree *waiting; /* the same, if those are in a grace time or may be in a refused file */
         MrTree *blocked; /* map path → keys: valid files that the store has refused */
+        MrTree *missed;  /* map path → owners; for files that were refused ever since the start */
+        bool is_scanned;
         SourceIndex *index;
         SourceGrace grace;
         int64_t takeover_usec; /* see source_takeover_since() */
@@ -53,6 +56,7 @@ Source *source_free(Source *source) {
         mr_tree_free(source->changed);
         mr_tree_free(source->waiting);
         mr_tree_free(source->blocked);
+        mr_tree_free(source->missed);
         source_index_free(source->index);
         free(source->directory);
         free(source);
@@ -72,6 +76,13 @@ MrTree *source_list_errors(const Source *source) {
                 mr_tree_set(item, "message", mr_tree_copy(mr_tree_at(source->errors, i)));
         }
         return list;
+}
+
+bool source_lacks_member(const Source *source, const char *owner) {
+        for (size_t i = 0; i < mr_tree_size(source->missed); i++)
+                if (mr_tree_get(mr_tree_at(source->missed, i), owner))
+                        return true;
+        return false;
 }
 
 void source_set_grace(Source *source, int64_t grace_sec) {
@@ -155,6 +166,7 @@ static void clear_error(Source *source, const char *path) {
         if (mr_tree_get(source->errors, path))
                 resume_waiting(source);
         mr_tree_remove(source->blocked, path);
+        mr_tree_remove(source->missed, path);
         mr_tree_remove(source->errors, path);
 }
 
@@ -266,6 +278,12 @@ static int check_emptied(Source *source, const char *path, MrError *err) {
                        path, kind, ns, name);
 }
 
+static void protect(Source *source, const char *path) {
+        protect_file(&(ProtectedFile){
+                source->registry, source->store, source->index, source->takeover_usec, path,
+                source->is_scanned ? NULL : mr_tree_need_map(source->missed, path)});
+}
+
 /* `documents` is NULL if the file could not be read. */
 static void refuse(Source *source, const char *path, const Documents *documents, int r,
                    const MrError *err) {
@@ -276,6 +294,7 @@ static void refuse(Source *source, const char *path, const Documents *documents,
         else
                 mr_tree_remove(source->blocked, path);
         report_error(source, path, r, err);
+        protect(source, path);
 }
 
 static void on_changed(void *userdata, const char *path, bool is_removed) {
@@ -314,6 +333,9 @@ static int on_drop(sd_event_source *event_source, void *userdata) {
         source->changed = mr_tree_new_map();
         source->grace.now_sec = now_realtime_sec();
         source_index_forget(source->index, NULL);
+        /* A resource that has left its file may be in a refused one. */
+        for (size_t i = 0; mr_tree_size(changed) > 0 && i < mr_tree_size(source->errors); i++)
+                protect(source, mr_tree_key(source->errors, i));
         for (size_t i = 0; i < mr_tree_size(changed); i++) {
                 const char *path = mr_tree_key(changed, i);
                 _cleanup_error_ MrError err = {};
@@ -378,6 +400,7 @@ int source_new(sd_event *event, const char *directory, const Registry *registry,
         source->changed = mr_tree_new_map();
         source->waiting = mr_tree_new_map();
         source->blocked = mr_tree_new_map();
+        source->missed = mr_tree_new_map();
         source->directory = mr_strdup(directory);
         int r = source_index_new(registry, store, &source->index, err);
         if (r >= 0)
@@ -413,5 +436,6 @@ static int drop_vanished(Source *source, MrError *err) {
 int source_scan(Source *source, bool again, MrError *err) {
         int r = directory_watch_scan(source->watch, again, err);
 
+        source->is_scanned = true;
         return r > 0 ? drop_vanished(source, err) : r;
 }

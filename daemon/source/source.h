@@ -1,7 +1,7 @@
 #pragma once
 
 /* Resources from files: a directory that is watched, read-only for the API. A file with an error
- * changes nothing: what it held before stays as it was. A file that goes away takes its resources
+ * only adds protections to what it held before. A file that goes away takes its resources
  * with it, after a grace time. */
 
 #include <systemd/sd-event.h>
@@ -23,3 +23,6 @@ int source_scan(Source *source, bool again, MrError *err) _must_check_;
 size_t source_errors(const Source *source);
 /* Those errors as a list of maps {path, message}. The caller frees it. */
 MrTree *source_list_errors(const Source *source);
+/* Whether a member of the resource with this key is only in a file that was refused at the start.
+ */
+bool source_lacks_member(const Source *source, const char *owner);

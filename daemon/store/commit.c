@@ -4,6 +4,7 @@
 
 #include "sdk/alloc.h"
 #include "sdk/str.h"
+#include "store/amend.h"
 #include "store/write.h"
 
 void write_done(Write *write) {
@@ -166,4 +167,13 @@ int write_commit(Store *store, Write *write, StoreResource *ret, MrError *err) {
         if (r >= 0 && ret)
                 write_return(write, ret);
         return r;
+}
+
+int store_amend(Store *store, const StoreResource *changed, MrError *err) {
+        _cleanup_write_ Write write = {.change = STORE_MODIFIED,
+                                       .source = changed->source,
+                                       .object = mr_tree_copy(changed->tree),
+                                       .generation = changed->generation};
+
+        return write_commit(store, &write, NULL, err);
 }

@@ -252,6 +252,9 @@ static int make_sources(MrPlatform *platform, MrError *err) {
         int r = defer_add_off(platform->event, &platform->look, on_look, platform);
         if (r >= 0)
                 r = timer_add_off(platform->event, &platform->deadline, 0, on_deadline, platform);
+        if (r >= 0)
+                r = timer_add_off(platform->event, &platform->keep_claims, 1, kept_claims_look,
+                                  platform);
         return r < 0 ? mr_fail_errno(err, -r, NULL, "cannot set up the event loop") : 0;
 }
 
@@ -370,6 +373,7 @@ void kubernetes_close(MrPlatform *platform) {
         cache_done(&platform->cache);
         sd_event_source_disable_unref(platform->look);
         sd_event_source_disable_unref(platform->deadline);
+        sd_event_source_disable_unref(platform->keep_claims);
         sd_event_unref(platform->event);
         kubeconfig_done(&platform->config);
         mr_tree_free(platform->unreadable);
@@ -381,8 +385,10 @@ void kubernetes_write_status(MrPlatform *platform, const char *kind, const char 
                              const char *name, const MrTree *status) {
         Watched *watched = follow_find(platform->follow, kind, ns, name);
 
-        if (watched)
-                watched_want_status(watched, status);
+        if (!watched)
+                return;
+        kept_claims_note(platform, watched, status);
+        watched_want_status(watched, status);
 }
 
 bool kubernetes_has_status(const MrPlatform *platform, const char *kind, const char *ns,

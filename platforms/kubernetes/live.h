@@ -45,6 +45,7 @@ struct MrPlatform {
         void *observed_userdata;
         sd_event_source *look;               /* checks whether it is complete */
         sd_event_source *deadline;           /* its timeout */
+        sd_event_source *keep_claims;        /* calls kept_claims_look() */
         Batch *batches;                      /* in progress */
         AnnotationPatch *annotation_patches; /* in progress */
         Recorder *recorder;                  /* see events/recorder.h */
@@ -66,6 +67,9 @@ MrTree *removal_of_uid(const char *uid);
 void signings_done(MrPlatform *platform);
 /* apply/orphans.c: if this set is deleted with its cluster, shortens its pod's grace period. */
 void orphans_look(const MrPlatform *platform, const Object *set);
+/* apply/kept-claims.c: takes note of a status from the core; the second is a timer's handler. */
+void kept_claims_note(MrPlatform *platform, Watched *watched, const MrTree *status);
+int kept_claims_look(sd_event_source *source, uint64_t usec, void *userdata);
 /* apply/annotate.c */
 void annotation_patches_done(MrPlatform *platform);
 /* apply/apply.c */

@@ -4,6 +4,7 @@
 
 #include <unistd.h>
 
+#include "sim/world/debug-log.h"
 #include "source/source.h"
 #include "tenant-cluster.h"
 
@@ -82,7 +83,7 @@ static void check_invariant(World *w) {
                                      texts[i]);
         }
         if (sim->violation)
-                fail_msg("%s\n%s", mr_buf_text(&sim->trace), sim->violation);
+                fail_msg("%s\n%s", sim->violation, mr_buf_text(&sim->trace));
 }
 
 /* The timers of the source do not follow the simulated clock, so a scan stands in for them. */
@@ -322,6 +323,86 @@ static void random_file_actions_lose_nothing_early(void **state) {
         assert_true(w->n_losses > 0);
 }
 
+#define TOPIC_WITH(annotation, spec) DOCUMENT(TOPIC, "t, annotations: {" annotation "}", spec)
+#define WRONG "config: {partitions: 2}"
+
+/* The file gets this text, then another refused one without protections, and is then removed. */
+static void remove_refused_topic(World *w, const char *text) {
+        write_file(w, OF_TOPIC, text);
+        run(w, 2);
+        assert_int_equal(source_errors(w->source), 1);
+        write_file(w, OF_TOPIC, DOCUMENT(TOPIC, "t", WRONG));
+        restart(w);
+        take_out(w, OF_TOPIC);
+        run(w, GRACE_SEC + 30);
+}
+
+static void only_a_protection_in_a_refused_file_keeps_the_topic(void **state) {
+        static const char *const refused[] = {
+                TOPIC_WITH("strimzi.io/managed: 'false'", WRONG),
+                TOPIC_WITH("strimzi.io/managed: false", "partitions: many"),
+                TOPIC_WITH("strimzi.io/manged: 'false'", WRONG),
+                TOPIC_WITH("millrace.io/confirm-deletion: 'false'", "") "---\nbroken: [\n",
+        };
+        World *w = *state;
+
+        for (size_t i = 0; i < MR_ELEMENTS(refused); i++) {
+                remove_refused_topic(w, refused[i]);
+                assert_int_equal(w->n_losses, 0);
+                put_all_back(w);
+        }
+        remove_refused_topic(w, TOPIC_WITH("strimzi.io/managed: 'true'", WRONG));
+        assert_int_equal(w->n_losses, 1);
+}
+
+static void a_refused_pool_keeps_its_claim(void **state) {
+        World *w = *state;
+
+        write_file(w, OF_POOL, DOCUMENT("KafkaNodePool", "p", "storage: {deleteClaim: false}"));
+        run(w, 5);
+        for (size_t i = 0; i < N_FILES; i++)
+                take_out(w, i);
+        w->sim->in_deletion = w->sim->may_delete_data = true;
+        run(w, GRACE_SEC + 30);
+        assert_false(sim_is_stored(w->sim, "Kafka", "c"));
+        assert_int_equal(w->sim->n_data_removed, 0);
+}
+
+static void a_pool_that_cannot_be_planned_keeps_its_claim(void **state) {
+        World *w = *state;
+
+        write_file(w, OF_POOL,
+                   DOCUMENT("KafkaNodePool", "p",
+                            "replicas: 1, roles: [controller], storage: {type: persistent-claim, "
+                            "size: 1Gi, deleteClaim: false}"));
+        run(w, 5);
+        assert_unready(w->sim, "Kafka", "c", "Error");
+        take_out(w, OF_POOL);
+        run(w, GRACE_SEC + 30);
+        restart(w);
+        for (size_t i = 0; i < N_FILES; i++)
+                take_out(w, i);
+        w->sim->in_deletion = w->sim->may_delete_data = true;
+        run(w, GRACE_SEC + 30);
+        assert_false(sim_is_stored(w->sim, "Kafka", "c"));
+        assert_int_equal(w->sim->n_data_removed, 0);
+}
+
+static void a_held_deletion_is_logged_once(void **state) {
+        static const char line[] = "KafkaTopic/default/t: the deletion waits: topic t would be";
+        World *w = *state;
+
+        write_file(w, OF_TOPIC, TOPIC_WITH("strimzi.io/manged: 'false'", ""));
+        run(w, 2);
+        take_out(w, OF_TOPIC);
+        run(w, 2);
+        assert_int_equal(store_delete(w->sim->store, TOPIC, "default", "t", NULL), 1);
+        _cleanup_free_ char *log =
+                sim_log_of(w->sim, LOG_WARNING, DOCUMENT(TOPIC, "other", ""), 600 * SIM_SEC);
+        const char *first = strstr(log, line);
+        assert_true(first && !strstr(first + 1, line));
+}
+
 #define FILES_TEST(f) cmocka_unit_test_setup_teardown(f, set_up_files, tear_down_files)
 
 int main(void) {
@@ -335,6 +416,10 @@ int main(void) {
                 FILES_TEST(a_returning_file_cancels_an_unconfirmed_mass_deletion),
                 FILES_TEST(a_declined_deletion_keeps_the_topic),
                 FILES_TEST(random_file_actions_lose_nothing_early),
+                FILES_TEST(only_a_protection_in_a_refused_file_keeps_the_topic),
+                FILES_TEST(a_refused_pool_keeps_its_claim),
+                FILES_TEST(a_pool_that_cannot_be_planned_keeps_its_claim),
+                FILES_TEST(a_held_deletion_is_logged_once),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

@@ -4,6 +4,7 @@ core_sources += files(
   'change.c',
   'facts.c',
   'follow.c',
+  'kept-claims.c',
   'plan.c',
   'users.c',
 )

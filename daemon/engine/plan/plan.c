@@ -47,6 +47,20 @@ static int make_desire(Planner *planner, Tracked *tracked, MrFacts *facts, Desir
         return r;
 }
 
+static int make_desire_with_claims(Planner *planner, Tracked *tracked, MrFacts *facts, Desire **ret,
+                                   MrError *err) {
+        bool is_deleted = tracked->document->resource.is_deleted;
+
+        int r = is_deleted ? planner_add_kept_claims(planner, tracked, facts, err) : 0;
+        if (r >= 0)
+                r = make_desire(planner, tracked, facts, ret, err);
+        if (r > 0)
+                planner_keep_claims(planner, tracked, facts, *ret);
+        else if (r < 0 && !is_deleted)
+                planner_note_kept_claims(planner, tracked, facts);
+        return r;
+}
+
 /* In its grace time a deleted tenant loses only entities that its file can bring back. */
 static void keep_data_and_keys(const Planner *planner, const MrResource *resource, Plan *plan) {
         const char *end = file_grace_end(resource->tree);
@@ -77,7 +91,8 @@ int planner_plan(Planner *planner, Tracked *tracked, MrFacts *facts, Desire **re
                         ? 0
                         : requests_load(planner->requests, resource->ns, arena, &requested, err);
         if (r >= 0)
-                r = make_desire(planner, tracked, facts, ret_desire, err);
+                r = (resource->kind->about_kind ? make_desire : make_desire_with_claims)(
+                        planner, tracked, facts, ret_desire, err);
         if (r <= 0)
                 return r;
         const char *waits = tracked->instead ? NULL

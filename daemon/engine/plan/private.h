@@ -35,6 +35,14 @@ int planner_fill_bound(Planner *planner, Tracked *tracked, MrFacts *facts,
 /* The key of a binding that is behind the cluster with this key, or NULL. */
 const char *planner_binding_behind(const Planner *planner, const char *cluster);
 
+/* kept-claims.c: the first is for a pass without a desired state, the second for any other. */
+void planner_note_kept_claims(Planner *planner, const Tracked *tracked, const MrFacts *facts);
+void planner_keep_claims(Planner *planner, const Tracked *tracked, const MrFacts *facts,
+                         Desire *desire);
+/* Adds the notes to the facts of a deletion, because the CAs stay with the data. */
+int planner_add_kept_claims(Planner *planner, const Tracked *tracked, MrFacts *facts,
+                            MrError *err) _must_check_;
+
 /* approvals.c */
 void planner_add_approvals(Planner *planner, const Tracked *tracked, MrFacts *facts);
 

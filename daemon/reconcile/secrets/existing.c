@@ -260,7 +260,9 @@ static bool keeps_storage(const Desire *desire, const MrFacts *facts, const char
 
         for (size_t i = 0; (found = manifests_next_of(observed, desire->owner, &i));) {
                 const MrManifest *wanted = find_same(desire->wanted, found);
-                if (identity_is_carried(found) && (wanted ? wanted : found)->keep)
+                _cleanup_free_ char *note = mr_strf(KEPT_CLAIM_KEY, desire->owner, found->name);
+                if (identity_is_carried(found) &&
+                    ((wanted ? wanted : found)->keep || mr_facts_remembered(facts, note)))
                         return true;
         }
         /* Storage on an offline host or an unmounted disk is not observed. */

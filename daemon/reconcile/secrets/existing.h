@@ -20,3 +20,6 @@ bool existing_is_foreign(const Desire *desire, const MrFacts *facts, const MrMan
 /* The name of a wanted claim that may hold data already, or NULL. */
 const char *existing_data(const MrFacts *facts, const MrManifests *wanted,
                           const MrManifests *observed);
+
+/* The note of an owner and its claim that is to be kept; see engine/plan/kept-claims.c. */
+#define KEPT_CLAIM_KEY "kept-claim/%s/%s"

@@ -9,6 +9,7 @@ kubernetes_sources += files(
   'annotate.c',
   'apply.c',
   'evict.c',
+  'kept-claims.c',
   'olm.c',
   'orphans.c',
   'quota.c',

@@ -39,6 +39,8 @@ typedef struct Watched {
         } adoption;
         bool is_deleting;
         bool orphans_objects; /* deleted with --cascade=orphan: its objects stay */
+        bool may_lack_plan;   /* see apply/kept-claims.c */
+        MrTree *storages;     /* of a cluster or pool: mr_storages_of(); otherwise NULL */
         MrTree *finalizers;   /* list; NULL: none */
         char *owner;          /* name of its parent resource; NULL: none */
         char *owner_ns;       /* of the parent of a binding; otherwise NULL */

@@ -10,6 +10,7 @@
 
 #include "binding.h"
 #include "kubernetes/foreign/others.h"
+#include "protection.h"
 #include "pruned.h"
 #include "str.h"
 #include "take-over.h"
@@ -74,6 +75,7 @@ void watched_free(Watched *watched) {
         forget_writes(watched);
         mr_tree_free(watched->finalizers);
         mr_tree_free(watched->held);
+        mr_tree_free(watched->storages);
         free(watched->uid);
         free(watched->owner);
         free(watched->owner_ns);
@@ -383,6 +385,9 @@ static void fill(Watched *watched, const MrTree *resource) {
         if (watched->is_deleting && !label && watched_has_finalizer(watched, ORPHAN))
                 watched->orphans_objects = true;
         watched->status = status_digest(status);
+        mr_tree_free(watched->storages);
+        watched->storages =
+                kind->about_kind || kind->is_task ? NULL : mr_storages_of(kind, resource);
 }
 
 /* These fields are large and unused. */

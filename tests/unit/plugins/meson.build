@@ -30,6 +30,7 @@ unit_tests += [
   'plugins/operand-retention',
   'plugins/operand-rules',
   'plugins/operand-settings',
+  'plugins/operand-protections',
   'plugins/operand-shapes',
   'plugins/operand-state',
   'plugins/operand-storage',

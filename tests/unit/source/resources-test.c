@@ -483,6 +483,40 @@ static void an_owner_misses_a_member_that_cannot_be_decoded(void **state) {
         assert_false(resources_lack_member(fixture->resources, "Swarm/sea/s"));
 }
 
+#define PAUSED ",\"annotations\":{\"" ANNOTATION_PAUSE "\":\"true\"}"
+
+static bool is_paused(Fixture *fixture) {
+        _cleanup_resource_ StoreResource stored = {};
+
+        assert_true(is_stored(fixture, &stored));
+        return mr_tree_get(mr_tree_find(stored.tree, "metadata.annotations", false),
+                           ANNOTATION_PAUSE);
+}
+
+static void a_refused_spec_adds_a_protection_and_removes_none(void **state) {
+        see(*state, "u-1", 1, "red", "");
+        see(*state, "u-1", 2, "R2", PAUSED);
+        assert_true(is_paused(*state));
+        see(*state, "u-1", 3, "pink", "");
+        assert_true(is_paused(*state));
+        see(*state, "u-1", 4, "blue", "");
+        assert_false(is_paused(*state));
+}
+
+static void a_removed_protection_outlasts_the_store(void **state) {
+        Fixture *fixture = *state;
+        _cleanup_buf_ MrBuf more = {};
+
+        see(fixture, "u-1", 1, "red", PAUSED);
+        see(fixture, "u-1", 2, "pink", "");
+        mr_buf_puts(&more, "},\"status\":{\"scales\":1,\"observedGeneration\":2,\"conditions\":");
+        mr_json_write(mr_tree_get(fixture->platform.status, "conditions"), 0, &more);
+        assert_true(store_remove(fixture->store, "Fish", "sea", "nemo", NULL) >= 0);
+        restart(fixture, NULL, false);
+        see(fixture, "u-1", 2, "pink", mr_buf_text(&more));
+        assert_true(is_paused(fixture));
+}
+
 int main(void) {
         const struct CMUnitTest tests[] = {
                 cmocka_unit_test_setup_teardown(it_is_what_it_is_there, set_up, tear_down),
@@ -517,6 +551,10 @@ int main(void) {
                                                 tear_down),
                 cmocka_unit_test_setup_teardown(an_owner_misses_a_member_that_cannot_be_decoded,
                                                 set_up, tear_down),
+                cmocka_unit_test_setup_teardown(a_refused_spec_adds_a_protection_and_removes_none,
+                                                set_up, tear_down),
+                cmocka_unit_test_setup_teardown(a_removed_protection_outlasts_the_store, set_up,
+                                                tear_down),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

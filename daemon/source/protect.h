@@ -1,0 +1,23 @@
+#pragma once
+
+/* What a refused resource changes in the store all the same; see model/protections.h. */
+
+#include "index.h"
+
+/* Adds the protections of the platform's resource to its stored copy. */
+void protect_copy(const Registry *registry, Store *store, const MrTree *resource);
+/* Stores a refused resource of the platform that has no copy yet. Fails if it cannot be decoded. */
+int protect_stand_in(const Registry *registry, Store *store, const MrTree *resource);
+
+typedef struct ProtectedFile {
+        const Registry *registry;
+        Store *store;
+        SourceIndex *index;
+        int64_t takeover_usec; /* see takeover.h */
+        const char *path;
+        MrTree *missed; /* map that gets the keys of the owners of its members that are not stored
+                         */
+} ProtectedFile;
+
+/* Adds the protections in a refused file to the resources that it would replace. */
+void protect_file(const ProtectedFile *file);

@@ -4,7 +4,6 @@
 
 #include "base/pattern.h"
 #include "sdk/platform.h"
-#include "sdk/restricts.h"
 #include "sdk/str.h"
 
 #define PORT                                                                                       \
@@ -19,7 +18,7 @@ static const MrField fields[] = {
                   .form = "HOST:PORT, or several with commas between them",
                   .doc = "Addresses of some brokers."),
         TEXT("namespace", "Namespace of the Secrets below, and of imported topics."),
-        MR_MAP("labels", MrUnread, pairs, .flags = MR_STRICT | MR_RESTRICTS,
+        MR_MAP("labels", MrUnread, pairs, .flags = MR_STRICT,
                .doc = "Only topics and users with these labels are managed."),
         MR_BOOL("tls", MrUnread, word, .doc = "Whether TLS is required; trust_secret implies it."),
         TEXT("trust_secret", "Secret whose ca.crt has the certificates to trust."),
@@ -36,9 +35,8 @@ static const MrField fields[] = {
         MR_INT("sweep_ms", MrUnread, integer, .min = 1, .max = INT32_MAX, .unit = "ms",
                .doc = "How often the cluster is compared with the resources."),
         MR_BOOL("finalizers", MrUnread, word, .doc = "Whether topics and users get a finalizer."),
-        MR_STRING("alterable_topic_config", MrUnread, text, .flags = MR_RESTRICTS,
-                  .doc = "Options that may change after a topic is created: ALL, "
-                         "NONE, or names with commas between them."),
+        TEXT("alterable_topic_config", "Options that may change after a topic is created: ALL, "
+                                       "NONE, or names with commas between them."),
         MR_BOOL("acls", MrUnread, word, .doc = "Whether the cluster takes ACLs through its API."),
         TEXT("ignored_users", "Shell patterns of users that are not reported."),
         TEXT("ignored_users_pattern", "The same as a regular expression for the whole name."),

@@ -6,8 +6,8 @@
 #include <string.h>
 
 #include "passed.h"
+#include "restricts.h"
 #include "scalar.h"
-#include "sdk/restricts.h"
 #include "str.h"
 #include "warn.h"
 

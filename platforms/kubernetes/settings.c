@@ -9,7 +9,6 @@
 #include "field.h"
 #include "kubernetes/lease/lease.h"
 #include "kubernetes/lower/lower.h"
-#include "restricts.h"
 #include "variables.h"
 
 typedef struct Settings {
@@ -47,13 +46,13 @@ static const MrField fields[] = {
         MR_STRING("kubeconfig", Settings, kubeconfig,
                   .doc = "A kubeconfig file; without one, a pod uses its service account."),
         MR_STRING("context", Settings, context, .doc = "The context of that file."),
-        MR_STRINGS("namespaces", Settings, namespaces, .flags = MR_RESTRICTS,
+        MR_STRINGS("namespaces", Settings, namespaces,
                    .doc = "The only namespaces that are managed."),
-        MR_STRING("namespace_selector", Settings, chosen_by, .flags = MR_RESTRICTS,
+        MR_STRING("namespace_selector", Settings, chosen_by,
                   .doc = "Labels of the namespaces that are managed, KEY=VALUE."),
         MR_OBJECT("lease", Settings, lease, LeaseSection, lease_fields,
                   .doc = "Only the replica that holds this Lease does anything."),
-        MR_STRING("selector", Settings, selector, .flags = MR_RESTRICTS,
+        MR_STRING("selector", Settings, selector,
                   .doc = "Labels of the custom resources that are managed, KEY=VALUE."),
         {},
 };

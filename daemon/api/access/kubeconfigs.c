@@ -4,7 +4,7 @@
 
 #include "api/access/private.h"
 #include "base/clock.h"
-#include "sdk/restricts.h"
+#include "schema/restricts.h"
 #include "sdk/str.h"
 
 typedef struct Request {

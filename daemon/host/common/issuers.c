@@ -3,9 +3,9 @@
 #include <string.h>
 
 #include "batch.h"
+#include "schema/restricts.h"
 #include "sdk/issuer-profile.h"
 #include "sdk/issuer.h"
-#include "sdk/restricts.h"
 #include "sdk/str.h"
 
 #define NAMESPACE_PATTERN "^[a-z0-9][a-z0-9-]{0,62}$"

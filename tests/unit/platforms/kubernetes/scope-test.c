@@ -64,16 +64,15 @@ static void a_selector_that_is_none(void **state _unused_) {
         assert_non_null(strstr(err.message, "write KEY=VALUE"));
 }
 
-static void a_limit_without_a_value_is_refused(void **state _unused_) {
+/* Earlier releases started with such a file. */
+static void a_limit_without_a_value_is_accepted(void **state _unused_) {
         static const char *const keys[] = {"namespaces", "namespace_selector", "selector"};
 
         for (size_t i = 0; i < MR_ELEMENTS(keys); i++) {
                 _cleanup_(mr_tree_freep) MrTree *config = mr_tree_new_map(),
                                                 *host = mr_tree_new_map();
-                _cleanup_error_ MrError err = {};
                 mr_tree_set(config, keys[i], mr_tree_new_null());
-                assert_true(kubernetes_settings(NULL, config, host, &err) < 0);
-                assert_non_null(strstr(err.message, "has no value"));
+                assert_true(kubernetes_settings(NULL, config, host, NULL) >= 0);
         }
 }
 
@@ -83,7 +82,7 @@ int main(void) {
                 cmocka_unit_test_setup_teardown(variables_win, clear, clear),
                 cmocka_unit_test_setup_teardown(an_empty_variable_says_nothing, clear, clear),
                 cmocka_unit_test_setup_teardown(a_selector_that_is_none, clear, clear),
-                cmocka_unit_test(a_limit_without_a_value_is_refused),
+                cmocka_unit_test(a_limit_without_a_value_is_accepted),
         };
 
         return cmocka_run_group_tests(tests, NULL, NULL);

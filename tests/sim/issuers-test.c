@@ -302,6 +302,20 @@ static void a_wrong_ca_has_few_certificates_issued(void **state _unused_) {
         assert_true(is_signed_by(sim, "c-p-0", sim_issuer_ca(sim, "nodes")));
 }
 
+/* The kept answer is from a third CA, so only a new call helps. */
+static void a_new_declared_ca_ends_the_backoff(void **state _unused_) {
+        _cleanup_(sim_freep) Sim *sim = begin_with(KRAFT(BOTH));
+
+        sim_issuer_replace_ca(sim, "users");
+        sim_apply(sim, ASK("u", "force-renew", "true"));
+        sim_run(sim, 400 * SIM_SEC);
+        assert_int_equal(sim_issuer(sim, "users")->n_issued, 4);
+        sim_issuer_replace_ca(sim, "users");
+        declare(sim, "users");
+        sim_run(sim, 60 * SIM_SEC);
+        assert_true(is_signed_by(sim, "u", sim_issuer_ca(sim, "users")));
+}
+
 static void a_user_is_refused_another_subject(void **state _unused_) {
         _cleanup_(sim_freep) Sim *sim = prepare();
 
@@ -742,6 +756,7 @@ int main(void) {
                 cmocka_unit_test(an_ensemble_keeps_its_leader_while_new_members_wait),
                 cmocka_unit_test(no_node_gets_an_unusable_answer),
                 cmocka_unit_test(a_wrong_ca_has_few_certificates_issued),
+                cmocka_unit_test(a_new_declared_ca_ends_the_backoff),
                 cmocka_unit_test(a_declared_root_gets_a_warning_and_can_be_dropped),
                 cmocka_unit_test(a_dropped_ca_is_no_way_back_from_an_issuer),
                 cmocka_unit_test(a_user_is_refused_another_subject),

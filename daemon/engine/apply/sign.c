@@ -180,6 +180,20 @@ static void drop_ended(MrTree *requests, const Tracked *tracked, const Desire *d
                         mr_tree_remove_at(requests, i);
 }
 
+/* A user who declares another CA has probably changed the issuer too, so the backoff ends. */
+static void follow_ca(MrTree *entry, const MrManifest *manifest) {
+        const char *ca = mr_tree_get_string(mr_tree_get(manifest->body, "trouble"), "ca"),
+                   *before = mr_tree_get_string(entry, "ca");
+
+        if (!ca)
+                return;
+        if (before && !mr_streq(ca, before)) {
+                mr_tree_remove(entry, "issued");
+                mr_tree_remove(entry, "delay");
+        }
+        mr_tree_set_string(entry, "ca", ca);
+}
+
 /* The seconds between an answer and the next call. Issued certificates are counted separately,
  * because some issuers answer "pending" before each. Retries come sooner around the expiry of the
  * present certificate. */
@@ -210,6 +224,7 @@ void applier_ask_issuers(Applier *applier, Tracked *tracked, const Desire *desir
                 ApplyState *state = TRACKED_STATE(tracked->applying);
                 state->requests = state->requests ?: mr_tree_new_map();
                 MrTree *entry = mr_tree_need_map(state->requests, manifest->name);
+                follow_ca(entry, manifest);
                 int64_t left = mr_tree_get_int(entry, "answered", 0) +
                                delay_of(entry, manifest, mr_facts_now(facts)) * (int64_t) SEC -
                                (int64_t) now_usec();

@@ -157,6 +157,7 @@ static void note_trouble(MrTree *body, const Leaf *leaf, const char *state, cons
         mr_tree_set_string(trouble, "state", state);
         mr_tree_set_string(trouble, "message", message);
         mr_tree_set_int(trouble, "expires", leaf->present ? leaf->present->not_after : 0);
+        lower_digest(trouble, "ca", leaf->authority->certificate ?: "");
 }
 
 /* Returns the chain of a usable answer. Otherwise `body` says why there is none. */

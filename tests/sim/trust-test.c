@@ -299,6 +299,7 @@ static void a_former_ca_is_named_and_holds_nothing_up(void **state) {
 
         replace_generated_ca(c, "{}");
         assert_has(offer(c, "loss"), "CN=clients-ca v0");
+        assert_has(offer(c, "loss"), "dropping it is optional");
         assert_string_equal(warning(c, "ApprovalNeeded"), "");
         _cleanup_(mr_tree_freep) MrTree *status = sim_status(c->sim, "Kafka", "c"),
                                         *plan = sim_plan(c->sim, "Kafka", "c");
@@ -325,6 +326,22 @@ static void a_former_ca_names_its_users_and_is_dropped_without_a_restart(void **
         assert_has(offer(c, "loss"), "CN=clients-ca v1");
         assert_string_equal(running(c), before);
         sim_check_settled(c->sim);
+}
+
+static void a_former_ca_with_the_same_name_names_its_users(void **state) {
+        Company *c = *state;
+        Pem next = pki_ca(&c->pki, "partner", NULL);
+
+        supply(c, c->partner.key, "ca.crt", c->partner.crt);
+        sim_apply(c->sim, "apiVersion: kafka.strimzi.io/v1\nkind: KafkaUser\n"
+                          "metadata: {name: v, labels: {strimzi.io/cluster: c}}\n"
+                          "spec: {authentication: {type: tls}}\n");
+        start(c);
+        sim_patch(c->sim, "KafkaUser", "v",
+                  "metadata: {annotations: {strimzi.io/pause-reconciliation: 'true'}}");
+        supply(c, next.key, "ca.crt", next.crt);
+        sim_run(c->sim, 120 * SIM_SEC);
+        assert_has(offer(c, "loss"), "these users still depend on it: v;");
 }
 
 static void a_ca_that_still_signs_cannot_be_dropped(void **state) {
@@ -415,6 +432,7 @@ int main(void) {
                 TEST(a_clients_ca_needs_no_key_to_be_trusted),
                 TEST(a_former_ca_is_named_and_holds_nothing_up),
                 TEST(a_former_ca_names_its_users_and_is_dropped_without_a_restart),
+                TEST(a_former_ca_with_the_same_name_names_its_users),
                 TEST(a_ca_that_still_signs_cannot_be_dropped),
                 TEST(a_dropped_ca_returns_only_if_it_is_declared_again),
                 TEST(a_listener_pair_is_reloaded_soon_after_a_failed_handshake),

@@ -107,9 +107,9 @@ static bool is_approved(const Loading *loading, const Authority *authority,
                 arena, "%s%s", entry_of(loading, authority, former->brief), authority->key);
         const char *loss = mr_arena_strf(
                 arena,
-                "the former CA %s is trusted until %s; %s; dropping it refuses all its "
-                "certificates, also older copies and those of tls-external users, which millrace "
-                "cannot see%s",
+                "the former CA %s is trusted until %s; %s; dropping it is optional, and refuses "
+                "all its certificates, also older copies and those of tls-external users, which "
+                "millrace cannot see%s",
                 mr_chain_read(arena, former->text).items[0].label,
                 grace_time(arena, former->brief->not_after),
                 dependents_text(loading, bundle, former), issuer_text(loading, bundle, former));

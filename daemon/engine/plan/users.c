@@ -10,8 +10,10 @@
 #include "private.h"
 #include "sdk/secret-notes.h"
 
-/* After a new CA the Secrets of all users change, and one pass covers many of them. */
+/* After a new CA the Secrets of all users change, and one pass covers many of them. Reading
+ * 10,000 takes half a second, so the delay grows with their number. */
 #define REREAD_USEC (2 * SEC)
+#define REREAD_PER_USER_USEC 2000
 
 typedef struct Census {
         const Tracked *cluster;
@@ -72,10 +74,18 @@ int planner_fill_users(Planner *planner, Tracked *tracked, const Desire *desire,
         return 1;
 }
 
+static uint64_t reread_usec(const MrTree *groups) {
+        int64_t n = 0;
+
+        for (size_t i = 0; i < mr_tree_size(groups); i++)
+                n += mr_tree_get_int(mr_tree_at(groups, i), "n", 0);
+        return REREAD_USEC + (uint64_t) n * REREAD_PER_USER_USEC;
+}
+
 void planner_users_changed(Planner *planner, const char *ns) {
         TRACKED_EACH (tracked, cache_resources(planner->cache))
                 if (tracked->planning && tracked->planning->users && mr_streq(tracked->ns, ns)) {
+                        workqueue_add_after(tracked, reread_usec(tracked->planning->users));
                         tracked->planning->users = mr_tree_free(tracked->planning->users);
-                        workqueue_add_after(tracked, REREAD_USEC);
                 }
 }
